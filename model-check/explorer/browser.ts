@@ -395,7 +395,7 @@ export const explore = (ask: SendRequest, begins: StartingPoint): () => void => 
     )
     part("test").textContent = test
     // Do not share the URL: a local server's contains a secret that allows running code. Step names contain no `'`.
-    part("share").textContent = `--way '#/${way.join("/")}'`
+    part("share").textContent = `--path '#/${way.join("/")}'`
     part("back").disabled = way.length === 0
     part("forward").disabled = undone.length === 0
     if (hadFocus) document.querySelector(".choice")?.focus({ preventScroll: true })

@@ -178,8 +178,8 @@ export const sabotaged = <
   const isChanged = (name: string) =>
     definition.processes.some((one, index) => one.name === name && one.process !== processes[index]?.process)
   // Processes are no longer symmetric if only some of them are changed.
-  const alike = (definition.alike ?? []).filter((list) => list.every(isChanged) || !list.some(isChanged))
-  return system({ ...definition, name: `${definition.name}, ${name}`, processes: processes as L, alike })
+  const symmetric = (definition.symmetric ?? []).filter((list) => list.every(isChanged) || !list.some(isChanged))
+  return system({ ...definition, name: `${definition.name}, ${name}`, processes: processes as L, symmetric })
 }
 
 /**

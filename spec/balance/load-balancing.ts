@@ -33,6 +33,7 @@ import {
 } from "../../src/index.ts"
 import { MILESTONES } from "../../src/model/actions/update.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
+import { withCurrentNames } from "../../src/model/validation/renamed-options.ts"
 
 /**
  * The status of a backend, as the balancer's owner sees it. An `absent` backend is not a member.
@@ -87,6 +88,8 @@ export interface LoadBalancing<S extends Membership, C> {
    * Whether random choices are strongly fair: one that is possible infinitely often is eventually made. By default, the
    * same choice can repeat forever.
    */
+  readonly fairRandom?: boolean
+  /** @deprecated Use `fairRandom`. */
   readonly fairDice?: boolean
 }
 
@@ -145,11 +148,11 @@ export const loadBalancing = <S extends Membership, C>(
     C
   >,
 ): BalancedSystem => {
-  const { absent = [], backends, balancer: given, events = [], fairDice = false, inFlight, keys = ["k"], window } =
+  const { absent = [], backends, balancer: given, events = [], fairRandom = false, inFlight, keys = ["k"], window } =
     knownOptions(
       "loadBalancing",
-      constants,
-      ["balancer", "backends", "absent", "keys", "inFlight", "events", "window", "fairDice"],
+      withCurrentNames("loadBalancing", constants, { fairDice: "fairRandom" }),
+      ["balancer", "backends", "absent", "keys", "inFlight", "events", "window", "fairRandom"],
     )
   /** The model never inspects the balancer's state, so its type is erased. */
   const balancer = given as Balancer<any, unknown> as Balancer<Membership, unknown>
@@ -198,7 +201,7 @@ export const loadBalancing = <S extends Membership, C>(
         }
       }),
       "strong",
-      fairDice ? ["key", "outcome"] : ["key"],
+      fairRandom ? ["key", "outcome"] : ["key"],
     ),
     release: fair(
       action({ backend: names }, (s, { backend }) =>

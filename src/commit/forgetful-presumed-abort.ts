@@ -71,6 +71,6 @@ export const forgetfulPresumedAbort = (
     ],
     network,
     faults,
-    alike: [all],
+    symmetric: [all],
   })
 }

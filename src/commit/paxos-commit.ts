@@ -136,7 +136,7 @@ export const paxosCommit = (
     ],
     network,
     faults,
-    alike: [roles.acceptors, roles.participants],
+    symmetric: [roles.acceptors, roles.participants],
     ...(detector !== undefined && { detector }),
   })
 }

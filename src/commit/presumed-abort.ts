@@ -146,6 +146,6 @@ export const presumedAbort = (
     processes: presumedAbortProcesses(all, maxDecisionRequests, maxAnnouncements),
     network,
     faults,
-    alike: [all],
+    symmetric: [all],
   })
 }

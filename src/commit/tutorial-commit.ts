@@ -288,6 +288,6 @@ export const tutorialCommit = (definition: {
     ],
     network,
     faults,
-    alike: [all],
+    symmetric: [all],
   })
 }

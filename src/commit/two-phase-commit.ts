@@ -279,6 +279,6 @@ export const twoPhaseCommit = (
     processes: twoPhaseCommitProcesses(all, maxDecisionRequests),
     network,
     faults,
-    alike: [all],
+    symmetric: [all],
   })
 }

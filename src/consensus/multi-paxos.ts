@@ -78,6 +78,7 @@ import type { Schema } from "effect"
 import type { Recording } from "../history/history.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
@@ -98,7 +99,7 @@ export { multiPaxosServer } from "./multi-paxos/server.ts"
  *
  * @param definition - the replicated `object`, and the `operations` that clients may request; the `quorums`; `rounds`:
  *   the maximum candidacies of each server; `requests`: the number of requests of each client; `contacts`: the servers
- *   that each client sends to (default: all); `negativeAnswers`, `acknowledgedHeartbeats` and `batchBytes`, as for
+ *   that each client sends to (default: all); `sendsNacks`, `acknowledgedHeartbeats` and `batchBytes`, as for
  *   {@link multiPaxosServer}; the `network`; optional `faults`; an optional `recording` of the history.
  *
  * @category Multi-Paxos
@@ -127,6 +128,8 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
     readonly rounds: ReadonlyArray<Budget>
     readonly requests: ReadonlyArray<Budget>
     readonly contacts?: ReadonlyArray<ReadonlyArray<string>>
+    readonly sendsNacks?: boolean
+    /** @deprecated Use `sendsNacks`. */
     readonly negativeAnswers?: boolean
     readonly acknowledgedHeartbeats?: boolean
     readonly batchBytes?: number
@@ -148,7 +151,7 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
     ...options
   } = knownOptions(
     "multiPaxos",
-    definition,
+    withCurrentNames("multiPaxos", definition, { negativeAnswers: "sendsNacks" }),
     [
       "object",
       "operations",
@@ -156,7 +159,7 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
       "rounds",
       "requests",
       "contacts",
-      "negativeAnswers",
+      "sendsNacks",
       "acknowledgedHeartbeats",
       "batchBytes",
       "network",

@@ -58,6 +58,7 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
+import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
@@ -160,7 +161,7 @@ const proposer = machine({
 /**
  * An acceptor of single-decree Paxos.
  *
- * @param definition - `negativeAnswers`: whether it rejects a low ballot with a nack that carries its promise (default:
+ * @param definition - `sendsNacks`: whether it rejects a low ballot with a nack that carries its promise (default:
  *   true).
  *
  * @category Single-decree Paxos
@@ -175,11 +176,19 @@ const proposer = machine({
  * promise // => { _tag: "Next", state: { promised: 3, vote: null }, commands: [{ _tag: "Send", to: "p1", message: { _tag: "Promise", ballot: 3, vote: null } }] }
  * ```
  */
-export const paxosAcceptor = (definition: { readonly negativeAnswers?: boolean } = {}) => {
-  const { negativeAnswers = true } = knownOptions("paxosAcceptor", definition, ["negativeAnswers"])
+export const paxosAcceptor = (definition: {
+  readonly sendsNacks?: boolean
+  /** @deprecated Use `sendsNacks`. */
+  readonly negativeAnswers?: boolean
+} = {}) => {
+  const { sendsNacks = true } = knownOptions(
+    "paxosAcceptor",
+    withCurrentNames("paxosAcceptor", definition, { negativeAnswers: "sendsNacks" }),
+    ["sendsNacks"],
+  )
   const { next, process, send } = acceptor
   const nack = (state: MachineState<typeof acceptor>, proposer: string) =>
-    negativeAnswers ? next(state, send(proposer, { _tag: "Preempted", ballot: state.promised })) : ignore
+    sendsNacks ? next(state, send(proposer, { _tag: "Preempted", ballot: state.promised })) : ignore
   // A repeated request gets a new response, because the first one may have been lost.
   return process({
     initial: { promised: -1, vote: null },
@@ -330,15 +339,13 @@ export const singleDecreePaxosProcesses = <P extends string, A extends string>(
   proposers: ReadonlyArray<P>,
   proposalOf: (proposer: P, index: number) => { readonly value: string; readonly rounds: Budget },
   quorums: Omit<QuorumSystem, "members"> & { readonly members: ReadonlyArray<A> },
-  negativeAnswers?: boolean,
+  sendsNacks?: boolean,
 ) =>
   [
     ...proposers.map((name, index) =>
       named(name, paxosProposer({ ...proposalOf(name, index), index, proposers: proposers.length, quorums }))
     ),
-    ...quorums.members.map((name) =>
-      named(name, paxosAcceptor({ ...(negativeAnswers !== undefined && { negativeAnswers }) }))
-    ),
+    ...quorums.members.map((name) => named(name, paxosAcceptor({ ...(sendsNacks !== undefined && { sendsNacks }) }))),
   ] as const
 
 /**
@@ -367,28 +374,34 @@ export const singleDecreePaxos = (
     readonly proposals: ReadonlyArray<{ readonly value: string; readonly rounds: Budget }>
     readonly quorums: QuorumSystem
     /** Whether acceptors send nacks. Default: true. */
+    readonly sendsNacks?: boolean
+    /** @deprecated Use `sendsNacks`. */
     readonly negativeAnswers?: boolean
     readonly network: Network
     readonly faults?: Faults
   },
 ) => {
-  const { faults = {}, negativeAnswers, network, proposals, quorums } = knownOptions("singleDecreePaxos", definition, [
-    "proposals",
-    "quorums",
-    "negativeAnswers",
-    "network",
-    "faults",
-  ])
+  const { faults = {}, sendsNacks, network, proposals, quorums } = knownOptions(
+    "singleDecreePaxos",
+    withCurrentNames("singleDecreePaxos", definition, { negativeAnswers: "sendsNacks" }),
+    [
+      "proposals",
+      "quorums",
+      "sendsNacks",
+      "network",
+      "faults",
+    ],
+  )
   return system({
     name: "single-decree Paxos",
     processes: singleDecreePaxosProcesses(
       names("p", proposals.length),
       (_, index) => proposals[index]!,
       quorums,
-      negativeAnswers,
+      sendsNacks,
     ),
     network,
     faults,
-    alike: interchangeable(quorums),
+    symmetric: interchangeable(quorums),
   })
 }

@@ -187,6 +187,6 @@ export const tutorialConsensus = (definition: {
     ],
     network,
     faults,
-    alike: interchangeable(quorums),
+    symmetric: interchangeable(quorums),
   })
 }

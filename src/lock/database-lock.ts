@@ -275,6 +275,6 @@ export const databaseLock = <N extends Network>(definition: {
     ],
     network,
     faults,
-    alike: [names("c", clients)],
+    symmetric: [names("c", clients)],
   })
 }

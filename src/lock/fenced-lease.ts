@@ -115,6 +115,6 @@ export const fencedLease = <N extends AnyNetwork>(
     network,
     clock,
     faults,
-    alike: [names("c", clients)],
+    symmetric: [names("c", clients)],
   })
 }

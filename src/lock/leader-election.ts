@@ -44,6 +44,7 @@
  */
 import { Data } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
+import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
@@ -52,11 +53,11 @@ import type { Ticks } from "../system/environment/ticks.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
-import { leaderElectionCandidate, type LeaderLease } from "./leader-election/candidate.ts"
+import { type ElectionLease, leaderElectionCandidate, type LeaderLease } from "./leader-election/candidate.ts"
 import { leaderElectionStore } from "./leader-election/store.ts"
 import { minLeaseGranted } from "./semaphore/lease.ts"
 
-export { leaderElectionCandidate, type LeaderLease } from "./leader-election/candidate.ts"
+export { type ElectionLease, leaderElectionCandidate, type LeaderLease } from "./leader-election/candidate.ts"
 export { LeaderElectionMessage } from "./leader-election/message.ts"
 export { leaderElectionStore } from "./leader-election/store.ts"
 
@@ -100,7 +101,7 @@ export class NoTimeToRenew extends Data.TaggedError("NoTimeToRenew")<{
  * The minimum safe lease duration: by then, even a leader that received its renewal late has stepped down. Like
  * {@link minLease}, it rounds up, so it is safe in continuous time too.
  *
- * With `judgedBy: "stamp"`, the timestamp is older than the renewal by one message delay, and is compared with another
+ * With `expiryBy: "stamp"`, the timestamp is older than the renewal by one message delay, and is compared with another
  * clock, which may have drifted from the leader's for the whole time up to the horizon. Without a horizon, drifting
  * clocks diverge without bound, and the result is `Infinity`.
  *
@@ -112,19 +113,22 @@ export class NoTimeToRenew extends Data.TaggedError("NoTimeToRenew")<{
  * ```ts
  * import { minDuration } from "touchstone/lock"
  *
- * minDuration({ renewDeadline: 10, retryPeriod: 2, judgedBy: "change" }, {}, { min: 0, max: 1 }) // => 14
- * minDuration({ renewDeadline: 2, retryPeriod: 1, judgedBy: "stamp" }, { horizon: 9, skew: 1 }, { min: 0, max: 1 }) // => 10
+ * minDuration({ renewDeadline: 10, retryPeriod: 2, expiryBy: "change" }, {}, { min: 0, max: 1 }) // => 14
+ * minDuration({ renewDeadline: 2, retryPeriod: 1, expiryBy: "stamp" }, { horizon: 9, skew: 1 }, { min: 0, max: 1 }) // => 10
  * ```
  */
 export const minDuration = (
-  { judgedBy, renewDeadline, retryPeriod = renewDeadline }:
-    & Pick<LeaderLease, "judgedBy" | "renewDeadline">
-    & Partial<Pick<LeaderLease, "retryPeriod">>,
+  lease:
+    & (Pick<ElectionLease, "expiryBy" | "renewDeadline"> | Pick<LeaderLease, "judgedBy" | "renewDeadline">)
+    & Partial<Pick<ElectionLease, "retryPeriod">>,
   clock: Clock,
   delay: Ticks,
 ): number => {
+  const { expiryBy, renewDeadline, retryPeriod = renewDeadline } = withCurrentNames("the lease", lease, {
+    judgedBy: "expiryBy",
+  })
   const least = minLeaseGranted(retryPeriod + renewDeadline, clock, delay)
-  if (judgedBy === "change") return least
+  if (expiryBy === "change") return least
   const { horizon = Infinity, rate } = clockOf(clock)
   const drift = rate.max === rate.min ? 0 : (rate.max - rate.min) * horizon
   return least + rate.max * delay.max + drift
@@ -148,7 +152,7 @@ export const minDuration = (
  *
  * const { definition } = leaderElection({
  *   candidates: 2,
- *   lease: { duration: 15, renewDeadline: 10, retryPeriod: 2, timeout: 5, judgedBy: "change" },
+ *   lease: { duration: 15, renewDeadline: 10, retryPeriod: 2, timeout: 5, expiryBy: "change" },
  *   strict: true,
  *   updates: 2,
  *   network: unordered({ delay: { min: 0, max: 1 } }),
@@ -160,7 +164,7 @@ export const minDuration = (
 export const leaderElection = <O extends Order, C extends Clock>(
   definition: {
     readonly candidates: number
-    readonly lease: LeaderLease
+    readonly lease: ElectionLease | LeaderLease
     readonly mayOverlap?: boolean
     readonly strict?: boolean
     readonly updates: Budget
@@ -191,7 +195,7 @@ export const leaderElection = <O extends Order, C extends Clock>(
     network,
     clock,
     faults,
-    alike: [names("c", candidates)],
+    symmetric: [names("c", candidates)],
     remarks: [...tooShort ? [overlaps.message] : [], ...deadlineTooShort ? [renewalError.message] : []],
   })
 }

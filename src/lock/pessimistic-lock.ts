@@ -123,6 +123,6 @@ export const pessimisticLock = <N extends AnyNetwork>(
     network,
     clock,
     faults,
-    alike: [names("c", clients)],
+    symmetric: [names("c", clients)],
   })
 }

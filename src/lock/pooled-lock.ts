@@ -328,6 +328,6 @@ export const pooledLock = <N extends Network>(definition: {
       ...names("c", clients).map((name) => named(name, pooledClient("database", entries))),
     ],
     network,
-    alike: [names("c", clients)],
+    symmetric: [names("c", clients)],
   })
 }

@@ -380,6 +380,6 @@ export const queueLock = <N extends Network>(
     network,
     faults,
     detector,
-    alike: [all],
+    symmetric: [all],
   })
 }

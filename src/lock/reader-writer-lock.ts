@@ -120,6 +120,6 @@ export const readerWriterLock = (definition: {
     network: unordered({ delay }),
     clock,
     faults,
-    alike: [reading, writing],
+    symmetric: [reading, writing],
   })
 }

@@ -159,6 +159,6 @@ export const redlock = <N extends AnyNetwork, C extends Clock>(
     network,
     clock,
     faults,
-    alike: [names("c", clients)],
+    symmetric: [names("c", clients)],
   })
 }

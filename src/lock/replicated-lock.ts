@@ -95,6 +95,6 @@ export const replicatedLock = (definition: {
     network: fifo(),
     detector,
     faults,
-    alike: [names("c", clients)],
+    symmetric: [names("c", clients)],
   })
 }

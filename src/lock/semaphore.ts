@@ -108,6 +108,6 @@ export const semaphore = (definition: {
     network: unordered({ delay }),
     clock,
     faults,
-    alike: [all],
+    symmetric: [all],
   })
 }

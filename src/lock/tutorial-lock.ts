@@ -232,6 +232,6 @@ export const tutorialLock = <N extends AnyNetwork>(definition: {
     network,
     clock,
     faults,
-    alike: [names("c", clients)],
+    symmetric: [names("c", clients)],
   })
 }

@@ -354,7 +354,7 @@ export const abdRegister = <R extends Recording | undefined = undefined>(
     ],
     network,
     faults,
-    alike: interchangeable(quorums),
+    symmetric: interchangeable(quorums),
     ...(recording !== undefined && { recording }),
   })
 }

@@ -179,7 +179,7 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
   const { isQuery: _, ...updated } = object
   const replicated = isQuery === undefined ? updated : object
   const processes = [
-    named("views", viewService({ servers, view, hears: "all", told: clientNames })),
+    named("views", viewService({ servers, view, notifies: "all", subscribers: clientNames })),
     ...servers.map((self) => named(self, chainServer({ self, views: "views", view, object: replicated, maxSessions }))),
     ...clientNames.map((name, index) => {
       const { readsAt = Infinity, ...requests } = clients[index]!

@@ -64,6 +64,7 @@ import { Schema } from "effect"
 import type { Recording } from "../history/history.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
@@ -141,7 +142,7 @@ const processesOf = (
   const view = firstView(servers, members ?? servers)
   const clientNames = names("c", clients.length)
   return [
-    named("manager", failoverManager({ servers, view, told: clientNames, safeguards })),
+    named("manager", failoverManager({ servers, view, subscribers: clientNames, safeguards })),
     ...servers.map((self) =>
       named(
         self,
@@ -228,7 +229,7 @@ export const failover = <R extends Recording | undefined = undefined>(
 /**
  * A failover system that detects failures with heartbeats: a server is suspected after `timeout` ticks of silence.
  *
- * @param definition - the {@link Failover} options; the heartbeat `period` and `timeout`; `mayBeWrong`, which permits a
+ * @param definition - the {@link Failover} options; the heartbeat `period` and `timeout`; `allowUnsafeTiming`, which permits a
  *   timeout that is too short; a `network` with bounded delay; and the `clock`.
  * @throws TimeoutTooShort when a running server could be suspected; otherwise as {@link failover}.
  *
@@ -254,14 +255,16 @@ export const failover = <R extends Recording | undefined = undefined>(
  */
 export const failoverByHeartbeats = <R extends Recording | undefined = undefined>(
   definition: Failover<R> & HeartbeatTiming & {
+    readonly allowUnsafeTiming?: boolean
+    /** @deprecated Use `allowUnsafeTiming`. */
     readonly mayBeWrong?: boolean
     readonly network: Network<"fifo", Ticks>
     readonly clock: HeartbeatClock
   },
 ) => {
-  const { clock, mayBeWrong = false, network, period, timeout, ...service } = knownOptions(
+  const { clock, allowUnsafeTiming = false, network, period, timeout, ...service } = knownOptions(
     "failoverByHeartbeats",
-    definition,
+    withCurrentNames("failoverByHeartbeats", definition, { mayBeWrong: "allowUnsafeTiming" }),
     [
       "object",
       "servers",
@@ -274,7 +277,7 @@ export const failoverByHeartbeats = <R extends Recording | undefined = undefined
       "maxSessions",
       "period",
       "timeout",
-      "mayBeWrong",
+      "allowUnsafeTiming",
       "network",
       "clock",
     ],
@@ -282,7 +285,7 @@ export const failoverByHeartbeats = <R extends Recording | undefined = undefined
   )
   return system({
     name: "failover by heartbeats",
-    processes: processesOf(service, heartbeatTiming({ period, timeout, mayBeWrong }, clock, network.delay)),
+    processes: processesOf(service, heartbeatTiming({ period, timeout, allowUnsafeTiming }, clock, network.delay)),
     network,
     clock,
     faults: service.faults ?? {},

@@ -24,6 +24,7 @@
  */
 import { Data, Schema } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
+import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { named } from "../system/blueprint.ts"
 import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
 import type { Network, Order } from "../system/environment/network.ts"
@@ -66,7 +67,7 @@ export class TimeoutTooShort extends Data.TaggedError("TimeoutTooShort")<
 > {
   override get message(): string {
     return `with a heartbeat every ${this.period} ticks, a timeout of ${this.timeout} can expire although the ` +
-      `sender is up; give a timeout of ${this.least} or more, or set mayBeWrong to accept wrong suspicions`
+      `sender is up; give a timeout of ${this.least} or more, or set allowUnsafeTiming to accept wrong suspicions`
   }
 }
 
@@ -105,7 +106,7 @@ export const minTimeout = (period: number, clock: HeartbeatClock, delay: Ticks):
 /**
  * Validates a heartbeat period and timeout, and returns them.
  *
- * @throws {@link TimeoutTooShort} when a running process could be suspected, unless `mayBeWrong` is set;
+ * @throws {@link TimeoutTooShort} when a running process could be suspected, unless `allowUnsafeTiming` is set;
  *   InvalidDefinition when a time is not a positive integer.
  *
  * @example
@@ -118,18 +119,26 @@ export const minTimeout = (period: number, clock: HeartbeatClock, delay: Ticks):
  * @category Failure detection
  */
 export const heartbeatTiming = (
-  options: HeartbeatTiming & { readonly mayBeWrong?: boolean },
+  options: HeartbeatTiming & {
+    readonly allowUnsafeTiming?: boolean
+    /** @deprecated Use `allowUnsafeTiming`. */
+    readonly mayBeWrong?: boolean
+  },
   clock: HeartbeatClock,
   delay: Ticks,
 ): HeartbeatTiming => {
-  const { mayBeWrong = false, period, timeout } = knownOptions("heartbeatTiming", options, [
-    "period",
-    "timeout",
-    "mayBeWrong",
-  ])
+  const { allowUnsafeTiming = false, period, timeout } = knownOptions(
+    "heartbeatTiming",
+    withCurrentNames("heartbeatTiming", options, { mayBeWrong: "allowUnsafeTiming" }),
+    [
+      "period",
+      "timeout",
+      "allowUnsafeTiming",
+    ],
+  )
   const least = minTimeout(period, clock, delay)
   wholeTicks("the timeout of heartbeats", timeout, 1)
-  if (timeout < least && !mayBeWrong) throw new TimeoutTooShort({ period, timeout, least })
+  if (timeout < least && !allowUnsafeTiming) throw new TimeoutTooShort({ period, timeout, least })
   return { period, timeout }
 }
 
@@ -204,7 +213,7 @@ export const heartbeatWatcher = (servers: ReadonlyArray<string>, timeout: number
 /**
  * A heartbeat system: a `watcher` that monitors the `servers`.
  *
- * @param definition - the `servers`; the heartbeat `period` and `timeout`; `mayBeWrong`, which permits a timeout that
+ * @param definition - the `servers`; the heartbeat `period` and `timeout`; `allowUnsafeTiming`, which permits a timeout that
  *   is too short; a `network` with bounded delay; the `clock`; and the `faults` (default: none).
  * @throws {@link TimeoutTooShort}; InvalidReplicaSet when a server is listed twice or there are none.
  *
@@ -228,19 +237,21 @@ export const heartbeatWatcher = (servers: ReadonlyArray<string>, timeout: number
 export const heartbeats = <O extends Order>(
   definition: HeartbeatTiming & {
     readonly servers: ReadonlyArray<string>
+    readonly allowUnsafeTiming?: boolean
+    /** @deprecated Use `allowUnsafeTiming`. */
     readonly mayBeWrong?: boolean
     readonly network: Network<O, Ticks>
     readonly clock: HeartbeatClock
     readonly faults?: Faults
   },
 ) => {
-  const { clock, faults = {}, mayBeWrong = false, network, period, servers, timeout } = knownOptions(
+  const { clock, faults = {}, allowUnsafeTiming = false, network, period, servers, timeout } = knownOptions(
     "heartbeats",
-    definition,
-    ["period", "timeout", "servers", "mayBeWrong", "network", "clock", "faults"],
+    withCurrentNames("heartbeats", definition, { mayBeWrong: "allowUnsafeTiming" }),
+    ["period", "timeout", "servers", "allowUnsafeTiming", "network", "clock", "faults"],
   )
   replicaSet(servers, servers)
-  heartbeatTiming({ period, timeout, mayBeWrong }, clock, network.delay)
+  heartbeatTiming({ period, timeout, allowUnsafeTiming }, clock, network.delay)
   return system({
     name: "heartbeats",
     processes: [
@@ -250,6 +261,6 @@ export const heartbeats = <O extends Order>(
     network,
     clock,
     faults,
-    alike: [servers],
+    symmetric: [servers],
   })
 }

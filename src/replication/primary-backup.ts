@@ -122,7 +122,7 @@ export const primaryBackup = <R extends Recording | undefined = undefined>(
   return system({
     name: "primary-backup replication",
     processes: [
-      named("views", viewService({ servers, view, hears: "first", told: clientNames })),
+      named("views", viewService({ servers, view, notifies: "first", subscribers: clientNames })),
       ...servers.map((self) => named(self, primaryBackupServer({ self, views: "views", view, object, maxSessions }))),
       ...clientNames.map((name, index) =>
         named(name, serviceClient({ ...clients[index]!, view, maxSessions, serverFor: ([primary]) => primary }))

@@ -123,6 +123,7 @@
  */
 import type { Recording } from "../history/history.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
@@ -159,7 +160,7 @@ export { LeaseTooLong, longestLease, type RaftTiming } from "./raft-cluster/timi
  * @param definition - the servers' {@link RaftOptions}; the workload of each of the `clients`; `seeking`, with which they
  *   find the leader themselves; the `network`, the `faults` (none by default), a `clock` and a `recording` of the
  *   history; per server, the last term in which it may be a candidate (`terms`, unbounded by default);
- *   `mayBeWrong`, which accepts unsafe timeouts and leases; and `obsolete`, which declares stale responses obsolete, so
+ *   `allowUnsafeTiming`, which accepts unsafe timeouts and leases; and `obsolete`, which declares stale responses obsolete, so
  *   that a search of an unordered network has fewer states (off by default).
  * @throws InvalidReplicaSet if a server is unknown or named twice, or there is none; {@link TimeoutTooShort} if an
  *   election timeout may expire between two heartbeats; {@link LeaseTooLong} if the lease is too long for the clocks'
@@ -188,6 +189,8 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
       readonly terms?: { readonly [server: string]: Budget }
       readonly clients: ReadonlyArray<ServiceRequests>
       readonly seeking?: RaftSeeking
+      readonly allowUnsafeTiming?: boolean
+      /** @deprecated Use `allowUnsafeTiming`. */
       readonly mayBeWrong?: boolean
       readonly obsolete?: boolean
       readonly clock?: HeartbeatClock
@@ -201,7 +204,7 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
     clients,
     clock,
     faults = {},
-    mayBeWrong = false,
+    allowUnsafeTiming = false,
     network,
     obsolete = false,
     recording,
@@ -210,14 +213,25 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
     ...options
   } = knownOptions(
     "raftCluster",
-    definition,
-    [...RAFT_KEYS, "terms", "clients", "seeking", "mayBeWrong", "obsolete", "clock", "network", "faults", "recording"],
-    { ...NESTED_RAFT_KEYS, seeking: ["patience", "numbers", "hints"] },
+    withCurrentNames("raftCluster", definition, { mayBeWrong: "allowUnsafeTiming" }),
+    [
+      ...RAFT_KEYS,
+      "terms",
+      "clients",
+      "seeking",
+      "allowUnsafeTiming",
+      "obsolete",
+      "clock",
+      "network",
+      "faults",
+      "recording",
+    ],
+    { ...NESTED_RAFT_KEYS, seeking: ["retryTimeout", "numbers", "hints", "patience"] },
   )
   const { maxSessions, reads, servers, members = servers, timing = { heartbeat: 1, election: 2 } } = options
   replicaSet(servers, members)
   validateServerNames(servers, Object.keys(terms))
-  if (!mayBeWrong) checkTiming({ ...timing, lease: reads?.lease ?? 0, clock })
+  if (!allowUnsafeTiming) checkTiming({ ...timing, lease: reads?.lease ?? 0, clock })
   const clientNames = names("c", clients.length)
   const sessions = { maxSessions, needsSession: (operation: unknown) => reads?.isRead(operation) !== true }
   const routing = seeking === undefined
@@ -228,7 +242,7 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
   const processes = [
     ...servers.map((self) => {
       const server = raftServer({ ...options, ...routing, self, terms: terms[self] })
-      return named(self, mayBeWrong ? withTimerRules(server, []) : server)
+      return named(self, allowUnsafeTiming ? withTimerRules(server, []) : server)
     }),
     ...clientNames.map((name, index) =>
       named(

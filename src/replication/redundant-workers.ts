@@ -222,6 +222,6 @@ export const redundantWorkers = (definition: {
     ],
     network,
     faults,
-    alike: [names("w", workers)],
+    symmetric: [names("w", workers)],
   })
 }

@@ -20,6 +20,7 @@
  * @module
  */
 import { knownOptions } from "../model/validation/options.ts"
+import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { andThen } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { viewChanges, viewKeeperFields } from "./view-change.ts"
@@ -30,8 +31,8 @@ export * from "./view.ts"
 /**
  * The view service process.
  *
- * @param definition - the `servers` to monitor; the first `view`; `hears`, which sends each view to `"all"` members or
- *   only to the `"first"`, which passes it on together with the state; and `told`, other processes to notify, such as
+ * @param definition - the `servers` to monitor; the first `view`; `notifies`, which sends each view to `"all"` members or
+ *   only to the `"first"`, which passes it on together with the state; and `subscribers`, other processes to notify, such as
  *   clients.
  *
  * @example
@@ -40,43 +41,56 @@ export * from "./view.ts"
  * import { firstView, viewService } from "touchstone/replication"
  *
  * const servers = ["s1", "s2"]
- * const service = viewService({ servers, view: firstView(servers, servers), hears: "all", told: [] })
+ * const service = viewService({ servers, view: firstView(servers, servers), notifies: "all", subscribers: [] })
  * const reaction = react("views", service, service.start.state, { _tag: "Timer", timer: "s1" }, { now: 0 })
  * reaction._tag === "Next" && reaction.state.view // => { number: 2, members: ["s2"], complete: ["s2"] }
  * ```
  *
  * @category Views
  */
-export const viewService = (definition: {
-  readonly servers: ReadonlyArray<string>
-  readonly view: ReplicaView
-  readonly hears: "all" | "first"
-  readonly told: ReadonlyArray<string>
-}) => {
-  const { hears, servers, told, view: first } = knownOptions("viewService", definition, [
-    "servers",
-    "view",
-    "hears",
-    "told",
-  ])
+export const viewService = (
+  definition:
+    & {
+      readonly servers: ReadonlyArray<string>
+      readonly view: ReplicaView
+    }
+    & ({ readonly notifies: "all" | "first" } | {
+      /** @deprecated Use `notifies`. */
+      readonly hears: "all" | "first"
+    })
+    & ({ readonly subscribers: ReadonlyArray<string> } | {
+      /** @deprecated Use `subscribers`. */
+      readonly told: ReadonlyArray<string>
+    }),
+) => {
+  const { notifies, servers, subscribers, view: first } = knownOptions(
+    "viewService",
+    withCurrentNames("viewService", definition, { hears: "notifies", told: "subscribers" }),
+    [
+      "servers",
+      "view",
+      "notifies",
+      "subscribers",
+    ],
+  )
   const service = machine({ durable: viewKeeperFields, messages: ViewMessage, timers: servers })
   const { broadcast, next, process, setTimer } = service
   type State = MachineState<typeof service>
 
   const install = (view: ReplicaView, joined?: string) => {
     const recipients = servers.filter((name) =>
-      hears === "all" || name === view.members[0] || !view.members.includes(name)
+      notifies === "all" || name === view.members[0] || !view.members.includes(name)
     )
     return next(
       { view },
       joined === undefined ? [] : setTimer(joined),
-      broadcast([...recipients, ...told], { _tag: "NewView", view }),
+      broadcast([...recipients, ...subscribers], { _tag: "NewView", view }),
     )
   }
   const { inquire, receive } = viewChanges({
     install,
     // A first member that distributes the view also overwrites the others' state, so their order is free to change.
-    successors: ({ members }) => hears === "first" ? members.slice(1) : members.slice(1, 2),
+    successors: ({ members }) => notifies === "first" ? members.slice(1) : members.slice(1, 2),
   })
 
   const suspect = (name: string) => (state: State) => {

@@ -61,6 +61,7 @@
 import type { Recording } from "../history/history.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import { clock as clockOf } from "../system/environment/clock.ts"
@@ -158,7 +159,7 @@ export const viewstampedReplication = <R extends Recording | undefined = undefin
  * view change after `timeout` ticks of silence. A view change is given at least four message delays to complete.
  *
  * @param definition - as for {@link viewstampedReplication}, with these times and a `clock` instead of the detector,
- *   and a `network` with bounded delay. `mayBeWrong` permits a timeout that is too short.
+ *   and a `network` with bounded delay. `allowUnsafeTiming` permits a timeout that is too short.
  * @throws {@link TimeoutTooShort} when a running primary could be suspected; InvalidReplicaSet as for the other
  *   variant.
  *
@@ -189,30 +190,33 @@ export const viewstampedReplicationByHeartbeats = <R extends Recording | undefin
     & {
       readonly network: Network<"unordered", Ticks>
       readonly clock: HeartbeatClock
+      readonly allowUnsafeTiming?: boolean
+      /** @deprecated Use `allowUnsafeTiming`. */
       readonly mayBeWrong?: boolean
       readonly faults?: Faults
       readonly recording?: R
     },
 ) => {
-  const { clock, faults = {}, mayBeWrong = false, network, period, recording, timeout, ...service } = knownOptions(
-    "viewstampedReplicationByHeartbeats",
-    definition,
-    [
-      "object",
-      "replicas",
-      "clients",
-      "recovery",
-      "maxSessions",
-      "period",
-      "timeout",
-      "network",
-      "clock",
-      "mayBeWrong",
-      "faults",
-      "recording",
-    ],
-  )
-  const timing = heartbeatTiming({ period, timeout, mayBeWrong }, clock, network.delay)
+  const { clock, faults = {}, allowUnsafeTiming = false, network, period, recording, timeout, ...service } =
+    knownOptions(
+      "viewstampedReplicationByHeartbeats",
+      withCurrentNames("viewstampedReplicationByHeartbeats", definition, { mayBeWrong: "allowUnsafeTiming" }),
+      [
+        "object",
+        "replicas",
+        "clients",
+        "recovery",
+        "maxSessions",
+        "period",
+        "timeout",
+        "network",
+        "clock",
+        "allowUnsafeTiming",
+        "faults",
+        "recording",
+      ],
+    )
+  const timing = heartbeatTiming({ period, timeout, allowUnsafeTiming }, clock, network.delay)
   // StartViewChange there and back, DoViewChange, StartView. With less, each view change could time out the previous one.
   const viewChangeTimeout = Math.max(timeout, 4 * clockOf(clock).rate.max * network.delay.max + 1)
   return system({

@@ -31,6 +31,7 @@
  */
 import type { Schema } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
+import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Faults } from "../system/faults/fault.ts"
@@ -47,7 +48,7 @@ const participant = machine({ durable: participantLog, messages: SagaMessage, re
  * A service that takes part in choreographed sagas. If a saga starts with one of its steps, the input `begin({ saga })`
  * starts it. If a saga ends at this service, it replies with the outcome.
  *
- * @param definition - its name `self`; its initial data, `keeps`; and the steps of all `sagas` by name.
+ * @param definition - its name `self`; its `initialData`; and the steps of all `sagas` by name.
  * @throws InvalidSaga when steps do not form a valid saga, or two of its steps have the same name.
  *
  * @example
@@ -57,7 +58,7 @@ const participant = machine({ durable: participantLog, messages: SagaMessage, re
  *
  * const charge = { name: "charge", service: "payment", does: (paid: number) => paid + 1, undoes: (paid: number) => paid - 1 }
  * const take = { name: "take", service: "stock", does: (left: number) => left > 0 ? left - 1 : undefined }
- * const stock = choreographedParticipant({ self: "stock", keeps: 0, sagas: { order1: [charge, take] } })
+ * const stock = choreographedParticipant({ self: "stock", initialData: 0, sagas: { order1: [charge, take] } })
  * const charged = { _tag: "Message", message: { _tag: "StepDone", saga: "order1", step: "charge" } } as const
  * const reaction = react("stock", stock, stock.start.state, charged, { now: 0, from: "payment" })
  * reaction._tag === "Next" && reaction.commands
@@ -66,12 +67,22 @@ const participant = machine({ durable: participantLog, messages: SagaMessage, re
  *
  * @category Sagas
  */
-export const choreographedParticipant = (definition: {
-  readonly self: string
-  readonly keeps: Schema.Json
-  readonly sagas: { readonly [saga: string]: ReadonlyArray<SagaStep> }
-}) => {
-  const { keeps, sagas, self } = knownOptions("choreographedParticipant", definition, ["self", "keeps", "sagas"])
+export const choreographedParticipant = (
+  definition:
+    & {
+      readonly self: string
+      readonly sagas: { readonly [saga: string]: ReadonlyArray<SagaStep> }
+    }
+    & ({ readonly initialData: Schema.Json } | {
+      /** @deprecated Use `initialData`. */
+      readonly keeps: Schema.Json
+    }),
+) => {
+  const { initialData, sagas, self } = knownOptions(
+    "choreographedParticipant",
+    withCurrentNames("choreographedParticipant", definition, { keeps: "initialData" }),
+    ["self", "initialData", "sagas"],
+  )
   ownSteps(self, Object.values(sagas).flatMap(sagaSteps))
   const { input, next, process, reply, send } = participant
   type Log = MachineState<typeof participant>
@@ -114,7 +125,7 @@ export const choreographedParticipant = (definition: {
   const publishAll = Object.entries(sagas).flatMap(([saga, steps]) => steps.map((_, at) => publish(saga, at)))
   const initiated = Object.keys(sagas).filter((saga) => sagas[saga]?.[0]?.service === self)
   return process({
-    initial: { kept: keeps, steps: {} },
+    initial: { kept: initialData, steps: {} },
     /** Publish the status of every logged step again, since a crash may have lost the events. */
     start: (log) => andThen(next(log), ...publishAll),
     ...initiated.length > 0 &&
@@ -179,8 +190,8 @@ export const choreographedSaga = (definition: {
   validateServices(Object.values(sagas).flat(), Object.keys(services))
   return system({
     name: "choreographed saga",
-    processes: Object.entries(services).map(([self, keeps]) =>
-      named(self, choreographedParticipant({ self, keeps, sagas }))
+    processes: Object.entries(services).map(([self, initialData]) =>
+      named(self, choreographedParticipant({ self, initialData, sagas }))
     ),
     network,
     faults,

@@ -8,7 +8,7 @@
  * | state | a call is | next state |
  * |---|---|---|
  * | `closed` | forwarded | `open` after `failures` consecutive failures |
- * | `open` | rejected | `half-open` after the cool-down, `rest` |
+ * | `open` | rejected | `half-open` after the `coolDown` |
  * | `half-open` | forwarded if it is the first: the *probe* | `closed` if the probe succeeds, otherwise `open` |
  *
  * **Guarantees.** No call is forwarded while the breaker is open, and only one at a time while it is half-open.
@@ -42,6 +42,7 @@ import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 import { distinctNames } from "../model/validation/definition.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/environment/clock.ts"
@@ -62,7 +63,9 @@ import { caller, CallMessage, type CallOutcome, type Calls, callTimer, fallibleS
 export interface BreakerThresholds {
   /** The number of consecutive failures that opens it. */
   readonly failures?: number
-  /** The cool-down: the number of ticks for which it stays open. */
+  /** The number of ticks for which it stays open. */
+  readonly coolDown?: number
+  /** @deprecated Use `coolDown`. */
   readonly rest?: number
   /** The number of ticks after which a call without a response has failed. */
   readonly timeout?: number
@@ -106,7 +109,7 @@ export type BreakerState = MachineState<ReturnType<typeof breakerOf>>
  * import { react } from "touchstone"
  * import { circuitBreaker } from "touchstone/service"
  *
- * const breaker = circuitBreaker({ callers: ["order"], service: "payment", failures: 3, rest: 30, timeout: 2 })
+ * const breaker = circuitBreaker({ callers: ["order"], service: "payment", failures: 3, coolDown: 30, timeout: 2 })
  * const call = { _tag: "Message", message: { _tag: "Call", caller: "order", id: 7, request: null } } as const
  * const open = { circuit: "open", failures: 0, underWay: {} } as const
  * const reaction = react("breaker", breaker, open, call, { now: 0, from: "order" })
@@ -122,19 +125,19 @@ export const circuitBreaker = (
     readonly service: string
   },
 ) => {
-  const { callers, failures: threshold = 1, rest = 1, service, timeout = 1 } = knownOptions(
+  const { callers, failures: threshold = 1, coolDown = 1, service, timeout = 1 } = knownOptions(
     "circuitBreaker",
-    definition,
+    withCurrentNames("circuitBreaker", definition, { rest: "coolDown" }),
     [
       "failures",
-      "rest",
+      "coolDown",
       "timeout",
       "callers",
       "service",
     ],
   )
   distinctNames({ named: "callers of a circuit breaker", remedy: "give each a unique name" }, callers)
-  wholeTicks("the rest of a circuit breaker", rest, 1)
+  wholeTicks("the coolDown of a circuit breaker", coolDown, 1)
   wholeTicks("the timeout of a circuit breaker", timeout, 1)
   if (!Number.isSafeInteger(threshold) || threshold < 1) {
     throw new InvalidDefinition({
@@ -154,7 +157,7 @@ export const circuitBreaker = (
 
   const failed = (state: BreakerState) =>
     state.circuit === "half-open" || state.failures + 1 === threshold
-      ? next(transition("open", state), setTimer("rest", rest))
+      ? next(transition("open", state), setTimer("rest", coolDown))
       : next({ ...state, failures: state.failures + 1 })
 
   /**
@@ -232,8 +235,8 @@ export const callsThroughBreaker = (
 ) => {
   const { callers: callerCount, calls, clock, faults = {}, isDue, network, outages, ...thresholds } = knownOptions(
     "callsThroughBreaker",
-    definition,
-    ["calls", "isDue", "failures", "rest", "timeout", "callers", "outages", "network", "clock", "faults"],
+    withCurrentNames("callsThroughBreaker", definition, { rest: "coolDown" }),
+    ["calls", "isDue", "failures", "coolDown", "timeout", "callers", "outages", "network", "clock", "faults"],
   )
   const callers = names("c", callerCount)
   return system({
@@ -246,6 +249,6 @@ export const callsThroughBreaker = (
     network,
     ...(clock !== undefined && { clock }),
     faults,
-    alike: [callers],
+    symmetric: [callers],
   })
 }

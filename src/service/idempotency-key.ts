@@ -45,6 +45,7 @@
 import { Data, Schema } from "effect"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { knownOptions } from "../model/validation/options.ts"
+import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { groupBy } from "../model/validation/runtime-support.ts"
 import { encode } from "../model/values/encoding.ts"
 import { names, range } from "../model/variables/domain.ts"
@@ -119,7 +120,7 @@ const Done = Schema.Struct({
  * an account or appending to a log.
  *
  * @param definition - the `object`, whose state must be JSON; the `life` of a key in ticks after its request completes
- *   (default: forever); the `keyScope` (default: `"client"`); and `atOnce`, which executes a request in the step in
+ *   (default: forever); the `keyScope` (default: `"client"`); and `immediate`, which executes a request in the step in
  *   which it arrives. By default the service claims the key first and works later, so other requests can arrive in
  *   between.
  * @throws InvalidDefinition when the life is not a positive integer, or the scope is unknown.
@@ -145,16 +146,22 @@ export const keyedService = (
   definition: {
     readonly object: SequentialObject<any, any, any>
     readonly life?: number
+    readonly immediate?: boolean
+    /** @deprecated Use `immediate`. */
     readonly atOnce?: boolean
     readonly keyScope?: KeyScope
   },
 ) => {
-  const { atOnce = false, keyScope = "client", life, object } = knownOptions("keyedService", definition, [
-    "object",
-    "life",
-    "atOnce",
-    "keyScope",
-  ])
+  const { immediate = false, keyScope = "client", life, object } = knownOptions(
+    "keyedService",
+    withCurrentNames("keyedService", definition, { atOnce: "immediate" }),
+    [
+      "object",
+      "life",
+      "immediate",
+      "keyScope",
+    ],
+  )
   if (life !== undefined) wholeTicks("the life of a key", life, 1)
   const isScoped = isPerClient(keyScope)
   const service = machine({
@@ -197,7 +204,7 @@ export const keyedService = (
     receive: {
       /**
        * Look the key up in `working` and the unexpired part of `done`, by default per client. If it is new, claim it
-       * and set `work`; with `atOnce`, execute immediately. If it belongs to another request, respond `KeyReused`.
+       * and set `work`; with `immediate`, execute immediately. If it belongs to another request, respond `KeyReused`.
        * Otherwise respond `Completed` with the stored result, or `InProgress`.
        */
       KeyedRequest: (state, { key, request }, context) => {
@@ -207,7 +214,7 @@ export const keyedService = (
         )
         if (known === undefined) {
           const claim = { key, request, client: from }
-          return atOnce
+          return immediate
             ? perform(state, claim, context)
             : next({ ...state, working: [...state.working, claim] }, setTimer("work"))
         }
@@ -385,7 +392,7 @@ export class KeyLifeTooShort extends Data.TaggedError("KeyLifeTooShort")<{
       ? "bound the attempts of the client and the delay of the network"
       : `give a life of ${this.least} or more`
     return `a key that lives for ${this.life} ticks can expire before the last retry, which would take effect ` +
-      `again; ${remedy}, or set mayBeForgotten to accept that`
+      `again; ${remedy}, or set allowEarlyExpiry to accept that`
   }
 }
 
@@ -393,7 +400,7 @@ export class KeyLifeTooShort extends Data.TaggedError("KeyLifeTooShort")<{
  * A system of a `service` with idempotency keys, and clients `c1`, `c2`, … with one request each.
  *
  * @param definition - the `object` that the requests change; the clients' `requests` with their keys; their `attempts`
- *   and `backOff`; the `keyScope` (default: `"client"`); the `life` of a key (default: forever); `mayBeForgotten`,
+ *   and `backOff`; the `keyScope` (default: `"client"`); the `life` of a key (default: forever); `allowEarlyExpiry`,
  *   which permits a life that is too short; the `network`; and optionally a `clock` and `faults`.
  * @throws {@link KeyLifeTooShort}; InvalidBudget; InvalidDefinition when a time is not a positive integer.
  *
@@ -417,6 +424,8 @@ export const idempotencyKey = <N extends AnyNetwork>(
       readonly object: SequentialObject<any, any, any>
       readonly requests: ReadonlyArray<{ readonly key: string; readonly request: Schema.Json }>
       readonly life?: number
+      readonly allowEarlyExpiry?: boolean
+      /** @deprecated Use `allowEarlyExpiry`. */
       readonly mayBeForgotten?: boolean
       readonly keyScope?: KeyScope
       readonly network: N
@@ -429,17 +438,17 @@ export const idempotencyKey = <N extends AnyNetwork>(
     faults = {},
     keyScope = "client",
     life,
-    mayBeForgotten = false,
+    allowEarlyExpiry = false,
     network,
     object,
     requests,
     ...attempts
   } = knownOptions(
     "idempotencyKey",
-    definition,
-    ["attempts", "backOff", "object", "requests", "life", "mayBeForgotten", "keyScope", "network", "clock", "faults"],
+    withCurrentNames("idempotencyKey", definition, { mayBeForgotten: "allowEarlyExpiry" }),
+    ["attempts", "backOff", "object", "requests", "life", "allowEarlyExpiry", "keyScope", "network", "clock", "faults"],
   )
-  if (life !== undefined && !mayBeForgotten) {
+  if (life !== undefined && !allowEarlyExpiry) {
     const least = minKeyLifetime(attempts, clock ?? {}, network.delay)
     if (life < least) throw new KeyLifeTooShort({ life, least })
   }
@@ -455,6 +464,6 @@ export const idempotencyKey = <N extends AnyNetwork>(
     network,
     ...clock !== undefined && { clock },
     faults,
-    alike: [...groupBy(clients, (_, index) => encode(requests[index])).values()],
+    symmetric: [...groupBy(clients, (_, index) => encode(requests[index])).values()],
   })
 }

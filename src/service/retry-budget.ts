@@ -259,7 +259,7 @@ export const retriesInChain = (
     "retriesInChain",
     definition,
     ["calls", "isDue", "attempts", "budget", "callers", "services", "breaker", "outages", "network"],
-    { breaker: ["failures", "rest", "timeout"] },
+    { breaker: ["failures", "coolDown", "timeout", "rest"] },
   )
   const callers = names("c", callerCount)
   const chain = [...names("s", services), ...breaker === undefined ? [] : ["breaker"], "service"]
@@ -276,6 +276,6 @@ export const retriesInChain = (
       named("service", fallibleService({ outages })),
     ],
     network,
-    alike: [callers],
+    symmetric: [callers],
   })
 }

@@ -41,6 +41,7 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
+import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/environment/clock.ts"
 import type { AnyNetwork } from "../system/environment/network.ts"
@@ -170,7 +171,7 @@ const participant = machine({ durable: participantLog, messages: SagaMessage })
  * A service that takes part in orchestrated sagas. It executes and compensates each of its steps at most once, and
  * repeats its response to a duplicate request.
  *
- * @param definition - its name `self`; its initial data, `keeps`; and the `steps` of the sagas, of which it executes
+ * @param definition - its name `self`; its `initialData`; and the `steps` of the sagas, of which it executes
  *   its own.
  * @throws InvalidSaga when two of its steps have the same name.
  *
@@ -180,7 +181,7 @@ const participant = machine({ durable: participantLog, messages: SagaMessage })
  * import { sagaParticipant } from "touchstone/service"
  *
  * const take = { name: "take", service: "stock", does: (left: number) => left - 1, undoes: (left: number) => left + 1 }
- * const stock = sagaParticipant({ self: "stock", keeps: 5, steps: [take] })
+ * const stock = sagaParticipant({ self: "stock", initialData: 5, steps: [take] })
  * const hear = (state: typeof stock.start.state, _tag: "DoStep" | "UndoStep") => {
  *   const message = { _tag, saga: "order1", step: "take" }
  *   const reaction = react("stock", stock, state, { _tag: "Message", message }, { now: 0, from: "order1" })
@@ -196,14 +197,25 @@ const participant = machine({ durable: participantLog, messages: SagaMessage })
  *
  * @category Sagas
  */
-export const sagaParticipant = (definition: {
-  readonly self: string
-  readonly keeps: Schema.Json
-  readonly steps: ReadonlyArray<SagaStep>
-}) => {
-  const { keeps, self, steps } = knownOptions("sagaParticipant", definition, ["self", "keeps", "steps"], {
-    steps: STEP_KEYS,
-  })
+export const sagaParticipant = (
+  definition:
+    & {
+      readonly self: string
+      readonly steps: ReadonlyArray<SagaStep>
+    }
+    & ({ readonly initialData: Schema.Json } | {
+      /** @deprecated Use `initialData`. */
+      readonly keeps: Schema.Json
+    }),
+) => {
+  const { initialData, self, steps } = knownOptions(
+    "sagaParticipant",
+    withCurrentNames("sagaParticipant", definition, { keeps: "initialData" }),
+    ["self", "initialData", "steps"],
+    {
+      steps: STEP_KEYS,
+    },
+  )
   const own = ownSteps(self, steps)
   const { next, process, send } = participant
   const answering = (change: typeof doStep, otherwise: "StepRefused" | "StepUndone") =>
@@ -219,7 +231,7 @@ export const sagaParticipant = (definition: {
     return next(after, send(from, { _tag: isDone ? "StepDone" : otherwise, saga, step: name }))
   }
   return process({
-    initial: { kept: keeps, steps: {} },
+    initial: { kept: initialData, steps: {} },
     receive: {
       /**
        * Unless the step is logged, execute it, and log its effect and status atomically. Respond `StepDone` if it is
@@ -284,7 +296,9 @@ export const saga = (definition: {
       ...Object.entries(sagas).map(([saga, steps]) =>
         named(saga, sagaOrchestrator({ saga, steps, ...deadline !== undefined && { deadline } }))
       ),
-      ...Object.entries(services).map(([self, keeps]) => named(self, sagaParticipant({ self, keeps, steps: all }))),
+      ...Object.entries(services).map(([self, initialData]) =>
+        named(self, sagaParticipant({ self, initialData, steps: all }))
+      ),
     ],
     network,
     ...(clock !== undefined && { clock }),

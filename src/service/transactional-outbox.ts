@@ -202,7 +202,7 @@ export const transactionalOutbox = <N extends AnyNetwork>(definition: {
     name: "transactional outbox",
     processes: [
       named("service", outboxService({ self: "service", consumer: "consumer", orders, eventOf })),
-      named("consumer", keyedService({ object, atOnce: true, keyScope: "global" })),
+      named("consumer", keyedService({ object, immediate: true, keyScope: "global" })),
     ],
     network,
     ...(clock !== undefined && { clock }),

@@ -23,6 +23,7 @@ import { type Ghosts, ghostsOf, type ProcessGhost } from "./process/ghost.ts"
 import { type AnyProcess, type Event, type MessageContext, type Reaction } from "./process/process.ts"
 import { checkState, rejectClockRead } from "./process/reaction-validation.ts"
 import { react } from "./process/reaction.ts"
+import { withoutAlike } from "./symmetric-alias.ts"
 
 /**
  * A process and its name in a system. Created by {@link named}.
@@ -93,6 +94,8 @@ export interface SystemDefinition<
    * Sets of interchangeable processes. With `symmetry: true`, a check explores states that differ only by a permutation
    * of them once, and verifies that the processes are in fact symmetric.
    */
+  readonly symmetric?: ReadonlyArray<ReadonlyArray<string>>
+  /** @deprecated Use `symmetric`. */
   readonly alike?: ReadonlyArray<ReadonlyArray<string>>
   /** Warnings to print in every report on the system, for example about unsafe parameters; none by default. */
   readonly remarks?: ReadonlyArray<string>
@@ -214,8 +217,8 @@ const probe = (plan: Planned, name: string, process: AnyProcess): void => {
  * @throws {@link DuplicateProcess}, UnknownProcess, {@link NotTotal}, {@link InvalidReaction}, InvalidBudget or
  *   InvalidDefinition if the definition is invalid.
  */
-export const blueprint = (definition: SystemDefinition<Processes>): Blueprint => {
-  withKnownKeys("the definition of a system", definition, [
+export const blueprint = (given: SystemDefinition<Processes>): Blueprint => {
+  const definition = withKnownKeys("the definition of a system", withoutAlike(given), [
     "name",
     "processes",
     "network",
@@ -224,7 +227,7 @@ export const blueprint = (definition: SystemDefinition<Processes>): Blueprint =>
     "recording",
     "detector",
     "ghosts",
-    "alike",
+    "symmetric",
     "remarks",
     "obligations",
   ])

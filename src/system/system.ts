@@ -94,6 +94,7 @@ import type {
   TimerOf,
   UnforcedOf,
 } from "./process/process.ts"
+import { withAlike } from "./symmetric-alias.ts"
 
 type ProcessNames<L extends Processes> = L[number]["name"]
 
@@ -400,7 +401,7 @@ export const system = <
     }
   }
   return {
-    definition,
+    definition: withAlike(definition),
     ...compiled.language,
     model: (properties = {}, constraint) => modelOf(properties, constraint, false),
   }

@@ -94,7 +94,7 @@ describe("a runtime without Map.groupBy, such as Node 20", () => {
     expect(without(() => new CompiledModel(lamp))).toMatchObject(rejection)
     const idle = processOf({ initial: {} })
     const processes = [named("a", idle), named("b", idle)] as const
-    const define = () => system({ name: "pair", processes, alike: [["a", "b"]], network: unordered() }).model({})
+    const define = () => system({ name: "pair", processes, symmetric: [["a", "b"]], network: unordered() }).model({})
     expect(without(define)).toMatchObject(rejection)
   })
 })

@@ -34,6 +34,7 @@ const onlyValidates = (node: ts.Node): boolean =>
 const isExcluded = (node: ts.Node): boolean =>
   ts.isTypeNode(node) || ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || onlyValidates(node) ||
   ts.isInterfaceDeclaration(node) || ts.isTypeAliasDeclaration(node) || calledName(node) === "knownOptions" ||
+  calledName(node) === "withCurrentNames" ||
   ts.isGetAccessor(node) && node.name.getText() === "message" ||
   ts.isCallExpression(node) && node.expression.getText().startsWith("Schema.")
 

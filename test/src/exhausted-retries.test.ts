@@ -15,7 +15,7 @@ import type { AnyProcess } from "../../src/system/process/process.ts"
 
 const quorums = majority(["s1"])
 const roles = { leaders: ["l1"], acceptors: ["a1"], participants: ["p1"] }
-const lease = { duration: 3, renewDeadline: 1, retryPeriod: 1, timeout: 3, judgedBy: "change" } as const
+const lease = { duration: 3, renewDeadline: 1, retryPeriod: 1, timeout: 3, expiryBy: "change" } as const
 const uncertain = { vote: "yes", decision: "none", decisionRequests: 2 }
 const decided = [{ decision: "committed" }, { decision: "aborted" }, { decisionRequests: 1 }]
 

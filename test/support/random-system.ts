@@ -138,12 +138,12 @@ const faulty = fc.oneof(
       total: few,
       each: fc.oneof(fc.nat(2), fc.constant("unbounded" as const)),
       of: fc.constantFrom<ReadonlyArray<Name>>(["p"], ["q"], ["p", "q"], ["q", "r"]),
-      atOnce: fc.option(fc.nat(2), { nil: undefined, freq: 2 }),
+      maxConcurrent: fc.option(fc.nat(2), { nil: undefined, freq: 2 }),
       groups: fc.array(
         fc.record({
           of: fc.uniqueArray(fc.constantFrom(...NAMES), { minLength: 1 }),
-          atOnce: fc.nat(1),
-        }).map((group) => ({ ...group, total: group.of.length === 2 ? group.atOnce + 1 : undefined })),
+          maxConcurrent: fc.nat(1),
+        }).map((group) => ({ ...group, total: group.of.length === 2 ? group.maxConcurrent + 1 : undefined })),
         { maxLength: 2 },
       ),
     }),
@@ -235,7 +235,7 @@ const crashes = fc.tuple(anything, fc.constantFrom("kept" as const, "lost" as co
   network: { ...description.network, loss: 0, duplication: 0, partitions: 0, links: 0, disconnects: 0 },
   faults: {
     crashStop: 0,
-    crashRecovery: { total: 1, each: 1, of: ["p"], atOnce: undefined, groups: [] },
+    crashRecovery: { total: 1, each: 1, of: ["p"], maxConcurrent: undefined, groups: [] },
     replacement: 0,
     pause: 0,
   },
@@ -467,16 +467,19 @@ export const systemOf = (description: SystemDescription) => {
     if (typeof fault !== "object") return [kind, fault] as const
     const present = (all: ReadonlyArray<Name>) => all.filter((name) => names.includes(name))
     const of = present(fault.of)
-    const atMost = (atOnce: number, all: ReadonlyArray<Name>) =>
-      Math.min(atOnce, all.filter((name) => of.includes(name)).length)
+    const atMost = (maxConcurrent: number, all: ReadonlyArray<Name>) =>
+      Math.min(maxConcurrent, all.filter((name) => of.includes(name)).length)
     const groups = fault.groups.map((group) => ({
       of: present(group.of),
-      atOnce: atMost(group.atOnce, group.of),
+      maxConcurrent: atMost(group.maxConcurrent, group.of),
       ...(group.total !== undefined && { total: group.total }),
     }))
     const bounded = { total: fault.total, each: fault.each, of, groups }
     if (of.length === 0) return [kind, 0] as const
-    return [kind, fault.atOnce === undefined ? bounded : { ...bounded, atOnce: atMost(fault.atOnce, of) }] as const
+    return [
+      kind,
+      fault.maxConcurrent === undefined ? bounded : { ...bounded, maxConcurrent: atMost(fault.maxConcurrent, of) },
+    ] as const
   })
   const buildDetector = (): Detector | undefined => {
     if (description.detector === null || clock !== null || !names.includes("q")) return undefined

@@ -225,8 +225,8 @@ export const simulator = (
   /** For each fault: the groups of processes, and how many of each may be affected simultaneously. */
   const bounds = Object.entries(faults).flatMap(([fault, given]) => {
     if (typeof given !== "object") return []
-    const { atOnce = names.length, groups = [], of = names } = given
-    return [{ of, atOnce, total: undefined }, ...groups].map((group) => ({ total: undefined, ...group, fault }))
+    const { maxConcurrent = names.length, groups = [], of = names } = given
+    return [{ of, maxConcurrent, total: undefined }, ...groups].map((group) => ({ total: undefined, ...group, fault }))
   })
   /** The key in `left` of a group's fault budget. */
   const counterOf = ({ fault, of }: (typeof bounds)[number]) => `${fault} of ${of.join(", ")}`
@@ -234,7 +234,7 @@ export const simulator = (
     bounds.every((bound) => {
       if (bound.fault !== fault || !bound.of.includes(name)) return true
       const affected = names.filter((other) => bound.of.includes(other) && s.status[other] === FAULT_STATUS[fault])
-      return affected.length < bound.atOnce && s.left[counterOf(bound)] !== 0
+      return affected.length < bound.maxConcurrent && s.left[counterOf(bound)] !== 0
     })
   const isLeft = (s: Core, fault: string, name?: string) =>
     s.left[fault] !== 0 && (name === undefined || (s.leftOf[fault]?.[name] !== 0 && hasRoom(s, fault, name)))

@@ -13,10 +13,12 @@ export const exploreFlags = (target: Argument.Argument<string>) => ({
     Flag.withDescription("sets a constant, such as rms=6; repeatable"),
     Flag.withDefault({}),
   ),
-  way: Flag.String("way").pipe(
+  path: Flag.String("path").pipe(
     Flag.withDescription("starts at the end of a path copied with \"Share this path\" on the page"),
     Flag.withDefault(""),
   ),
+  /** The deprecated name of `--path`. */
+  way: Flag.String("way").pipe(Flag.withHidden, Flag.withDefault("")),
   watch: toggle("watch", "reloads the model when your file or its imports change, and replays the current path"),
   open: Flag.Boolean("open").pipe(
     Flag.withDescription("opens the page in your browser when run in a terminal; --no-open only prints the URL"),

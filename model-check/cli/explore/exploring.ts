@@ -80,7 +80,11 @@ class ExploredModel {
 }
 
 /** Serves the explorer until the process is stopped. */
-export const explore = Effect.fnUntraced(function*({ open, port, set, target, watch, way }: ExploreFlags) {
+export const explore = Effect.fnUntraced(function*({ open, path, port, set, target, watch, way }: ExploreFlags) {
+  const start = path || way
+  if (way !== "" && way !== start) {
+    return yield* new UsageError("--path and its deprecated name --way have different values; remove --way")
+  }
   let [startedAt, model] = [Date.now(), new ExploredModel({ target, set })]
   const loaded = yield* Effect.promise(() => model.loaded)
   const { begins = { way: [] }, name = target } = loaded
@@ -93,7 +97,7 @@ export const explore = Effect.fnUntraced(function*({ open, port, set, target, wa
         name,
         port,
         browserScript(),
-        way === "" ? begins : { way: parsePath(way) },
+        start === "" ? begins : { way: parsePath(start) },
         (question) => model.request(question),
       ),
     catch: (error) =>

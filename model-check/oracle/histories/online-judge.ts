@@ -13,6 +13,7 @@ import { Data } from "effect"
 import { operationSchemasOf, unknownOperation } from "../../../src/history/operation-schemas.ts"
 import type { Answer } from "../../../src/history/sequential-object.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
+import { withCurrentNames } from "../../../src/model/validation/renamed-options.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { show } from "../../../src/model/values/show.ts"
 import type { JudgedObject } from "./consistency.ts"
@@ -361,17 +362,22 @@ export class OnlineJudge<Operation, Result> {
   #verdict: OnlineVerdict<Operation, Result> = { verdict: "consistent" }
 
   /**
-   * @param options - `ways`: the maximum number of candidate linearizations to keep; 100,000 by default.
+   * @param options - `maxCandidates`: the maximum number of candidate linearizations to keep; 100,000 by default.
    *
    * @throws InvalidDefinition for a timed object, such as a lease.
    */
-  constructor(object: JudgedObject<Operation, Result>, { ways = 100_000 }: { readonly ways?: number } = {}) {
+  constructor(object: JudgedObject<Operation, Result>, options: {
+    readonly maxCandidates?: number
+    /** @deprecated Use `maxCandidates`. */
+    readonly ways?: number
+  } = {}) {
+    const { maxCandidates = 100_000 } = withCurrentNames("OnlineJudge", options, { ways: "maxCandidates" })
     if ("step" in object && object.timed !== undefined) {
       const reason = "a timed object cannot be checked online; record the history, and pass it to `judge`"
       throw new InvalidDefinition({ reason })
     }
     this.#object = object
-    this.#maxConfigurations = ways
+    this.#maxConfigurations = maxCandidates
   }
 
   /**
@@ -380,7 +386,7 @@ export class OnlineJudge<Operation, Result> {
    * @returns the verdict so far.
    * @throws {@link InvalidHistory} as {@link HistoryRecorder} does.
    * @throws {@link AnswerTooLate} if a result that determines an operation's effect, such as the token of a
-   *   `fencedLock`, arrives after more than `ways` candidates had to be kept for it.
+   *   `fencedLock`, arrives after more than `maxCandidates` candidates had to be kept for it.
    */
   record(event: HistoryEvent<Operation, Result>): OnlineVerdict<Operation, Result> {
     const { process } = event

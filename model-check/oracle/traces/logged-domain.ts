@@ -32,7 +32,7 @@ const cacheOf = (domain: Domain): DomainCache => {
   if (known !== undefined) return known
   const all = Array.isArray(domain)
     ? domain
-    : Result.getOrUndefined(values(domain as Schema.Schema<unknown>, { most: MAX_ENUMERATED }))
+    : Result.getOrUndefined(values(domain as Schema.Schema<unknown>, { maxSize: MAX_ENUMERATED }))
   const found = { values: all, possible: new Set() }
   domains.set(domain, found)
   return found

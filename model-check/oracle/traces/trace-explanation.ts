@@ -73,7 +73,7 @@ export const explainTrace = (
       ...(verdict.notAlike !== undefined
         ? [`Symmetry reduction is off for these names, which slows the search: ${verdict.notAlike}.`]
         : alike.length + symmetric.length === 0
-        ? ["If some names are interchangeable, declare them with `symmetric` in a model, or with `alike` in a system."]
+        ? ["If some names are interchangeable, declare them with `symmetric` in the model or system."]
         : []),
     ].join("\n")
   }

@@ -51,7 +51,9 @@ const partsOf = (declared: Declared, key: string): ReadonlyArray<Declared> => {
 const isFinite = (declared: Declared): boolean => {
   if (Array.isArray(declared)) return declared.length <= MAX_VALUES
   const schema = SchemaAST.isAST(declared) ? Schema.make<Schema.Schema<unknown>>(declared) : declared
-  if (Schema.isSchema(schema)) return Result.isSuccess(values(schema as Schema.Schema<unknown>, { most: MAX_VALUES }))
+  if (Schema.isSchema(schema)) {
+    return Result.isSuccess(values(schema as Schema.Schema<unknown>, { maxSize: MAX_VALUES }))
+  }
   const { items } = (declared ?? {}) as { readonly items?: Variable }
   return items !== undefined && isFinite(items)
 }

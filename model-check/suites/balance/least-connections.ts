@@ -72,7 +72,7 @@ export const leastConnectionsSuite: Suite = suite({
     holds(
       "fair-dice-1-1-1",
       { weights: [1, 1, 1], inFlight: 1 },
-      claiming({ fairDice: true }, { nobodyStarves: noBackendStarves }),
+      claiming({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
       4,
       7,
       2,

@@ -67,7 +67,7 @@ export const powerOfTwoChoicesSuite: Suite = suite({
     holds(
       "fair-dice-3",
       { backends: 3, inFlight: 1 },
-      claiming({ fairDice: true }, { nobodyStarves: noBackendStarves }),
+      claiming({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
       4,
       13,
       2,

@@ -49,7 +49,7 @@ export const uniformRandomSuite: Suite = suite({
     holds(
       "fair-dice",
       { backends: 3 },
-      claiming({ ...livenessScenario, fairDice: true }, { nobodyStarves: noBackendStarves }),
+      claiming({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
       4,
       7,
       2,

@@ -54,7 +54,7 @@ export const weightedRandomSuite: Suite = suite({
     holds(
       "fair-dice-2-1-0",
       { weights: [2, 1, 0] },
-      claiming({ ...livenessScenario, fairDice: true }, { nobodyStarves: noBackendStarves }),
+      claiming({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
       3,
       5,
       2,

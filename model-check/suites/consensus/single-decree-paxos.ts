@@ -89,7 +89,7 @@ const definitionOf = (
     rounds: proposer === 1 || retrying === "all" ? 1 + retries : 1,
   })),
   quorums: quorums(names("a", acceptors)),
-  ...!negativeAnswers && { negativeAnswers },
+  ...!negativeAnswers && { sendsNacks: false },
   network: (order === "fifo" ? fifo : unordered)({ loss: losses, duplication: duplication ? "unbounded" : 0 }),
   faults,
 })
@@ -462,7 +462,7 @@ export const singleDecreePaxosSuite: Suite = suite({
     }),
     // An acceptor rejects a ballot without sending a nack.
     broken("sabotage-silent-refusal", withNacks, "allIsAnswered", 8, {
-      believes: (definition) => ({ ...definition, negativeAnswers: false }),
+      believes: (definition) => ({ ...definition, sendsNacks: false }),
     }),
     // A proposer that receives a nack starts its next ballot below the nack's ballot.
     broken("sabotage-deaf-proposer", { ...withNacks, retries: 1, retrying: "all" }, "beginsAbove", 5, {

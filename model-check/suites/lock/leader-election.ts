@@ -12,7 +12,7 @@ import {
   mutualExclusion,
 } from "../../../spec/lock/index.ts"
 import { type Clock, type Faults, type Model, names, unordered } from "../../../src/index.ts"
-import { leaderElection, type LeaderLease, minDuration } from "../../../src/lock/index.ts"
+import { type ElectionLease, leaderElection, minDuration } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
@@ -37,7 +37,7 @@ type Constants = ConstantsOf<typeof constants>
 interface Scenario extends Timing {
   readonly clock?: Clock
   readonly faults?: Faults
-  readonly judgedBy?: LeaderLease["judgedBy"]
+  readonly expiryBy?: ElectionLease["expiryBy"]
   readonly missing?: number
   readonly renewDeadline?: number
   readonly retryPeriod?: number
@@ -46,10 +46,10 @@ interface Scenario extends Timing {
 /** A message takes at most one tick. The lease has the minimum safe length, less `missing`. */
 const elections = (
   { candidates, updates }: Constants,
-  { clock = {}, faults = {}, judgedBy = "change", missing = 0, renewDeadline = 2, retryPeriod = 1 }: Scenario,
+  { clock = {}, faults = {}, expiryBy = "change", missing = 0, renewDeadline = 2, retryPeriod = 1 }: Scenario,
 ) => {
   const network = unordered({ delay: { min: 0, max: 1 } })
-  const deadline = { renewDeadline, retryPeriod, judgedBy }
+  const deadline = { renewDeadline, retryPeriod, expiryBy }
   const duration = minDuration(deadline, clock, network.delay) - missing
   return leaderElection({
     candidates,
@@ -106,7 +106,7 @@ const storeCrashes = (horizon: number): Scenario => ({
 })
 
 /** With synchronised clocks, expiry by timestamp is safe. */
-const stampWithoutSkew = claiming({ clock: { horizon: 6 }, judgedBy: "stamp", ...SHORT }, allProperties())
+const stampWithoutSkew = claiming({ clock: { horizon: 6 }, expiryBy: "stamp", ...SHORT }, allProperties())
 
 /**
  * The leader crashes permanently, and another candidate is eventually elected. Conflicting updates do not count towards
@@ -158,7 +158,7 @@ export const leaderElectionSuite: Suite = suite({
     {
       ...violating("stamp-with-skew-2", base, "exclusive", 16, {
         clock: { horizon: 3, skew: 1 },
-        judgedBy: "stamp",
+        expiryBy: "stamp",
         missing: 4,
         ...SHORT,
       }),
@@ -197,7 +197,7 @@ export const leaderElectionSuite: Suite = suite({
     violating("paused-2", base, "exclusive", 21, { faults: { pause: { total: 1, of: ["c1"] } } }),
     // An update waits while the store is down, so its timestamp is stale. Other candidates see the lease as expired as
     // soon as it starts.
-    violating("stamp-store-crashes-2", base, "exclusive", 17, { ...storeCrashes(6), judgedBy: "stamp" }),
+    violating("stamp-store-crashes-2", base, "exclusive", 17, { ...storeCrashes(6), expiryBy: "stamp" }),
     // A leader does not step down.
     broken("sabotage-never-steps-down", base, "exclusive", 24, "c", {
       timers: { deadline: (_, state) => next(state) },

@@ -132,7 +132,7 @@ const services = (constants: Constants, scenario: Scenario) => {
     network: fifo({ delay }),
     period,
     timeout: minTimeout(period, clock, delay) - missing,
-    mayBeWrong: missing > 0,
+    allowUnsafeTiming: missing > 0,
   })
   return system({ ...definition, ghosts })
 }

@@ -37,7 +37,7 @@ const systemOf = (
     servers: names("s", servers),
     period,
     timeout: minTimeout(period, clock, delay) - missing,
-    mayBeWrong: missing > 0,
+    allowUnsafeTiming: missing > 0,
     network: unordered({ delay }),
     clock,
     faults,

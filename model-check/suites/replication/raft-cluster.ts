@@ -358,7 +358,7 @@ export const raftClusterSuite: Suite = suite({
       "client-waits",
       { ...base, terms: [1], requests: 3 },
       claiming(
-        { ...duplicating, isWatched: true, clock: {}, seeking: { numbers: 2, patience: 3 } },
+        { ...duplicating, isWatched: true, clock: {}, seeking: { numbers: 2, retryTimeout: 3 } },
         linearizability,
         leaderDiscovery,
         patience,

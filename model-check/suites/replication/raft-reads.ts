@@ -106,7 +106,7 @@ const clusters = (
     ...basicRaft,
     ...options,
     faults,
-    mayBeWrong: true,
+    allowUnsafeTiming: true,
     ...clock !== undefined && { clock },
     network,
     recording: askedAndReplied,

@@ -46,7 +46,7 @@ const ends: PropertySet = (system, constants) => ({
 const { broken, claiming, violating } = configurationRows(shop, [safety, ends], {})
 
 /** Services crash and recover without bound, one at a time. */
-const crashes: Scenario = { faults: { crashRecovery: { total: "unbounded", atOnce: 1 } } }
+const crashes: Scenario = { faults: { crashRecovery: { total: "unbounded", maxConcurrent: 1 } } }
 
 /** The suite `service/choreographed-saga`. */
 export const choreographedSagaSuite: Suite = suite({

@@ -67,7 +67,7 @@ const keyed = (constants: Constants, scenario: Scenario) => {
     ...forgotten && {
       clock: forgotten.clock,
       life: minKeyLifetime(retries, forgotten.clock, forgotten.delay) - forgotten.missing,
-      mayBeForgotten: forgotten.missing > 0,
+      allowEarlyExpiry: forgotten.missing > 0,
     },
   })
 }

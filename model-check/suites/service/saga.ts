@@ -65,7 +65,7 @@ const { broken, claiming, violating } = configurationRows(shop, [safety, ends], 
 const lossy: Scenario = { network: unordered({ duplication: "unbounded", loss: "unbounded" }) }
 
 /** Processes crash and recover without bound, one at a time. */
-const crashes: Scenario = { faults: { crashRecovery: { total: "unbounded", atOnce: 1 } } }
+const crashes: Scenario = { faults: { crashRecovery: { total: "unbounded", maxConcurrent: 1 } } }
 
 /** The suite `service/saga`. */
 export const sagaSuite: Suite = suite({

@@ -13,7 +13,7 @@ import { Gates } from "./gates.ts"
 import { HistoryFile } from "./history-file.ts"
 
 const settings = JSON.parse(process.argv[2] as string) as ClientSettings
-const { answersWithin, client, due, hasWords, owned, plainAnswers, servers, turns } = settings
+const { operationTimeout, client, due, hasWords, owned, plainAnswers, servers, turns } = settings
 const name = `client ${client}`
 
 const notify = (message: ClientMessage, onSent = () => {}): void => void process.send?.(message, onSent)
@@ -95,7 +95,7 @@ const takeTurns = async (take: (client: Client) => unknown): Promise<void> => {
   setInterval(() => {
     if (gates.isClosed) idleTicks = 0
     else if (++idleTicks > 10) end({ _tag: "Stuck", turn, operation: open })
-  }, answersWithin / 10)
+  }, operationTimeout / 10)
   /** How many turns in a row have failed. */
   let failed = 0
   for (; turn < turns; turn++) {

@@ -79,7 +79,7 @@ export const startClient = Effect.fnUntraced(function*(
   settings: ClientSettings,
   reached: (fault: number) => void,
 ): Effect.fn.Return<ClientProcess, never, Scope.Scope> {
-  const { answersWithin, client, file } = settings
+  const { operationTimeout, client, file } = settings
   const ready = yield* Deferred.make<void, ClientRefused | ClientFailed>()
   const ended = yield* Deferred.make<string | undefined, ClientRefused | ClientFailed>()
   const fail = (error: ClientRefused | ClientFailed) => {
@@ -94,7 +94,7 @@ export const startClient = Effect.fnUntraced(function*(
     else if (message._tag === "Threw") fail(new ClientFailed({ client, ...message }))
     else if (message.operation !== undefined) Deferred.doneUnsafe(ended, Effect.succeed(message.operation))
     else {
-      const reason = `it made no call for ${answersWithin} ms; if it needs longer, raise answersWithin`
+      const reason = `it made no call for ${operationTimeout} ms; if it needs longer, raise operationTimeout`
       fail(new ClientFailed({ client, turn: message.turn, reason }))
     }
   }

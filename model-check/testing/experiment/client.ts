@@ -63,7 +63,7 @@ export interface ClientSettings {
   /** The file into which all clients record. */
   readonly history: string
   /** In milliseconds. */
-  readonly answersWithin: number
+  readonly operationTimeout: number
   /** Whether results must have a `_tag`, because the object declares its vocabulary. */
   readonly hasWords: boolean
   /** The bare acknowledgement of each operation that has one. */

@@ -12,6 +12,7 @@ import { fileURLToPath, pathToFileURL } from "node:url"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { userLocationOf } from "../../../src/model/user-code.ts"
 import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { withCurrentNames } from "../../../src/model/validation/renamed-options.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { isJudgedObject, type JudgedObject } from "../../oracle/histories/consistency.ts"
 import { vocabularyOf } from "../vocabulary.ts"
@@ -61,6 +62,8 @@ export interface ExperimentOptions<Operation = any, Result = any> {
    * The timeout per operation in milliseconds; 5,000 by default. On a timeout the client is killed, and the operation
    * counts as `unanswered`.
    */
+  readonly operationTimeout?: number
+  /** @deprecated Use `operationTimeout`. */
   readonly answersWithin?: number
   /** The time limit for all clients in seconds; 600 by default. Exceeding it fails the experiment. */
   readonly maxSeconds?: number
@@ -68,7 +71,7 @@ export interface ExperimentOptions<Operation = any, Result = any> {
   readonly signal?: AbortSignal
 }
 
-const OPTIONS = ["object", "clients", "servers", "seed", "faults", "answersWithin", "maxSeconds", "signal"] as const
+const OPTIONS = ["object", "clients", "servers", "seed", "faults", "operationTimeout", "maxSeconds", "signal"] as const
 
 /** @throws InvalidDefinition */
 const validateInteger = (what: string, number: number, min: number): number => {
@@ -130,7 +133,7 @@ const runExperiment = Effect.fnUntraced(function*<Operation, Result>(
   options: ExperimentOptions<Operation, Result>,
   caller: string | undefined,
 ) {
-  const { answersWithin = 5_000, clients, faults = [], maxSeconds = 600, object, seed = 0, servers = {} } = options
+  const { operationTimeout = 5_000, clients, faults = [], maxSeconds = 600, object, seed = 0, servers = {} } = options
   const { count = 3, file, turns = 20 } = clients
   const { owned, plainAnswers, steps } = vocabularyOf(object)
   const plan = planOf(faults, seed, { clients: count, turns, steps, servers: Object.values(servers) })
@@ -152,7 +155,7 @@ const runExperiment = Effect.fnUntraced(function*<Operation, Result>(
       hasWords: steps.length > 0,
       owned,
       plainAnswers,
-      answersWithin,
+      operationTimeout,
       client,
       due: plan.flatMap((fault) => fault.due !== undefined && (fault.client ?? client) === client ? [fault.due] : []),
       file: url,
@@ -206,11 +209,12 @@ const runExperiment = Effect.fnUntraced(function*<Operation, Result>(
 export const experiment = async <Operation, Result>(
   options: ExperimentOptions<Operation, Result>,
 ): Promise<Run<Operation, Result>> => {
+  const settings = withCurrentNames("an experiment", options, { answersWithin: "operationTimeout" })
   // Strip the line and column.
   const caller = userLocationOf(new Error())?.replace(/:\d+:\d+$/, "")
-  const { answersWithin = 1, clients, maxSeconds = 1, object, seed = 0, signal } = withKnownKeys(
+  const { operationTimeout = 1, clients, maxSeconds = 1, object, seed = 0, signal } = withKnownKeys(
     "an experiment",
-    options,
+    settings,
     OPTIONS,
   )
   const { count = 1, turns = 1 } = withKnownKeys("the clients of an experiment", clients, ["file", "count", "turns"])
@@ -219,9 +223,9 @@ export const experiment = async <Operation, Result>(
   }
   validateInteger("the number of clients", count, 1)
   validateInteger("the number of turns", turns, 1)
-  validateInteger("answersWithin", answersWithin, 1)
+  validateInteger("operationTimeout", operationTimeout, 1)
   validateInteger("maxSeconds", maxSeconds, 1)
   validateInteger("the seed", seed, Number.MIN_SAFE_INTEGER)
-  validatePlatform(options)
-  return Effect.runPromise(Effect.scoped(runExperiment(options, caller)), signal && { signal })
+  validatePlatform(settings)
+  return Effect.runPromise(Effect.scoped(runExperiment(settings, caller)), signal && { signal })
 }

@@ -20,7 +20,7 @@ export interface Run<Operation = unknown, Result = unknown> {
   readonly object: JudgedObject<Operation, Result>
   /** The operations in invocation order. Times are milliseconds since the first invocation. */
   readonly operations: ReadonlyArray<RecordedOperation<Operation, Result>>
-  /** The number of operations that exceeded `answersWithin`. */
+  /** The number of operations that exceeded `operationTimeout`. */
   readonly unanswered: number
   /** The highest latency of a completed operation in milliseconds; 0 if none completed. */
   readonly slowest: number

@@ -24,12 +24,12 @@ export const withVotes = (votes: ReadonlyArray<SlotVote>, more: ReadonlyArray<Sl
 /**
  * The acceptor role of a server.
  *
- * @param negativeAnswers - whether it sends a nack to a leader whose ballot is too low.
+ * @param sendsNacks - whether it sends a nack to a leader whose ballot is too low.
  * @param batchBytes - the size limit of the votes in one message.
  */
-export const acceptor = (negativeAnswers: boolean, batchBytes: number): MachineRole<typeof server> => {
+export const acceptor = (sendsNacks: boolean, batchBytes: number): MachineRole<typeof server> => {
   const nack = (state: State, from: string) =>
-    negativeAnswers ? next(state, send(from, { _tag: "Preempted", ballot: state.promised })) : ignore
+    sendsNacks ? next(state, send(from, { _tag: "Preempted", ballot: state.promised })) : ignore
 
   return {
     receive: {

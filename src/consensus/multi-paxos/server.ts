@@ -6,6 +6,7 @@
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
 import { knownOptions } from "../../model/validation/options.ts"
+import { withCurrentNames } from "../../model/validation/renamed-options.ts"
 import { show } from "../../model/values/show.ts"
 import { roles } from "../../system/composition/role.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
@@ -22,7 +23,7 @@ import { server } from "./state.ts"
  * runtime should fire it only after a period of silence. Leaders and candidates also use the timer `heartbeat`.
  *
  * @param definition - `self`: its name; `quorums`, whose members are all the servers; `object`: the replicated state
- *   machine; `rounds`: the maximum number of candidacies (default: unbounded); `negativeAnswers`: whether it rejects a
+ *   machine; `rounds`: the maximum number of candidacies (default: unbounded); `sendsNacks`: whether it rejects a
  *   low ballot with a nack that carries its promise (default: true); `acknowledgedHeartbeats`: whether it retransmits
  *   only what a peer reports missing (default: true if `rounds` is unbounded; it multiplies the states of a bounded
  *   model); `batchBytes`: the size limit of a promise and of such a retransmission (default: 256 KiB).
@@ -45,21 +46,23 @@ export const multiPaxosServer = (definition: {
   readonly quorums: QuorumSystem
   readonly object: SequentialObject<any, any, any>
   readonly rounds?: Budget
+  readonly sendsNacks?: boolean
+  /** @deprecated Use `sendsNacks`. */
   readonly negativeAnswers?: boolean
   readonly acknowledgedHeartbeats?: boolean
   readonly batchBytes?: number
 }) => {
-  const { batchBytes = 2 ** 18, negativeAnswers = true, object, quorums, rounds = "unbounded", self } = knownOptions(
+  const { batchBytes = 2 ** 18, sendsNacks = true, object, quorums, rounds = "unbounded", self } = knownOptions(
     "multiPaxosServer",
-    definition,
-    ["self", "quorums", "object", "rounds", "negativeAnswers", "acknowledgedHeartbeats", "batchBytes"],
+    withCurrentNames("multiPaxosServer", definition, { negativeAnswers: "sendsNacks" }),
+    ["self", "quorums", "object", "rounds", "sendsNacks", "acknowledgedHeartbeats", "batchBytes"],
   )
   if (!(batchBytes > 0)) {
     throw new InvalidDefinition({ reason: `batchBytes is ${show(batchBytes)}; give a positive number` })
   }
   const { acknowledgedHeartbeats = rounds === "unbounded" } = definition
   // Without nacks, a timeout is the only sign that a ballot is too low.
-  const keepsBallot = acknowledgedHeartbeats && negativeAnswers
+  const keepsBallot = acknowledgedHeartbeats && sendsNacks
   const peers = quorums.members.filter((name) => name !== self)
   const maxRounds = atMost("rounds", rounds)
   const process = server.process({
@@ -75,7 +78,7 @@ export const multiPaxosServer = (definition: {
     ...roles(
       leader({ self, quorums, object, rounds: maxRounds, keepsBallot }),
       heartbeats({ peers, acknowledgedHeartbeats, batchBytes }),
-      acceptor(negativeAnswers, batchBytes),
+      acceptor(sendsNacks, batchBytes),
       replica(object),
     ),
     exhausted: ({ begun, role }) => role._tag === "Follower" && begun > 0 && begun === maxRounds,

@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
+import { withCurrentNames } from "../../model/validation/renamed-options.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { ignore } from "../../system/process/process.ts"
@@ -17,7 +18,7 @@ import { LeaderElectionMessage } from "./message.ts"
  *
  * @category Leader election
  */
-export interface LeaderLease {
+export interface ElectionLease {
   /** How long the record must be unchanged before another candidate may lead. */
   readonly duration: number
   /** How long a leader tries to renew its lease before it steps down, starting after one `retryPeriod`. */
@@ -30,7 +31,16 @@ export interface LeaderLease {
    * How other candidates detect expiry: they have seen no `change` for the duration on their own clocks, or the
    * leader's time `stamp` is older than the duration.
    */
-  readonly judgedBy: "change" | "stamp"
+  readonly expiryBy: "change" | "stamp"
+}
+
+/**
+ * @deprecated Use {@link ElectionLease}.
+ * @category Leader election
+ */
+export interface LeaderLease extends Omit<ElectionLease, "expiryBy"> {
+  /** @deprecated Use `expiryBy`. */
+  readonly judgedBy: ElectionLease["expiryBy"]
 }
 
 /**
@@ -47,7 +57,7 @@ export interface LeaderLease {
  * import { react } from "touchstone"
  * import { leaderElectionCandidate } from "touchstone/lock"
  *
- * const lease = { duration: 3, renewDeadline: 1, retryPeriod: 1, timeout: 3, judgedBy: "change" } as const
+ * const lease = { duration: 3, renewDeadline: 1, retryPeriod: 1, timeout: 3, expiryBy: "change" } as const
  * const candidate = leaderElectionCandidate("c1", "store", lease)
  * const record = { _tag: "Message", message: { _tag: "Record", leader: null, version: 0, stamp: 0 } } as const
  * const reaction = react("c1", candidate, candidate.start.state, record, { now: 0, from: "store" })
@@ -58,13 +68,13 @@ export interface LeaderLease {
 export const leaderElectionCandidate = (
   self: string,
   store: string,
-  options: LeaderLease,
+  options: ElectionLease | LeaderLease,
   updates: Budget = "unbounded",
 ) => {
-  const { duration, judgedBy, renewDeadline, retryPeriod, timeout } = knownOptions(
+  const { duration, expiryBy, renewDeadline, retryPeriod, timeout } = knownOptions(
     "leaderElectionCandidate",
-    options,
-    ["duration", "renewDeadline", "retryPeriod", "timeout", "judgedBy"],
+    withCurrentNames("leaderElectionCandidate", options, { judgedBy: "expiryBy" }),
+    ["duration", "renewDeadline", "retryPeriod", "timeout", "expiryBy"],
   )
   wholeTicks("the duration of a lease", duration, 1)
   wholeTicks("the renewDeadline of a lease", renewDeadline, 1)
@@ -103,7 +113,7 @@ export const leaderElectionCandidate = (
       /**
        * Ignore an older version; for a newer one, clear `isOver` and set `over` to `duration`. If the record has no
        * leader, names this candidate or has expired, send `Update` for this version, with a timeout. Otherwise poll
-       * again after `retryPeriod`. Expiry is `isOver`, or the age of `stamp`, according to `judgedBy`.
+       * again after `retryPeriod`. Expiry is `isOver`, or the age of `stamp`, according to `expiryBy`.
        */
       Record: (state, { leader, stamp, version }, context) => {
         // A stale response: the candidate has already seen a newer version.
@@ -111,8 +121,8 @@ export const leaderElectionCandidate = (
         const isNew = version !== state.version
         const seen: State = { ...state, version, isOver: state.isOver && !isNew }
         // The clock is read only if timestamps are compared.
-        const now = judgedBy === "stamp" ? context.now : 0
-        const isOver = judgedBy === "stamp" ? now >= stamp + duration : seen.isOver
+        const now = expiryBy === "stamp" ? context.now : 0
+        const isOver = expiryBy === "stamp" ? now >= stamp + duration : seen.isOver
         const restartExpiry = isNew ? [setTimer("over", duration)] : []
         return (leader === null || leader === self || isOver) && mayUpdate(seen)
           ? next(

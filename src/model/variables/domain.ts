@@ -7,6 +7,7 @@ import { Result, Schema, SchemaAST } from "effect"
 import { DomainNotEnumerable, InvalidDefinition, UnencodableValue } from "../errors.ts"
 import { distinctNames } from "../validation/definition.ts"
 import { foreignSchemaError, rejectForeignSchema } from "../validation/foreign-schema.ts"
+import { withCurrentNames } from "../validation/renamed-options.ts"
 import { encode } from "../values/encoding.ts"
 import { factoryOf } from "../values/instance.ts"
 import { show } from "../values/show.ts"
@@ -21,13 +22,16 @@ const DEFAULT_MAX_SIZE = 65_536
  */
 export interface DomainLimit {
   /** The maximum number of values; 65,536 by default. A larger domain slows down everything that iterates over it. */
+  readonly maxSize?: number
+  /** @deprecated Use `maxSize`. */
   readonly most?: number
 }
 
-const limitOf = ({ most = DEFAULT_MAX_SIZE }: DomainLimit): number => {
-  if (Number.isSafeInteger(most) && most >= 0) return most
+const limitOf = (limit: DomainLimit): number => {
+  const { maxSize = DEFAULT_MAX_SIZE } = withCurrentNames("a domain", limit, { most: "maxSize" })
+  if (Number.isSafeInteger(maxSize) && maxSize >= 0) return maxSize
   throw new InvalidDefinition({
-    reason: `the size limit of a domain (most) is ${show(most)}; expected a non-negative integer`,
+    reason: `the size limit of a domain (maxSize) is ${show(maxSize)}; expected a non-negative integer`,
   })
 }
 
@@ -64,7 +68,7 @@ const bounds = (checks: ReadonlyArray<Check>): { minimum: number; maximum: numbe
 /** An error message if a domain exceeds the size limit. */
 const tooLarge = (size: number, maxSize: number): string | undefined =>
   size > maxSize
-    ? `it has ${size} values, more than the limit of ${maxSize}; raise the limit with { most: ${size} }`
+    ? `it has ${size} values, more than the limit of ${maxSize}; raise the limit with { maxSize: ${size} }`
     : undefined
 
 const product = <A>(
@@ -226,7 +230,7 @@ const candidates = (ast: SchemaAST.AST, maxSize: number, unfolded = 0): Readonly
  * @param schema - the domain.
  * @param limit - the size limit.
  * @returns the values, or a failure that says why the domain is infinite or too large.
- * @throws {@link InvalidDefinition} if `most` is not a non-negative integer.
+ * @throws {@link InvalidDefinition} if `maxSize` is not a non-negative integer.
  *
  * @example
  * ```ts
@@ -306,7 +310,7 @@ export const enumerate = (
  * import { range } from "touchstone"
  *
  * range(1, 3) // => [1, 2, 3]
- * range(1, 100_000, { most: 100_000 }).length // => 100000
+ * range(1, 100_000, { maxSize: 100_000 }).length // => 100000
  * ```
  *
  * @category Domains

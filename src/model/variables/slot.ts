@@ -136,7 +136,7 @@ const listSlots = ({ items, most }: ListOf<any>, path: Slot["path"], name: strin
     }
     rejectForeignSchema(items, `the list ${name}`)
   }
-  const length = finiteDomain(range(0, most, { most: most + 1 }))
+  const length = finiteDomain(range(0, most, { maxSize: most + 1 }))
   const item = indexDomain(domain(items, name))
   return [
     {

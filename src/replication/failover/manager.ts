@@ -4,6 +4,7 @@
  * @module
  */
 import { knownOptions } from "../../model/validation/options.ts"
+import { withCurrentNames } from "../../model/validation/renamed-options.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { viewChanges, viewKeeperFields } from "../view-change.ts"
@@ -17,7 +18,7 @@ const manager = machine({ durable: viewKeeperFields, messages: FailoverMessage }
  * The configuration manager, which owns the current view. It monitors no server: the servers monitor each other and ask
  * to be promoted. It grants the first request in a view, and rejects those from earlier views.
  *
- * @param definition - the `servers`; the first `view`; `told`, other processes to notify of each view, such as clients;
+ * @param definition - the `servers`; the first `view`; `subscribers`, other processes to notify of each view, such as clients;
  *   and the `safeguards` to turn off.
  *
  * @example
@@ -26,7 +27,7 @@ const manager = machine({ durable: viewKeeperFields, messages: FailoverMessage }
  * import { failoverManager, firstView } from "touchstone/replication"
  *
  * const servers = ["s1", "s2"]
- * const manager = failoverManager({ servers, view: firstView(servers, servers), told: [] })
+ * const manager = failoverManager({ servers, view: firstView(servers, servers), subscribers: [] })
  * const lead = { _tag: "Message", message: { _tag: "Lead", view: 1, without: "s1" } } as const
  * const reaction = react("manager", manager, manager.start.state, lead, { now: 0, from: "s2" })
  * reaction._tag === "Next" && reaction.state.view // => { number: 2, members: ["s2"], complete: ["s2"] }
@@ -34,16 +35,22 @@ const manager = machine({ durable: viewKeeperFields, messages: FailoverMessage }
  *
  * @category Failover
  */
-export const failoverManager = (definition: {
-  readonly servers: ReadonlyArray<string>
-  readonly view: ReplicaView
-  readonly told: ReadonlyArray<string>
-  readonly safeguards?: Partial<Safeguards>
-}) => {
-  const { safeguards = {}, servers, told, view: first } = knownOptions(
+export const failoverManager = (
+  definition:
+    & {
+      readonly servers: ReadonlyArray<string>
+      readonly view: ReplicaView
+      readonly safeguards?: Partial<Safeguards>
+    }
+    & ({ readonly subscribers: ReadonlyArray<string> } | {
+      /** @deprecated Use `subscribers`. */
+      readonly told: ReadonlyArray<string>
+    }),
+) => {
+  const { safeguards = {}, servers, subscribers, view: first } = knownOptions(
     "failoverManager",
-    definition,
-    ["servers", "view", "told", "safeguards"],
+    withCurrentNames("failoverManager", definition, { told: "subscribers" }),
+    ["servers", "view", "subscribers", "safeguards"],
     { safeguards: SAFEGUARD_KEYS },
   )
   const { comparesViews, handsOver, leadsWithState, tellsRefused } = { ...ALL_SAFEGUARDS, ...safeguards }
@@ -58,7 +65,7 @@ export const failoverManager = (definition: {
     const [primary] = view.members
     const mustWatch = (name: string) => primary !== previous && name !== previous && name !== joined
     const recipients = servers.filter((name) => name === primary || !view.members.includes(name) || mustWatch(name))
-    return next({ view }, broadcast([...recipients, ...told], { _tag: "NewView", view }))
+    return next({ view }, broadcast([...recipients, ...subscribers], { _tag: "NewView", view }))
   }
 
   /** The next view, with `leading` as its primary and excluding `without`. */

@@ -6,6 +6,7 @@
  */
 import { Schema, Struct } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
+import { withCurrentNames } from "../../model/validation/renamed-options.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost } from "../../system/faults/budget.ts"
 import { survivingDataLoss } from "../../system/process/data-loss.ts"
@@ -23,6 +24,8 @@ import { NotLeader } from "./message.ts"
  */
 export interface RaftSeeking {
   /** The ticks without a response after which the client tries the next server. Default: 1. */
+  readonly retryTimeout?: number
+  /** @deprecated Use `retryTimeout`. */
   readonly patience?: number
   /** How many sequence numbers one forced write reserves. A crash skips the unused ones. Default: 1,000. */
   readonly numbers?: number
@@ -58,7 +61,7 @@ const client = machine({
  * @param definition - the `servers`; the workload ({@link ServiceRequests}), whose `requests` bounds the sequence numbers
  *   of all incarnations together; the options of {@link RaftSeeking}; the servers' `maxSessions`
  *   ({@link SessionLimit}); and `needsSession`, which is false for reads that bypass the log.
- * @throws InvalidBudget; InvalidDefinition if `patience` or `numbers` is not a positive integer.
+ * @throws InvalidBudget; InvalidDefinition if `retryTimeout` or `numbers` is not a positive integer.
  * @category Raft
  *
  * @example
@@ -86,15 +89,15 @@ export const raftClient = (
     needsSession = () => true,
     numbers = 1_000,
     operations,
-    patience = 1,
+    retryTimeout = 1,
     requests,
     servers,
   } = knownOptions(
     "raftClient",
-    definition,
-    ["operations", "requests", "patience", "numbers", "hints", "maxSessions", "servers", "needsSession"],
+    withCurrentNames("raftClient", definition, { patience: "retryTimeout" }),
+    ["operations", "requests", "retryTimeout", "numbers", "hints", "maxSessions", "servers", "needsSession"],
   )
-  wholeTicks("the patience of a client", patience, 1)
+  wholeTicks("the retryTimeout of a client", retryTimeout, 1)
   wholeTicks("the numbers that a client reserves", numbers, 1)
   const expires = maxSessions !== undefined
   const session = clientSession({ maxOperations: atMost("requests", requests), block: numbers, expires, needsSession })
@@ -106,7 +109,7 @@ export const raftClient = (
 
   const withoutHint = (state: State): State => Struct.omit(state, ["isRedirected", "redirectedBy"])
 
-  const transmit = (state: State) => next(withoutHint(state), request(state), setTimer("retry", patience))
+  const transmit = (state: State) => next(withoutHint(state), request(state), setTimer("retry", retryTimeout))
 
   const perform = (step: SessionStep<State> | undefined) => {
     if (step === undefined) return ignore
@@ -150,7 +153,7 @@ export const raftClient = (
         // Hints may be stale, and two servers may name each other. So the client follows one hint per timeout.
         if (state.isRedirected) return ignore
         const redirected: State = { ...state, server: leader, isRedirected: true, redirectedBy: from }
-        return next(redirected, request(redirected), setTimer("retry", patience))
+        return next(redirected, request(redirected), setTimer("retry", retryTimeout))
       },
     },
     timers: {

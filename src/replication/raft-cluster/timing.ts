@@ -40,7 +40,7 @@ export class LeaseTooLong extends Data.TaggedError("LeaseTooLong")<{
 }> {
   override get message(): string {
     return `a lease of ${this.lease} ticks may outlast an election timeout of ${this.election}, and allow stale reads; ` +
-      `give a lease of at most ${this.longest}, or set mayBeWrong to accept that`
+      `give a lease of at most ${this.longest}, or set allowUnsafeTiming to accept that`
   }
 }
 

@@ -13,30 +13,30 @@ import { haveSymmetricLinks } from "../environment/breakable.ts"
 import { groupBudgets } from "../faults/fault-group.ts"
 
 /**
- * The symmetric sets that a definition declares under `alike`, split so that the same faults apply to all members of a
+ * The symmetric sets that a definition declares under `symmetric`, split so that the same faults apply to all members of a
  * set, and to their links.
  *
  * @throws {@link InvalidDefinition} unless they are arrays of distinct process names.
  */
 export const symmetricSetsOf = (
-  { definition: { alike = [], name, network }, faults, names }: Blueprint,
+  { definition: { symmetric = [], name, network }, faults, names }: Blueprint,
 ): ReadonlyArray<ReadonlyArray<string>> => {
-  const listed = alike.flatMap((list) =>
-    validateDistinctNames(`the symmetric processes (alike) of the system ${name}`, list)
+  const listed = symmetric.flatMap((list) =>
+    validateDistinctNames(`the symmetric processes of the system ${name}`, list)
   )
   const duplicate = listed.find((process, index) => listed.indexOf(process) !== index)
   const unknown = listed.find((process) => !names.includes(process))
   if (duplicate !== undefined || unknown !== undefined) {
     const reason = unknown === undefined
-      ? `alike lists ${duplicate} twice`
-      : `alike lists the unknown process ${unknown}`
+      ? `symmetric lists ${duplicate} twice`
+      : `symmetric lists the unknown process ${unknown}`
     throw new InvalidDefinition({ reason: `in the system ${name}, ${reason}` })
   }
   const faultSignature = (process: string) =>
     encode(faults.map(({ groups, of }) => [of, ...groups.map((group) => group.of)].map((all) => all.includes(process))))
   const byLinks = (list: ReadonlyArray<string>) =>
     groupBy(list, (process) => list.find((first) => haveSymmetricLinks(network, names, first, process)))
-  return alike.flatMap((list) => [...groupBy(list, faultSignature).values()]).flatMap((
+  return symmetric.flatMap((list) => [...groupBy(list, faultSignature).values()]).flatMap((
     list,
   ) => [...byLinks(list).values()])
     .filter(({ length }) => length > 1)

@@ -20,10 +20,25 @@
 import { Schema } from "effect"
 import { InvalidDefinition, UnknownProcess } from "../../model/errors.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
+import { withCurrentNames } from "../../model/validation/renamed-options.ts"
 import { type Budget, budget } from "./budget.ts"
 
 /**
  * Limits a fault within a group of processes: how many may be affected concurrently, and how often in total.
+ *
+ * @category Faults
+ */
+export interface FailureDomain {
+  /** The processes in the group. */
+  readonly of: ReadonlyArray<string>
+  /** The maximum number of them that are affected concurrently. */
+  readonly maxConcurrent: number
+  /** The maximum number of occurrences in the group; unbounded by default. */
+  readonly total?: Budget
+}
+
+/**
+ * A {@link FailureDomain} as {@link plan} returns it, with the limit under its former name. Budgets accept both forms.
  *
  * @category Faults
  */
@@ -50,9 +65,11 @@ export interface FaultBudget {
    * The maximum number of processes that are concurrently stopped (`crashStop`), down (`crashRecovery`), wiped
    * (`replacement`) or paused (`pause`); unlimited by default. Each fault counts only the processes that it has hit.
    */
+  readonly maxConcurrent?: number
+  /** @deprecated Use `maxConcurrent`. */
   readonly atOnce?: number
   /** Limits for failure domains, such as a rack or a power supply. A process may be in several groups. */
-  readonly groups?: ReadonlyArray<FaultGroup>
+  readonly groups?: ReadonlyArray<FailureDomain | FaultGroup>
 }
 
 /**
@@ -100,21 +117,33 @@ export type BudgetName =
   | "wrongSuspicions"
 
 /**
- * A process fault with its defaults filled in. Its `atOnce` is an extra group of all the processes that it may hit.
+ * A process fault with its defaults filled in. Its `maxConcurrent` is an extra group of all its processes.
  *
  * @category Faults
  */
-export interface PlannedFault extends Required<Omit<FaultBudget, "atOnce">> {
+export interface PlannedFault extends Required<Pick<FaultBudget, "total" | "each" | "of">> {
   readonly kind: Fault
+  /** The limits within groups of processes. */
+  readonly groups: ReadonlyArray<FaultGroup>
 }
 
-/** Rejects an `atOnce` that exceeds the size of its group: a limit that cannot be reached is probably a mistake. */
+const RENAMES = { atOnce: "maxConcurrent" } as const
+
+const planGroup = (kind: Fault, domain: FailureDomain | FaultGroup): FaultGroup => {
+  const owner = `a group of ${kind}`
+  const group = withKnownKeys(owner, withCurrentNames(owner, domain, RENAMES), ["of", "maxConcurrent", "total"])
+  budget(`${kind} of a group`, group.total ?? "unbounded")
+  const { maxConcurrent, of, ...rest } = group
+  return { of, atOnce: maxConcurrent, ...rest }
+}
+
+/** Rejects a limit that exceeds the size of its group: a limit that cannot be reached is probably a mistake. */
 const validateGroupLimit = (kind: Fault, of: ReadonlyArray<string>, group: FaultGroup): void => {
-  budget(`atOnce of ${kind}`, group.atOnce)
+  budget(`maxConcurrent of ${kind}`, group.atOnce)
   const affected = group.of.filter((name) => of.includes(name))
   if (group.atOnce <= affected.length) return
   throw new InvalidDefinition({
-    reason: `atOnce is ${group.atOnce}, but ${kind} applies only to: ${
+    reason: `maxConcurrent is ${group.atOnce}, but ${kind} applies only to: ${
       affected.join(", ") || "none"
     }; use at most ${affected.length}`,
   })
@@ -125,7 +154,7 @@ const validateGroupLimit = (kind: Fault, of: ReadonlyArray<string>, group: Fault
  *
  * @throws {@link InvalidBudget} for an invalid budget.
  * @throws {@link UnknownProcess} if a fault or a group names an unknown process.
- * @throws {@link InvalidDefinition} for an unknown key, or an `atOnce` that exceeds the number of affected processes.
+ * @throws {@link InvalidDefinition} for an unknown key, or a limit that exceeds the number of affected processes.
  *
  * @example
  * ```ts
@@ -133,7 +162,8 @@ const validateGroupLimit = (kind: Fault, of: ReadonlyArray<string>, group: Fault
  *
  * plan({ crashStop: 1 }, ["a", "b"])
  * // => [{ kind: "crashStop", total: 1, each: "unbounded", of: ["a", "b"], groups: [] }]
- * plan({ pause: { total: "unbounded", atOnce: 1 } }, ["a", "b"])[0]?.groups // => [{ of: ["a", "b"], atOnce: 1 }]
+ * plan({ pause: { total: "unbounded", maxConcurrent: 1 } }, ["a", "b"])[0]?.groups
+ * // => [{ of: ["a", "b"], atOnce: 1 }]
  * ```
  *
  * @category Faults
@@ -143,22 +173,19 @@ export const plan = (faults: Faults, processes: ReadonlyArray<string>): Readonly
   return FAULTS.flatMap((kind) => {
     const given = faults[kind] ?? 0
     const definition: FaultBudget = typeof given === "object" ? given : { total: given }
-    const { atOnce, each = "unbounded", groups = [], of = processes, total } = withKnownKeys(
+    const { each = "unbounded", groups: domains = [], maxConcurrent, of = processes, total } = withKnownKeys(
       `the budget for ${kind}`,
-      definition,
-      ["total", "each", "of", "atOnce", "groups"],
+      withCurrentNames(`the budget for ${kind}`, definition, RENAMES),
+      ["total", "each", "of", "maxConcurrent", "groups"],
     )
-    for (const group of groups) {
-      withKnownKeys(`a group of ${kind}`, group, ["of", "atOnce", "total"])
-      budget(`${kind} of a group`, group.total ?? "unbounded")
-    }
+    const groups = domains.map((domain) => planGroup(kind, domain))
     const unknownName = [...of, ...groups.flatMap(({ of }) => of)].find((name) => !processes.includes(name))
     if (unknownName !== undefined) {
       throw new UnknownProcess({ from: "the faults of the system", to: unknownName, sent: undefined, known: processes })
     }
     budget(kind, total)
     budget(`${kind} of each process`, each)
-    const all = [...(atOnce === undefined ? [] : [{ of, atOnce }]), ...groups]
+    const all = [...(maxConcurrent === undefined ? [] : [{ of, atOnce: maxConcurrent }]), ...groups]
     for (const group of all) validateGroupLimit(kind, of, group)
     return total === 0 || each === 0 ? [] : [{ kind, total, each, of, groups: all }]
   })

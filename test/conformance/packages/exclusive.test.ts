@@ -18,7 +18,7 @@ const settings = async (client: string, starts: ReadonlyArray<() => Promise<Serv
   return {
     clients: { file: `./clients/${client}.ts`, count: 4, turns: 20 },
     servers: Object.fromEntries(servers.map((server, index) => [`server${index}`, server])),
-    answersWithin: 60_000,
+    operationTimeout: 60_000,
   }
 }
 

@@ -16,7 +16,7 @@ const failover = async (story: "cut off" | "replicated") => {
     clients: { file: "./failover.ts", count: 2, turns: 1 },
     servers: { primary, sentinel },
     faults: [kill(primary, { client: 0, turn: 0, after: "Lock" })],
-    answersWithin: 60_000,
+    operationTimeout: 60_000,
   })
 }
 

@@ -17,7 +17,7 @@ const verdictsOn = async (
   await client.set("story", JSON.stringify(story))
   client.destroy()
   const lock: JudgedObject<any, any> = leased(mutex(), { milliseconds: story.milliseconds })
-  const run = await experiment({ object: lock, clients, servers: { redis }, faults, answersWithin: 60_000 })
+  const run = await experiment({ object: lock, clients, servers: { redis }, faults, operationTimeout: 60_000 })
   expect(run.missed).toEqual([])
   const { add = [], lock: locking = [] } = Object.groupBy(
     run.operations,

@@ -317,7 +317,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       clock: { rate: { min: 1, max: 2 } },
       ...leasing,
       reads: { isRead, lease: 1 },
-      mistake: { reads: { isRead, lease: 2 }, mayBeWrong: true },
+      mistake: { reads: { isRead, lease: 2 }, allowUnsafeTiming: true },
     }),
     script: async (run) => {
       await run.advanceClock("s3", ELECTION)
@@ -333,7 +333,11 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   },
   // No clock drifts, but the lease is longer than the election timeout.
   "replication/raft-reads/sabotage-lease-rounded-up": {
-    ...store(["s1", "s2"], { clock: {}, ...leasing, mistake: { reads: { isRead, lease: 4 }, mayBeWrong: true } }),
+    ...store(["s1", "s2"], {
+      clock: {},
+      ...leasing,
+      mistake: { reads: { isRead, lease: 4 }, allowUnsafeTiming: true },
+    }),
     script: async (run) => {
       await run.advanceClock("s3", ELECTION)
       await elect(run, "s1", 1)

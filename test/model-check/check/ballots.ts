@@ -19,7 +19,7 @@ export const ballots = (count: number, isObsolete?: (promised: number, ballot: n
   const sent = ["a", "b"].flatMap((to) => range(1, count).map((n) => send(to, Ballot.make({ n }))))
   const proposer = process({ initial: { promised: 0 }, start: (state) => next(state, sent) })
   const processes = [named("a", acceptor), named("b", acceptor), named("p", proposer)]
-  const language = system({ name: "ballots", processes, network: unordered(), alike: [["a", "b"]] })
+  const language = system({ name: "ballots", processes, network: unordered(), symmetric: [["a", "b"]] })
   const safe = language.always(({ state: { a, b, p } }) => p.promised <= a.promised && p.promised <= b.promised)
   return { ...language, safe, live: language.eventually(() => true) }
 }

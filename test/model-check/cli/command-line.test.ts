@@ -43,6 +43,14 @@ describe("touchstone", () => {
     expect((await run("--completions", "bash")).stdout).toContain("'tla/two-phase' 'two-phase'")
   })
 
+  it("hides the deprecated --way of explore, and rejects it beside a different --path", async () => {
+    expect((await run("explore", "--help")).stdout.match(/--(path|way)\b/g)).toEqual(["--path"])
+    expect(await run("explore", "tla/consensus/3-values", "--path", "a", "--way", "b")).toMatchObject({
+      status: 2,
+      stderr: "touchstone: --path and its deprecated name --way have different values; remove --way\n",
+    })
+  })
+
   it("has no interactive wizard", async () => {
     expect(await run("--wizard")).toEqual({
       status: 2,

@@ -48,7 +48,7 @@ describe("the page of the explorer", () => {
         const path = "#/deliver(coordinator~p1:Prepare)/p1.vote(true)/stop(coordinator)"
         expect(await page.value("location.hash")).toBe(path)
         // The text for sharing omits the URL's secret.
-        expect(await page.value(`document.querySelector("#share").textContent`)).toBe(`--way '${path}'`)
+        expect(await page.value(`document.querySelector("#share").textContent`)).toBe(`--path '${path}'`)
         await page.press("ArrowLeft")
         await page.until(steps(2))
         await page.press("ArrowRight")

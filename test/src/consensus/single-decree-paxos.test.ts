@@ -142,10 +142,10 @@ describe("single-decree Paxos", () => {
     },
   )
 
-  it("sends no nacks without negativeAnswers", () => {
-    const responses = (negativeAnswers: boolean) => {
+  it("sends no nacks without sendsNacks", () => {
+    const responses = (sendsNacks: boolean) => {
       const run = new HandDriven({
-        processes: [named("a1", paxosAcceptor({ negativeAnswers })), named("p2", proposer(1, majority(["a1"])))],
+        processes: [named("a1", paxosAcceptor({ sendsNacks })), named("p2", proposer(1, majority(["a1"])))],
       })
       run.settle()
       for (const message of [{ _tag: "Prepare", ballot: 0 }, { _tag: "Accept", ballot: 0, value: "v1" }] as const) {

@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import { type Clock, InvalidBudget, InvalidDefinition, unordered } from "../../../src/index.ts"
 import {
+  type ElectionLease,
   leaderElection,
   leaderElectionCandidate,
-  type LeaderLease,
   minDuration,
   NoTimeToRenew,
   NoTimeToStepDown,
@@ -13,7 +13,7 @@ import {
 import { slow } from "../../support/slow.ts"
 import { HandDriven } from "../hand-driven.ts"
 
-const lease = { duration: 5, renewDeadline: 2, retryPeriod: 1, timeout: 3, judgedBy: "change" } as const
+const lease = { duration: 5, renewDeadline: 2, retryPeriod: 1, timeout: 3, expiryBy: "change" } as const
 const network = unordered({ delay: { min: 0, max: 1 } })
 
 const start = (updates = 9) =>
@@ -79,7 +79,7 @@ describe("leader election by lease", () => {
   })
 
   it("sets its retry, expiry and deadline timers to the configured durations", () => {
-    const times = { duration: 9, renewDeadline: 2, retryPeriod: 3, timeout: 5, judgedBy: "change" } as const
+    const times = { duration: 9, renewDeadline: 2, retryPeriod: 3, timeout: 5, expiryBy: "change" } as const
     const run = new HandDriven(
       leaderElection({ candidates: 2, lease: times, updates: 9, network, clock: {} }).definition,
     )
@@ -102,9 +102,9 @@ describe("leader election by lease", () => {
   })
 
   it("allows for clock drift up to the horizon if timestamps are compared", () => {
-    const least = (judgedBy: LeaderLease["judgedBy"]) =>
+    const least = (expiryBy: ElectionLease["expiryBy"]) =>
       minDuration(
-        { renewDeadline: 1, retryPeriod: 1, judgedBy },
+        { renewDeadline: 1, retryPeriod: 1, expiryBy },
         { horizon: 7, rate: { min: 1, max: 2 } },
         network.delay,
       )
@@ -112,7 +112,7 @@ describe("leader election by lease", () => {
   })
 
   it("has no safe duration if timestamps of drifting clocks are compared without a horizon", () => {
-    const stamped = { renewDeadline: 10_000, retryPeriod: 2000, judgedBy: "stamp" } as const
+    const stamped = { renewDeadline: 10_000, retryPeriod: 2000, expiryBy: "stamp" } as const
     const clock = { rate: { min: 999, max: 1000 } }
     expect(minDuration(stamped, clock, network.delay)).toBe(Infinity)
     expect(minDuration(stamped, {}, network.delay)).toBe(12_003)
@@ -120,17 +120,17 @@ describe("leader election by lease", () => {
 
   it("defaults retryPeriod to renewDeadline when computing the minimum duration", () => {
     const least = (retryPeriod?: number) =>
-      minDuration({ renewDeadline: 5, judgedBy: "change", ...retryPeriod && { retryPeriod } }, {}, network.delay)
+      minDuration({ renewDeadline: 5, expiryBy: "change", ...retryPeriod && { retryPeriod } }, {}, network.delay)
     expect([least(), least(5), least(2)]).toEqual([12, 12, 9])
   })
 
-  const make = (times: Partial<LeaderLease>, more: { mayOverlap?: boolean; strict?: boolean; clock?: Clock } = {}) =>
+  const make = (times: Partial<ElectionLease>, more: { mayOverlap?: boolean; strict?: boolean; clock?: Clock } = {}) =>
     leaderElection({ candidates: 2, lease: { ...lease, ...times }, updates: 1, network, clock: {}, ...more })
 
   slow(
     "warns if the duration omits retryPeriod or renewDeadline is too short, and rejects both if strict",
     () => {
-      const remarks = (times: Partial<LeaderLease>) => {
+      const remarks = (times: Partial<ElectionLease>) => {
         const system = make(times)
         return Effect.runSync(check(system.model())).remarks ?? []
       }

@@ -75,7 +75,7 @@ describe("the minimum lease in continuous time", () => {
   it("lets a leader step down before a follower takes over", () => {
     const [delay, retryPeriod] = [{ min: 0, max: 40 }, 200]
     const tooShort = cases.filter(({ late, max, min, term }) => {
-      const lease = { renewDeadline: term, retryPeriod, judgedBy: "change" } as const
+      const lease = { renewDeadline: term, retryPeriod, expiryBy: "change" } as const
       return minDuration(lease, { rate: { min, max }, late }, delay) / max <=
         delay.max + (retryPeriod + term + late) / min
     })

@@ -27,11 +27,11 @@ const NO_VIOLATION = ["incomplete", "holds"]
 /** A tick is a second. */
 describe("with the documented timings of real products", () => {
   it("Kubernetes' client-go has at most one leader: LeaseDuration 15 s, RenewDeadline 10 s, RetryPeriod 2 s", () => {
-    const lease = { duration: 15, renewDeadline: 10, retryPeriod: 2, timeout: 5, judgedBy: "change" } as const
+    const lease = { duration: 15, renewDeadline: 10, retryPeriod: 2, timeout: 5, expiryBy: "change" } as const
     const make = (times: Partial<Record<keyof typeof lease, number>>) =>
       leaderElection({
         candidates: 2,
-        lease: { ...lease, ...times, judgedBy: "change" },
+        lease: { ...lease, ...times, expiryBy: "change" },
         strict: true,
         updates: "unbounded",
         network: unordered({ delay: { min: 0, max: 1 } }),

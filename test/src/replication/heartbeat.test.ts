@@ -35,10 +35,10 @@ describe("heartbeats", () => {
     },
   )
 
-  it("accept a too short timeout only with mayBeWrong", () => {
+  it("accept a too short timeout only with allowUnsafeTiming", () => {
     const short = { period: 2, timeout: 3 }
     expect(() => heartbeatTiming(short, {}, network.delay)).toThrow(TimeoutTooShort)
-    expect(heartbeatTiming({ ...short, mayBeWrong: true }, {}, network.delay)).toEqual(short)
+    expect(heartbeatTiming({ ...short, allowUnsafeTiming: true }, {}, network.delay)).toEqual(short)
   })
 
   it("reject an invalid timeout, period or server list", () => {

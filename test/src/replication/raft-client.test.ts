@@ -44,11 +44,11 @@ describe("a client of Raft that finds the leader itself", () => {
   })
 
   it("uses the configured retry timeout", () => {
-    const client = made({ patience: 50 })
+    const client = made({ retryTimeout: 50 })
     expect(reaction(client, client.start.state, ask).commands[1]).toMatchObject({ after: 50 })
   })
 
-  it.each([["patience", "the patience of a client"], ["numbers", "the numbers that a client reserves"]])(
+  it.each([["retryTimeout", "the retryTimeout of a client"], ["numbers", "the numbers that a client reserves"]])(
     "rejects the option %s unless it is a positive integer",
     (option, named) => expect(() => made({ [option]: 0 })).toThrow(`${named} is 0; expected`),
   )

@@ -556,7 +556,7 @@ describe("a Raft cluster rejects", () => {
     const clock = { rate: { min: 1, max: 2 } }
     const timing = { heartbeat: 2, election: 10 }
     expect(creating({ reads, timing, clock })).toThrow(new LeaseTooLong({ lease: 6, election: 10, longest: 5 }))
-    expect(creating({ reads, timing, clock })).toThrow("give a lease of at most 5, or set mayBeWrong")
+    expect(creating({ reads, timing, clock })).toThrow("give a lease of at most 5, or set allowUnsafeTiming")
     expect(longestLease(11, { rate: { min: 9, max: 10 } })).toBe(9)
     expect(longestLease(150, { rate: { min: 99, max: 100 } })).toBe(148)
     // The same clocks, described in a finer unit, allow the same lease.
@@ -564,7 +564,7 @@ describe("a Raft cluster rejects", () => {
     expect(longestLease(1, {})).toBe(1)
     expect(() => longestLease(0, {})).toThrow(InvalidDefinition)
     expect(longestLease(10, clock)).toBe(5)
-    expect(creating({ reads, timing, clock, mayBeWrong: true })).not.toThrow()
+    expect(creating({ reads, timing, clock, allowUnsafeTiming: true })).not.toThrow()
   })
 
   it.each([

@@ -25,7 +25,7 @@ const cluster = (options: Options = {}) => {
       servers: names("s", 3),
       terms: { s2: 0, s3: 0 },
       clients: clients.map(() => ({ operations: ["write"], requests: "unbounded" })),
-      seeking: { patience: 500 },
+      seeking: { retryTimeout: 500 },
       timing: { heartbeat: 100, election: 1_000 },
       network: unordered(),
       ...options,

@@ -47,7 +47,7 @@ export const systemOf = (service: Service, { clients: count = 2, maxSessions }: 
   switch (service) {
     case "Raft": {
       const [timing, reads] = [{ heartbeat: 100, election: 400 }, { isRead: object.isQuery! }]
-      return raftCluster({ ...shared, servers, timing, reads, seeking: { patience: 300 }, clock: {}, network })
+      return raftCluster({ ...shared, servers, timing, reads, seeking: { retryTimeout: 300 }, clock: {}, network })
     }
     case "Multi-Paxos": {
       const [rounds, requests] = [servers.map(() => "unbounded" as const), clients.map(({ requests }) => requests)]

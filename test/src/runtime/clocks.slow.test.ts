@@ -41,7 +41,7 @@ const payments = (life = 30) =>
     requests: [charge, { ...charge, key: "order 8" }],
     backOff: { min: 10, max: 20 },
     life,
-    mayBeForgotten: true,
+    allowEarlyExpiry: true,
     network: unordered({ loss: "unbounded", duplication: "unbounded" }),
     clock: { horizon: 5, rate: { min: 9, max: 10 }, late: 1 },
     faults: { crashRecovery: "unbounded" },

@@ -54,8 +54,11 @@ describe("a lease that may outlast an election timeout", () => {
         "stale reads; make lease shorter than election in the option milliseconds",
     ))
 
-  it("is accepted without lease reads, or with mayBeWrong", async () => {
-    expect([await started(raft(0), unsafe), await started(raft(1, { mayBeWrong: true }), unsafe)]).toEqual([[], []])
+  it("is accepted without lease reads, or with allowUnsafeTiming", async () => {
+    expect([await started(raft(0), unsafe), await started(raft(1, { allowUnsafeTiming: true }), unsafe)]).toEqual([
+      [],
+      [],
+    ])
   })
 
   it("is rejected in a role of a composed process", () =>

@@ -46,13 +46,13 @@ describe("a saga without an orchestrator", () => {
   })
 
   it("rejects an event for an unknown saga or step", () => {
-    const payment = choreographedParticipant({ self: "payment", keeps: 1, sagas: { order1: steps } })
+    const payment = choreographedParticipant({ self: "payment", initialData: 1, sagas: { order1: steps } })
     const receive = (saga: string, step: string) => () => {
       const message = { _tag: "StepUndone", saga, step }
       return react("payment", payment, payment.start.state, { _tag: "Message", message }, { now: 0, from: "stock" })
     }
     expect(receive("order2", "take")).toThrow("payment does not know the saga order2; expected one of: order1")
-    const idle = choreographedParticipant({ self: "payment", keeps: 1, sagas: {} })
+    const idle = choreographedParticipant({ self: "payment", initialData: 1, sagas: {} })
     const message = { _tag: "StepDone", saga: "order1", step: "take" }
     expect(() => react("payment", idle, idle.start.state, { _tag: "Message", message }, { now: 0, from: "stock" }))
       .toThrow("payment does not know the saga order1; expected one of: none")
@@ -62,7 +62,7 @@ describe("a saga without an orchestrator", () => {
   it("rejects invalid steps, and steps of an unknown service", () => {
     const [charge, take] = steps as [SagaStep, SagaStep]
     const participant = (...steps: ReadonlyArray<SagaStep>) => () =>
-      choreographedParticipant({ self: "payment", keeps: 1, sagas: { order1: steps } })
+      choreographedParticipant({ self: "payment", initialData: 1, sagas: { order1: steps } })
     expect(participant()).toThrow(InvalidSaga)
     expect(participant(charge, charge)).toThrow("two steps are called charge")
     const { undoes: _, ...final } = charge

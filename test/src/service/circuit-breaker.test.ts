@@ -12,7 +12,7 @@ const breaking = (callers: number, failures: number) =>
       calls: "unbounded",
       outages: "unbounded",
       failures,
-      rest: 30,
+      coolDown: 30,
       timeout: 2,
       network: unordered(),
     })
@@ -118,7 +118,7 @@ describe("a circuit breaker", () => {
     expect(() => circuitBreaker({ ...given, failures: 0 })).toThrow(
       "opens after 0 failures; give a positive integer",
     )
-    expect(() => circuitBreaker({ ...given, rest: 0 })).toThrow("the rest of a circuit breaker is 0")
+    expect(() => circuitBreaker({ ...given, coolDown: 0 })).toThrow("the coolDown of a circuit breaker is 0")
     expect(() => circuitBreaker({ ...given, timeout: 1.5 })).toThrow("the timeout of a circuit breaker is 1.5")
     expect(() => circuitBreaker({ ...given, callers: ["c1", "c1"] })).toThrow(InvalidDefinition)
   })

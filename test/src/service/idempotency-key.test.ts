@@ -109,7 +109,7 @@ describe("the lifetime of a key", () => {
     expect(() => idempotencyKey({ ...given, attempts: 2, life: 3 })).toThrow("give a life of 4 or more")
     expect(() => idempotencyKey({ ...given, life: 1000 })).toThrow("bound the attempts of the client")
     expect(() => idempotencyKey({ ...given, attempts: 2, network: unordered(), life: 1000 })).toThrow(KeyLifeTooShort)
-    expect(idempotencyKey({ ...given, attempts: 2, life: 3, mayBeForgotten: true }).definition.name).toBeDefined()
+    expect(idempotencyKey({ ...given, attempts: 2, life: 3, allowEarlyExpiry: true }).definition.name).toBeDefined()
   })
 
   it("is validated, as are the attempts and the backoff", () => {

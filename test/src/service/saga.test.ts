@@ -99,7 +99,7 @@ describe("a saga", () => {
 
   it("waits for a retriable step that cannot be done yet", () => {
     const later = { ...ship, isRetriable: true }
-    const van = sagaParticipant({ self: "van", keeps: 0, steps: [later] })
+    const van = sagaParticipant({ self: "van", initialData: 0, steps: [later] })
     const ask = { _tag: "Message", message: { _tag: "DoStep", saga: "order1", step: "ship" } } as const
     expect(react("van", van, van.start.state, ask, { now: 0, from: "order1" })).toBe(defer)
   })
@@ -116,8 +116,9 @@ describe("a saga rejects", () => {
   it("duplicate step names", () => {
     expect(orderOf(take, charge, take)).toThrow(InvalidSaga)
     expect(orderOf(take, charge, take)).toThrow("two steps are called take; give each a unique name")
-    expect(() => sagaParticipant({ self: "stock", keeps: 0, steps: [take, { ...take }] })).toThrow(InvalidSaga)
-    expect(() => sagaParticipant({ self: "stock", keeps: 0, steps: [take, { ...take, service: "van" }] })).not.toThrow()
+    expect(() => sagaParticipant({ self: "stock", initialData: 0, steps: [take, { ...take }] })).toThrow(InvalidSaga)
+    expect(() => sagaParticipant({ self: "stock", initialData: 0, steps: [take, { ...take, service: "van" }] })).not
+      .toThrow()
   })
 
   it("a step without a compensation before one that can fail", () => {
@@ -135,7 +136,7 @@ describe("a saga rejects", () => {
     expect(() => shop({ stock: 1, payment: 1 })).toThrow(
       "ship is a step of van, which does not exist; expected one of: stock, payment",
     )
-    const stock = sagaParticipant({ self: "stock", keeps: 1, steps: [take] })
+    const stock = sagaParticipant({ self: "stock", initialData: 1, steps: [take] })
     const run = new HandDriven({
       processes: [
         named("order1", sagaOrchestrator({ saga: "order1", steps: [{ ...take, name: "hide" }] })),
@@ -155,7 +156,7 @@ describe("a saga rejects", () => {
   })
 
   it("a request to undo a step without a compensation", () => {
-    const van = sagaParticipant({ self: "van", keeps: 1, steps: [ship] })
+    const van = sagaParticipant({ self: "van", initialData: 1, steps: [ship] })
     const done = { kept: 0, steps: { "order1: ship": "done" } } as const
     const undo = { _tag: "Message", message: { _tag: "UndoStep", saga: "order1", step: "ship" } } as const
     expect(() => react("van", van, done, undo, { now: 0, from: "order1" })).toThrow(

@@ -106,7 +106,9 @@ const withDelay = (
 })
 
 const detecting = (description: SystemDescription, recovered: "trusted" | "suspected"): SystemDescription => ({
-  ...withFault(description, { crashRecovery: { total: 2, each: 1, of: ["p", "q"], atOnce: undefined, groups: [] } }),
+  ...withFault(description, {
+    crashRecovery: { total: 2, each: 1, of: ["p", "q"], maxConcurrent: undefined, groups: [] },
+  }),
   clock: null,
   detector: { kind: "perfect", wrongSuspicions: 0, recovered },
 })

@@ -512,7 +512,7 @@ describe("a system", () => {
       [
         "proceses",
         "the definition of a system",
-        "name, processes, network, faults, clock, recording, detector, ghosts, alike, remarks, obligations",
+        "name, processes, network, faults, clock, recording, detector, ghosts, symmetric, remarks, obligations",
         () => {
           const misspelt = { name: "s", processes: [], network, proceses: [] }
           return system(misspelt)
@@ -525,7 +525,7 @@ describe("a system", () => {
       [
         "per",
         "the budget for pause",
-        "total, each, of, atOnce, groups",
+        "total, each, of, maxConcurrent, groups",
         () => plan({ pause: { total: 1, ...{ per: 1 } } }, ["a"]),
       ],
       [

@@ -118,7 +118,7 @@ export const seededBugs = [
   }),
   // A server rejects a ballot without sending a nack.
   broken("sabotage-silent-refusal", { ...withNacks, leaders: 2 }, "allIsAnswered", 12, {}, {
-    believes: (definition) => ({ ...definition, negativeAnswers: false }),
+    believes: (definition) => ({ ...definition, sendsNacks: false }),
   }),
   // A leader ignores nacks.
   broken(

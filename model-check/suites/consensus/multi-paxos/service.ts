@@ -105,7 +105,7 @@ export const definitionOf = (
   rounds: range(1, servers).map((index) => index <= leaders ? candidacies : 0),
   requests: range(1, clients).map(() => requests),
   contacts: names("c", clients).map((_, index) => contacts === "all" ? names("s", servers) : [`s${index + 1}`]),
-  ...!negativeAnswers && { negativeAnswers },
+  ...!negativeAnswers && { sendsNacks: false },
   network: network === "fifo"
     ? fifo({ loss: losses })
     : unordered({ loss: losses, duplication: network === "kept" ? "unbounded" : 0 }),

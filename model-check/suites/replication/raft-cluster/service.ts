@@ -215,8 +215,8 @@ export const clientConduct: PropertySet = (system, _, { seeking }) =>
   seeking === undefined ? {} : ruleInvariants(system, clientRules(seeking.numbers))
 
 /** The length of a client's timeout, and its rules. */
-export const patience: PropertySet = (system, _, { seeking: { numbers, patience = 1 } = { numbers: 1 } }) => ({
-  ...lasts(system, "c1", { retry: patience }),
+export const patience: PropertySet = (system, _, { seeking: { numbers, retryTimeout = 1 } = { numbers: 1 } }) => ({
+  ...lasts(system, "c1", { retry: retryTimeout }),
   ...ruleInvariants(system, clientRules(numbers)),
 })
 

@@ -299,7 +299,7 @@ export const byHeartbeats = (missing: number) => ({ recovery, replicas, stops, w
     recovery,
     period: 2,
     timeout: minTimeout(2, {}, delay) - missing,
-    mayBeWrong: missing > 0,
+    allowUnsafeTiming: missing > 0,
     network: unordered({ delay }),
     clock: {},
     faults: { crashStop: { total: stops, of: ["r1"] } },

@@ -241,7 +241,7 @@ describe("the tick of a system", () => {
       processes: ["p1", "p2"].map((name) => named(name, one(name))),
       network: unordered({ delay: { min: 0, max: 1 } }),
       clock: {},
-      alike: [["p1", "p2"]],
+      symmetric: [["p1", "p2"]],
     }).model({}, (s) => s.network.size < 2)
     const { deliver: _, ...actions } = whole.actions
     return { ...whole, actions }

@@ -35,11 +35,11 @@ const modelOf = ({ nodes, order, partitions, rack }: Description): Model<any> =>
   const { always, model, reachable } = system({
     name: "nodes",
     processes: order.map((name) => named(name, name === "hub" ? hub : node)),
-    alike: [nodes],
+    symmetric: [nodes],
     network: unordered({ partitions }),
     faults: rack === undefined
       ? {}
-      : { crashStop: { total: 2, of: rack, groups: [{ of: rack, total: 1, atOnce: 1 }] } },
+      : { crashStop: { total: 2, of: rack, groups: [{ of: rack, total: 1, maxConcurrent: 1 }] } },
   }) as any
   const isAlone = (s: any, name: string) =>
     s.cut !== null && order.every((other) => other === name || s.cut.includes(other) !== s.cut.includes(name))

@@ -26,7 +26,7 @@ const symmetricSystem = (description: SystemDescription): Model<any> => {
   const names = namesOf(all)
   const { always, deadlockFree, model, reachable, step } = system({
     ...systemOf(all).definition,
-    alike: [names],
+    symmetric: [names],
   }) as any
   const { kept } = description.forbidden
   return model({

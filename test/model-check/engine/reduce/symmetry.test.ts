@@ -144,7 +144,7 @@ describe("asymmetry is reported if a name is singled out", () => {
         name: "talk",
         processes: says.map((says, index) => named(`p${index + 1}`, talker(says))),
         network: unordered(),
-        alike: [["p1", "p2"]],
+        symmetric: [["p1", "p2"]],
       }).model()
     expect(explored(talk(true, true)).distinct).toBe(16)
     expect(explored(talk(true, true), { symmetry: true }).distinct).toBeLessThan(16)
@@ -262,7 +262,7 @@ it("treats keeping an observed value and writing an equal one as symmetric", () 
       observed: ["note"],
     })
   const processes = [named("p1", writer(usual)), named("p2", writer({ ...usual }))]
-  const { model } = system({ name: "notes", processes, network: unordered(), alike: [["p1", "p2"]] })
+  const { model } = system({ name: "notes", processes, network: unordered(), symmetric: [["p1", "p2"]] })
   expect(explored(model(), { symmetry: true }).symmetric).toEqual([["p1", "p2"]])
 })
 

@@ -43,7 +43,7 @@ describe("OnlineJudge", () => {
   })
 
   slow("needs no more memory for a long history than for a short one", () => {
-    const online = new OnlineJudge<RegisterOperation, RegisterResult>(register(0), { ways: 50 })
+    const online = new OnlineJudge<RegisterOperation, RegisterResult>(register(0), { maxCandidates: 50 })
     for (let value = 0; value < 20_000; value++) {
       online.record({ process: "a", _tag: "Invoked", operation: { _tag: "Write", value } })
       online.record({ process: "b", _tag: "Invoked", operation: { _tag: "Read" } })
@@ -56,7 +56,7 @@ describe("OnlineJudge", () => {
   })
 
   it("returns unknown if the number of configurations exceeds the limit", () => {
-    const online = new OnlineJudge<RegisterOperation, RegisterResult>(register(0), { ways: 10 })
+    const online = new OnlineJudge<RegisterOperation, RegisterResult>(register(0), { maxCandidates: 10 })
     for (let value = 0; value < 10; value++) {
       online.record({ process: `p${value}`, _tag: "Invoked", operation: { _tag: "Write", value } })
     }

@@ -23,7 +23,7 @@ it("a broken lock is not linearizable", async () => {
 
 it("unanswered operations time out and are counted", async () => {
   await using lock = await lockServer("deaf")
-  const run = await experiment({ object: mutex(), clients, servers: { lock }, answersWithin: 300 })
+  const run = await experiment({ object: mutex(), clients, servers: { lock }, operationTimeout: 300 })
   expect(run.operations.map(({ outcome }) => outcome._tag)).toEqual(["Unknown", "Unknown", "Unknown"])
   expect(run.unanswered).toBe(3)
 })

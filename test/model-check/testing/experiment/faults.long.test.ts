@@ -44,7 +44,7 @@ it("a paused client loses its lease, which is linearizable for a lease but not f
 it("a killed client's unreleased lock leaves another client's operation unanswered", async () => {
   await using lock = await lockServer()
   const faults = [kill({ after: "Lock", turn: 0 })]
-  const run = await experiment({ object, clients, servers: { lock }, faults, answersWithin: 2_000 })
+  const run = await experiment({ object, clients, servers: { lock }, faults, operationTimeout: 2_000 })
   expect(run.unanswered).toBe(1)
   expect(run).toBeLinearizable()
 })

@@ -82,7 +82,7 @@ describe("a client fails", () => {
       "nothing is not a result of Read; its function must return { _tag: \"ReadOk\", … }",
     ],
     ["its process ends", "export default () => process.exit(3)", undefined, "status 3"],
-    ["it goes on without asking", "export default () => new Promise(() => {})", 0, "raise answersWithin"],
+    ["it goes on without asking", "export default () => new Promise(() => {})", 0, "raise operationTimeout"],
     [
       "it does not await an answer",
       `export default ({ call }) => Promise.all([1, 2].map(() => call({ _tag: "Read" }, () => new Promise((done) => setTimeout(done, 9)))))`,
@@ -92,7 +92,7 @@ describe("a client fails", () => {
   ])("if %s", async (_, text, turn, message) => {
     const clients = { file: client(text), count: 1, turns: 2 }
     const failure = { _tag: "ClientFailed", client: 0, turn, message: expect.stringContaining(message) }
-    await expect(tried({ clients, answersWithin: 1_000 })).rejects.toMatchObject(failure)
+    await expect(tried({ clients, operationTimeout: 1_000 })).rejects.toMatchObject(failure)
   })
 })
 

@@ -274,22 +274,22 @@ describe("the values of a finite Schema", () => {
     expect(failureOf(schema)).toMatch(reason)
   })
 
-  long("may exceed the default size limit if `most` raises it", () => {
-    expect(range(1, 70_000, { most: 70_000 })).toHaveLength(70_000)
-    expect(() => range(1, 70_001, { most: 70_000 })).toThrow(
+  long("may exceed the default size limit if `maxSize` raises it", () => {
+    expect(range(1, 70_000, { maxSize: 70_000 })).toHaveLength(70_000)
+    expect(() => range(1, 70_001, { maxSize: 70_000 })).toThrow(
       "it has 70001 values, more than the limit of 70000; raise the limit with",
     )
-    expect(() => range(1, 70_000)).toThrow("raise the limit with { most: 70000 }")
+    expect(() => range(1, 70_000)).toThrow("raise the limit with { maxSize: 70000 }")
     const bits = Schema.Tuple(Array.from({ length: 17 }, () => Schema.Boolean))
-    expect(Result.getOrThrow(values(bits, { most: 2 ** 17 }))).toHaveLength(2 ** 17)
-    expect(Result.isFailure(values(bits, { most: 2 ** 17 - 1 }))).toBe(true)
-    expect(functions(names("k", 17), [0, 1], { most: 2 ** 17 })).toHaveLength(2 ** 17)
-    expect(subsets(range(1, 20), 10, { most: 200_000 })).toHaveLength(184_756)
-    expect(majorities(range(1, 19), { most: 92_378 })).toHaveLength(92_378)
-    expect(() => range(1, 2, { most: 1 })).toThrow(DomainNotEnumerable)
-    for (const most of [Number.NaN, -1, 1.5, Infinity]) {
-      expect(() => range(1, 2, { most })).toThrow(
-        `the size limit of a domain (most) is ${most}; expected a non-negative integer`,
+    expect(Result.getOrThrow(values(bits, { maxSize: 2 ** 17 }))).toHaveLength(2 ** 17)
+    expect(Result.isFailure(values(bits, { maxSize: 2 ** 17 - 1 }))).toBe(true)
+    expect(functions(names("k", 17), [0, 1], { maxSize: 2 ** 17 })).toHaveLength(2 ** 17)
+    expect(subsets(range(1, 20), 10, { maxSize: 200_000 })).toHaveLength(184_756)
+    expect(majorities(range(1, 19), { maxSize: 92_378 })).toHaveLength(92_378)
+    expect(() => range(1, 2, { maxSize: 1 })).toThrow(DomainNotEnumerable)
+    for (const maxSize of [Number.NaN, -1, 1.5, Infinity]) {
+      expect(() => range(1, 2, { maxSize })).toThrow(
+        `the size limit of a domain (maxSize) is ${maxSize}; expected a non-negative integer`,
       )
     }
   })
@@ -300,7 +300,7 @@ describe("the values of a finite Schema", () => {
       name: "picking",
       initial: { n: 0 },
       actions: {
-        pick: action({ n: range(1, 70_000, { most: 70_000 }) }, (s, { n }) => s.n === 0 && n > 69_990 && { n }),
+        pick: action({ n: range(1, 70_000, { maxSize: 70_000 }) }, (s, { n }) => s.n === 0 && n > 69_990 && { n }),
       },
       properties: { small: always((s) => s.n < 70_000) },
     })

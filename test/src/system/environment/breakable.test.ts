@@ -37,7 +37,7 @@ const star = (network: AnyNetwork) =>
     name: "star",
     processes: [...clients.map((name) => named(name, client)), named("db", db)],
     network,
-    alike: [clients],
+    symmetric: [clients],
   })
 const once = (...of: NonNullable<LinkBudget["of"]>): LinkBudget => ({ total: 1, of })
 const breaking = (...of: NonNullable<LinkBudget["of"]>) => star(connections({ disconnects: once(...of) }))

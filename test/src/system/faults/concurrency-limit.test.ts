@@ -34,55 +34,59 @@ const three = of(idle)
 const failedSets = (model: Model<any>): ReadonlyArray<string> =>
   seen(model, ({ status }) => Object.keys(status).filter((name) => status[name] !== "up").join(""))
 
-describe("atOnce", () => {
+describe("maxConcurrent", () => {
   it.each(["crashRecovery", "replacement", "pause", "crashStop"] as const)(
     "limits the processes concurrently affected by %s",
     (fault) => {
-      const model = (atOnce: number) => three({ [fault]: { total: "unbounded", atOnce } })
+      const model = (maxConcurrent: number) => three({ [fault]: { total: "unbounded", maxConcurrent } })
       expect(failedSets(model(0))).toEqual([""])
       expect(failedSets(model(1))).toEqual(["", "a", "b", "c"])
       expect(failedSets(model(2))).toEqual(["", "a", "ab", "ac", "b", "bc", "c"])
       expect(failedSets(model(3))).toEqual(failedSets(three({ [fault]: "unbounded" })))
       // The number of subsets of up to 0, 1, 2 and 3 processes: 1, 1 + 3, 1 + 3 + 3, 8.
-      expect([0, 1, 2, 3].map((atOnce) => distinct(model(atOnce)))).toEqual([1, 4, 7, 8])
+      expect([0, 1, 2, 3].map((maxConcurrent) => distinct(model(maxConcurrent)))).toEqual([1, 4, 7, 8])
     },
   )
 
   it("also limits mid-step crashes", () => {
-    const model = of(busy)({ crashRecovery: { total: "unbounded", atOnce: 1 } })
+    const model = of(busy)({ crashRecovery: { total: "unbounded", maxConcurrent: 1 } })
     expect(steps(model)).toContain("a.askAndCrash")
     expect(failedSets(model)).toEqual(["", "a", "b", "c"])
   })
 
   it("applies to the processes listed in `of`", () => {
-    expect(failedSets(three({ pause: { total: "unbounded", of: ["a", "b"], atOnce: 1 } }))).toEqual(["", "a", "b"])
+    expect(failedSets(three({ pause: { total: "unbounded", of: ["a", "b"], maxConcurrent: 1 } }))).toEqual([
+      "",
+      "a",
+      "b",
+    ])
   })
 
   it("counts each fault separately", () => {
     const model = three({
-      crashRecovery: { total: "unbounded", of: ["a", "b"], atOnce: 1 },
-      pause: { total: "unbounded", of: ["c"], atOnce: 1 },
+      crashRecovery: { total: "unbounded", of: ["a", "b"], maxConcurrent: 1 },
+      pause: { total: "unbounded", of: ["c"], maxConcurrent: 1 },
     })
     expect(failedSets(model)).toEqual(["", "a", "ac", "b", "bc", "c"])
   })
 
   it("counts a process in each of its groups, and does not limit one without a group", () => {
-    const model = (...groups: ReadonlyArray<{ of: ReadonlyArray<string>; atOnce: number }>) =>
+    const model = (...groups: ReadonlyArray<{ of: ReadonlyArray<string>; maxConcurrent: number }>) =>
       three({ crashRecovery: { total: "unbounded", groups } })
-    expect(failedSets(model({ of: ["a", "b"], atOnce: 1 }))).toEqual(["", "a", "ac", "b", "bc", "c"])
-    expect(failedSets(model({ of: ["a", "b"], atOnce: 1 }, { of: ["b", "c"], atOnce: 1 }))).toEqual([
+    expect(failedSets(model({ of: ["a", "b"], maxConcurrent: 1 }))).toEqual(["", "a", "ac", "b", "bc", "c"])
+    expect(failedSets(model({ of: ["a", "b"], maxConcurrent: 1 }, { of: ["b", "c"], maxConcurrent: 1 }))).toEqual([
       "",
       "a",
       "ac",
       "b",
       "c",
     ])
-    expect(failedSets(model({ of: ["a", "b"], atOnce: 0 }))).toEqual(["", "c"])
+    expect(failedSets(model({ of: ["a", "b"], maxConcurrent: 0 }))).toEqual(["", "c"])
   })
 
   it("combines system-wide and group limits", () => {
-    const groups = [{ of: ["a", "b"], atOnce: 1 }]
-    expect(failedSets(three({ crashRecovery: { total: "unbounded", atOnce: 2, groups } }))).toEqual([
+    const groups = [{ of: ["a", "b"], maxConcurrent: 1 }]
+    expect(failedSets(three({ crashRecovery: { total: "unbounded", maxConcurrent: 2, groups } }))).toEqual([
       "",
       "a",
       "ac",
@@ -97,30 +101,30 @@ describe("atOnce", () => {
 describe("a fault budget rejects", () => {
   const names = ["a", "b", "c"]
 
-  it.each([-1, 0.5, Number.NaN, Infinity])("an atOnce of %s", (atOnce) => {
-    expect(() => plan({ pause: { total: 1, atOnce } }, names)).toThrow(InvalidBudget)
-    expect(() => three({ crashStop: { total: 1, groups: [{ of: ["a"], atOnce }] } })).toThrow(
-      /budget for atOnce of crashStop is/,
+  it.each([-1, 0.5, Number.NaN, Infinity])("a maxConcurrent of %s", (maxConcurrent) => {
+    expect(() => plan({ pause: { total: 1, maxConcurrent } }, names)).toThrow(InvalidBudget)
+    expect(() => three({ crashStop: { total: 1, groups: [{ of: ["a"], maxConcurrent }] } })).toThrow(
+      /budget for maxConcurrent of crashStop is/,
     )
   })
 
-  it("an atOnce above the number of affected processes", () => {
-    expect(() => three({ crashRecovery: { total: 1, atOnce: 4 } })).toThrow(
+  it("a maxConcurrent above the number of affected processes", () => {
+    expect(() => three({ crashRecovery: { total: 1, maxConcurrent: 4 } })).toThrow(
       new InvalidDefinition({
-        reason: "atOnce is 4, but crashRecovery applies only to: a, b, c; use at most 3",
+        reason: "maxConcurrent is 4, but crashRecovery applies only to: a, b, c; use at most 3",
       }),
     )
-    expect(() => plan({ pause: { total: 1, of: ["a"], atOnce: 2 } }, names)).toThrow(
+    expect(() => plan({ pause: { total: 1, of: ["a"], maxConcurrent: 2 } }, names)).toThrow(
       /applies only to: a; use at most 1/,
     )
-    expect(() => plan({ pause: { total: 1, of: ["a"], groups: [{ of: ["b"], atOnce: 1 }] } }, names)).toThrow(
+    expect(() => plan({ pause: { total: 1, of: ["a"], groups: [{ of: ["b"], maxConcurrent: 1 }] } }, names)).toThrow(
       /applies only to: none; use at most 0/,
     )
-    expect(() => three({ pause: { total: 0, atOnce: 4 } })).toThrow(InvalidDefinition)
+    expect(() => three({ pause: { total: 0, maxConcurrent: 4 } })).toThrow(InvalidDefinition)
   })
 
   it("an unknown process", () => {
-    const unknown = () => three({ pause: { total: 1, groups: [{ of: ["a", "d"], atOnce: 1 }] } })
+    const unknown = () => three({ pause: { total: 1, groups: [{ of: ["a", "d"], maxConcurrent: 1 }] } })
     expect(unknown).toThrow(UnknownProcess)
     expect(unknown).toThrow("the faults of the system: unknown process d; expected one of: a, b, c")
     expect(() => three({ pause: { total: 1, of: ["d"] } })).toThrow(/unknown process d/)
@@ -128,7 +132,7 @@ describe("a fault budget rejects", () => {
 
   it("a misspelt key", () => {
     expect(() => three({ pause: { total: 1, atonce: 1 } as {} as { total: 1 } })).toThrow(/unknown key atonce/)
-    const group = { of: ["a"], most: 1 } as {} as { of: ReadonlyArray<string>; atOnce: number }
+    const group = { of: ["a"], most: 1 } as {} as { of: ReadonlyArray<string>; maxConcurrent: number }
     expect(() => three({ pause: { total: 1, groups: [group] } })).toThrow(/unknown key most in a group of pause/)
   })
 })

@@ -149,7 +149,7 @@ const found = (waits: boolean) => {
       named("s4", server("s4", false, null, null, waits)),
     ],
     network: unordered({ duplication: "unbounded" }),
-    faults: { crashRecovery: { total: "unbounded", of: ["s1", "s2"], atOnce: 1 } },
+    faults: { crashRecovery: { total: "unbounded", of: ["s1", "s2"], maxConcurrent: 1 } },
   })
   const agreement = always((s) => isPrefix(s.committed.s1, s.committed.s2) || isPrefix(s.committed.s2, s.committed.s1))
   const search = new ExplicitSearch(model({ agreement }))

@@ -129,7 +129,7 @@ describe("a process that is wiped", () => {
       system({ name: "two", processes: [named("p", idle), named("q", idle)], network: unordered(), faults }).model()
     // Each process is not yet wiped, wiped, or replaced.
     expect(distinct(two({ replacement: { total: "unbounded", each: 1 } }))).toBe(9)
-    expect(distinct(two({ replacement: { total: "unbounded", each: 1, atOnce: 1 } }))).toBe(8)
+    expect(distinct(two({ replacement: { total: "unbounded", each: 1, maxConcurrent: 1 } }))).toBe(8)
     expect(distinct(two({ replacement: 1 }))).toBe(4)
     expect(seen(two({ replacement: 1 }), ({ left, leftOf }) => `${left.replacement} ${leftOf.replacement.p}`)).toEqual([
       "0 unbounded",

@@ -182,7 +182,7 @@ const replica = (self: string) => {
 type Setting = { readonly network: Network; readonly crashes: number; readonly failed: number }
 
 /**
- * The model with at most `failed` replicas failed at a time. `atOnce` counts only those that are down, so an extra
+ * The model with at most `failed` replicas failed at a time. `maxConcurrent` counts only those that are down, so an extra
  * guard also counts those that are recovering, which is protocol state.
  */
 const group = ({ crashes, failed, network }: Setting): Model<any> => {
@@ -190,7 +190,7 @@ const group = ({ crashes, failed, network }: Setting): Model<any> => {
     name: "viewstamped replication",
     processes: replicas.map((name) => named(name, replica(name))),
     network,
-    faults: { crashRecovery: { total: crashes, each: 1, atOnce: failed } },
+    faults: { crashRecovery: { total: crashes, each: 1, maxConcurrent: failed } },
   })
   const all = model({
     // An acknowledged operation is in the log of the next view's primary.
