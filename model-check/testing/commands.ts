@@ -13,9 +13,9 @@ import type { Variables } from "../../src/model/variables/variable.ts"
 import { key } from "../engine/state/fingerprint.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
 import { showAction } from "../report/text/value.ts"
-import { type Acting, performStep } from "./perform-step.ts"
+import { type ObservingActions, performStep } from "./perform-step.ts"
 
-export type { Acting }
+export type { ObservingActions }
 
 /** The `cloneMethod` of fast-check, which is an optional dependency and cannot be imported here. */
 const CLONE = Symbol.for("fast-check/cloneMethod")
@@ -95,7 +95,7 @@ export interface ModelCommands<S> {
  */
 export const commandsOf = <V extends Variables, A, S>(
   model: Model<V, A>,
-  actions: Acting<V, A, S>,
+  actions: ObservingActions<V, A, S>,
 ): ModelCommands<S> => {
   const compiled = new CompiledModel({ ...withoutView(model), properties: {} })
   const stateOf = ({ start, steps }: ModelRun): CompiledState => steps.at(-1)?.state ?? start

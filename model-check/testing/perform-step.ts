@@ -16,7 +16,7 @@ import { mismatches, type ObservedState } from "./observation.ts"
  *
  * @category Model-based testing
  */
-export type Acting<V extends Variables, A, S> = {
+export type ObservingActions<V extends Variables, A, S> = {
   readonly [action in keyof A]: (
     system: S,
     parameters: A[action],
@@ -29,7 +29,7 @@ export type Acting<V extends Variables, A, S> = {
  */
 export const performStep = async <V extends Variables, A, S>(
   model: Model<V, A>,
-  actions: Acting<V, A, S>,
+  actions: ObservingActions<V, A, S>,
   system: S,
   { action, parameters, state }: TraceStep & { readonly action: string },
   trace: () => Trace,

@@ -23,3 +23,7 @@ export {
   /** @deprecated Use `ObservedValue`. */
   type ObservedValue as SeenValue,
 } from "./observation.ts"
+export {
+  /** @deprecated Use `ObservingActions`. */
+  type ObservingActions as Acting,
+} from "./perform-step.ts"

@@ -7,7 +7,7 @@
  * @module
  */
 import { Fraction } from "fraction.js"
-import { type RoutingOutcome, thrown } from "../../src/balance/index.ts"
+import { type RoutingOutcome, sampleChoice } from "../../src/balance/index.ts"
 import { type Always, range, type State } from "../../src/index.ts"
 import type { BalancedSystem, LoadBalancingVariables } from "./load-balancing.ts"
 
@@ -63,7 +63,7 @@ export const samplingMatchesDistribution = ({ always, outcomes }: BalancedSystem
     const parts = possible.reduce((parts, { probability }) => parts.lcm(probability.denominator), new Fraction(1))
       .valueOf()
     const chances = possible.map(({ probability }, choice) => ({ choice, probability }))
-    const samples = Array.from({ length: parts }, (_, part) => thrown(chances, (part + 0.5) / parts))
+    const samples = Array.from({ length: parts }, (_, part) => sampleChoice(chances, (part + 0.5) / parts))
     return possible.every(({ probability: { denominator, numerator } }, choice) =>
       samples.filter((one) => one === choice).length * denominator === numerator * parts
     )

@@ -8,6 +8,12 @@ export {
   onlyParticipantsVote as nobodyElseVotes,
 } from "./atomic-commitment.ts"
 export {
+  /** @deprecated Use `InFlightVariables`. */
+  type InFlightVariables as TransitVariables,
+  /** @deprecated Use `isInFlight`. */
+  isInFlight as isOnItsWay,
+} from "./fail-stop.ts"
+export {
   /** @deprecated Use `refinesPaxosCommit`. */
   refinesPaxosCommit as asSpecified,
   /** @deprecated Use `sentMessageHistory`. */

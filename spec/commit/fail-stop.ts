@@ -59,18 +59,6 @@ export const isInFlight = (
     : s.network?.some({ _tag: "Envelope", from, to }) === true
 
 /**
- * @deprecated Use {@link isInFlight}.
- * @category Timers
- */
-export const isOnItsWay = isInFlight
-
-/**
- * @deprecated Use {@link InFlightVariables}.
- * @category Timers
- */
-export type TransitVariables = InFlightVariables
-
-/**
  * Makes the processes of a model without a clock fail-stop. Each timer must be named after the process that its owner
  * waits for. It fires only if that process is partitioned from the owner, or is down and has no message in flight to
  * the owner. The action `loseUnsent` removes the messages that a failed process had not yet sent.

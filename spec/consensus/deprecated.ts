@@ -26,7 +26,15 @@ export {
   multiPaxosNacks as logAnswers,
   /** @deprecated Use `MultiPaxosNackVariables`. */
   type MultiPaxosNackVariables as LogAnswerVariables,
+  /** @deprecated Use `nacks`. */
+  nacks as negativeAnswers,
+  /** @deprecated Use `NackVariables`. */
+  type NackVariables as NegativeAnswerVariables,
 } from "./nack.ts"
+export {
+  /** @deprecated Use `clientHistoryRecording`. */
+  clientHistoryRecording as askedAndReplied,
+} from "./replicated-log.ts"
 export {
   /** @deprecated Use `promiseSets`. */
   promiseSets as audiences,

@@ -44,7 +44,7 @@ export const counter: SequentialObject<number, string, number> = {
  * `mayBeFirst c` shows that each client's request can be first in the log. If two servers can lead and two clients
  * share a server, `mayFillGap` shows that a slot can be filled with a no-op.
  *
- * @param language - the property constructors of a service that records {@link askedAndReplied}.
+ * @param language - the property constructors of a service that records {@link clientHistoryRecording}.
  * @param definition - the definition of the service. The requests of every client must be bounded.
  * @category Multi-Paxos
  */
@@ -167,7 +167,7 @@ const leaderOf = (s: State<LeaderProgressVariables>, servers: ReadonlyArray<stri
  *
  * They hold only if a quorum of each phase is eventually up.
  *
- * @param language - the property constructors of a service that records {@link askedAndReplied}.
+ * @param language - the property constructors of a service that records {@link clientHistoryRecording}.
  * @category Multi-Paxos
  */
 export const progressWithLeader = (
@@ -199,7 +199,7 @@ export const progressWithLeader = (
  * ```ts
  * import { check, unordered } from "touchstone"
  * import { majority, multiPaxos } from "touchstone/consensus"
- * import { askedAndReplied, counter, electsLeader } from "touchstone/spec/consensus"
+ * import { clientHistoryRecording, counter, electsLeader } from "touchstone/spec/consensus"
  * import { Effect } from "effect"
  *
  * const definition = { quorums: majority(["s1", "s2"]), rounds: [1, 0] }
@@ -209,7 +209,7 @@ export const progressWithLeader = (
  *   operations: ["increment"],
  *   requests: [0],
  *   network: unordered({ duplication: "unbounded" }),
- *   recording: askedAndReplied,
+ *   recording: clientHistoryRecording,
  * })
  * const model = service.model({ electsLeader: electsLeader(service, definition) })
  * Effect.runSync(check(model)).verdict // => "holds"

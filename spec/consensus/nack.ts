@@ -118,18 +118,6 @@ export const nacks = (
 }
 
 /**
- * @deprecated Use {@link nacks}.
- * @category Nacks
- */
-export const negativeAnswers = nacks
-
-/**
- * @deprecated Use {@link NackVariables}.
- * @category Nacks
- */
-export type NegativeAnswerVariables = NackVariables
-
-/**
  * The variables that the properties read: the servers' states and status, and the messages in flight.
  *
  * @category Nacks

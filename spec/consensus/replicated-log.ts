@@ -29,7 +29,7 @@ import {
  *
  * @category Multi-Paxos
  */
-export const askedAndReplied: Recording = {
+export const clientHistoryRecording: Recording = {
   invocation: (seen) =>
     seen._tag === "Chosen" && seen.input === "ask"
       ? { client: seen.process, operation: seen.args.operation }
@@ -78,7 +78,7 @@ const invokedBy = (client: string, { abandoned = [], completed, pending }: Clien
  * | `linearizable` | the history is linearizable with respect to the object | `Linearizable(object, history)` |
  * | `mayAnswerAll` | in some run, all requests are answered | |
  *
- * @param language - the property constructors of a system that records {@link askedAndReplied}.
+ * @param language - the property constructors of a system that records {@link clientHistoryRecording}.
  * @param requests - the total number of requests.
  * @category Multi-Paxos
  */
@@ -118,7 +118,7 @@ export const replicatedLog = (
  * This says nothing about infinite runs. It holds only if the run ends with a leader and live quorums, and if sent
  * messages arrive; a network with unbounded duplication can redeliver any of them.
  *
- * @param language - the property constructors of a service that records {@link askedAndReplied}.
+ * @param language - the property constructors of a service that records {@link clientHistoryRecording}.
  * @param requests - the total number of requests.
  * @category Multi-Paxos
  */

@@ -46,7 +46,7 @@ export type AbdVariables = Pick<CommonVariables<Processes>, "status"> & {
  * | `askSoOften` | no client exceeds its budget of operations | `∀ c : completed[c] + pending[c] ≤ requests[c]` |
  * | `mayRead v` | a read can return `v`, for the initial value and every written one | `∃ read : result(read) = v` |
  *
- * @param language - the property constructors of the system, which must record `askedAndReplied`.
+ * @param language - the property constructors of the system, which must record `clientHistoryRecording`.
  * @param definition - the definition of the system.
  *
  * @category ABD register

@@ -3,7 +3,7 @@
  *
  * The properties that clients expect of any replicated service: it is linearizable, and requests complete.
  *
- * They read the history of invocations and responses, which the system records with `askedAndReplied`.
+ * They read the history of invocations and responses, which the system records with `clientHistoryRecording`.
  *
  * @module
  */

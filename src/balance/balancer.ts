@@ -307,15 +307,15 @@ export const equallyLikely = <C>(choices: ReadonlyArray<C>): ReadonlyArray<Chanc
  * @category Balancers
  * @example
  * ```ts
- * import { backends, thrown, uniformRandom } from "touchstone/balance"
+ * import { backends, sampleChoice, uniformRandom } from "touchstone/balance"
  *
  * const candidates = backends({ a: 1, b: 1 })
  * const chances = uniformRandom.chances(uniformRandom.start(candidates), { key: "k", candidates })
- * thrown(chances, 0.3) // => "a"
- * thrown(chances, 0.6) // => "b"
+ * sampleChoice(chances, 0.3) // => "a"
+ * sampleChoice(chances, 0.6) // => "b"
  * ```
  */
-export const thrown = <C>(chances: ReadonlyArray<Chance<C>>, random: number): C => {
+export const sampleChoice = <C>(chances: ReadonlyArray<Chance<C>>, random: number): C => {
   let left = random
   for (const { choice, probability: { denominator, numerator } } of chances) {
     left -= numerator / denominator

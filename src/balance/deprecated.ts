@@ -4,6 +4,10 @@
  * @module
  */
 export {
+  /** @deprecated Use `sampleChoice`. */
+  sampleChoice as thrown,
+} from "./balancer.ts"
+export {
   /** @deprecated Use `fmix32`. */
   fmix32 as mixed,
 } from "./hash.ts"

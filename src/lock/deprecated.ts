@@ -10,8 +10,12 @@ export {
 export {
   /** @deprecated Use `minLease`. */
   minLease as leastLease,
+  /** @deprecated Use `validateLease`. */
+  validateLease as longEnough,
 } from "./lease.ts"
 export {
   /** @deprecated Use `minLeaseGranted`. */
   minLeaseGranted as leastLeaseGranted,
+  /** @deprecated Use `validateGrantedLease`. */
+  validateGrantedLease as longEnoughGranted,
 } from "./semaphore/lease.ts"

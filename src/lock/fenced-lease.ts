@@ -43,7 +43,7 @@ import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
 import { fencedLeaseClient } from "./fenced-lease/client.ts"
 import { fencedLeaseServer } from "./fenced-lease/server.ts"
-import { type Lease, LEASE_KEYS, longEnough } from "./lease.ts"
+import { type Lease, LEASE_KEYS, validateLease } from "./lease.ts"
 import { type Fencing, resource } from "./resource.ts"
 
 export { fencedLeaseClient } from "./fenced-lease/client.ts"
@@ -108,7 +108,7 @@ export const fencedLease = <N extends AnyNetwork>(
     ["clients", "lease", "fencing", "requests", "network", "clock", "faults"],
     { lease: LEASE_KEYS },
   )
-  const checked = longEnough(lease, clock)
+  const checked = validateLease(lease, clock)
   return system({
     name: "lease with a fencing token",
     processes: fencedLeaseProcesses(names("c", clients), checked, fencing, requests),

@@ -7,7 +7,7 @@ export * from "./database-lock.ts"
 export * from "./deprecated.ts"
 export { fencedLease, fencedLeaseClient, FencedLeaseMessage, fencedLeaseServer } from "./fenced-lease.ts"
 export * from "./leader-election.ts"
-export { type Lease, LeaseTooShort, longEnough, minLease } from "./lease.ts"
+export { type Lease, LeaseTooShort, minLease, validateLease } from "./lease.ts"
 export * from "./maekawa.ts"
 export {
   optimisticClient,

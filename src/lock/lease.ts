@@ -93,14 +93,14 @@ export const minLease = (term: number, clock: Clock): number => {
  * @category Leases
  * @example
  * ```ts
- * import { longEnough } from "touchstone/lock"
+ * import { validateLease } from "touchstone/lock"
  * import { Result } from "effect"
  *
- * longEnough({ term: 2, lease: 3 }, {}).lease // => 3
- * Result.try(() => longEnough({ term: 2, lease: 2 }, {}))._tag // => "Failure"
+ * validateLease({ term: 2, lease: 3 }, {}).lease // => 3
+ * Result.try(() => validateLease({ term: 2, lease: 2 }, {}))._tag // => "Failure"
  * ```
  */
-export const longEnough = (lease: Lease, clock: Clock): Lease => {
+export const validateLease = (lease: Lease, clock: Clock): Lease => {
   wholeTicks("the term of a lease", lease.term, 1)
   wholeTicks("a lease", lease.lease, 1)
   const least = minLease(lease.term, clock)

@@ -55,7 +55,7 @@ import type { AnyNetwork } from "../system/environment/network.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
-import { type Lease, LEASE_KEYS, longEnough } from "./lease.ts"
+import { type Lease, LEASE_KEYS, validateLease } from "./lease.ts"
 import { pessimisticLockClient } from "./pessimistic-lock/client.ts"
 import { pessimisticLockServer } from "./pessimistic-lock/server.ts"
 
@@ -116,7 +116,7 @@ export const pessimisticLock = <N extends AnyNetwork>(
     ["clients", "lease", "requests", "extensions", "network", "clock", "faults"],
     { lease: LEASE_KEYS },
   )
-  const checked = longEnough(lease, clock)
+  const checked = validateLease(lease, clock)
   return system({
     name: "pessimistic lock",
     processes: pessimisticLockProcesses(names("c", clients), checked, { requests, extensions }),

@@ -38,7 +38,7 @@ import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
 import { type Lease, LEASE_KEYS } from "./lease.ts"
 import { sharedLockClient } from "./semaphore/client.ts"
-import { longEnoughGranted } from "./semaphore/lease.ts"
+import { validateGrantedLease } from "./semaphore/lease.ts"
 import { type Admission, sharedLockServer } from "./semaphore/server.ts"
 
 /**
@@ -105,7 +105,7 @@ export const readerWriterLock = (definition: {
   if (readers + writers === 0) {
     throw new InvalidDefinition({ reason: "a reader–writer lock without readers and writers has no client" })
   }
-  const { lease: granted, term } = longEnoughGranted(lease, clock, delay)
+  const { lease: granted, term } = validateGrantedLease(lease, clock, delay)
   const numbered = <P extends string>(prefix: P, count: number) =>
     Array.from({ length: count }, (_, index) => `${prefix}${index + 1}` as const)
   const reading = numbered("r", readers)

@@ -49,7 +49,7 @@ import type { AnyNetwork } from "../system/environment/network.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
-import { type Lease, LEASE_KEYS, longEnough } from "./lease.ts"
+import { type Lease, LEASE_KEYS, validateLease } from "./lease.ts"
 import { redlockClient } from "./redlock/client.ts"
 import { redlockNode, type RedlockPersistence } from "./redlock/node.ts"
 
@@ -148,7 +148,7 @@ export const redlock = <N extends AnyNetwork, C extends Clock>(
     { lease: LEASE_KEYS },
   )
   if (2 * quorum <= count && !mayBeDisjoint) throw new DisjointNodeQuorums({ nodes: count, quorum })
-  const { lease: granted, term } = longEnough(lease, clock)
+  const { lease: granted, term } = validateLease(lease, clock)
   const nodes = names("n", count)
   return system({
     name: "Redlock",

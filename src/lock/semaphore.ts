@@ -44,11 +44,11 @@ import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
 import { type Lease, LEASE_KEYS } from "./lease.ts"
 import { sharedLockClient } from "./semaphore/client.ts"
-import { longEnoughGranted } from "./semaphore/lease.ts"
+import { validateGrantedLease } from "./semaphore/lease.ts"
 import { sharedLockServer } from "./semaphore/server.ts"
 
 export { sharedLockClient } from "./semaphore/client.ts"
-export { longEnoughGranted, minLeaseGranted } from "./semaphore/lease.ts"
+export { minLeaseGranted, validateGrantedLease } from "./semaphore/lease.ts"
 export { SharedLockMessage, SharedLockMode } from "./semaphore/message.ts"
 export { type Admission, sharedLockServer } from "./semaphore/server.ts"
 
@@ -97,7 +97,7 @@ export const semaphore = (definition: {
       throw new InvalidDefinition({ reason: `${name} is ${count}; a semaphore needs at least 1` })
     }
   }
-  const { lease: granted, term } = longEnoughGranted(lease, clock, delay)
+  const { lease: granted, term } = validateGrantedLease(lease, clock, delay)
   const all = names("c", clients)
   return system({
     name: "semaphore",

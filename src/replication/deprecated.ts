@@ -7,3 +7,7 @@ export {
   /** @deprecated Use `minTimeout`. */
   minTimeout as leastTimeout,
 } from "./heartbeat.ts"
+export {
+  /** @deprecated Use `RaftClientOptions`. */
+  type RaftClientOptions as RaftSeeking,
+} from "./raft-cluster/client.ts"

@@ -134,7 +134,7 @@ import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import type { HeartbeatClock } from "./heartbeat.ts"
 import { declaringObsolete, obsoleteAtClient } from "./obsolete.ts"
-import { raftClient, type RaftSeeking } from "./raft-cluster/client.ts"
+import { raftClient, type RaftClientOptions } from "./raft-cluster/client.ts"
 import { obsoleteAtRaftServer } from "./raft-cluster/obsolete.ts"
 import {
   NESTED_RAFT_KEYS,
@@ -147,7 +147,7 @@ import { raftServer } from "./raft-cluster/server.ts"
 import { checkTiming } from "./raft-cluster/timing.ts"
 import { replicaSet, validateServerNames } from "./replica-set.ts"
 
-export { raftClient, type RaftSeeking } from "./raft-cluster/client.ts"
+export { raftClient, type RaftClientOptions } from "./raft-cluster/client.ts"
 export { RaftLogEntry, RaftMessage } from "./raft-cluster/message.ts"
 export type { RaftLimits, RaftOptions, RaftReads } from "./raft-cluster/options.ts"
 export { raftServer } from "./raft-cluster/server.ts"
@@ -188,7 +188,7 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
     & {
       readonly terms?: { readonly [server: string]: Budget }
       readonly clients: ReadonlyArray<ServiceRequests>
-      readonly seeking?: RaftSeeking
+      readonly seeking?: RaftClientOptions
       readonly allowUnsafeTiming?: boolean
       /** @deprecated Use `allowUnsafeTiming`. */
       readonly mayBeWrong?: boolean

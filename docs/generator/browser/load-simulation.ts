@@ -18,8 +18,8 @@ import {
   powerOfTwoChoices,
   rendezvous,
   roundRobin,
+  sampleChoice,
   smoothWeightedRoundRobin,
-  thrown,
   uniformRandom,
   weightedRandom,
 } from "../../../src/balance/index.ts"
@@ -114,7 +114,7 @@ export const simulate = (balancer: Balancer<any, any>, { incident, seed, utilisa
         failed++
         continue
       }
-      const chosen = balancer.choose(state, request, thrown(chances, choices()))
+      const chosen = balancer.choose(state, request, sampleChoice(chances, choices()))
       const backend = backends.find(({ name }) => name === chosen.backend)!
       state = chosen.state
       backend.routed++

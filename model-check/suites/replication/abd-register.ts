@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
+import { clientHistoryRecording } from "../../../spec/consensus/replicated-log.ts"
 import { abdAnswers, abdProperties } from "../../../spec/replication/index.ts"
 import { flexible, majority, type QuorumSystem, quorumSystem } from "../../../src/consensus/index.ts"
 import {
@@ -88,7 +88,7 @@ const registerOf = (constants: Constants, scenario: Scenario) =>
     ...definitionOf(constants, scenario),
     network: scenario.network ?? unordered(),
     faults: scenario.faults ?? faultsOf(constants),
-    recording: askedAndReplied,
+    recording: clientHistoryRecording,
   })
 
 type Register = ReturnType<typeof registerOf>

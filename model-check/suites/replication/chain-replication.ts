@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
+import { clientHistoryRecording } from "../../../spec/consensus/replicated-log.ts"
 import {
   chainAcknowledges,
   clientsFinish,
@@ -104,7 +104,7 @@ const chains = (constants: Constants, scenario: Scenario) => {
     detector,
     faults,
     obsolete: scenario.obsolete ?? false,
-    recording: askedAndReplied,
+    recording: clientHistoryRecording,
   })
   return system({
     ...chunking(definition, scenario),

@@ -5,7 +5,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
+import { clientHistoryRecording } from "../../../spec/consensus/replicated-log.ts"
 import {
   backupsAreCopies,
   clientsFinish,
@@ -118,7 +118,7 @@ const services = (constants: Constants, scenario: Scenario) => {
     ...constants.promotions > 0 && { promotions: constants.promotions },
     safeguards: Object.fromEntries(without.map((safeguard) => [safeguard, false])),
     faults,
-    recording: askedAndReplied,
+    recording: clientHistoryRecording,
   }
   const ghosts = {
     ...recordsRetries && { retried: retries(clientsOf(constants)), tookOver: takeOvers(serversOf(constants)) },

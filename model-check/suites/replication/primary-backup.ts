@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
+import { clientHistoryRecording } from "../../../spec/consensus/replicated-log.ts"
 import {
   backupsAreCopies,
   clientsFinish,
@@ -94,7 +94,7 @@ const services = (constants: Constants, scenario: Scenario) => {
     network,
     detector,
     faults,
-    recording: askedAndReplied,
+    recording: clientHistoryRecording,
   })
   return system({
     ...chunking(definition, scenario),

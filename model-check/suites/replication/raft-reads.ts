@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { askedAndReplied } from "../../../spec/consensus/replicated-log.ts"
+import { clientHistoryRecording } from "../../../spec/consensus/replicated-log.ts"
 import {
   leaseIsExclusive,
   mayReadInOneRound,
@@ -109,7 +109,7 @@ const clusters = (
     allowUnsafeTiming: true,
     ...clock !== undefined && { clock },
     network,
-    recording: askedAndReplied,
+    recording: clientHistoryRecording,
   })
   return sabotaged(
     system({

@@ -10,7 +10,7 @@ import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts
 import { withKnownKeys } from "../../../src/model/validation/definition.ts"
 import type { Plain, Variables } from "../../../src/model/variables/variable.ts"
 import { showAction } from "../../report/text/value.ts"
-import { type Acting, performStep } from "../perform-step.ts"
+import { type ObservingActions, performStep } from "../perform-step.ts"
 import { BehaviourArbitrary, type BehaviourOptions, validateArguments } from "./behaviours.ts"
 
 /**
@@ -61,7 +61,7 @@ export interface CommandSequence<V extends Variables, S> extends Iterable<fc.Asy
  */
 export const commands = <V extends Variables, A, S>(
   model: Model<V, A>,
-  actions: Acting<V, A, S>,
+  actions: ObservingActions<V, A, S>,
   options: BehaviourOptions = {},
 ): fc.Arbitrary<CommandSequence<V, S>> => {
   validateArguments("commands", model, options)

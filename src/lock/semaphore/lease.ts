@@ -36,12 +36,12 @@ export const minLeaseGranted = (term: number, clock: Clock, delay: Ticks): numbe
  * @category Shared locks
  * @example
  * ```ts
- * import { longEnoughGranted } from "touchstone/lock"
+ * import { validateGrantedLease } from "touchstone/lock"
  *
- * longEnoughGranted({ term: 1, lease: 3 }, {}, { min: 0, max: 1 }).lease // => 3
+ * validateGrantedLease({ term: 1, lease: 3 }, {}, { min: 0, max: 1 }).lease // => 3
  * ```
  */
-export const longEnoughGranted = (lease: Lease, clock: Clock, delay: Ticks): Lease => {
+export const validateGrantedLease = (lease: Lease, clock: Clock, delay: Ticks): Lease => {
   wholeTicks("the term of a lease", lease.term, 1)
   wholeTicks("a lease", lease.lease, 1)
   const least = minLeaseGranted(lease.term, clock, delay)

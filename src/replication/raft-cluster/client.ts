@@ -22,7 +22,7 @@ import { NotLeader } from "./message.ts"
  *
  * @category Raft
  */
-export interface RaftSeeking {
+export interface RaftClientOptions {
   /** The ticks without a response after which the client tries the next server. Default: 1. */
   readonly retryTimeout?: number
   /** @deprecated Use `retryTimeout`. */
@@ -59,7 +59,7 @@ const client = machine({
  * The client may crash and restart: it never reuses a sequence number.
  *
  * @param definition - the `servers`; the workload ({@link ServiceRequests}), whose `requests` bounds the sequence numbers
- *   of all incarnations together; the options of {@link RaftSeeking}; the servers' `maxSessions`
+ *   of all incarnations together; the options of {@link RaftClientOptions}; the servers' `maxSessions`
  *   ({@link SessionLimit}); and `needsSession`, which is false for reads that bypass the log.
  * @throws InvalidBudget; InvalidDefinition if `retryTimeout` or `numbers` is not a positive integer.
  * @category Raft
@@ -79,7 +79,7 @@ const client = machine({
 export const raftClient = (
   definition:
     & ServiceRequests
-    & RaftSeeking
+    & RaftClientOptions
     & SessionLimit
     & { readonly servers: ReadonlyArray<string>; readonly needsSession?: (operation: any) => boolean },
 ) => {

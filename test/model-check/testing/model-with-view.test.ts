@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Acting, commandsOf } from "../../../model-check/testing/commands.ts"
+import { commandsOf, type ObservingActions } from "../../../model-check/testing/commands.ts"
 import { conforms } from "../../../model-check/testing/conformance.ts"
 import { commands } from "../../../model-check/testing/fast-check/commands.ts"
 import { objectOf } from "../../../model-check/testing/model-object.ts"
@@ -29,7 +29,8 @@ describe.each([
     send: (real: typeof initial) => ({ sent: real.sent = (real.sent + 1) % modulus }),
     acknowledge: (real: typeof initial) => ({ acknowledged: real.acknowledged = real.sent }),
   }
-  const acting: Acting<typeof stopAndWait.variables, Record<keyof typeof actions, {}>, typeof initial> = actions
+  const acting: ObservingActions<typeof stopAndWait.variables, Record<keyof typeof actions, {}>, typeof initial> =
+    actions
 
   it("in commands", async () => {
     const property = fc.asyncProperty(

@@ -6,7 +6,7 @@ import {
   leastConnections,
   outcomes,
   powerOfTwoChoices,
-  thrown,
+  sampleChoice,
   uniformRandom,
   weightedRandom,
 } from "../../../src/balance/index.ts"
@@ -31,7 +31,7 @@ const simulate = (
     const { backend, state: next } = balancer.choose(
       state,
       asked,
-      thrown(balancer.chances(state, asked), random()),
+      sampleChoice(balancer.chances(state, asked), random()),
     )
     counts.set(backend as string, counts.get(backend as string) as number + 1)
     state = next

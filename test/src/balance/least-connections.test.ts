@@ -4,7 +4,7 @@ import {
   InvalidBackends,
   leastConnections,
   powerOfTwoChoices as two,
-  thrown,
+  sampleChoice,
 } from "../../../src/balance/index.ts"
 
 const three = { key: "k", candidates: backends({ a: 1, b: 1, c: 1 }) }
@@ -93,12 +93,12 @@ describe("sampling a distribution", () => {
   ]
 
   it("maps a random number to a choice by cumulative probability", () => {
-    expect([0, 0.24, 0.25, 0.74, 0.75, 0.999].map((random) => thrown(chances, random)).join("")).toBe("aabbcc")
+    expect([0, 0.24, 0.25, 0.74, 0.75, 0.999].map((random) => sampleChoice(chances, random)).join("")).toBe("aabbcc")
   })
 
   it("returns the last choice if rounding leaves a remainder", () => {
     const thirds = ["a", "b", "c"].map((choice) => ({ choice, probability: { numerator: 1, denominator: 3 } }))
-    expect(thrown(thirds, 1 - Number.EPSILON / 2)).toBe("c")
-    expect(thrown(chances, 1)).toBe("c")
+    expect(sampleChoice(thirds, 1 - Number.EPSILON / 2)).toBe("c")
+    expect(sampleChoice(chances, 1)).toBe("c")
   })
 })

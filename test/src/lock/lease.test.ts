@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { type Clock, InvalidDefinition } from "../../../src/index.ts"
-import { LeaseTooShort, longEnough, minDuration, minLease, minLeaseGranted } from "../../../src/lock/index.ts"
+import { LeaseTooShort, minDuration, minLease, minLeaseGranted, validateLease } from "../../../src/lock/index.ts"
 
 describe("the minimum lease", () => {
   it.each<readonly [number, Clock, number]>([
@@ -20,7 +20,7 @@ describe("the minimum lease", () => {
 
 describe("a lease that is too short", () => {
   it("is rejected with an error that states the minimum", () => {
-    const make = () => longEnough({ term: 4, lease: 9 }, { rate: { min: 2, max: 3 }, late: 1 })
+    const make = () => validateLease({ term: 4, lease: 9 }, { rate: { min: 2, max: 3 }, late: 1 })
     expect(make).toThrow(LeaseTooShort)
     expect(make).toThrow(
       "a lease of 9 ticks may expire at the server while a client still relies on it for its term of 4, with " +
@@ -30,19 +30,19 @@ describe("a lease that is too short", () => {
 
   it("is rejected at any length if clock jumps are unbounded", () => {
     const clock: Clock = { horizon: 9, jumps: { total: "unbounded", by: [1] } }
-    expect(() => longEnough({ term: 1, lease: 1000 }, clock)).toThrow(
+    expect(() => validateLease({ term: 1, lease: 1000 }, clock)).toThrow(
       /; give the clock jumps a finite total, or set mayOverlap/,
     )
   })
 
   it("is allowed with mayOverlap", () => {
-    expect(longEnough({ term: 4, lease: 1, mayOverlap: true }, {})).toMatchObject({ lease: 1 })
+    expect(validateLease({ term: 4, lease: 1, mayOverlap: true }, {})).toMatchObject({ lease: 1 })
   })
 
   it.each([[{ term: 0, lease: 3 }, "the term of a lease is 0"], [{ term: 1, lease: 1.5 }, "a lease is 1.5"]])(
     "is rejected even with mayOverlap if a duration is invalid: %j",
     (lease, reason) => {
-      const make = () => longEnough({ ...lease, mayOverlap: true }, {})
+      const make = () => validateLease({ ...lease, mayOverlap: true }, {})
       expect(make).toThrow(InvalidDefinition)
       expect(make).toThrow(reason)
     },

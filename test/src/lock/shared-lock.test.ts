@@ -3,10 +3,10 @@ import { InvalidDefinition } from "../../../src/index.ts"
 import {
   admitsReadersOrWriter,
   LeaseTooShort,
-  longEnoughGranted,
   minLeaseGranted,
   readerWriterLock,
   semaphore,
+  validateGrantedLease,
 } from "../../../src/lock/index.ts"
 import { HandDriven } from "../hand-driven.ts"
 
@@ -188,6 +188,6 @@ describe("the lease of a queued client", () => {
     expect(() => readerWriterLock({ readers: 1, writers: 1, requests: 1, ...times, lease: short })).toThrow(
       "give a lease of 3 or more, or set mayOverlap to allow it",
     )
-    expect(longEnoughGranted({ ...short, mayOverlap: true }, {}, { min: 0, max: 1 })).toMatchObject(short)
+    expect(validateGrantedLease({ ...short, mayOverlap: true }, {}, { min: 0, max: 1 })).toMatchObject(short)
   })
 })

@@ -14,7 +14,7 @@ import {
   retriesReturnSameResult,
 } from "../../../../spec/consensus/multi-paxos.ts"
 import { multiPaxosNacks } from "../../../../spec/consensus/nack.ts"
-import { answers, askedAndReplied } from "../../../../spec/consensus/replicated-log.ts"
+import { answers, clientHistoryRecording } from "../../../../spec/consensus/replicated-log.ts"
 import { slotVotes, withSlotVotes } from "../../../../spec/consensus/slot-votes.ts"
 import { logWaits } from "../../../../spec/consensus/timer-discipline.ts"
 import {
@@ -116,13 +116,13 @@ export const definitionOf = (
     },
     crashStop: { total: stops, of: names("s", servers).slice(stopping === "all" ? 0 : leaders) },
   },
-  recording: askedAndReplied,
+  recording: clientHistoryRecording,
 })
 
 type ServerState = StateOf<ReturnType<typeof multiPaxosServer>>
 type ClientState = StateOf<ReturnType<typeof multiPaxosClient>>
 type Definition = ReturnType<typeof definitionOf>
-type Service = ReturnType<typeof withSlotVotes<typeof askedAndReplied>>
+type Service = ReturnType<typeof withSlotVotes<typeof clientHistoryRecording>>
 type PropertySet = (service: Service, definition: Definition) => Properties
 
 /** All requests are answered. For configurations in which every needed process recovers. */

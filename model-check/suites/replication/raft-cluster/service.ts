@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
-import { askedAndReplied } from "../../../../spec/consensus/replicated-log.ts"
+import { clientHistoryRecording } from "../../../../spec/consensus/replicated-log.ts"
 import {
   catchUp,
   changingMembers,
@@ -41,10 +41,10 @@ import {
 } from "../../../../src/index.ts"
 import {
   type HeartbeatClock,
+  type RaftClientOptions,
   raftCluster,
   type RaftLimits,
   type RaftOptions,
-  type RaftSeeking,
   type raftServer,
 } from "../../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
@@ -83,7 +83,7 @@ export interface Scenario extends Timing {
   readonly takesSnapshots?: boolean
   readonly clock?: HeartbeatClock
   /** The options of clients that find the leader themselves. They get no hints unless `hints` is set. */
-  readonly seeking?: RaftSeeking & { readonly numbers: number }
+  readonly seeking?: RaftClientOptions & { readonly numbers: number }
   /** The initial configuration, and the number of membership changes. */
   readonly members?: ReadonlyArray<string>
   readonly changes?: number
@@ -149,7 +149,7 @@ const clusters = (
     ...clock !== undefined && { clock },
     ...seeking !== undefined && { seeking: { hints: false, ...seeking } },
     ...options,
-    recording: askedAndReplied,
+    recording: clientHistoryRecording,
   })
   const simulated = simulatedRaft(servers as [string, ...Array<string>])
   const watching = isWatched && {

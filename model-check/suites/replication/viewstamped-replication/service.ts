@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { askedAndReplied } from "../../../../spec/consensus/replicated-log.ts"
+import { clientHistoryRecording } from "../../../../spec/consensus/replicated-log.ts"
 import {
   clientsFinish,
   noPendingOperations,
@@ -116,7 +116,7 @@ const services = (constants: Constants, scenario: Scenario) => {
       ...detector,
     },
     faults,
-    recording: askedAndReplied,
+    recording: clientHistoryRecording,
   })
   return system({
     ...chunking(definition, scenario),
@@ -303,7 +303,7 @@ export const byHeartbeats = (missing: number) => ({ recovery, replicas, stops, w
     network: unordered({ delay }),
     clock: {},
     faults: { crashStop: { total: stops, of: ["r1"] } },
-    recording: askedAndReplied,
+    recording: clientHistoryRecording,
   })
   return system.model({ ...viewstampedProperties(system, all), ...viewstampedHeartbeats(system, all) })
 }

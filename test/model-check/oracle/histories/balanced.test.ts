@@ -13,8 +13,8 @@ import {
   haproxyRoundRobin,
   leastConnections,
   roundRobin,
+  sampleChoice,
   smoothWeightedRoundRobin,
-  thrown,
   weightedRandom,
 } from "../../../../src/balance/index.ts"
 import { models, replay } from "../../../support/replay.ts"
@@ -41,7 +41,7 @@ const logOf = (
     const request = { key: "", candidates }
     const chances = chosenBy.chances(state, request)
     if (chances.length === 0) return null
-    const chosen = chosenBy.choose(state, request, thrown(chances, random / 100))
+    const chosen = chosenBy.choose(state, request, sampleChoice(chances, random / 100))
     state = chosen.state
     return dead.has(chosen.backend) ? choose(random, [...tried, chosen.backend]) : chosen.backend
   }

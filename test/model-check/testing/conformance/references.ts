@@ -19,7 +19,7 @@ import {
   type KitOptions,
   type KitResult,
 } from "../../../../model-check/testing/conformance/index.ts"
-import { type Balancer, thrown } from "../../../../src/balance/index.ts"
+import { type Balancer, sampleChoice } from "../../../../src/balance/index.ts"
 import { twoPhaseCoordinator, twoPhaseParticipant } from "../../../../src/commit/index.ts"
 import { majority, paxosAcceptor, paxosProposer } from "../../../../src/consensus/index.ts"
 import {
@@ -232,7 +232,7 @@ export const balancer = (algorithm: Balancer<any, any>, policy: BalancerSubject[
           const request = { key: "", candidates: backends.filter(({ name }) => !down.has(name)) }
           const chances = algorithm.chances(state, request)
           if (chances.length === 0) return null
-          const chosen = algorithm.choose(state, request, thrown(chances, randomInt(2 ** 32) / 2 ** 32))
+          const chosen = algorithm.choose(state, request, sampleChoice(chances, randomInt(2 ** 32) / 2 ** 32))
           state = chosen.state
           return chosen.backend
         },
