@@ -54,7 +54,7 @@ const rows: ReadonlyArray<Row> = [
   ["alike", "symmetric", [[servers], []], { system: (o) => acceptors(o).model().alike }],
   ["ways", "maxCandidates", [1, 100], {
     OnlineJudge: (o) => {
-      const judge = new OnlineJudge<unknown, unknown>(object, o)
+      const judge = new OnlineJudge(object, o)
       for (const process of servers) {
         judge.record({ process, _tag: "Invoked", operation: { _tag: "Write", value: process } })
       }

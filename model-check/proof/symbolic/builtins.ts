@@ -6,6 +6,7 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../../../src/model/validation/options.ts"
+import { withCurrentNames } from "../../../src/model/validation/renamed-options.ts"
 import { groupBy } from "../../../src/model/validation/runtime-support.ts"
 import { maximum, minimum } from "../../../src/model/values/extremes.ts"
 import { names, range } from "../../../src/model/variables/domain.ts"
@@ -168,6 +169,7 @@ const BUILTINS: ReadonlyMap<unknown, Builtin> = new Map<unknown, Builtin>([
   [groupBy, (_, [items, keyOf]) => [...groupBy(items, (item) => keyOf(item))]],
   [named, (_, [name, process]) => ({ name, process })],
   [knownOptions, (_, [, options]) => options],
+  [withCurrentNames, (_, args) => Reflect.apply(withCurrentNames, undefined, args)],
   [ghost, (_, [definition]) => definition],
 ])
 
