@@ -287,7 +287,7 @@ export const PAIR_BUDGET = 64
  * A round in which a removed message has turned out to be live keeps its novel states, and one in this many others. It
  * may grow by this factor, plus this many states.
  */
-export const SCOUT_SAMPLE = 8
+export const SCOUT_SAMPLE = 4
 export const SCOUT_GROWTH = 16
 export const SCOUT_STATES = 2 ** 15
 /** A lasso is a shortest one, unless finding it takes more pairs of a state and the obligations met than this. */

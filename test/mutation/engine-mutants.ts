@@ -474,8 +474,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "predicates: a new binding is not indexed",
     file: "check/predicates.ts",
-    from: "this.#watch(predicate)",
-    to: "this.#indexed === 0 && this.#watch(predicate)",
+    from: "\"states\") this.#watch(predicate)",
+    to: "\"states\" && this.#indexed === 0) this.#watch(predicate)",
   },
   {
     name: "clusters: what is written for the first time is not noticed",

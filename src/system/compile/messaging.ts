@@ -49,6 +49,12 @@ const drains = (compiled: Compiled, model: Model<any>): boolean => {
 const messageBudgets = ({ definition: { network } }: Blueprint): ReadonlyArray<string> =>
   (["loss", "duplication"] as const).filter((fault) => network[fault] !== 0 && network[fault] !== "unbounded")
 
+/** The processes for whose messages the failure detector can wait forever. These messages must stay. */
+const awaitedSenders = (compiled: Compiled, model: Model<any>): ReadonlyArray<string> => {
+  const { detector } = compiled.blueprint
+  return detector?.kind === "failStop" && !drains(compiled, model) ? detector.of : []
+}
+
 const obstacleIn = (compiled: Compiled, model: Model<any>): string | undefined => {
   const { actions, blueprint, initial } = compiled
   if (model.initial.some((state) => state !== initial)) return "a variant changes the initial state"
@@ -57,7 +63,7 @@ const obstacleIn = (compiled: Compiled, model: Model<any>): string | undefined =
     CONSUMER.test(name) ? !isOwn(compiled, model, name) : !Object.hasOwn(actions, name)
   )
   if (changed !== undefined) return `a variant defines the action ${changed}`
-  return blueprint.detector?.kind === "failStop" && !drains(compiled, model)
+  return awaitedSenders(compiled, model).length === blueprint.names.length
     ? "the failStop detector can wait forever for a dead message"
     : undefined
 }
@@ -143,6 +149,7 @@ export const messagingOf = (compiled: Compiled, model: Model<any>): Messaging<Mo
   const { definition: { network }, ghosts, names } = blueprint
   const isOrdered = network.order !== "unordered"
   const budgets = messageBudgets(blueprint)
+  const awaited = new Set(awaitedSenders(compiled, model))
   const audit = new MonotonicityAudit(drains(compiled, model))
   for (const [name, property] of Object.entries(model.properties)) {
     const lost = property.about === "ends" ? lostFor(blueprint, property) : undefined
@@ -161,6 +168,7 @@ export const messagingOf = (compiled: Compiled, model: Model<any>): Messaging<Mo
     frozen: blueprint.remembersArrivals ? [[UNDELIVERED]] : [],
     consumers: Object.keys(actions).filter((name) => CONSUMER.test(name)),
     isTrusted: (isAction) => audit.isTrusted ?? isAction,
-    inertDelivery: (locals, message) => inertDelivery(blueprint, echoes, locals, message),
+    inertDelivery: (locals, message) =>
+      awaited.has(message.from) ? undefined : inertDelivery(blueprint, echoes, locals, message),
   }
 }

@@ -121,6 +121,12 @@ export class LocalGraphs {
     return verdict
   }
 
+  /** Whether `isDead` is false from now on, whatever the sender's state. */
+  isLive(message: Message, receiver: LocalState): boolean {
+    const { replies, verdicts } = this.#future(receiver, message)
+    return replies === undefined && verdicts === undefined
+  }
+
   /** Whether this round has removed a message that is not dead according to the current graphs and readers. */
   isRefuted(): boolean {
     // Evaluating a future can intern a reply, which a property that ranges over messages then reads.

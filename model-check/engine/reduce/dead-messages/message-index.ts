@@ -42,27 +42,21 @@ export interface Message extends StoredMessage {
 export class MessageIndex {
   /** The slot of an unordered network, or -1. */
   readonly slot: number
+  /** The channels of an ordered network. */
+  readonly queues: ReadonlyArray<Carrier>
 
   readonly #layout: Layout
   readonly #names: ReadonlyArray<string>
   /** By field; without gaps. */
   readonly #carriers: Array<Carrier | undefined> = []
-  /** Per process: the channels from and to it, each with its number when it is empty. */
-  readonly #queues: ReadonlyArray<ReadonlyArray<{ readonly carrier: Carrier; readonly empty: number }>>
   /** Per receiver: the number of its messages. */
   readonly #columns: Array<number>
-  /** Per process and word: the bits of its envelopes. Per bit: its field. Valid until the layout settles again. */
-  #masks = new Int32Array(0)
-  #fields = new Int32Array(0)
-  #settled = -1
 
   constructor(layout: Layout, { channels, network, processes }: Messaging<unknown>) {
     this.#layout = layout
     this.#names = [...processes.keys()]
     this.#columns = this.#names.map(() => 0)
-    const queues = channels.map((channel) => this.#add(layout.valueField[slotAt(layout, channel.path)]!, channel, true))
-      .map((carrier) => ({ carrier, empty: layout.number(carrier.field, []) }))
-    this.#queues = this.#names.map((_, at) => queues.filter(({ carrier: { from, to } }) => from === at || to === at))
+    this.queues = channels.map((channel) => this.#add(layout.valueField[slotAt(layout, channel.path)]!, channel, true))
     this.slot = network === undefined ? -1 : slotAt(layout, network)
     const add = (field: number) => this.#add(field, layout.elementOf(field) as StoredMessage, false)
     layout.elementFields[this.slot]?.forEach(add)
@@ -96,46 +90,8 @@ export class MessageIndex {
   /** A reply to a message, given its stored form. */
   reply({ carrier }: Message, item: unknown): Message {
     if (!carrier.isQueue) return this.message(this.#layout.element(this.slot, item), 1)
-    const { field } = this.#queues[carrier.to]!.map((queue) => queue.carrier)
-      .find(({ from, to }) => from === carrier.to && to === carrier.from)!
+    const { field } = this.queues.find(({ from, to }) => from === carrier.to && to === carrier.from)!
     return this.message(field, this.#layout.number(field, [item]))
-  }
-
-  /** Lists the non-empty carriers from and to a process in the state at `words[base]`, and returns their number. */
-  occupied(words: Int32Array, base: number, process: number, found: Array<Carrier>): number {
-    const layout = this.#layout
-    let count = 0
-    if (this.slot < 0) {
-      for (const { carrier, empty } of this.#queues[process]!) {
-        if (layout.get(words, base, carrier.field) !== empty) found[count++] = carrier
-      }
-      return count
-    }
-    if (this.#settled !== layout.settled) this.#locate()
-    const { mask, shift, stride } = layout
-    for (let word = 0; word < stride; word++) {
-      for (let bits = words[base + word]! & this.#masks[process * stride + word]!; bits !== 0;) {
-        const field = this.#fields[(word << 5) + 31 - Math.clz32(bits)]!
-        bits &= ~(mask[field]! << shift[field]!)
-        found[count++] = this.#carriers[field]!
-      }
-    }
-    return count
-  }
-
-  #locate(): void {
-    const { elementFields, mask, memory, settled, shift, stride, word } = this.#layout
-    this.#masks = memory.grown(this.#masks, this.#names.length * stride).fill(0)
-    this.#fields = memory.grown(this.#fields, 32 * stride)
-    for (const field of elementFields[this.slot]!) {
-      const first = (word[field]! << 5) + shift[field]!
-      const { from, to } = this.#carriers[field]!
-      // A property may look for an envelope of an unknown process.
-      if (from < 0 || to < 0) continue
-      for (const end of [from, to]) this.#masks[end * stride + word[field]!]! |= mask[field]! << shift[field]!
-      this.#fields.fill(field, first, first + 32 - Math.clz32(mask[field]!))
-    }
-    this.#settled = settled
   }
 
   #add(field: number, ends: Omit<StoredMessage, "item">, isQueue: boolean): Carrier {

@@ -9,6 +9,7 @@
 import type { Layout } from "../../state/layout.ts"
 import { after, ByOutcome, Writes } from "../../step/outcomes.ts"
 import type { Transitions } from "../../step/transitions.ts"
+import { CarrierScan } from "./carrier-scan.ts"
 import type { LocalGraphs } from "./local-graphs.ts"
 import type { Carrier, MessageIndex } from "./message-index.ts"
 import { TripleCache } from "./triple-cache.ts"
@@ -40,9 +41,11 @@ export class MessageRemoval {
   readonly #edges: TripleCache
   /** From the contents of a carrier and the local states at its ends to its number without the dead messages. */
   readonly #cleaned: TripleCache
+  /** From an outcome and a write to the outcome with that write. */
+  readonly #extended: TripleCache
   readonly #writes = new Writes()
   readonly #numbers: Array<number> = []
-  readonly #occupied: Array<Carrier> = []
+  readonly #scan: CarrierScan
   /** The loaded state, and the IDs of its local states. */
   #words: Int32Array = new Int32Array(0)
   #base = 0
@@ -61,6 +64,8 @@ export class MessageRemoval {
     this.#graphs = graphs
     this.#edges = new TripleCache(this.#layout.memory)
     this.#cleaned = new TripleCache(this.#layout.memory)
+    this.#extended = new TripleCache(this.#layout.memory)
+    this.#scan = new CarrierScan(this.#layout, index, graphs.fields.length)
     this.#locals = new Int32Array(graphs.fields.length)
   }
 
@@ -116,8 +121,8 @@ export class MessageRemoval {
     this.lo = this.hi = this.#removed = 0
     if (before >= 0) {
       this.#locals[process] = this.#next
-      for (let at = this.#index.occupied(this.#words, this.#base, process, this.#occupied) - 1; at >= 0; at--) {
-        const carrier = this.#occupied[at]!
+      for (let at = this.#scan.scan(this.#words, this.#base, process, this.#locals) - 1; at >= 0; at--) {
+        const carrier = this.#scan.found[at]!
         let written = carriers.length - 1
         while (written >= 0 && carriers[written] !== carrier) written--
         if (written < 0) this.#clean(carrier, layout.get(this.#words, this.#base, carrier.field))
@@ -133,11 +138,22 @@ export class MessageRemoval {
 
   /** The outcome of the step together with the removals. */
   outcome(): number {
+    let outcome = this.#outcome
+    for (let at = 0; at < this.#removed; at += 2) {
+      const field = this.#removals[at]!
+      const number = this.#removals[at + 1]!
+      const known = this.#extended.get(outcome, field, number)
+      outcome = known < 0 ? this.#extended.set(outcome, field, number, this.#extend(outcome, field, number)) : known
+    }
+    return outcome
+  }
+
+  #extend(outcome: number, field: number, number: number): number {
     const writes = this.#writes.clear()
-    const own = this.#transitions.outcomes[this.#outcome]!
-    for (; writes.length < own.length; writes.length++) writes.list[writes.length] = own[writes.length]!
-    for (let at = 0; at < this.#removed; at += 2) writes.set(this.#removals[at]!, this.#removals[at + 1]!)
-    return this.#transitions.outcomeOf(writes, this.#transitions.faults[this.#outcome]!)
+    const own = this.#transitions.outcomes[outcome]!
+    for (let at = 0; at < own.length; at += 2) writes.set(own[at]!, own[at + 1]!)
+    writes.set(field, number)
+    return this.#transitions.outcomeOf(writes, this.#transitions.faults[outcome]!)
   }
 
   /** Removes the dead messages from a carrier that has this number after the step. */
@@ -168,6 +184,9 @@ export class MessageRemoval {
     let cleaned = number
     for (let at = messages.length - 1; at >= 0; at--) {
       if (this.#graphs.isDead(messages[at]!, receiver, sender)) cleaned = this.#index.without(carrier, cleaned, at)
+    }
+    if (!carrier.isQueue && number > 0 && this.#graphs.isLive(messages[0]!, receiver)) {
+      this.#scan.skip(carrier, receiver.id)
     }
     return cleaned
   }
