@@ -1,6 +1,6 @@
 /**
- * Compares `reduce: true` with the unreduced search, on the safety properties of large shipped systems. Arguments select
- * configurations by a part of their names.
+ * `npm run bench -- dead-messages [NAME…]`: compares `reduce: true` with the unreduced search, on the safety properties
+ * of large shipped systems.
  *
  * Each check runs in a new process, on one thread. A figure is its CPU time, without loading the modules.
  *

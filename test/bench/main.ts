@@ -10,6 +10,7 @@ const BENCHMARKS = [
   "checker",
   "commit",
   "conformance",
+  "dead-messages",
   "kernel",
   "liveness",
   "oracle",

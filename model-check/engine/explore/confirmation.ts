@@ -47,7 +47,11 @@ export class Confirmation {
     try {
       const reduced = paths.to(state, instance)
       const goal = this.#goal(name, parameters, reduced)
-      const real = this.#concretization.of(reduced, (trace, kinds) => goal(() => renamed(trace()), kinds))
+      const real = this.#concretization.of(
+        reduced,
+        (trace, kinds) => goal(() => renamed(trace()), kinds),
+        instance >= 0,
+      )
       return real && renamed(real)
     } catch (error) {
       // The unreduced search reports the error, with its trace.

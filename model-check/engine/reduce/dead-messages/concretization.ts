@@ -11,6 +11,7 @@ import type { Model } from "../../../../src/model/model.ts"
 import type { Messaging } from "../../../../src/model/reduction/messaging.ts"
 import type { PlainState, Trace } from "../../../../src/model/trace.ts"
 import { isSameValue } from "../../../../src/model/values/encoding.ts"
+import { CHANGE } from "../../abi.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../../step/compiled-model.ts"
 import { kindOf } from "../../step/step-kind.ts"
 import { slotAt } from "../obsolete-messages.ts"
@@ -46,11 +47,12 @@ export class Concretization {
   /**
    * A behaviour that takes the steps of a reduced trace and meets the goal, if one is found.
    *
+   * @param endsInStep - whether the last step of the reduced trace must be its last.
    * @throws a ModelError.
    */
-  of(reduced: Trace, goal: Goal): Trace | undefined {
+  of(reduced: Trace, goal: Goal, endsInStep: boolean): Trace | undefined {
     // Consuming late gives shorter traces. Consuming early still works if the receiver crashes or is partitioned later.
-    return this.#search(reduced, goal, "late") ?? this.#search(reduced, goal, "early")
+    return this.#search(reduced, goal, endsInStep, "late") ?? this.#search(reduced, goal, endsInStep, "early")
   }
 
   /** Calls a property's predicate on one state, or on the two states of a step. */
@@ -62,7 +64,7 @@ export class Concretization {
     return questions.run({ kind: "property", name, parameters: {} }, () => holds(...recorder.views))
   }
 
-  #search({ steps }: Trace, goal: Goal, consume: "early" | "late"): Trace | undefined {
+  #search({ steps }: Trace, goal: Goal, endsInStep: boolean, consume: "early" | "late"): Trace | undefined {
     const compiled = this.#compiled
     const targets = steps.map(({ state }) => compiled.state(state))
     const visited = new Set<string>()
@@ -79,6 +81,7 @@ export class Concretization {
       visited.add(key)
       const step = steps[node.position + 1]
       if (step === undefined && goal(() => this.#trace(node), () => this.#kinds(node.state))) return this.#trace(node)
+      if ((step === undefined && endsInStep) || !this.#isWithin(node.state)) continue
       stack.push(this.#successors(node, step, consume))
     }
     return undefined
@@ -118,7 +121,14 @@ export class Concretization {
     return true
   }
 
+  #isWithin(state: CompiledState): boolean {
+    const { constraint, name } = this.#compiled.model
+    return constraint === undefined || this.evaluate(name, [this.#compiled.plain(state)], constraint)
+  }
+
   #kinds(state: CompiledState): number {
+    // A state outside the constraint is not expanded, so it is no deadlock.
+    if (!this.#isWithin(state)) return CHANGE
     const own = this.#compiled.fingerprint(state)
     return this.#compiled.enabled(state)
       .reduce((kinds, step) => kinds | kindOf(this.#compiled.fingerprint(step.state) !== own, step.isFault === true), 0)

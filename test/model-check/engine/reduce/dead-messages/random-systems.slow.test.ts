@@ -18,6 +18,9 @@ import { randomProtocol } from "./random-protocol.ts"
 /** Larger systems are skipped. */
 const MAX_STATES = 200
 
+/** The seed of a system in which a refuted round finds a violation beyond the constraint. */
+const REGRESSIONS: Array<[number]> = [[82946506]]
+
 /** The report on the properties that the reduction supports, if it supports the model. */
 const reduced = (model: Model<any>, search: (model: Model<any>) => Report): Report | undefined => {
   try {
@@ -77,7 +80,7 @@ it("finds the verdicts, local states, steps and deadlocks of the unreduced searc
       if (report.distinct >= full.distinct) return
       for (const what of ["fewer", kind, report.verdict, ...hasTwins ? ["symmetric"] : []]) count(what)
     }),
-    { ...replay, numRuns: models(600) },
+    { ...replay, numRuns: models(600), examples: REGRESSIONS },
   )
   expect(counts.get("fewer")).toBeGreaterThan(counts.get("all")! / 3)
   const cases = ["bag", "set", "fifo", "connections", "symmetric", "holds", "violated", "off"]

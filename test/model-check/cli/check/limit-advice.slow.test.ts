@@ -1,0 +1,24 @@
+import { expect, it } from "vitest"
+import { touchstone } from "../../touchstone.ts"
+
+const SYSTEM = "commit/two-phase-commit/impatient-3"
+
+it("suggests --reduce and fuzzing when the search of a system hits a limit", async () => {
+  const { stderr } = await touchstone("check", SYSTEM, "--set", "participants=4", "--max-states", "10")
+  expect(stderr).toContain("\n  add --reduce to remove dead messages")
+  expect(stderr).toContain(`run: touchstone check ${SYSTEM} --set participants=4 --search walk\n`)
+})
+
+it("does not compare pinned counts under --reduce", async () => {
+  const { status, stdout } = await touchstone("check", SYSTEM, "--reduce")
+  expect(stdout).toContain("23,304 distinct states")
+  expect(status).toBe(0)
+})
+
+it("names a configuration of the user's own suite by its file", async () => {
+  const { stderr } = await touchstone("check", "test/model-check/fixtures/suites.ts", "--max-states", "1")
+  expect(stderr).not.toContain("--reduce")
+  const [, command] = /run: touchstone (.*)/.exec(stderr)!
+  const fuzzed = await touchstone(...command!.split(" "), "--walks", "1", "--json")
+  expect(fuzzed.stdout.trim().split("\n").map((line) => JSON.parse(line).configuration)).toEqual([expect.any(String)])
+})
