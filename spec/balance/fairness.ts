@@ -61,9 +61,9 @@ export const balancerProperties = (balanced: BalancedSystem): Properties => {
  *
  * const all = backends({ a: 1, b: 1 })
  * const inTurn = loadBalancing({ balancer: roundRobin, backends: all, inFlight: 1 })
- * Effect.runSync(check(inTurn.model({ nobodyStarves: noBackendStarves(inTurn) }))).verdict // => "holds"
+ * Effect.runSync(check(inTurn.model({ noBackendStarves: noBackendStarves(inTurn) }))).verdict // => "holds"
  * const byChance = loadBalancing({ balancer: uniformRandom, backends: all, inFlight: 1 })
- * Effect.runSync(check(byChance.model({ nobodyStarves: noBackendStarves(byChance) }))).verdict // => "violated"
+ * Effect.runSync(check(byChance.model({ noBackendStarves: noBackendStarves(byChance) }))).verdict // => "violated"
  * ```
  */
 export const noBackendStarves = ({ backends, infinitelyOften }: BalancedSystem): Liveness =>

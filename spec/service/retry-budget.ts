@@ -39,8 +39,8 @@ export const countingCalls = ({ definition }: Pick<ReturnType<typeof retriesInCh
  *
  * | property | meaning | formula |
  * |---|---|---|
- * | `bounded` | the last service receives at most the computed number of calls | `asked ≤ mostCalls` |
- * | `reached` | that bound is reached | `asked = mostCalls` |
+ * | `bounded` | the last service receives at most the computed number of calls | `asked ≤ maxCalls` |
+ * | `reached` | that bound is reached | `asked = maxCalls` |
  *
  * @category Retries
  */

@@ -59,7 +59,7 @@ export class QuorumsDoNotIntersect extends Data.TaggedError("QuorumsDoNotInterse
   override get message(): string {
     return `the quorum {${this.phase1.join(", ")}} of phase 1 and the quorum {${
       this.phase2.join(", ")
-    }} of phase 2 have no member in common, so phase 1 can miss what phase 2 has stored; if you want to see what goes wrong then, give quorumSystem these quorums and mayBeDisjoint: true`
+    }} of phase 2 have no member in common, so phase 1 can miss what phase 2 has stored; to explore the resulting violations, give quorumSystem these quorums and mayBeDisjoint: true`
   }
 }
 

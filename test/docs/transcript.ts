@@ -54,7 +54,7 @@ export const patched = (file: string, diff: string): string => {
   const side = (other: string): string =>
     lines.filter((line) => !line.startsWith(other)).map((line) => `${line.slice(1)}\n`).join("")
   const [before, after] = [side("+"), side("-")]
-  if (file.split(before).length !== 2) throw new Error(`these lines are not there exactly once:\n${before}`)
+  if (file.split(before).length !== 2) throw new Error(`these lines do not occur exactly once:\n${before}`)
   return file.replace(before, () => after)
 }
 

@@ -61,7 +61,7 @@ describe("a state view stored in an instance", () => {
     readonly [of: string, Schema.Schema<any>, (votes: object) => unknown, (unwrap: any) => { readonly a: boolean }]
   >([
     ["Option", Schema.Option(Votes), Option.some, Option.getOrThrow],
-    ["Option of what is unknown", Schema.Option(Schema.Unknown), Option.some, Option.getOrThrow],
+    ["Option of Unknown", Schema.Option(Schema.Unknown), Option.some, Option.getOrThrow],
     ["Chunk", Schema.Chunk(Votes), Chunk.of, Chunk.headUnsafe],
     [
       "HashMap",

@@ -156,7 +156,7 @@ describe("an error message names the problem and its location", () => {
       "the variable x.y has an empty domain; list at least one value",
     ],
     [
-      "a list of what is no value",
+      "a list of invalid values",
       () => variables({ x: [() => 1] }).model({ name: "m", initial: { x: untyped(1) }, actions: {} }),
       "UnencodableValue",
       "invalid value for x: () => 1 is not plain data",

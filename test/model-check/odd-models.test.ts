@@ -170,7 +170,7 @@ describe("an odd model is checked", () => {
       properties: { "🙂": reachable((s) => s.said.has("👩‍👩‍👧")) },
     }))
     expect(text).toContain("größe ∈ ℕ: \"\" → \"👩‍👩‍👧\"")
-    // oxlint-disable-next-line no-control-regex -- control characters are what must not be there
+    // oxlint-disable-next-line no-control-regex -- the output must have no control characters
     expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f]/)
   })
 

@@ -215,7 +215,7 @@ describe("an invalid sequence is rejected with its reason", () => {
 
   it.each<readonly [what: string, update: object]>([
     ["an update beside a sequence", { ...sequence({ x: { a: 1 } }), x: { b: 1 } }],
-    ["a name that nobody declared beside a sequence", Object.freeze({ ...sequence({ x: { a: 1 } }), y: 1 })],
+    ["an undeclared name beside a sequence", Object.freeze({ ...sequence({ x: { a: 1 } }), y: 1 })],
     ["of two sequences the former", { ...sequence({ x: { a: 1 } }), ...sequence({ x: { b: 1 } }) }],
     ["the same inside a sequence", sequence({}, { ...sequence({ x: { a: 1 } }), ...sequence() })],
   ])("%s", (_, update) => {
@@ -234,7 +234,7 @@ describe("an invalid sequence is rejected with its reason", () => {
   it.each<readonly [what: string, updates: ReadonlyArray<unknown>, message: string]>([
     ["a variable", [{ x: { a: 1 } }, { y: 1 }], "action write returns y, which the model does not declare"],
     ["a key", [{}, { x: { c: () => 1 } }], "action write returns x.c, which the model does not declare"],
-    ["what is no update", [false], "action write returns false where"],
+    ["an invalid update", [false], "action write returns false where"],
     ["a function for a record", [{ x: () => ({}) }], "action write sets x to"],
   ])("undeclared or malformed: %s", (_, updates, message) => {
     for (const errorText of errorsOf(having(...updates))) expect(errorText).toContain(message)

@@ -119,7 +119,7 @@ describe("a domain that is enumerated", () => {
   it.each<readonly [what: string, of: Schema.Schema<unknown>, initial: unknown, more: unknown]>([
     ["an excess property", Schema.Struct({ a: Schema.Boolean }), { a: true }, { a: true, b: 1 }],
     ["a property of what has none", Schema.Struct({}), {}, { a: 1 }],
-    ["what is not void", Schema.Void, undefined, 1],
+    ["a non-void value", Schema.Void, undefined, 1],
     ["a missing key that is undefined", Schema.Struct({ a: Schema.optionalKey(Schema.Boolean) }), {}, { a: undefined }],
   ])("rejects %s", async (_, of, initial, more) => {
     const { action, model } = variables({ value: of, seen: set(of) })

@@ -49,7 +49,7 @@ export const checkpointMutants = [
     to: "isWhole: ",
   },
   {
-    name: "checkpoints: the initial states are expanded once more",
+    name: "checkpoints: the initial states are expanded again",
     file: RESUME,
     from: "    frontier.clear()\n",
     to: "",
@@ -73,19 +73,19 @@ export const checkpointMutants = [
     to: "exploration.counts.distinct = 0",
   },
   {
-    name: "checkpoints: what was decided is forgotten",
+    name: "checkpoints: decided properties are not restored",
     file: RESUME,
     from: "found.set(property, one)",
     to: "void one",
   },
   {
-    name: "checkpoints: where names are alike, it is forgotten which lists stand for sets",
+    name: "checkpoints: symmetry reduction forgets which lists are sets",
     file: THREAD,
     from: "names?.areSets.set(key, areSets)",
     to: "void [names, key, areSets]",
   },
   {
-    name: "checkpoints: it is forgotten how often actions were enabled",
+    name: "checkpoints: action coverage is not restored",
     file: PARTIAL_REPORT,
     from: "  exploration.covered.merge(coverage)\n",
     to: "",

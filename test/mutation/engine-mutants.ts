@@ -61,7 +61,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "",
   },
   {
-    name: "layout: the order of members is not made anew",
+    name: "layout: the order of members is not rebuilt",
     file: "state/layout.ts",
     from: "    this.#isRanked[slot] = false\n",
     to: "",
@@ -133,13 +133,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "NO_READS\n",
   },
   {
-    name: "trees: what is spliced in is not read",
+    name: "trees: a spliced field is not read",
     file: "memo/decision-tree.ts",
     from: "      this.#recordRead(mark.tree, 2 * field + mark.side)\n",
     to: "",
   },
   {
-    name: "trees: what is spliced in is not read for zero",
+    name: "trees: a spliced field is not read for zero",
     file: "memo/decision-tree.ts",
     from: "      this.#recordZeroRead(mark.tree, 2 * field + mark.side)\n",
     to: "",
@@ -217,7 +217,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "",
   },
   {
-    name: "successors: (0, 0) is taken for recent",
+    name: "successors: (0, 0) counts as recent",
     file: "step/recent.ts",
     from: "    this.#lanes[0] = 1\n",
     to: "",
@@ -229,13 +229,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "? 1 : last.bit",
   },
   {
-    name: "refinement: the cell of one state is taken for that of the next",
+    name: "refinement: the cell of one state is reused for the next",
     file: "check/refinement.ts",
     from: "allowed.table !== table || base !== state",
     to: "allowed.table !== table",
   },
   {
-    name: "successors: a paused listing begins anew, and counts twice",
+    name: "successors: a paused listing restarts, and counts twice",
     file: "step/successors.ts",
     from: "clusters.length > 0 && !this.#areClustersListed",
     to: "clusters.length > 0",
@@ -247,7 +247,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "        bits &= bits - 1\n",
   },
   {
-    name: "refinement: steps are not found anew when the mapping reads more",
+    name: "refinement: steps are not recomputed when the mapping reads more",
     file: "check/refinement.ts",
     from: "    if (this.#shape !== trees.shape) {",
     to: "    if (this.#shape === -1) {",
@@ -343,7 +343,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "",
   },
   {
-    name: "clusters: a direct question stays in its cluster",
+    name: "clusters: a directly evaluated call stays in its cluster",
     file: "step/transition-table.ts",
     from: "    if (instance.question.direct) return false\n",
     to: "",
@@ -355,7 +355,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "return this",
   },
   {
-    name: "epoch: what trees read is not noticed",
+    name: "epoch: new reads of trees are not noticed",
     file: "step/transitions.ts",
     from: " + this.questions.trees.shape",
     to: "",
@@ -369,7 +369,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "    ",
   },
   {
-    name: "outcomes: what trees read for zero is not noticed",
+    name: "outcomes: new zero tests of trees are not noticed",
     file: "memo/decision-tree.ts",
     from: "if (this.#addRead(this.#readsOfZero, tree, read)) this.#reshape(tree)",
     to: "this.#addRead(this.#readsOfZero, tree, read)",
@@ -381,19 +381,19 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "",
   },
   {
-    name: "outcomes: every table is about all that is read",
+    name: "outcomes: every table is assumed to cover the read set",
     file: "step/outcome-tables.ts",
     from: "this.#isWhole[number] = covers(trees.reads(tree)) ? 1 : 0",
     to: "this.#isWhole[number] = 1",
   },
   {
-    name: "outcomes: what refuses need not be in the table",
+    name: "outcomes: a disabling read need not be in the table",
     file: "step/outcome-tables.ts",
     from: "if (direct || !covers(trees.readsOfZero(tree)))",
     to: "if (direct)",
   },
   {
-    name: "outcomes: tables are asked about several copies",
+    name: "outcomes: tables are consulted for several copies",
     file: "step/outcome-tables.ts",
     from: "if (copies !== 1 || instance >= this.#tableOf.length) return -1",
     to: "if (instance >= this.#tableOf.length) return -1",
@@ -417,13 +417,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "if (false) this.#changed.add(tree)",
   },
   {
-    name: "questions: a kept answer is for every unit",
+    name: "calls: a cached result applies to every unit",
     file: "memo/call-cache.ts",
     from: "return this.slice.isCurrent(keptIn) ? kept : -1",
     to: "return kept",
   },
   {
-    name: "questions: not run again when an element turned up",
+    name: "calls: not repeated when an element is discovered",
     file: "memo/call-cache.ts",
     from: "if (fields === this.layout.fieldCount || !log.some",
     to: "if (fields >= 0 || !log.some",
@@ -435,7 +435,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "",
   },
   {
-    name: "predicates: those of which nobody knows what they read are asked nowhere",
+    name: "predicates: those with unknown read sets are never evaluated",
     file: "check/predicates.ts",
     from: "if (question.direct || trees.paths(tree) === 0) this.#alwaysAffected.add(tree)",
     to: "",
@@ -478,7 +478,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "\"states\" && this.#indexed === 0) this.#watch(predicate)",
   },
   {
-    name: "clusters: what is written for the first time is not noticed",
+    name: "clusters: a field's first write is not noticed",
     file: "step/transition-table.ts",
     from: "        if (!cluster.table.fields.has(field)) this.#outgrow(instance)\n",
     to: "",
@@ -502,7 +502,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "",
   },
   {
-    name: "checks: what is decided is forgotten as soon as it is found",
+    name: "checks: a decision is forgotten immediately",
     file: "check/checks.ts",
     from: "if (!this.#isDecided || this.#options.repeats === true) return",
     to: "if (!this.#isDecided) return",
@@ -514,13 +514,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "    this.resume()\n",
   },
   {
-    name: "search: what was listed lately is left out on walks",
+    name: "search: recent successors are omitted on walks",
     file: "explore/components.ts",
     from: "observesSteps || isWalk",
     to: "observesSteps",
   },
   {
-    name: "walk: a fault is a way out",
+    name: "walk: an enabled fault prevents a deadlock",
     file: "walk/walk.ts",
     from: " && !(this.#checksDeadlock && this.#isFault(instance, words, base))",
     to: "",
@@ -532,7 +532,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "if (depth >= Math.abs(least) || least < 0) return false",
   },
   {
-    name: "depths: what is expanded again counts again",
+    name: "depths: a re-expanded state counts twice",
     file: "explore/depths.ts",
     from: "least < 0 ? -depth : depth",
     to: "depth",
@@ -550,7 +550,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "if ((this.#known[field] as number) <= number) this.#learn(slot, field)",
   },
   {
-    name: "step table: what is known of a state is taken for true in the next walk",
+    name: "step table: a state's cached results count as true in the next walk",
     file: "check/checks.ts",
     from: "    this.#stepTable.forget()\n",
     to: "",

@@ -18,6 +18,6 @@ it("runs only existing test files, since a missing one would kill every mutant",
 })
 
 it("rejects a mutant whose target text no longer exists", () => {
-  const gone = { name: "gone", file: "slice.ts", from: "what nobody has written", to: "" }
-  expect(() => changeOf(gone)).toThrow("gone: model-check/engine/slice.ts must have this once: what nobody has written")
+  const gone = { name: "gone", file: "slice.ts", from: "absent text", to: "" }
+  expect(() => changeOf(gone)).toThrow("gone: model-check/engine/slice.ts must have this once: absent text")
 })

@@ -105,12 +105,12 @@ const page = (kills: ReadonlyMap<EngineMutant, string | undefined>): string =>
   [
     "# Mutants of the engine",
     "",
-    "What `npm run mutate:engine` found: mistakes in `model-check/engine`, and the first test that notices each. The random tests try as many models",
-    "as ever.",
+    "The results of `npm run mutate:engine`: mutants of `model-check/engine`, and the first test that kills each.",
+    "The random tests run their default number of cases.",
     "",
     "| mistake | noticed by |",
     "| --- | --- |",
-    ...Array.from(kills, ([{ name }, by]) => `| ${name} | ${by ?? "**nobody**"} |`),
+    ...Array.from(kills, ([{ name }, by]) => `| ${name} | ${by ?? "**survived**"} |`),
     "",
   ].join("\n")
 

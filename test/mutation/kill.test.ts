@@ -40,7 +40,7 @@ describe("a mutant", () => {
   it.each<[string, Baseline, Observed, Kill["how"], string]>([
     ["a property that is violated", holding, reported(violating("agreement")), "property", "agreement"],
     ["another property of a broken variant", broken, reported(violating("validity")), "property", "validity"],
-    ["what is no longer possible", holding, reported(violating("commits", "reachable")), "reachable", "commits"],
+    ["an unreachable witness", holding, reported(violating("commits", "reachable")), "reachable", "commits"],
     ["a broken variant that holds", broken, reported({}), "sabotage", "agreement is not violated"],
     ["what throws", holding, { _tag: "Failed", reason: "no such field" }, "error", "no such field"],
     ["a count", holding, reported({ differences: ["11 levels"] }), "count", "11 levels"],

@@ -98,7 +98,7 @@ describe("mutate", () => {
   it("rejects a path that is not a protocol", async () => {
     await expect(mutate(project, { paths: ["src/model/actions/action.ts"] }).next()).rejects.toThrow(CannotMutate)
     await expect(mutate(project, { paths: ["src/commit/tow-phase.ts"] }).next()).rejects.toThrow(
-      /^src\/commit\/tow-phase.ts is no file or folder of a protocol; there are: src\/balance, src\/commit, src\/consensus, src\/lock, src\/replication, src\/service, and what is in them$/,
+      /^src\/commit\/tow-phase.ts is not a protocol's file or folder; expected a path in: src\/balance, src\/commit, src\/consensus, src\/lock, src\/replication, src\/service$/,
     )
   })
 })

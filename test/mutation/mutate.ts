@@ -51,7 +51,7 @@ const filesOf = (project: Project, paths: ReadonlyArray<string>): ReadonlyArray<
   if (unknown !== undefined) {
     const folders = new Set(protocols.map((file) => file.split("/").slice(0, 2).join("/")))
     throw new CannotMutate(
-      `${unknown} is no file or folder of a protocol; there are: ${[...folders].join(", ")}, and what is in them`,
+      `${unknown} is not a protocol's file or folder; expected a path in: ${[...folders].join(", ")}`,
     )
   }
   return paths.length === 0 ? protocols : protocols.filter((file) => paths.some((path) => isIn(file, path)))

@@ -44,7 +44,7 @@ describe("results", () => {
     expect(text).toContain("| `` i `` | **survived** |  | equivalent: the order makes no difference |")
     expect(text).not.toContain("`` a ``")
     expect(text).not.toContain("`` e ``")
-    expect(text).toContain("Put to walks alone, for they have many states: suite/large.")
+    expect(text).toContain("Too large to explore, so only fuzzed: suite/large.")
   })
 
   it("say for which mutants a reason is missing, and which reasons are not needed", () => {

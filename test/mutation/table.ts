@@ -74,7 +74,7 @@ export const rendered = (files: Results, reasons: Reasons): string => {
     "Written by `npm run mutate`; CONTRIBUTING.md says how to read it.",
     "",
     ...summary(files, reasons),
-    ...leftOut.length === 0 ? [] : ["", `Put to walks alone, for they have many states: ${leftOut.join(", ")}.`],
+    ...leftOut.length === 0 ? [] : ["", `Too large to explore, so only fuzzed: ${leftOut.join(", ")}.`],
     ...details,
     "",
   ].join("\n")

@@ -251,11 +251,11 @@ describe("installed into an empty folder", () => {
     write("consumer.ts", consumer)
     write("wrong.ts", consumer.replace("s.n < 3", "s.m < 3"))
     write(
-      "doors.ts",
+      "entry-points.ts",
       Array.from(entryPointSources.keys(), (entryPoint, index) => `export * as door${index} from "${entryPoint}"\n`)
         .join(""),
     )
-    const { output, status } = await execute(tsc, [...options, "consumer.ts", "doors.ts", "wrong.ts"], folder)
+    const { output, status } = await execute(tsc, [...options, "consumer.ts", "entry-points.ts", "wrong.ts"], folder)
     expect(status).not.toBe(0)
     expect(output).toMatch(
       /^wrong\.ts\(8,41\): error TS2339: Property 'm' does not exist on type '{ readonly n: number; }'\.\n$/,

@@ -232,7 +232,7 @@ export const naiveLasso = (
   if (!isAt(states[loop] ?? {}, last)) return "it does not come back"
 
   const cycle = loop === last ? [last] : states.keys().toArray().slice(loop, last)
-  if (cycle.every((at) => isBounded(model, states[at] as State))) return "it goes on beyond the model"
+  if (cycle.every((at) => isBounded(model, states[at] as State))) return "it continues beyond the model"
   const taken = loop === last ? [] : cycle.map((at) => (offers[at] ?? []).filter(({ state }) => isAt(state, at + 1)))
   if (model.assumes !== undefined && taken.some((steps) => steps.every(({ isFault }) => isFault))) {
     return "faults do not end"
@@ -242,7 +242,7 @@ export const naiveLasso = (
   if (unfair !== undefined) return `it is not fair: ${unfair}`
   // Walks do not list the actions that are never enabled in the cycle.
   const unwitnessed = invalidWitness({ cycle, offers, taken }, obligations, fairness, replay === undefined)
-  if (unwitnessed !== undefined) return `it is not said truly why it is fair: ${unwitnessed}`
+  if (unwitnessed !== undefined) return `its fairness witness is wrong: ${unwitnessed}`
 
   const { after = () => false, holds, kind } = model.properties[name] as Liveness
   const done = states.map((state) => holds(state, parameters))

@@ -28,11 +28,11 @@ const shipped = Effect.promise(async () => (await import("../../suites/proofs.ts
 
 const proofsOfFile = Effect.fnUntraced(function*(path: string) {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) {
-    return yield* new UsageError(`${path}: there is no such file`)
+    return yield* new UsageError(`${path}: no such file`)
   }
   const module = yield* Effect.tryPromise({
     try: () => loadModule(pathToFileURL(resolve(path))),
-    catch: (error) => new UsageError(`${path}: it cannot be loaded: ${reasonOf(error)}`),
+    catch: (error) => new UsageError(`${path}: failed to load: ${reasonOf(error)}`),
   })
   const found = proofsIn(module)
   return found.length > 0 ? found : yield* new UsageError(`${path}: it exports no proof; export the result of proof(…)`)

@@ -25,7 +25,7 @@ export interface SearchOptions {
   readonly exact?: boolean
   /**
    * Symmetry reduction, which treats states as equal if they differ only by a permutation of names. By default, it
-   * applies to names declared with `symmetric(…)`. `true` extends it to the processes that a system lists as `alike`,
+   * applies to names declared with `symmetric(…)`. `true` extends it to the processes that a system lists as `symmetric`,
    * and `false` turns it off.
    */
   readonly symmetry?: boolean

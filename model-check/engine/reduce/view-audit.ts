@@ -256,7 +256,7 @@ class ViewAudit {
  * Audits the view of a model. The iterator yields after each state.
  *
  * @param transitions - how many the search under the view has generated; a larger search earns a longer audit.
- * @throws StatesToldApart, with a trace of the model without its view.
+ * @throws UnsoundView, with a trace of the model without its view.
  */
 export const auditView = (model: Model<any>, transitions: number): Iterator<undefined, void> =>
   new ViewAudit(model).run(transitions)

@@ -62,7 +62,7 @@ const MAX_RIVAL_UPDATES = 25
 /** The property that a final value violates, and why. */
 const problemWith = (value: number, updates: ReadonlyArray<Update>): readonly [string, string] | undefined => {
   if (!Number.isInteger(value) || value < 0 || value >= BASE ** updates.length) {
-    return ["noLostUpdate", "it is no sum of the updates"]
+    return ["noLostUpdate", "it is not a sum of the updates"]
   }
   for (const { amount, name, results } of updates) {
     const times = Math.floor(value / amount) % BASE

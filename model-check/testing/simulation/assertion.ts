@@ -42,7 +42,7 @@ export const evaluateSimulation = async (
     return { result }
   }
   if (warning !== undefined) return { result, failure: report }
-  const advice = passed > 0 ? "If that is enough, say { allowIncomplete: true }." : "No execution ran to its end."
+  const advice = passed > 0 ? "If that is enough, pass { allowIncomplete: true }." : "No execution ran to its end."
   return { result, failure: `${report}\n${advice}` }
 }
 

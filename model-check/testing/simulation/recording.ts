@@ -66,7 +66,7 @@ export class Recording {
       throw network.abort(invalid(`${problem}${atPlace(captureStack())}`))
     }
     if (actor?.environment !== network) return reject("a history is used outside its execution")
-    if (steps.length > 0 && !steps.includes(tag)) reject(`${shown(given)} is none of ${steps.join(", ")}`)
+    if (steps.length > 0 && !steps.includes(tag)) reject(`${shown(given)} is not one of ${steps.join(", ")}`)
     if (typeof perform !== "function") reject(`${tag} needs a function that performs it`)
     // A crashed process can still be woken through shared memory, but nothing that it does counts.
     if (actor.status === "crashed") return new Promise(() => {})

@@ -43,8 +43,8 @@ const prepareFiles = (file: string): void => {
   // A marker with 0 comes first, so that a crash during the creation does not look like a loss.
   if (marked === 0 && size === 0) return
   if (size === 0) throw new DataLoss(`${file} is empty`)
-  if ((marked ?? 0) > 0) throw new DataLoss(`${file} is missing, although ${markerOf(file)} is there`)
-  if ((sizeOf(`${file}-wal`) ?? 0) > 0) throw new DataLoss(`${file} is missing, although ${file}-wal is there`)
+  if ((marked ?? 0) > 0) throw new DataLoss(`${file} is missing, although ${markerOf(file)} exists`)
+  if ((sizeOf(`${file}-wal`) ?? 0) > 0) throw new DataLoss(`${file} is missing, although ${file}-wal exists`)
   new Marker(file, 0).close()
   // SQLite gives the `-wal` the mode of this file.
   writeFileSync(file, "", { flag: "a", mode: OWNER_ONLY })

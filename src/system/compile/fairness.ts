@@ -36,7 +36,7 @@ const untrackedCopy = (envelope: Envelope): Obligation => ({ ...delivery(envelop
 /** The assumption behind each fair action of a system. */
 const DESCRIPTIONS: ReadonlyArray<readonly [actions: ReadonlyArray<string>, description: string]> = [
   [["deliver"], "a message is delivered unless it is lost, and one that is resent forever is not always lost"],
-  [["timeout"], "a timer fires unless it is cancelled or set anew"],
+  [["timeout"], "a timer fires unless it is cancelled or reset"],
   [["tick"], "time passes"],
   [["restart", "replace", "resume"], "a process that is down, wiped or paused comes back"],
   [["heal", "healLink"], "a partition or a cut link heals"],

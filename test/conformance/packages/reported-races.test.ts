@@ -72,7 +72,7 @@ const reports: ReadonlyArray<Report> = [
   },
   {
     name: "redis-semaphore",
-    violation: "the owner is not told",
+    violation: "the owner is not notified",
     options: { faults: { pause: 1, maxDelay: 1_000 } },
     scenario: ({ Mutex }) => async (world) => {
       await real.flushall()
@@ -91,7 +91,7 @@ const reports: ReadonlyArray<Report> = [
         const wasLost = intrusions > before
         // Leaves time for a refresh.
         await sleep(50)
-        assert.ok(isNotified || !wasLost, "the owner is not told")
+        assert.ok(isNotified || !wasLost, "the owner is not notified")
         await mutex.release()
       })
       world.process("intruder", async () => {

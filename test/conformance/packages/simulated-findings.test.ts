@@ -141,10 +141,10 @@ describe("in simulation", () => {
         "next",
         () => succeeds(sleep(6_000).then(() => run(server!, async () => void (wasNotified = !isHeld())))),
       )
-      return () => assert.ok(wasNotified, "the owner was not told")
+      return () => assert.ok(wasNotified, "the owner was not notified")
     })
     expect(await outcomeOf(scenario)).toBe("holds")
-    expect(await outcomeOf(scenario, LATE)).toContain("the owner was not told")
+    expect(await outcomeOf(scenario, LATE)).toContain("the owner was not notified")
   })
 
   describe("@sesamecare-oss/redlock", () => {
@@ -158,9 +158,9 @@ describe("in simulation", () => {
           world.process(name, () => take(servers, 60_000, 3).then(() => waited = Date.now() - start, () => {}))
         }
         // Each retry waits for at least 100 ms, so no client has given up and released its votes before 300 ms.
-        return () => assert.ok(waited < 300, "nobody gets the lock")
+        return () => assert.ok(waited < 300, "no client gets the lock")
       })
-      expect(await outcomeOf(scenario, { search: "random" })).toContain("nobody gets the lock")
+      expect(await outcomeOf(scenario, { search: "random" })).toContain("no client gets the lock")
     })
 
     it("waits for a server that hangs when the other two disagree", async () => {

@@ -40,7 +40,7 @@ class Program implements AsyncDisposable {
     })
     child.on("exit", (_, signal) => {
       if (this.#isDisposed) return
-      if (signal !== "SIGKILL") throw new Error(`${this.#settings.name} has ended by itself`)
+      if (signal !== "SIGKILL") throw new Error(`${this.#settings.name} exited unexpectedly`)
       this.crashes++
       this.#child = this.#start()
     })

@@ -111,7 +111,7 @@ export class ScheduledRun implements AsyncDisposable {
     while (true) {
       const state = await this.call(name, "state")
       if (matches(state)) return state
-      if (performance.now() > end) throw new Error(`${name} is never so: ${matches}; it is ${JSON.stringify(state)}`)
+      if (performance.now() > end) throw new Error(`${name} never satisfies ${matches}; it is ${JSON.stringify(state)}`)
       await pause(10)
     }
   }

@@ -17,7 +17,7 @@ export const schedules: { readonly [configuration: string]: Schedule } = {
 
 /** For each other violation, why no history reveals it, as explained in the runtime guide. */
 export const unobservable: { readonly [configuration: string]: string } = {
-  "replication/raft-cluster/sabotage-nobody-told": "clients wait for ever, and are told nothing",
+  "replication/raft-cluster/sabotage-nobody-told": "clients wait forever for a response",
   "replication/raft-cluster/sabotage-removed-never-campaigns": "no leader is elected, so requests go unanswered",
   "replication/raft-cluster/sabotage-removed-disrupts": "leaders are deposed repeatedly, which only delays responses",
   "replication/raft-cluster/sabotage-no-check-quorum": "the leader commits nothing, so requests go unanswered",
@@ -32,16 +32,15 @@ export const unobservable: { readonly [configuration: string]: string } = {
   "replication/raft-cluster/sabotage-change-repeated": "a member is removed, which only costs availability",
   "replication/raft-reads/sabotage-reads-restart": "reads go unanswered",
   "replication/raft-reads/sabotage-read-stranded": "a read goes unanswered",
-  "replication/raft-reads/clocks-apart": "two servers may read without asking, but nobody writes",
+  "replication/raft-reads/clocks-apart": "two servers may serve local reads, but no client writes",
   "lock/pessimistic-lock/paused-2": "a lease may end while its owner is paused, so that is right",
-  "lock/pessimistic-lock/starves-2": "a client is refused again and again, and each time somebody has the lock",
+  "lock/pessimistic-lock/starves-2": "a client is rejected repeatedly, but only while the lock is held",
   "lock/pessimistic-lock/sabotage-no-expiry-after-crash": "the lock stays locked, as it may",
   "lock/pessimistic-lock/sabotage-no-lease": "the lock stays locked, as it may",
-  "lock/pessimistic-lock/sabotage-revived":
-    "who has given up the lock has it again, and does not know: others wait for longer",
-  "lock/pessimistic-lock/sabotage-waits-for-ever": "a client waits for ever, and is told nothing",
+  "lock/pessimistic-lock/sabotage-revived": "a client unknowingly reacquires the lock, which only delays others",
+  "lock/pessimistic-lock/sabotage-waits-for-ever": "a client waits forever for a response",
   "service/shop/sabotage-no-recovery": "a book stays reserved for a customer that no longer waits for an answer",
-  "service/shop/one-service": "customers wait for ever, and are told nothing",
-  "service/shop/sticky-balancer": "customers wait for ever, and are told nothing",
-  "service/shop/sabotage-asks-once": "a customer waits for ever, and is told nothing",
+  "service/shop/one-service": "customers wait forever for a response",
+  "service/shop/sticky-balancer": "customers wait forever for a response",
+  "service/shop/sabotage-asks-once": "a customer waits forever for a response",
 }

@@ -447,7 +447,7 @@ describe("model validation", () => {
     ["an unknown variable", { vlaue: 1 }, /^action act returns vlaue, which .* expected one of: value, list, by$/],
     ["an unknown key", { by: { b: 1 } }, /^action act returns by\.b, which .* expected one of: a, 1$/],
     ["an unknown change of a set", { list: { put: [1] } }, /returns list\.put, which .* expected one of: add, remove$/],
-    ["what is no object", 7, /^action act returns 7 where an object with some of value, list, by is expected$/],
+    ["a non-object", 7, /^action act returns 7 where an object with some of value, list, by is expected$/],
     ["true", true, /returns true where/],
     ["an array", [], /returns \[\] where/],
     ["a promise", Promise.resolve({}), /action act is async/],
@@ -456,7 +456,7 @@ describe("model validation", () => {
     ["undefined for a record", { by: undefined }, /sets by to undefined/],
     ["one value for a set", { list: 7 }, /sets list to 7/],
     ["a string for a set", { list: "ab" }, /sets list to "ab"/],
-    ["what is no list of additions", { list: { add: "ab" } }, /sets list to {.*add.*}/],
+    ["a malformed list of additions", { list: { add: "ab" } }, /sets list to {.*add.*}/],
     [
       "a function that gives a function",
       { value: () => () => 1 },
@@ -551,7 +551,7 @@ describe("model validation", () => {
 
   it("rejects an action that uses Math.random", async () => {
     const { action, model } = variables({ n: Schema.Number })
-    // oxlint-disable-next-line no-restricted-properties -- it is what must be refused
+    // oxlint-disable-next-line no-restricted-properties -- the checker must reject this call
     const random = model({ name: "dice", initial: { n: 0 }, actions: { roll: action(() => ({ n: Math.random() })) } })
     expect(await message(random)).toMatch(/^action roll is not a pure function/)
   })

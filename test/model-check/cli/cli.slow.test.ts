@@ -20,7 +20,7 @@ const results = (stdout: string): ReadonlyArray<CheckResult> =>
     return result
   })
 
-// oxlint-disable-next-line no-control-regex -- control characters are what must not be there
+// oxlint-disable-next-line no-control-regex -- the output must have no control characters
 const control = /[\u0000-\u0009\u000b-\u001f\u007f-\u009f]/
 const stack = /\n\s+at .*:\d+:\d+/
 
@@ -354,7 +354,7 @@ describe.concurrent("bad input", () => {
       /action p.count threw: 1 is too many\n {2}thrown in .*user-code.ts:9:\d+\n[^]*1 p.count/,
     ],
     [
-      "a read of what was never declared",
+      "a read of an undeclared variable",
       `${fixture("user-code.ts")}/read`,
       /action increment reads m, .*\n {2}thrown in .*user-code.ts:\d+:\d+\n/,
     ],
@@ -389,7 +389,7 @@ describe.concurrent("bad input", () => {
       /^touchstone: uncaught error outside the check: later\n {2}thrown in .*broken\/rejects.ts:2:\d+\n/,
     ],
     [
-      "rejects one with what has no prototype",
+      "rejects one with a null-prototype object",
       "rejects-without-prototype",
       /^touchstone: uncaught error outside the check: \{\}\n/,
     ],

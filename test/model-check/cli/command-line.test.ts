@@ -6,7 +6,7 @@ import { suites } from "../../../model-check/suites/index.ts"
 import { root } from "../touchstone.ts"
 import { run } from "./in-process.ts"
 
-// oxlint-disable-next-line no-control-regex -- control characters are what must not be there
+// oxlint-disable-next-line no-control-regex -- the output must have no control characters
 const control = /[\u0000-\u0009\u000b-\u001f\u007f-\u009f]/
 const stack = /\n\s+at .*:\d+:\d+/
 
@@ -100,9 +100,9 @@ describe("touchstone check rejects", () => {
     ["a constant that is no boolean", ["two-phase-backup", "--set", "tmMayFail=1"], /true or false is expected/],
     ["a malformed setting", ["two-phase", "--set", "rms"], /set/],
     ["an unknown flag", ["--nonsense"], /nonsense/],
-    ["a number that is none", ["two-phase/3-rms", "--max-depth", "deep"], /max-depth/],
+    ["an invalid number", ["two-phase/3-rms", "--max-depth", "deep"], /max-depth/],
     ["a depth of 0", ["two-phase/3-rms", "--max-depth", "0"], /positive integer/],
-    ["a size that is none", ["two-phase/3-rms", "--memory", "much"], /a size such as 512M/],
+    ["an invalid size", ["two-phase/3-rms", "--memory", "much"], /a size such as 512M/],
     ["a file that does not exist", ["nowhere.ts"], /nowhere.ts: no such file/],
     ["a graph of several configurations", ["peterson", "--dot", "graph.dot"], /3 are selected/],
     ["a sequence of several configurations", ["peterson", "--sequence", "sequence.mmd"], /3 are selected/],

@@ -112,7 +112,7 @@ describe("the constants of a suite", () => {
       "the constant size of the suite sizes is not a Schema",
     ],
     [
-      "what it shows is no function",
+      "a shown expression is not a function",
       // @ts-expect-error a number is not a function
       () => suite({ ...about, constants: {}, configurations: [], show: { n: 1 } }),
       "the suite sizes shows n, which is not a function of the state",

@@ -19,7 +19,7 @@ const errorMessage = (run: () => unknown): string => {
     if (error instanceof InvalidBackends) return error.message
     throw error
   }
-  return "nothing was refused"
+  return "expected an error"
 }
 
 describe("weights", () => {

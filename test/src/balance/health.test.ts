@@ -20,7 +20,7 @@ const errorMessage = (run: () => unknown): string => {
     if (error instanceof InvalidDefinition) return error.message
     throw error
   }
-  return "nothing was refused"
+  return "expected an error"
 }
 
 describe("a health check", () => {

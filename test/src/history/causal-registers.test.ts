@@ -65,7 +65,7 @@ const get = (key: string, value: string | null) => entry({ _tag: "Get", key }, {
 
 it.each([
   {
-    name: "who has seen an answer has seen what was asked",
+    name: "a reader of a reply has seen its cause",
     threads: [[put("question", "1")], [get("question", "1"), put("answer", "2")], [get("answer", "2")]],
     right: [get("question", "1")],
     wrong: [get("question", null)],

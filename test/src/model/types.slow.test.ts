@@ -103,7 +103,7 @@ describe("valid model code compiles", () => {
       }))`,
     ],
     [
-      "functions of what is there",
+      "functions of the current value",
       `action({ rm: rms, p: [1, 2] }, (s, { p, rm }) => s.count > 0 && {
          count: (n) => n + 1,
          turns: { [p]: (turn) => !turn },
@@ -187,7 +187,7 @@ describe("a typo does not compile", () => {
       /'cuont' does not exist in type/,
     ],
     [
-      "what a dependent parameter depends on",
+      "the dependency of a parameter",
       `action({ rm: rms, other: ({ «mr» }) => rms.filter((name) => name !== mr) }, () => false)`,
       /Property 'mr' does not exist on type/,
     ],
@@ -390,15 +390,15 @@ describe("a typo does not compile", () => {
       `action(() => sequence({}, {}, {}, {}, {}, {}, {}, {}, { «cuont»: 1 }))`,
       /'cuont' does not exist/,
     ],
-    ["what is no update, in a sequence", `action(() => sequence({}, «false»))`, /'boolean' is not assignable/],
-    ["what a function gives", `action(() => ({ phase: () => «"ennd"» }))`, /Did you mean '"end"'\?/],
+    ["an invalid update, in a sequence", `action(() => sequence({}, «false»))`, /'boolean' is not assignable/],
+    ["a function's result", `action(() => ({ phase: () => «"ennd"» }))`, /Did you mean '"end"'\?/],
     [
-      "what a function gives below a parameter",
+      "a function's result below a parameter",
       `action({ rm: rms }, (s, { rm }) => sequence({ «votes»: { [rm]: { ballot: (n) => \`\${n}\` } } }))`,
       /'string' is not assignable to type 'number'/,
     ],
     [
-      "what a function gives a set",
+      "a function's result for a set",
       `action(() => ({ prepared: () => ({ add: [«"rm3"»] }) }))`,
       /'"rm3"' is not assignable/,
     ],
@@ -410,7 +410,7 @@ describe("a typo does not compile", () => {
     ["an item appended", `action(() => ({ «log»: append("rm3") }))`, /'"rm3"' is not assignable/],
     ["an item appended to a list", `action(() => ({ lines: { «rm1»: append("z") } }))`, /'"z"' is not assignable/],
     [
-      "the tag of what is appended to a list",
+      "the tag of an item appended to a list",
       `action(() => ({ «line»: append({ _tag: "Prepard", rm: "rm1" }) }))`,
       /Prepard/,
     ],
@@ -425,15 +425,15 @@ describe("a typo does not compile", () => {
       /'mr' does not exist/,
     ],
     ["a list of lists by key, appended to", `action(() => ({ «lines»: append("x") }))`, /rm1|never/],
-    ["a set of what is a list", `action(() => ({ «line»: add({ _tag: "Prepared", rm: "rm1" }) }))`, /is missing/],
-    ["the members of what is a list", `action({ m: each(«"line"») }, () => false)`, /'"line"' is not assignable/],
+    ["a list used as a set", `action(() => ({ «line»: add({ _tag: "Prepared", rm: "rm1" }) }))`, /is missing/],
+    ["the members of a list", `action({ m: each(«"line"») }, () => false)`, /'"line"' is not assignable/],
     [
       "a list changed in place",
       `action((s) => ({ count: s.line.«push»({ _tag: "Prepared", rm: "rm1" }) }))`,
       /'push' does not exist/,
     ],
     [
-      "the tail of what is no array",
+      "the tail of a non-array",
       `action(() => ({ «count»: tail }))`,
       /'number' is not assignable to type 'readonly/,
     ],
@@ -499,7 +499,7 @@ describe("a typo does not compile", () => {
       `action({ m: each(«"mesages"») }, () => ({}))`,
       /'"mesages"' is not assignable to parameter of type '"messages" \| "points" \| "prepared" \| readonly/,
     ],
-    ["each of what is no set", `action({ m: each(«"phase"») }, () => ({}))`, /'"phase"' is not assignable/],
+    ["each of a non-set", `action({ m: each(«"phase"») }, () => ({}))`, /'"phase"' is not assignable/],
     [
       "the tag of each",
       `action({ m: each("messages", { «_tag»: "Prepard" }) }, () => ({}))`,
@@ -523,9 +523,9 @@ describe("a typo does not compile", () => {
     ["a set changed in place", `action((s) => { s.prepared.«add»("rm1"); return {} })`, /'add' does not exist/],
     ["a predicate without an answer", `always((s) => «s.count»)`, /'number' is not assignable to type 'boolean'/],
     ["a step's second state", `step((before, after) => before.count <= after.«cuont»)`, /Did you mean 'count'\?/],
-    ["what must happen in the end", `eventually((s) => s.«cuont» > 0)`, /Did you mean 'count'\?/],
+    ["the predicate of eventually", `eventually((s) => s.«cuont» > 0)`, /Did you mean 'count'\?/],
     [
-      "what something leads to",
+      "the goal of leadsTo",
       `leadsTo({ rm: rms }, (s, { rm }) => s.rmState[rm] === "prepared", (s, { «rn» }) => true)`,
       /'rn' does not exist/,
     ],
@@ -602,11 +602,11 @@ describe("a typo does not compile", () => {
     ["a number of a list", `clock.action((s) => ({ «hour»: s.hour + 1 }))`, /'number' is not assignable to type '/],
     ["an object of a list", `clock.action(() => ({ pair: { from: "a", to: [1, «3»] } }))`, /not assignable to type/],
     [
-      "what a function gives of a list",
+      "a function's result for a list",
       `clock.action(() => ({ hour: (h) => «h === 3 ? 4 : h» }))`,
       /'4' is not assign/,
     ],
-    ["what a function is given of a list", `clock.action(() => ({ hour: (h) => «h === 4» ? 1 : h }))`, /no overlap/],
+    ["a function's argument for a list", `clock.action(() => ({ hour: (h) => «h === 4» ? 1 : h }))`, /no overlap/],
     ["a list's value of a key", `clock.action(() => ({ rm: { «rm1»: "prepard" } }))`, /Did you mean '"prepared"'\?/],
     ["a list's value of a field", `clock.action(() => ({ at: { «v»: "z" } }))`, /'"z"' is not assignable to type '/],
     ["a list's value in a sequence", `clock.action(() => clock.sequence({ «hour»: 4 }, {}))`, /'4' is not assignable/],
@@ -616,9 +616,9 @@ describe("a typo does not compile", () => {
       /'4' is not assignable to type '[123 |]+'/,
     ],
     ["a list as a set", `clock.action({ h: clock.each(«"hour"») }, () => ({}))`, /'"hour"' is not assignable/],
-    ["a domain that is none", `variables({ «x»: 3 })`, /'number' is not assignable to type 'Variable'/],
+    ["an invalid domain", `variables({ «x»: 3 })`, /'number' is not assignable to type 'Variable'/],
     [
-      "a record of what is no domain",
+      "a record of an invalid domain",
       `record(rms, «"on"»)`,
       /'string' is not assignable to parameter of type 'Variable'/,
     ],
@@ -713,7 +713,7 @@ describe("valid system code compiles", () => {
  next(initial, either(true), clients.map((name) => send(name, { _tag: "Prepare" })))`,
     ],
     [
-      "what is left of budgets",
+      "remaining budgets",
       `plain.always((s) => s.left.loss === 0 && s.left.jumps !== "unbounded" && s.leftOf.crashStop.store === 0)`,
     ],
     [
@@ -723,7 +723,7 @@ describe("valid system code compiles", () => {
  plain.always((s) => s.value.store === "" && s.state.store.value.length === 0)`,
     ],
     [
-      "messages on their way",
+      "messages in flight",
       `plain.always((s) => s.network.count({ _tag: "Envelope", from: "c1", to: "store", message: { _tag: "Prepare" } }) <= 1)
  timed.always((s) => s.channels["c1 → store"].every((message) => message._tag === "Commit" && message.at > 0))`,
     ],
@@ -733,7 +733,7 @@ describe("valid system code compiles", () => {
  plain.always((s) => s.replies.some({ _tag: "Reply", from: "c1", value: "committed" }) && s.cut?.includes("store") !== true)`,
     ],
     [
-      "names of processes and timers, and who sent a message: without a cast",
+      "names of processes and timers, and senders: without a cast",
       `const replicas = names("r", 3)
 const voting = machine({
   volatile: { votes: Schema.Array(Schema.Literals(replicas)) },
@@ -890,12 +890,12 @@ next(initial, «other.setTimer("rest")»)`,
       /Did you mean 'value'\?/,
     ],
     [
-      "what a ghost gives",
+      "a ghost's result",
       `ghost({ ...lastValue, «next»: (value: string, { before }: GhostStep<{ readonly value: string }>) => before.value.length })`,
       /Type 'number' is not assignable to type 'string'/,
     ],
     [
-      "a ghost of a state that nobody has",
+      "a ghost of a state that no process has",
       `const stray = ghost({ ...lastValue, next: (value, { before }: GhostStep<{ readonly ballot: number }>) => value + before.ballot })
 system({ name: "s", processes, network: unordered(), ghosts: { «stray» } })`,
       /Property 'ballot' is missing in type/,
@@ -907,12 +907,12 @@ system({ name: "s", processes, network: unordered(), ghosts: { «stray» } })`,
     ["a history where there is none", `plain.always((s) => s.«history»)`, /'history' does not exist/],
     ["unforced writes where all are forced", `plain.always((s) => s.«unforced»)`, /'unforced' does not exist/],
     [
-      "who has written without forcing",
+      "the process of an unforced write",
       `lazy.always((s) => s.unforced.some({ _tag: "Unforced", «process»: "store" }))`,
       /'"store"' is not assignable/,
     ],
     [
-      "what was written without forcing",
+      "an unforced field",
       `lazy.always((s) => s.unforced.where({ _tag: "Unforced", process: "journal" }).every(({ before }) => before.«closed»))`,
       /'closed' does not exist/,
     ],
@@ -923,7 +923,7 @@ system({ name: "s", processes, network: unordered(), ghosts: { «stray» } })`,
       /'"store"' is not assignable to type '"c1" \| "c2"'/,
     ],
     [
-      "what is replied",
+      "a reply",
       `plain.always((s) => s.replies.some({ _tag: "Reply", «value»: "comitted" }))`,
       /Did you mean '"committed"'\?/,
     ],
@@ -933,13 +933,13 @@ system({ name: "s", processes, network: unordered(), ghosts: { «stray» } })`,
       /'"rety"' is not assignable/,
     ],
     [
-      "who has a timer",
+      "the owner of a timer",
       `plain.always((s) => s.timers.some({ _tag: "Timer", «process»: "store" }))`,
       /'"store"' is not assignable/,
     ],
     ["a receiver", `plain.always((s) => s.network.some({ _tag: "Envelope", «to»: "c3" }))`, /'"c3"' is not assignable/],
     [
-      "a tag on its way",
+      "the tag of a message in flight",
       `plain.always((s) => s.network.where({ _tag: "Envelope" }).every(({ message }) => «message._tag === "Comit"»))`,
       /no overlap/,
     ],
@@ -1058,7 +1058,7 @@ import record`,
 }`,
     ],
     [
-      "what a search finds",
+      "the result of a search",
       `always((s) => { const «found» = s.messages.where({ _tag: "Prepared" }); return found.length > 0 })`,
       `const found: readonly {
     readonly _tag: "Prepared";

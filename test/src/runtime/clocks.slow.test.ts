@@ -88,9 +88,9 @@ describe("processes with clocks", () => {
   })
 
   it.each<readonly [what: string, verdict: string, because: string, service: ClockReading]>([
-    ["goes on faster by a tenth", "consistent", "", (now) => TODAY + (now - TODAY) * 1.1],
+    ["runs faster by a tenth", "consistent", "", (now) => TODAY + (now - TODAY) * 1.1],
     ["shows another day", "consistent", "", (now) => now - 1e9],
-    ["goes on twice as fast", "inconsistent", "a clock advances by 9 to 10 ticks", (now) => TODAY + (now - TODAY) * 2],
+    ["runs twice as fast", "inconsistent", "a clock advances by 9 to 10 ticks", (now) => TODAY + (now - TODAY) * 2],
     [
       "goes back",
       "inconsistent",

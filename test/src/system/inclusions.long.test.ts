@@ -180,7 +180,7 @@ describe("every behaviour", () => {
       ] as const
     ),
     [
-      "whose detector trusts who has recovered is one whose detector suspects them",
+      "whose detector trusts recovered processes is one whose detector suspects them",
       pairs((description) => ({
         smaller: detecting(description, "trusted"),
         larger: detecting(description, "suspected"),

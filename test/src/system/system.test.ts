@@ -177,7 +177,7 @@ describe("a system", () => {
       timers: ["nap"],
     })
     /** Never changes its state or responds. */
-    const deaf = (reaction: "ignores" | "goes on as before") => {
+    const deaf = (reaction: "ignores" | "continues as before") => {
       const react = ({ ears }: { readonly ears: number }) => reaction === "ignores" ? ignore : next({ ears })
       return process({
         initial: { ears: 2 },
@@ -199,14 +199,14 @@ describe("a system", () => {
       }).model()
 
     it("consumes a timer, whether or not it is ignored", () => {
-      for (const reaction of ["ignores", "goes on as before"] as const) {
+      for (const reaction of ["ignores", "continues as before"] as const) {
         expect(seen(recorded(reaction, unordered()), (s) => s.timers.length)).toEqual(["0", "1"])
       }
     })
 
     it("enables an input unless it is ignored", () => {
       expect(steps(recorded("ignores", unordered()))).not.toContain("b.shout")
-      expect(steps(recorded("goes on as before", unordered()))).toContain("b.shout")
+      expect(steps(recorded("continues as before", unordered()))).toContain("b.shout")
     })
 
     it("records a handled message, but not an ignored one", () => {
@@ -214,13 +214,13 @@ describe("a system", () => {
         const clients = (reaction: Parameters<typeof deaf>[0]) =>
           seen(recorded(reaction, network), (s) => Object.keys(s.history).join())
         expect(clients("ignores")).toEqual([""])
-        expect(clients("goes on as before")).toEqual(["", "a"])
+        expect(clients("continues as before")).toEqual(["", "a"])
       }
     })
 
     it("consumes a handled message on every network", () => {
       for (const network of networks) {
-        const model = recorded("goes on as before", network)
+        const model = recorded("continues as before", network)
         const inFlight = seen(model, (s) => network.order === "fifo" ? s.channels["a → b"].length : s.network.length)
         expect(inFlight).toEqual(["0", "1"])
       }
@@ -625,7 +625,7 @@ describe("a system", () => {
       } catch (error) {
         return error as FunctionThrew
       }
-      throw new Error("nothing went wrong")
+      throw new Error("expected an error")
     }
 
     it("with a message to an unknown process", () => {

@@ -27,8 +27,8 @@ describe("the text of a file", () => {
     ["UTF-8 with a byte order mark", Buffer.from(`\uFEFF${text}`)],
     ["UTF-16 as Windows writes it", Buffer.from(`\uFEFF${text}`, "utf16le")],
     ["UTF-16 without a byte order mark", Buffer.from(text, "utf16le")],
-    ["UTF-16 with the greater byte first", swapped(Buffer.from(`\uFEFF${text}`, "utf16le"))],
-    ["UTF-16 with the greater byte first, and without a byte order mark", swapped(Buffer.from(text, "utf16le"))],
+    ["UTF-16 with the big-endian", swapped(Buffer.from(`\uFEFF${text}`, "utf16le"))],
+    ["UTF-16 with the big-endian, and without a byte order mark", swapped(Buffer.from(text, "utf16le"))],
     ["lines that end as on Windows", Buffer.from(text.replaceAll("\n", "\r\n"))],
     ["lines that end as they once did on a Macintosh", Buffer.from(text.replaceAll("\n", "\r"))],
   ])("is read from %s", async (_, bytes) => {

@@ -134,7 +134,7 @@ const flickers = (s: { readonly lamp: boolean }) => ({ lamp: !s.lamp })
 
 it.each([
   {
-    what: "a deadlock in which only something may go wrong",
+    what: "a deadlock in which only a fault is enabled",
     violated: model({
       name: "late",
       initial: initialState,
@@ -152,7 +152,7 @@ it.each([
     }),
   },
   {
-    what: "a step that is wrong for an element that turns up late",
+    what: "a step that is wrong for an element discovered late",
     violated: model({
       name: "late",
       initial: { ...initialState, seen: [0] },

@@ -30,7 +30,7 @@ type Case = readonly [
 
 const cases: ReadonlyArray<Case> = [
   ["a cycle that is not fair is reported", eventually(at(2)), [around, steps("strong", [0, 2])]],
-  ["weak fairness is taken for strong", eventually(at(2)), [around, steps("weak", [0, 2])], 2],
+  ["weak fairness is treated as strong", eventually(at(2)), [around, steps("weak", [0, 2])], 2],
   ["nothing is fair", eventually(at(1)), [steps("weak", [0, 1])]],
   ["a behaviour stops only where nothing else is possible", eventually(at(1)), [steps("none", [0, 1])], 1],
   ["a behaviour that ends is forgotten", infinitelyOften(at(0)), [steps("weak", [0, 1])], 2],
@@ -49,7 +49,7 @@ const cases: ReadonlyArray<Case> = [
     [steps("strong", [0, 1]), steps("strong", [0, 2]), steps("weak", [1, 0], [2, 0])],
     4,
   ],
-  ["a step to what was promised is none", eventually(at(2)), [around, steps("weak", [0, 2], [1, 2])]],
+  ["a step to the goal is ignored", eventually(at(2)), [around, steps("weak", [0, 2], [1, 2])]],
   ["a fair action that cannot be taken must be", eventually(at(4)), [around, steps("strong", [2, 3])], 2],
   [
     "a step of two actions is one of the first",
@@ -58,18 +58,18 @@ const cases: ReadonlyArray<Case> = [
     2,
   ],
   ["a state that is never reached counts", infinitelyOften(at(0)), [around, steps("none", [2, 3])]],
-  ["what has happened on the way is forgotten", eventually(at(1)), [steps("weak", [0, 1], [1, 2])]],
-  ["an answer on the way is forgotten", leadsTo(at(0), at(1)), [steps("weak", [0, 1], [1, 2])]],
+  ["a goal reached in the stem is forgotten", eventually(at(1)), [steps("weak", [0, 1], [1, 2])]],
+  ["a response in the stem is forgotten", leadsTo(at(0), at(1)), [steps("weak", [0, 1], [1, 2])]],
   [
-    "where two ways join, the first one speaks for both",
+    "where two paths join, only the first is considered",
     eventually(at(1)),
     [steps("weak", [0, 1], [0, 2], [1, 3], [2, 3])],
     3,
   ],
-  ["what is true again and again is true for ever", eventuallyAlways(at(0)), [around], 2],
-  ["what is not true at first is never true for ever", eventuallyAlways(at(2)), [steps("weak", [0, 1], [1, 2])]],
-  ["only initial states ask", leadsTo(at(1), at(0)), [steps("weak", [0, 1])], 2],
-  ["who asks is not answered at the same moment", leadsTo(at(0), at(0)), [steps("weak", [0, 1])]],
+  ["infinitely often is treated as eventually always", eventuallyAlways(at(0)), [around], 2],
+  ["eventually always is treated as always", eventuallyAlways(at(2)), [steps("weak", [0, 1], [1, 2])]],
+  ["only initial states trigger leadsTo", leadsTo(at(1), at(0)), [steps("weak", [0, 1])], 2],
+  ["a goal that holds in the triggering state is ignored", leadsTo(at(0), at(0)), [steps("weak", [0, 1])]],
 ]
 
 describe("the checker avoids the mistake:", () => {

@@ -97,7 +97,7 @@ it("fails on an unknown verdict, even if the matcher is negated", () => {
   } as const)
   const history = [
     ...Array.from({ length: 40 }, (_, n) => at(n, { _tag: "Write", value: n }, { _tag: "WriteOk" })),
-    at(50, { _tag: "CompareAndSet", expected: "nobody wrote it", value: 0 }, {
+    at(50, { _tag: "CompareAndSet", expected: "never written", value: 0 }, {
       _tag: "CompareAndSetOk",
       written: false,
     }),
@@ -130,7 +130,7 @@ describe("an inconclusive history fails, even if the matcher is negated", () => 
   it.each<readonly [string, () => Promise<ReadonlyArray<RecordedOperation<any, any>>>, string]>([
     ["nothing was recorded", async () => [], "no operations were recorded, so the check is vacuous"],
     [
-      "nobody was answered",
+      "no operation completed",
       async () => {
         for (const key of ["x", "y"]) await down.call("a", { _tag: "Get", key }).catch(() => {})
         return down.operations
@@ -185,14 +185,14 @@ describe("an inconclusive history fails, even if the matcher is negated", () => 
       "the locked of TryLockOk cannot be \"no\"",
     ],
     [
-      "a participant that nobody knows",
+      "an unknown participant",
       atomicCommit(["db1", "db2"]),
       { _tag: "Decide", transaction: "t", participant: "coordinator" },
       { _tag: "DecideOk", committed: false },
       "coordinator is not one of db1, db2; either the recording or the result is wrong",
     ],
     [
-      "a backend that nobody knows",
+      "an unknown backend",
       backendPool(["b1"]),
       { _tag: "Choose" },
       { _tag: "ChooseOk", backend: "b2" },

@@ -167,7 +167,7 @@ describe("a history", () => {
       { length: 40 },
       (_, n) => ok(`p${n}`, n, n + 20, { _tag: "Write", value: n }, { _tag: "WriteOk" }),
     )
-    const wrong = ok("q", 70, 71, read, { _tag: "ReadOk", value: "nobody wrote it" })
+    const wrong = ok("q", 70, 71, read, { _tag: "ReadOk", value: "never written" })
     expect(judge(register(0), [...writes, wrong])).toMatchObject({ verdict: "inconsistent", core: [wrong] })
   })
 
@@ -274,7 +274,7 @@ describe("a history", () => {
     const seen = [1, 2].map((value) => ok(`r${value}`, 2, 3, read, { _tag: "ReadOk", value }))
     // With only reads and writes, a fast path decides it immediately.
     expect(judge(register(0), [...many, ...seen]).verdict).toBe("inconsistent")
-    const compare = { _tag: "CompareAndSet", expected: "nobody wrote it", value: 0 } as const
+    const compare = { _tag: "CompareAndSet", expected: "never written", value: 0 } as const
     const different = { process: "c", operation: compare, invoked: 0 } as const
     const outcome = { _tag: "Ok", result: { _tag: "CompareAndSetOk", written: false }, at: 1 } as const
     const hard = [...many, ...seen, { ...different, outcome }]
@@ -345,7 +345,7 @@ describe("judge rejects", () => {
       if (error instanceof InvalidHistory || error instanceof InvalidLimit) return error.message
       throw error
     }
-    throw new Error("it was not refused")
+    throw new Error("expected an error")
   }
   const a = { process: "a" } as const
 

@@ -77,7 +77,7 @@ describe("interchangeable names", () => {
       least: 0,
     },
     {
-      what: "models of which much is alike",
+      what: "highly symmetric models",
       described: fc.constantFrom(
         () => TwoPhase({ rms: 3 }),
         () => TCommit({ rms: 4 }),
@@ -88,7 +88,7 @@ describe("interchangeable names", () => {
       least: 5,
     },
     {
-      what: "models that declare what is alike",
+      what: "models that declare their symmetry",
       described: symmetricDescription.map((of) => () => symmetricModel(of)),
       runs: 40,
       length: 4,
@@ -104,7 +104,7 @@ describe("interchangeable names", () => {
       least: 8,
     },
     {
-      what: "models that nearly treat names alike, and declare nothing",
+      what: "nearly symmetric models without a declaration",
       described: nearlySymmetricDescription.map((of) => () => undeclared(symmetricModel(of))),
       runs: 40,
       length: 4,

@@ -496,7 +496,7 @@ describe("a history", () => {
       if (error instanceof InvalidHistory || error instanceof InvalidLimit) return error.message
       throw error
     }
-    throw new Error("it was not refused")
+    throw new Error("expected an error")
   }
 
   it.each<readonly [string, ReadonlyArray<RecordedTransaction>]>([

@@ -17,7 +17,7 @@ import { type Model, record, variables } from "../../../../src/index.ts"
 /** A clear-screen sequence, an 8-bit colour sequence, DEL, bidirectional controls and a lone surrogate. */
 const ODD = "\u001b[2J\u009b31m\u007f\u202egnp\u2066\u061c\ud800"
 const SHOWN = "\\u001b[2J\\u009b31m\\u007f\\u202egnp\\u2066\\u061c\\ud800"
-// oxlint-disable-next-line no-control-regex -- control characters are what must not be there
+// oxlint-disable-next-line no-control-regex -- the output must have no control characters
 const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]|\p{Cs}/u
 
 const outcome = (model: Model<any>, suite = "odd.ts"): Outcome => {
@@ -50,7 +50,7 @@ const thrown = outcome(model({
   },
 }))
 
-describe.each([["names and values", named], ["what is thrown", thrown]])("%s", (_, odd) => {
+describe.each([["names and values", named], ["a thrown value", thrown]])("%s", (_, odd) => {
   it.each<[string, () => string]>([
     ["text", () => outcomeText(odd, plain, true)],
     ["the error", () => errorText(odd)],

@@ -70,7 +70,7 @@ describe("a client fails", () => {
       "a slip",
     ],
     [
-      "nobody catches an error",
+      "an error is uncaught",
       "export default () => new Promise(() => setTimeout(() => { throw new Error(\"lost\") }))",
       0,
       "add an \"error\" listener",
@@ -82,7 +82,7 @@ describe("a client fails", () => {
       "nothing is not a result of Read; its function must return { _tag: \"ReadOk\", … }",
     ],
     ["its process ends", "export default () => process.exit(3)", undefined, "status 3"],
-    ["it goes on without asking", "export default () => new Promise(() => {})", 0, "raise operationTimeout"],
+    ["it hangs without making a call", "export default () => new Promise(() => {})", 0, "raise operationTimeout"],
     [
       "it does not await an answer",
       `export default ({ call }) => Promise.all([1, 2].map(() => call({ _tag: "Read" }, () => new Promise((done) => setTimeout(done, 9)))))`,

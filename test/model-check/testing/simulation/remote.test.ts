@@ -259,7 +259,7 @@ describe("a recorded history", () => {
 
   it.each<[string, (call: any) => unknown]>([
     ["no operation in the recorded history", () => {}],
-    ["is none of Lock", (call) => call({ _tag: "lock" }, () => {})],
+    ["is not one of Lock", (call) => call({ _tag: "lock" }, () => {})],
     ["must return { _tag: \"TryLockOk\"", (call) => call({ _tag: "TryLock" }, () => true).catch(() => {})],
   ])("is an error if %s", async (message, use) => {
     const scenario: Scenario = (world) => world.process("a", use.bind(null, world.record(mutex())))

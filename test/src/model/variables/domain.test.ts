@@ -155,7 +155,7 @@ describe("the values of a finite Schema", () => {
       Result.succeed(true),
       Result.fail("no"),
     ]],
-    ["what is suspended", Schema.Tuple([Schema.suspend(() => Schema.suspend(() => Schema.Boolean))]), [[false], [
+    ["a suspended Schema", Schema.Tuple([Schema.suspend(() => Schema.suspend(() => Schema.Boolean))]), [[false], [
       true,
     ]]],
     [
@@ -231,7 +231,7 @@ describe("the values of a finite Schema", () => {
     ["a schema that is recursive in an option", Schema.Tuple([Schema.Null, endless()]), /is recursive/],
     ["an option of strings", Schema.Option(Schema.String), /^it is String, which is infinite$/],
     ["a result without end", Schema.Result(Schema.Boolean, Schema.Int), /a number is finite only if/],
-    ["what is suspended and has no end", Schema.suspend(() => Schema.String), /String, which is infinite/],
+    ["an infinite suspended Schema", Schema.suspend(() => Schema.String), /String, which is infinite/],
     ["a template literal of strings", Schema.TemplateLiteral(["a", Schema.String]), /String, which is infinite/],
     [
       "a template literal of numbers",
@@ -251,7 +251,7 @@ describe("the values of a finite Schema", () => {
     ["a class with a string", Named, /String, which is infinite/],
     ["dates", Schema.Date, /^it is a valid Date, which is infinite$/],
     ["chunks", Schema.Chunk(Schema.Boolean), /no maximum length/],
-    ["what no codec describes", Schema.instanceOf(Map), /which has no codec to describe its contents/],
+    ["a type without a codec", Schema.instanceOf(Map), /which has no codec to describe its contents/],
     [
       "a class that only its Schema knows",
       money(SchemaGetter.transform((cents) => new Money(cents))),
@@ -265,7 +265,7 @@ describe("the values of a finite Schema", () => {
     ["a class whose constructor throws", Picky, /^no instances of Picky can be constructed$/],
     ["a class whose instances are never the same", Timed, /^an instance of Timed is not plain data/],
     [
-      "too many with the one that is none",
+      "too many, counting the empty case",
       Schema.Option(Schema.Int.check(Schema.isBetween({ minimum: 1, maximum: 65_536 }))),
       /has 65537 values/,
     ],
@@ -324,7 +324,7 @@ describe("parameters and variables over finite Schemas", () => {
   it.each<readonly [string, Schema.Schema<unknown>]>([
     ["options", Schema.Option(Schema.Option(Schema.Boolean))],
     ["results", Schema.Result(Schema.Boolean, Schema.Literals(["no", "never"]))],
-    ["what is suspended", Schema.suspend(() => Schema.Option(Schema.suspend(() => Schema.Boolean)))],
+    ["a suspended Schema", Schema.suspend(() => Schema.Option(Schema.suspend(() => Schema.Boolean)))],
     ["template literals", Schema.TemplateLiteral([Schema.Literals(["a", "b"]), "-", Schema.Literals([1, "b"])])],
     ["classes", Point],
     ["classes of classes", Schema.Struct({ move: Move })],

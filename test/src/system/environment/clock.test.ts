@@ -325,7 +325,7 @@ describe("a clock rejects", () => {
       { rate: { min: 3, max: 2 } },
       "the min of the rate of a clock is 3, but its max is 2; the max must be at least 3",
     ],
-    ["a rate that is none", { rate: 2 } as {}, "the rate of a clock is 2; expected an object with min, max"],
+    ["an invalid rate", { rate: 2 } as {}, "the rate of a clock is 2; expected an object with min, max"],
     ["a rate with a skew", { horizon: 2, skew: 1, rate: { min: 1, max: 2 } }, "a clock has both a skew and a rate"],
     ["a skew without a horizon", { skew: 1 }, "a clock without a horizon cannot be read, so it cannot have skew"],
     [
