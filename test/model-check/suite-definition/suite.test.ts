@@ -149,10 +149,11 @@ describe("the constants of a suite", () => {
     expect(() => make([1, 0.5])).toThrow("its configuration one sets rounds=[1,0.5]: a comma-separated list")
   })
 
-  it("cannot be objects", () => {
+  it("cannot be objects: the type is rejected, and --set accepts no value", () => {
+    const pair = Schema.Struct({ a: Schema.Int }).annotate({ description: "a pair" })
     // @ts-expect-error an object has no command-line form
-    const pair = () => suite({ ...about, constants: { pair: Schema.Struct({ a: Schema.Int }) }, configurations: [] })
-    expect(pair).toThrow("has no description")
+    const constant = constantOf(pair, "pair")
+    expect(constant.read(`{"a":1}`)).toHaveProperty("refused")
   })
 
   it("must match the model's parameter type", () => {

@@ -401,7 +401,7 @@ describe("a server of Raft", () => {
   })
 
   it("sends a heartbeat every tick by default", () => {
-    const alone = raftServer({ ...definition, servers: ["s1"] })
+    const alone = raftServer({ self: "s1", servers: ["s1"], clients: [], object: register("v0") })
     const reaction = react("s1", alone, alone.start.state, { _tag: "Timer", timer: "election" }, { now: 0 })
     expect(reaction).toMatchObject({ state: { role: { _tag: "Leader" } } })
     expect(reaction._tag === "Next" && reaction.commands)

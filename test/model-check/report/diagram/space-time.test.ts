@@ -17,7 +17,7 @@ import { counter } from "../../fixtures/models.ts"
 const Call = Schema.TaggedStruct("Call", {})
 
 /** The first process broadcasts a call, and each receiver calls back. */
-const calling = (names: ReadonlyArray<string>): Model<any> => {
+const calling = (names: ReadonlyArray<string>, idle: ReadonlyArray<string> = []): Model<any> => {
   const [caller = "", ...others] = names
   const { next, process, send } = machine({ messages: Call })
   const call = (to: string) => send(to, Call.make({}))
@@ -29,7 +29,7 @@ const calling = (names: ReadonlyArray<string>): Model<any> => {
         caller,
         process({ initial: {}, start: () => next({}, ...others.map(call)), receive: { Call: () => next({}) } }),
       ),
-      ...others.map((name) => named(name, process({ initial: {}, receive: callBack(caller) }))),
+      ...[...others, ...idle].map((name) => named(name, process({ initial: {}, receive: callBack(caller) }))),
     ],
     network: unordered({ loss: 1 }),
     faults: { crashStop: 1 },
@@ -99,11 +99,11 @@ describe("a space-time diagram", () => {
     expect(toC[3]?.[0]?.getAttribute("x2")).toBe("83.33%")
   })
 
-  it("keeps a lane for every sender and receiver, even with many processes", () => {
+  it("omits the lanes of idle processes only if there are many processes", () => {
     const names = ["a", "b", "c", "d", "e", "f", "g", "h"]
-    const quiet = spaceTimeOf(three, naiveTrace(three, []))
-    expect(quiet.lanes).toHaveLength(3)
-    const many = calling(names)
+    const few = calling(["a", "b"], ["idle"])
+    expect(spaceTimeOf(few, naiveTrace(few, [])).lanes).toHaveLength(3)
+    const many = calling(names, ["idle"])
     expect(spaceTimeOf(many, naiveTrace(many, [])).lanes).toEqual(names)
   })
 
