@@ -23,7 +23,7 @@ export const DISABLED = 0
 export const TRUE = 1
 export const ALLOWED = 0
 /** Stands in for the address of an `AbstractStep` if a step changes nothing that the refinement mapping reads. */
-export const UNSEEN = 1
+export const INVISIBLE_STEP = 1
 
 /** Kinds of steps, one bit each: a step that changes nothing, and one that changes something. */
 export const STUTTER = 1
@@ -31,7 +31,7 @@ export const CHANGE = 2
 /** How far a kind is shifted left if the step is a fault. */
 export const FAULTY = 2
 /** The kind of a step that changes something, is not a fault, and belongs to a fair action. */
-export const OWED = 16
+export const FAIR_STEP = 16
 /** Stands in for the kinds of the steps of a state that is outside the constraint. */
 export const UNEXPANDED = -1
 

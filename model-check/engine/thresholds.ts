@@ -251,14 +251,14 @@ export const THREAD_SIZES = {
   canonical: true,
   again: 50_000_000,
   page: 1_024,
-  gift: 16,
+  transferSize: 16,
   log2: 16,
   most: 30,
   transfer: 2 ** 26,
   rest: 10,
 }
 /** See `ClusterSizes`. A round takes some milliseconds whatever is sent, so it covers many states. */
-export const CLUSTER_SIZES = { page: 2 ** 15, batch: 2 ** 19, gift: [2 ** 10, 2 ** 16] as const, rest: 10 }
+export const CLUSTER_SIZES = { page: 2 ** 15, batch: 2 ** 19, transferSize: [2 ** 10, 2 ** 16] as const, rest: 10 }
 /**
  * A reduced safety phase starts once the liveness search has `headStart` states. One that only adds threads starts after
  * the first cycle check with `alone` states, `width` of them queued.

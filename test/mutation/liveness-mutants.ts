@@ -17,8 +17,8 @@ export const livenessMutants = [
   {
     name: "liveness: the kernel treats every action as fair",
     file: "kernel/kernel.ts",
-    from: "isFair ? OWED : 0",
-    to: "OWED",
+    from: "isFair ? FAIR_STEP : 0",
+    to: "FAIR_STEP",
   },
   {
     name: "liveness: the kernel reports no back edges",
@@ -179,7 +179,7 @@ export const livenessMutants = [
   {
     name: "liveness: every step is fair",
     file: LIVENESS,
-    from: "if ((kinds & OWED) !== 0 &&",
+    from: "if ((kinds & FAIR_STEP) !== 0 &&",
     to: "if (kinds !== 0 &&",
   },
   {
@@ -263,8 +263,8 @@ export const livenessMutants = [
   {
     name: "liveness: a stuttering step is fair",
     file: "step/step-kind.ts",
-    from: "changes && isFair ? CHANGE | OWED : kind",
-    to: "isFair ? kind | OWED : kind",
+    from: "changes && isFair ? CHANGE | FAIR_STEP : kind",
+    to: "isFair ? kind | FAIR_STEP : kind",
   },
   {
     name: "liveness: a self-loop fulfils no obligation",

@@ -40,7 +40,7 @@ const EXITING = 5_000
 /** The reason why a worker did not finish. */
 interface Failure {
   readonly why: Stopped
-  readonly said: string
+  readonly reason: string
 }
 
 /** Runs the command in a worker thread. */
@@ -65,7 +65,7 @@ export class CheckWorker implements PoolWorker {
     this.#worker = new Worker(new URL(main, import.meta.url), { workerData, argv: process.argv.slice(2) })
     // An error is followed by an exit, which must not overtake it while it is being classified.
     let failure: Promise<Failure> | undefined
-    const exited: Failure = { why: "error", said: "the process exited before the check finished" }
+    const exited: Failure = { why: "error", reason: "the process exited before the check finished" }
     this.#worker
       .on("message", (publication: Publication) => this.#receive(publication))
       .on("error", (error) => failure ??= stoppedBy(error))
@@ -76,7 +76,7 @@ export class CheckWorker implements PoolWorker {
     this.#worker.postMessage(instruction)
     if (instruction === "stop") {
       this.#isInterrupted = true
-      this.#expire(GRACE, { why: "interrupted", said: "interrupted before the check started" })
+      this.#expire(GRACE, { why: "interrupted", reason: "interrupted before the check started" })
     } else if (instruction === "finish") this.#limit(LOADING, "the time limit was reached after the last check")
     else this.#limit(LOADING)
   }
@@ -97,12 +97,12 @@ export class CheckWorker implements PoolWorker {
   #receive(publication: Publication): void {
     if (this.#exited !== undefined) return
     switch (publication._tag) {
-      case "Understood":
+      case "Configured":
         this.#maxSeconds = publication.maxSeconds
         this.#hasCheckpoints = publication.hasCheckpoints
         this.#limit(LOADING)
         break
-      case "Begun":
+      case "CheckStarted":
         this.current = publication.outcome
         this.#startedAt = performance.now()
         this.#limit(GRACE)
@@ -131,8 +131,8 @@ export class CheckWorker implements PoolWorker {
   }
 
   /** Ends the worker if it is still running the given number of milliseconds after the time limit. */
-  #limit(after: number, said = "the time limit was reached before the check started"): void {
-    if (!this.#isInterrupted) this.#expire(1000 * this.#maxSeconds + after, { why: "max-seconds", said })
+  #limit(after: number, reason = "the time limit was reached before the check started"): void {
+    if (!this.#isInterrupted) this.#expire(1000 * this.#maxSeconds + after, { why: "max-seconds", reason })
   }
 
   /** Ends the worker after the given number of milliseconds. */
@@ -154,16 +154,16 @@ export class CheckWorker implements PoolWorker {
   }
 
   /** Reports the failure of a worker, with its partial result. */
-  #fail({ said, why }: Failure, isHanging: boolean): void {
+  #fail({ reason, why }: Failure, isHanging: boolean): void {
     if (this.#exited !== undefined) return
     const { current } = this
     this.current = undefined
-    if (current === undefined) return this.#listener({ _tag: "Failed", why, said })
+    if (current === undefined) return this.#listener({ _tag: "Failed", why, reason })
     const outcome = { ...current, report: { ...current.report, stopped: why } }
     const called = isHanging ? runningFunction(this.#calls) : undefined
     const hung = called === undefined ? "" : `\n  last function called: ${legible(called, true)}`
     const error = `${renderedErrorText(outcome as TextOutcome)}${hung}`
-    this.#listener({ _tag: "Failed", why, said, result: { outcome, error, lackedMemory: why === "memory" } })
+    this.#listener({ _tag: "Failed", why, reason, result: { outcome, error, lackedMemory: why === "memory" } })
   }
 }
 
@@ -173,12 +173,12 @@ export class CheckWorker implements PoolWorker {
  */
 export const stoppedBy = async (error: unknown): Promise<Failure> => {
   if (error instanceof Error && "code" in error && error.code === "ERR_WORKER_OUT_OF_MEMORY") {
-    return { why: "memory", said: "out of memory before the check started" }
+    return { why: "memory", reason: "out of memory before the check started" }
   }
   // Imported lazily: it pulls in Effect, which takes longer to load than the rest of the supervisor.
   const { userLocationOf } = await import("../../../src/model/user-code.ts")
   const place = userLocationOf(error)
   const thrown = place === undefined ? "" : `\n  thrown in ${showLocation(place)}`
-  const said = error instanceof Error ? error.message : inspect(error)
-  return { why: "error", said: `uncaught exception: ${said}${thrown}` }
+  const reason = error instanceof Error ? error.message : inspect(error)
+  return { why: "error", reason: `uncaught exception: ${reason}${thrown}` }
 }

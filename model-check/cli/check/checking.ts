@@ -173,7 +173,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   // Fail before the checks if the file is not writable.
   if (isFirst && Option.isSome(flags.html)) yield* write(flags.html.value, "")
   publish({
-    _tag: "Understood",
+    _tag: "Configured",
     reporter: json ? "json" : Option.getOrElse(flags.reporter, () => "text"),
     verbose: verbose || flags.profile,
     full,

@@ -22,7 +22,7 @@ export type Listener = (
   event: Publication | {
     readonly _tag: "Failed"
     readonly why: Stopped
-    readonly said: string
+    readonly reason: string
     readonly result?: Attempt
   },
 ) => void
@@ -195,7 +195,7 @@ export class Pool {
         if (!this.#uncaught.has(event.text)) this.#printer.print({ to: "stderr", text: event.text })
         this.#uncaught.add(event.text)
         break
-      case "Understood":
+      case "Configured":
         this.settings ??= event
         break
       case "Chosen":
@@ -204,7 +204,7 @@ export class Pool {
         member.state = "idle"
         member.lastMessage = ""
         return this.#release(member)
-      case "Begun":
+      case "CheckStarted":
         member.state = "checking"
         break
       case "Large":
@@ -217,8 +217,8 @@ export class Pool {
         for (const file of event.files) this.files.add(file)
         return this.#lose(member, event.status, member.lastMessage)
       case "Failed": {
-        const { result, said, why } = event
-        const text = `touchstone: ${legible(said)}\n`
+        const { result, reason, why } = event
+        const text = `touchstone: ${legible(reason)}\n`
         const isSilent = this.#isInterrupted && this.#next > 0 && why === "interrupted"
         if (result === undefined) return this.#lose(member, ExitStatus.notCarriedOut, isSilent ? "" : text)
         if (why === "error") this.#abort(member, text)

@@ -69,11 +69,11 @@ export type Publication =
   | ({ readonly _tag: "Print" } & Output)
   /** User code has thrown outside the check, for example in a timer. */
   | { readonly _tag: "Uncaught"; readonly text: string }
-  | ({ readonly _tag: "Understood" } & RunSettings)
+  | ({ readonly _tag: "Configured" } & RunSettings)
   | ({ readonly _tag: "Chosen" } & WorkerSelection)
   /** The worker waits for an {@link Instruction}. */
   | { readonly _tag: "Idle" }
-  | { readonly _tag: "Begun"; readonly outcome: RenderedOutcome<unknown, unknown> }
+  | { readonly _tag: "CheckStarted"; readonly outcome: RenderedOutcome<unknown, unknown> }
   /** The search is large enough for more threads than its share. */
   | { readonly _tag: "Large" }
   /** The results so far, without the traces that were already published. */

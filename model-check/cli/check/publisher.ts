@@ -132,7 +132,7 @@ export class Publisher {
 
   /** Announces the start of the check, with the report to use if the worker publishes nothing more. */
   started(report: Report): void {
-    publish({ _tag: "Begun", outcome: this.#render({ ...this.#about, report }) })
+    publish({ _tag: "CheckStarted", outcome: this.#render({ ...this.#about, report }) })
   }
 
   /** Prints a line of advice if the search becomes large. */

@@ -15,7 +15,7 @@ import type { Refines } from "../../../src/model/model.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { show } from "../../../src/model/values/show.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
-import { ALLOWED, DISABLED, HEADER, UNSEEN } from "../abi.ts"
+import { ALLOWED, DISABLED, HEADER, INVISIBLE_STEP } from "../abi.ts"
 import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
 import type { CallCache, MemoizedCall } from "../memo/call-cache.ts"
 import { DecisionTrees, Inconsistent, type Reader } from "../memo/decision-tree.ts"
@@ -223,7 +223,7 @@ export class Refinement implements OutcomeImageSource {
   /** The kernel image of an outcome's step. */
   imageOf(heap: Heap, outcome: number): Address {
     const step = this.#stepOf(outcome)
-    if (step === null) return UNSEEN
+    if (step === null) return INVISIBLE_STEP
     if (step.shape !== this.#trees.shape) this.#tabulate(step)
     const { runs, cells } = step.allowed?.table.addresses(heap) ?? { runs: NONE, cells: NONE }
     return heap.struct("AbstractStep", { root: this.#trees.root(step.tree), bit: step.allowed?.bit ?? 0, runs, cells })

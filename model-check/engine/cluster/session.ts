@@ -274,7 +274,11 @@ export class Session {
     const { frontier, search, traces } = this.#runner
     const { names, self } = this.#runners
     const sizes = this.statuses.map(({ queue }) => queue)
-    for (let moves = movesFor(sizes, this.#sizes.gift); moves.length > 0; moves = movesFor(sizes, this.#sizes.gift)) {
+    for (
+      let moves = movesFor(sizes, this.#sizes.transferSize);
+      moves.length > 0;
+      moves = movesFor(sizes, this.#sizes.transferSize)
+    ) {
       const transfers = names.map((): StateTransfer | undefined => undefined)
       for (const { from, states, to } of moves) {
         if (from === self && search.stopped === undefined) {

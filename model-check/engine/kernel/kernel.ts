@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { NUMBER, offsetsOf, OWED, RELISTED } from "../abi.ts"
+import { FAIR_STEP, NUMBER, offsetsOf, RELISTED } from "../abi.ts"
 import type { Checks, StepScanner } from "../check/checks.ts"
 import type { Refinement } from "../check/refinement.ts"
 import type { StepTable } from "../check/step-table.ts"
@@ -99,7 +99,7 @@ export class Kernel implements StepScanner {
     this.#context = context
     this.#table = new Image(() => successors.table.image(heap))
     this.#ends = new Image(() => checks.predicates.endsImage(heap))
-    this.#fair = new Image(() => labeller ? heap.copy(instances.map(({ isFair }) => isFair ? OWED : 0)) : NONE)
+    this.#fair = new Image(() => labeller ? heap.copy(instances.map(({ isFair }) => isFair ? FAIR_STEP : 0)) : NONE)
     this.#labels = labeller?.asked ?? []
     this.#search = new Image(() => {
       const room = frontier.current.words.length / frontier.stride

@@ -15,7 +15,7 @@ import type { ModelCall } from "../../../src/model/errors.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Liveness, LivenessKind } from "../../../src/model/properties/liveness.ts"
-import { OWED, STUTTER } from "../abi.ts"
+import { FAIR_STEP, STUTTER } from "../abi.ts"
 import type { Lasso } from "../check/checks.ts"
 import { memoizePredicate } from "../check/predicates.ts"
 import type { MemoizedCall } from "../memo/call-cache.ts"
@@ -198,7 +198,7 @@ export class LivenessChecker implements Observer, Labeller {
     this.#labels.set(state, EXPANDED)
     // A behaviour may fulfil its obligations without leaving: by a step that the view hides, or a stutter that counts.
     const mayLoop = this.#transitions.hasView || (this.countsStutters && (kinds & (STUTTER | faulty(STUTTER))) !== 0)
-    if ((kinds & OWED) !== 0 && !mayLoop) this.#labels.set(state, MUST_LEAVE)
+    if ((kinds & FAIR_STEP) !== 0 && !mayLoop) this.#labels.set(state, MUST_LEAVE)
   }
 
   /** Records a step to a known state. One call suffices for all sources with the same label class and depth. */

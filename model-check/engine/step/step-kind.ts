@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { CHANGE, FAULTY, OWED, STUTTER } from "../abi.ts"
+import { CHANGE, FAIR_STEP, FAULTY, STUTTER } from "../abi.ts"
 
 /** Converts step kinds to the corresponding fault kinds. */
 export const faulty = (kinds: number): number => kinds << FAULTY
@@ -18,5 +18,5 @@ export const faulty = (kinds: number): number => kinds << FAULTY
  */
 export const kindOf = (changes: boolean, isFault: boolean, isFair = false): number => {
   const kind = changes ? CHANGE : STUTTER
-  return isFault ? faulty(kind) : changes && isFair ? CHANGE | OWED : kind
+  return isFault ? faulty(kind) : changes && isFair ? CHANGE | FAIR_STEP : kind
 }

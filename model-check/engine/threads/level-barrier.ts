@@ -33,11 +33,11 @@ export class LevelBarrier {
   #isIdle = false
 
   /** @param thread - the thread's number; the main thread is 0. */
-  constructor({ place, sizes: { alone, gift, page }, words }: SharedMemory, thread: number) {
+  constructor({ place, sizes: { alone, transferSize, page }, words }: SharedMemory, thread: number) {
     this.#hasCheckpoints = place !== undefined
     this.#words = words
     this.#sequentialStates = alone
-    this.#minWidth = gift * page
+    this.#minWidth = transferSize * page
     this.#statusWord = Word.threads + thread
   }
 

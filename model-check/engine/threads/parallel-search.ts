@@ -156,10 +156,10 @@ export class ParallelSearch implements Search {
   /** Whether the search is likely to be large. Threads should have loaded the model by the time that they may join. */
   get #isDue(): boolean {
     const { distinct, queue } = this.#main.search.progress()
-    const { alone, gift, page } = this.#shared.sizes
+    const { alone, transferSize, page } = this.#shared.sizes
     if (alone === 0 || (this.#options.expectedStates ?? 0) >= 4 * alone) return true
     // While half of the states are still to be expanded, each level is at least twice as wide as the last.
-    return queue >= gift * page && (distinct >= alone / 2 || 2 * queue >= distinct)
+    return queue >= transferSize * page && (distinct >= alone / 2 || 2 * queue >= distinct)
   }
 
   /** Sends the task to as many further workers as are available. */

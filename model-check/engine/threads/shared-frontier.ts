@@ -38,9 +38,9 @@ export class SharedFrontier extends LevelFrontier {
   readonly #transfer: number
   #canSend = true
 
-  constructor(layout: Layout, host: Host, { gift, page, transfer }: Sizes) {
+  constructor(layout: Layout, host: Host, { transferSize, page, transfer }: Sizes) {
     super(layout, page, host.onReceived)
-    this.#minTransferPages = gift
+    this.#minTransferPages = transferSize
     this.#transfer = transfer
     this.#host = host
   }

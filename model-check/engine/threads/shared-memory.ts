@@ -112,7 +112,7 @@ export interface Sizes {
   /** The number of states per frontier page. Threads transfer whole pages. */
   readonly page: number
   /** The minimum number of pages in a transfer: a few pages are faster to expand than to send. */
-  readonly gift: number
+  readonly transferSize: number
   /** The base-2 logarithms of the table's initial and maximum capacity. */
   readonly log2: number
   readonly most: number

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { AbstractStep, ALLOWED, DEPTH, HEADER, Search, StepTable, Trees, UNSEEN } from "./abi"
+import { AbstractStep, ALLOWED, DEPTH, HEADER, INVISIBLE_STEP, Search, StepTable, Trees } from "./abi"
 import { ByOutcome, Words } from "./arrays"
 import { gathered, recordOf, results, walk } from "./images"
 
@@ -58,7 +58,7 @@ export function firstUnknownRefined(
       return index
     }
     const step = steps.get(outcome)
-    if (changetype<usize>(step) == usize(UNSEEN)) continue
+    if (changetype<usize>(step) == usize(INVISIBLE_STEP)) continue
     const vector = recordOf(search, search.parents[index]).from(HEADER)
     if (step.bit != 0) {
       if (step.cells != cells || search.parents[index] != record) {

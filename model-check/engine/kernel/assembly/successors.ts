@@ -12,6 +12,7 @@ import {
   EMPTY,
   ENABLED,
   Ends,
+  FAIR_STEP,
   FAULTY,
   FIRST,
   HEADER,
@@ -29,7 +30,6 @@ import {
   LO,
   NOTHING,
   Outcome,
-  OWED,
   RELISTED,
   Search,
   STUTTER,
@@ -130,8 +130,8 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
 let next = 0
 let enabled = 0
 let kinds = 0
-/** Per instance: `OWED` if its action is fair, else 0. Absent without liveness properties. */
-let owed = changetype<Words>(NONE)
+/** Per instance: `FAIR_STEP` if its action is fair, else 0. Absent without liveness properties. */
+let fairSteps = changetype<Words>(NONE)
 /** The optional output buffer for stuttering steps, and the number of words used in it. */
 let stutters = changetype<Words>(NONE)
 let noted = 0
@@ -212,7 +212,7 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
       if (changetype<usize>(stutters) != NONE) noteStutter(number, steps[step], steps[step + 1])
       continue
     }
-    if (changetype<usize>(owed) != NONE && outcome.isFault == 0) kinds |= owed[steps[step]] & OWED
+    if (changetype<usize>(fairSteps) != NONE && outcome.isFault == 0) kinds |= fairSteps[steps[step]] & FAIR_STEP
     search.instances[next] = steps[step]
     search.outcomes[next] = steps[step + 1]
     search.lo[next] = lo
@@ -283,7 +283,7 @@ export function list(
   enough: i32,
   tooDeep: i32,
 ): i32 {
-  owed = fair
+  fairSteps = fair
   stutters = changetype<Words>(NONE)
   let number = from
   while (
@@ -336,7 +336,7 @@ export function relist(
   to: i32,
   enough: i32,
 ): i32 {
-  owed = changetype<Words>(NONE)
+  fairSteps = changetype<Words>(NONE)
   stutters = idle
   let number = from
   while (

@@ -38,7 +38,7 @@ const simulate = async ({ interrupt, kinds, schedule = [0], second, seconds = 0,
     let threads = 0
     function* life(): Generator<Parameters<Listener>[0] | undefined> {
       const shown = { reporter: "text", verbose: false, full: false, watch: false } as const
-      yield { _tag: "Understood", ...shown, maxSeconds: 1, hasCheckpoints: false, hasMemoryLimit: false, workers }
+      yield { _tag: "Configured", ...shown, maxSeconds: 1, hasCheckpoints: false, hasMemoryLimit: false, workers }
       yield { _tag: "Print", to: "stdout", text: isFirst ? "loaded" : "touchstone: loaded again" }
       if (problem === "throws") yield { _tag: "Ended", status: 2, files: [] }
       const names = kinds.map((_, position) => `${problem === "differs" ? "other" : "suite"}/${position}`)
@@ -52,7 +52,7 @@ const simulate = async ({ interrupt, kinds, schedule = [0], second, seconds = 0,
         if (attempted.has(position)) seen.repeated++
         attempted.add(position)
         const kind = kinds[position]
-        yield { _tag: "Begun", outcome: outcomeOf(position) }
+        yield { _tag: "CheckStarted", outcome: outcomeOf(position) }
         yield { _tag: "Print", to: "stdout", text: `output ${position}` }
         if (kind === "large") yield { _tag: "Large" }
         clock += seconds
@@ -60,7 +60,7 @@ const simulate = async ({ interrupt, kinds, schedule = [0], second, seconds = 0,
         const lackedMemory = kind === "huge" || (kind === "tight" && members.size > 1)
         const why = kind === "hangs" ? "max-seconds" : kind === "crashes" ? "error" : undefined
         const result = { outcome: outcomeOf(position, lackedMemory ? "memory" : why), error: undefined, lackedMemory }
-        yield why === undefined ? { _tag: "Checked", ...result } : { _tag: "Failed", why, said: "crashed", result }
+        yield why === undefined ? { _tag: "Checked", ...result } : { _tag: "Failed", why, reason: "crashed", result }
       }
       yield { _tag: "Ended", status: 0, files: [] }
     }

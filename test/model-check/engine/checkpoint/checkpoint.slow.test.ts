@@ -44,7 +44,7 @@ const sizes = {
   alone: 0,
   again: Infinity,
   page: 1,
-  gift: 1,
+  transferSize: 1,
   log2: 1,
   most: 12,
   transfer: 2 ** 16,

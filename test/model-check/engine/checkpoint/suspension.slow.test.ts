@@ -67,7 +67,17 @@ it("writes a checkpoint when its fiber is interrupted", async () => {
 })
 
 /** Pages of two states, and no regular checkpoint after the first. */
-const sizes = { alone: 0, again: 0, page: 2, gift: 1, log2: 4, most: 12, transfer: 2 ** 16, rest: 1e6, audit: 16 }
+const sizes = {
+  alone: 0,
+  again: 0,
+  page: 2,
+  transferSize: 1,
+  log2: 4,
+  most: 12,
+  transfer: 2 ** 16,
+  rest: 1e6,
+  audit: 16,
+}
 
 const search = (options: { maxStates?: number; maxDepth?: number }, most = sizes.most) =>
   runToEnd(

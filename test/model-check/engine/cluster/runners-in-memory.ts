@@ -12,7 +12,7 @@ import { storedIdentityOf } from "../../../../model-check/engine/transfer/identi
 import type { Model } from "../../../../src/index.ts"
 
 /** Sizes with which even the smallest model transfers states, and each level ends in a checkpoint. */
-export const TINY: ClusterSizes = { page: 2, batch: 3, gift: [1, 2], rest: 0, kernel: 0, probe: 4, audit: 8 }
+export const TINY: ClusterSizes = { page: 2, batch: 3, transferSize: [1, 2], rest: 0, kernel: 0, probe: 4, audit: 8 }
 
 class Killed extends Error {}
 

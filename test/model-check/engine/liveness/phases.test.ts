@@ -147,7 +147,17 @@ slow("worker threads load the model with its liveness properties, and join its s
       : parallel = new ParallelSearch(model, options, {
         threads,
         source: { module: new URL("counters.ts", import.meta.url).href, model: model.name, given: 4 },
-        sizes: { alone: 0, again: 0, page: 2, gift: 1, log2: 4, most: 12, transfer: 2 ** 16, rest: 0, probe: 4 },
+        sizes: {
+          alone: 0,
+          again: 0,
+          page: 2,
+          transferSize: 1,
+          log2: 4,
+          most: 12,
+          transfer: 2 ** 16,
+          rest: 0,
+          probe: 4,
+        },
       }), { headStart: 0, alone: 0, width: 0, firstCheck: 8 })
   const { properties, remarks } = finished(search)
   await threads.end()

@@ -53,7 +53,7 @@ const inThreads = (given: Program): Report => {
       alone: 0,
       again: 0,
       page: 1,
-      gift: 1,
+      transferSize: 1,
       log2: 1,
       most: 12,
       transfer: 2 ** 16,

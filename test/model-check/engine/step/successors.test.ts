@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { DISABLED, HEADER, OWED } from "../../../../model-check/engine/abi.ts"
+import { DISABLED, FAIR_STEP, HEADER } from "../../../../model-check/engine/abi.ts"
 import { PagedFrontier } from "../../../../model-check/engine/state/frontier.ts"
 import { Successors } from "../../../../model-check/engine/step/successors.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
@@ -71,7 +71,7 @@ it.each([
           const kinds = known.flatMap(([instance, outcome]) => {
             const isFault = transitions.faults[outcome as number] as boolean
             const isFairStep = !idle.has(instance) && !isFault && instances[instance as number]?.isFair === true
-            return [2 ** (Number(!idle.has(instance)) + 2 * Number(isFault)), isFairStep ? OWED : 0]
+            return [2 ** (Number(!idle.has(instance)) + 2 * Number(isFault)), isFairStep ? FAIR_STEP : 0]
           })
           expect(successors.kinds).toBe([...new Set(kinds)].reduce((sum, kind) => sum + kind, 0))
           expect(steps.toSorted(([one], [other]) => (one as number) - (other as number))).toEqual(changing)

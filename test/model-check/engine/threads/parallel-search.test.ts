@@ -24,7 +24,18 @@ const MAX_STATES = 200
 const parallelOptions = (threads: Threads, model: Model<any>, given: unknown, again = 0): ParallelOptions => ({
   threads,
   source: { module: SOURCE, model: model.name, given },
-  sizes: { alone: 0, again, page: 1, gift: 1, log2: 1, most: 12, transfer: 2 ** 16, rest: 0, kernel: 0, probe: 4 },
+  sizes: {
+    alone: 0,
+    again,
+    page: 1,
+    transferSize: 1,
+    log2: 1,
+    most: 12,
+    transfer: 2 ** 16,
+    rest: 0,
+    kernel: 0,
+    probe: 4,
+  },
 })
 
 const counterexamples = (model: Model<any>, { properties }: Report) =>

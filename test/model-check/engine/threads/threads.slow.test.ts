@@ -14,7 +14,7 @@ import { runToEnd, withFallback } from "./report-summary.ts"
 const threads = new Threads(1)
 afterAll(() => threads.end())
 
-const sizes = { alone: 0, again: 0, page: 1, gift: 1, log2: 1, most: 12, transfer: 2 ** 16, rest: 0 }
+const sizes = { alone: 0, again: 0, page: 1, transferSize: 1, log2: 1, most: 12, transfer: 2 ** 16, rest: 0 }
 const model = TwoPhase({ rms: 3 })
 const source = { module: new URL("../../fixtures/large-model.ts", import.meta.url).href, model: model.name, given: 3 }
 
