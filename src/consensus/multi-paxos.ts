@@ -84,6 +84,7 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import type { Profiled } from "../system/process/profile.ts"
 import { system } from "../system/system.ts"
 import { multiPaxosClient } from "./multi-paxos/client.ts"
 import { multiPaxosServer } from "./multi-paxos/server.ts"
@@ -121,7 +122,7 @@ export { multiPaxosServer } from "./multi-paxos/server.ts"
  * ```
  */
 export const multiPaxos = <R extends Recording | undefined = undefined>(
-  definition: {
+  definition: Profiled & {
     readonly object: SequentialObject<any, any, any>
     readonly operations: ReadonlyArray<Schema.Json>
     readonly quorums: QuorumSystem
@@ -162,6 +163,7 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
       "sendsNacks",
       "acknowledgedHeartbeats",
       "batchBytes",
+      "profile",
       "network",
       "faults",
       "recording",

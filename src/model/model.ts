@@ -214,6 +214,11 @@ export interface Model<V extends Variables, A = any> {
    */
   readonly withLoggedClocks?: (actions: Model<any>["actions"]) => Model<any> | undefined
   readonly clocks?: LoggedClocks
+  /**
+   * Returns this system with the earlier rules of its shipped processes, for validating traces. Returns undefined if
+   * there are none, or if `actions` are no longer the system's own.
+   */
+  readonly legacy?: (actions: Model<any>["actions"]) => Model<any> | undefined
   /** Rebuilds the model for other properties, if the properties determine what its states record. */
   readonly withProperties?: (properties: Properties) => Model<any>
 }

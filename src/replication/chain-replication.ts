@@ -72,6 +72,7 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Detector, DetectorKind } from "../system/faults/detector.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import type { Profiled } from "../system/process/profile.ts"
 import { system } from "../system/system.ts"
 import { obsoleteAtChainServer } from "./chain-replication/obsolete.ts"
 import { chainServer } from "./chain-replication/server.ts"
@@ -130,6 +131,7 @@ export interface ChainClient extends ServiceRequests {
 export const chainReplication = <R extends Recording | undefined = undefined>(
   definition:
     & SessionLimit
+    & Profiled
     & {
       readonly object: SequentialObject<any, any, any>
       readonly servers: ReadonlyArray<string>
@@ -152,6 +154,7 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
     network,
     object,
     obsolete = false,
+    profile,
     reads = "anywhere",
     recording,
     servers,
@@ -160,6 +163,7 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
     definition,
     [
       "maxSessions",
+      "profile",
       "object",
       "servers",
       "members",
@@ -180,7 +184,9 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
   const replicated = isQuery === undefined ? updated : object
   const processes = [
     named("views", viewService({ servers, view, notifies: "all", subscribers: clientNames })),
-    ...servers.map((self) => named(self, chainServer({ self, views: "views", view, object: replicated, maxSessions }))),
+    ...servers.map((self) =>
+      named(self, chainServer({ self, views: "views", view, object: replicated, maxSessions, profile }))
+    ),
     ...clientNames.map((name, index) => {
       const { readsAt = Infinity, ...requests } = clients[index]!
       const serverFor = (members: ReadonlyArray<string>, operation: unknown) =>

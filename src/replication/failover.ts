@@ -73,6 +73,7 @@ import { type Budget, budget } from "../system/faults/budget.ts"
 import type { Detector, DetectorKind } from "../system/faults/detector.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { ignore } from "../system/process/process.ts"
+import { type Profiled, profileOf } from "../system/process/profile.ts"
 import { machine } from "../system/process/shipped-machine.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
@@ -94,7 +95,7 @@ export { failoverServer } from "./failover/server.ts"
  *
  * @category Failover
  */
-export interface Failover<R extends Recording | undefined = undefined> extends SessionLimit {
+export interface Failover<R extends Recording | undefined = undefined> extends SessionLimit, Profiled {
   /** The replicated object. */
   readonly object: SequentialObject<any, any, any>
   readonly servers: ReadonlyArray<string>
@@ -136,7 +137,7 @@ const operator = (servers: ReadonlyArray<string>, promotions: Budget) => {
 }
 
 const processesOf = (
-  { clients, maxSessions, members, object, promotions = 0, safeguards = {}, servers }: Failover<any>,
+  { clients, maxSessions, members, object, profile, promotions = 0, safeguards = {}, servers }: Failover<any>,
   heartbeat?: HeartbeatTiming,
 ) => {
   const view = firstView(servers, members ?? servers)
@@ -154,6 +155,7 @@ const processesOf = (
           object,
           safeguards,
           maxSessions,
+          profile: profileOf({ profile }, clients.map(({ requests }) => requests)),
           ...heartbeat && { heartbeat },
         }),
       )
@@ -211,6 +213,7 @@ export const failover = <R extends Recording | undefined = undefined>(
       "faults",
       "recording",
       "maxSessions",
+      "profile",
       "network",
       "detector",
     ],
@@ -275,6 +278,7 @@ export const failoverByHeartbeats = <R extends Recording | undefined = undefined
       "faults",
       "recording",
       "maxSessions",
+      "profile",
       "period",
       "timeout",
       "allowUnsafeTiming",

@@ -3,6 +3,7 @@
  *
  * @module touchstone/replication
  */
+export type { Profiled, ServiceProfile } from "../system/process/profile.ts"
 export * from "./abd-register.ts"
 export * from "./atomic-service.ts"
 export * from "./chain-replication.ts"

@@ -65,6 +65,7 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Detector, DetectorKind } from "../system/faults/detector.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import type { Profiled } from "../system/process/profile.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import { primaryBackupServer } from "./primary-backup/server.ts"
@@ -101,7 +102,7 @@ export { primaryBackupServer } from "./primary-backup/server.ts"
  * @category Primary-backup
  */
 export const primaryBackup = <R extends Recording | undefined = undefined>(
-  definition: SessionLimit & {
+  definition: SessionLimit & Profiled & {
     readonly object: SequentialObject<any, any, any>
     readonly servers: ReadonlyArray<string>
     readonly members?: ReadonlyArray<string>
@@ -112,18 +113,32 @@ export const primaryBackup = <R extends Recording | undefined = undefined>(
     readonly recording?: R
   },
 ) => {
-  const { clients, detector, faults = {}, maxSessions, members, network, object, recording, servers } = knownOptions(
-    "primaryBackup",
-    definition,
-    ["maxSessions", "object", "servers", "members", "clients", "network", "detector", "faults", "recording"],
-  )
+  const { clients, detector, faults = {}, maxSessions, members, network, object, profile, recording, servers } =
+    knownOptions(
+      "primaryBackup",
+      definition,
+      [
+        "maxSessions",
+        "profile",
+        "object",
+        "servers",
+        "members",
+        "clients",
+        "network",
+        "detector",
+        "faults",
+        "recording",
+      ],
+    )
   const view = firstView(servers, members ?? servers)
   const clientNames = names("c", clients.length)
   return system({
     name: "primary-backup replication",
     processes: [
       named("views", viewService({ servers, view, notifies: "first", subscribers: clientNames })),
-      ...servers.map((self) => named(self, primaryBackupServer({ self, views: "views", view, object, maxSessions }))),
+      ...servers.map((self) =>
+        named(self, primaryBackupServer({ self, views: "views", view, object, maxSessions, profile }))
+      ),
       ...clientNames.map((name, index) =>
         named(name, serviceClient({ ...clients[index]!, view, maxSessions, serverFor: ([primary]) => primary }))
       ),

@@ -39,7 +39,7 @@
  * | client sessions, with expiry | 6.3 | `maxSessions` |
  * | ReadIndex and lease reads | 6.4 | `reads` |
  * | pre-vote | 9.6 | `preVote`, on by default |
- * | pipelining and batching | 10.2.2 | `pipelining`, on by default |
+ * | pipelining and batching | 10.2.2 | `pipelining`, on with the `profile` `full` |
  *
  * **Safety.** All servers apply the same entries in the same order, and the service is linearizable, under any message
  * loss, duplication, reordering or delay, and any number of crashes. Each request is executed once even if the client
@@ -79,7 +79,8 @@
  * refine that model, as long as there are no membership changes or snapshots.
  *
  * **Assumptions.** Term, vote and log survive a crash. Messages are not forged. A server that loses its disk rejoins
- * under a new name, or after all members have committed its removal (`disk-replaced`) if it never was the only member.
+ * under a new name. With the profile `full`, it may keep its name after all members have committed its removal
+ * (`disk-replaced`), if it never was the only member.
  * A client has one request outstanding. `maxSessions` never changes during the life of a cluster.
  * Safety needs no clocks, except with a lease.
  *
@@ -129,6 +130,7 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import { profileOf } from "../system/process/profile.ts"
 import { withTimerRules } from "../system/process/timer-rule.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
@@ -232,6 +234,9 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
   replicaSet(servers, members)
   validateServerNames(servers, Object.keys(terms))
   if (!allowUnsafeTiming) checkTiming({ ...timing, lease: reads?.lease ?? 0, clock })
+  const profile = profileOf(options, [options.changes ?? 0, ...clients.map(({ requests }) => requests)])
+  // With check-quorum, a deposed leader steps down, which ends a cycle of hints without the client's help.
+  const clientProfile = profile === "core" && options.checkQuorum === false ? "full" : profile
   const clientNames = names("c", clients.length)
   const sessions = { maxSessions, needsSession: (operation: unknown) => reads?.isRead(operation) !== true }
   const routing = seeking === undefined
@@ -241,7 +246,7 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
   const view = { number: 0, members: [], complete: [] }
   const processes = [
     ...servers.map((self) => {
-      const server = raftServer({ ...options, ...routing, self, terms: terms[self] })
+      const server = raftServer({ ...options, ...routing, profile, self, terms: terms[self] })
       return named(self, allowUnsafeTiming ? withTimerRules(server, []) : server)
     }),
     ...clientNames.map((name, index) =>
@@ -249,13 +254,14 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
         name,
         seeking === undefined
           ? serviceClient({ ...clients[index]!, ...sessions, view, serverFor: ([leader]) => leader })
-          : raftClient({ ...clients[index]!, ...sessions, ...seeking, servers }),
+          : raftClient({ ...clients[index]!, ...sessions, ...seeking, profile: clientProfile, servers }),
       )
     ),
   ] as const
+  const hasLearners = (options.changes ?? 0) !== 0 && options.learners !== false
   const ruleOf = (name: string) =>
     servers.includes(name)
-      ? obsoleteAtRaftServer(resetsMatchIndex(options))
+      ? obsoleteAtRaftServer(hasLearners || resetsMatchIndex(options, profile))
       : seeking === undefined
       ? obsoleteAtClient(maxSessions !== undefined)
       : undefined

@@ -53,8 +53,8 @@
  * **Differences from the paper.** There, a client that times out broadcasts its request; here, a new primary notifies
  * the clients, and they retry. A replica defers a recovery request from the primary of its own view until another
  * replica leads. A recovering replica repeats its request when a `StartView` or `Recovered` message shows that a
- * response is outdated or may be lost. Backups acknowledge heartbeats, and a primary that gets no response stops
- * sending them, so that it is replaced.
+ * response is outdated or may be lost. With the profile `full`, backups acknowledge heartbeats, and a primary that gets
+ * no response stops sending them, so that it is replaced.
  *
  * @module
  */
@@ -69,6 +69,7 @@ import type { Network } from "../system/environment/network.ts"
 import type { Ticks } from "../system/environment/ticks.ts"
 import type { Detector, DetectorKind } from "../system/faults/detector.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import { type Profiled, profileOf } from "../system/process/profile.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import { type HeartbeatClock, type HeartbeatTiming, heartbeatTiming } from "./heartbeat.ts"
@@ -81,7 +82,7 @@ export { ViewstampedMessage, ViewstampedReplicationMessage } from "./viewstamped
 export { type ViewstampedRecovery, viewstampedReplica } from "./viewstamped-replication/replica.ts"
 
 /** The options that both variants share. */
-interface Service extends SessionLimit {
+interface Service extends SessionLimit, Profiled {
   readonly object: SequentialObject<any, any, any>
   readonly replicas: ReadonlyArray<string>
   readonly clients: ReadonlyArray<ServiceRequests>
@@ -89,13 +90,21 @@ interface Service extends SessionLimit {
 }
 
 const processesOf = (
-  { clients, maxSessions, object, recovery, replicas }: Service,
+  { clients, maxSessions, object, profile, recovery, replicas }: Service,
   heartbeats?: HeartbeatTiming & { readonly viewChangeTimeout: number },
 ) => {
   validateReplicas(replicas)
   const view = viewstampedView(replicas, 1)
   const clientNames = names("c", clients.length)
-  const replica = { replicas, clients: clientNames, object, recovery, maxSessions, ...heartbeats && { heartbeats } }
+  const replica = {
+    replicas,
+    clients: clientNames,
+    object,
+    recovery,
+    maxSessions,
+    profile: profileOf({ profile }, clients.map(({ requests }) => requests)),
+    ...heartbeats && { heartbeats },
+  }
   return [
     ...replicas.map((self) => named(self, viewstampedReplica({ ...replica, self }))),
     ...clientNames.map((name, index) =>
@@ -142,7 +151,18 @@ export const viewstampedReplication = <R extends Recording | undefined = undefin
   const { detector, faults = {}, network, recording, ...service } = knownOptions(
     "viewstampedReplication",
     definition,
-    ["object", "replicas", "clients", "recovery", "maxSessions", "network", "detector", "faults", "recording"],
+    [
+      "object",
+      "replicas",
+      "clients",
+      "recovery",
+      "maxSessions",
+      "profile",
+      "network",
+      "detector",
+      "faults",
+      "recording",
+    ],
   )
   return system({
     name: "Viewstamped Replication",
@@ -207,6 +227,7 @@ export const viewstampedReplicationByHeartbeats = <R extends Recording | undefin
         "clients",
         "recovery",
         "maxSessions",
+        "profile",
         "period",
         "timeout",
         "network",

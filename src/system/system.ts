@@ -94,6 +94,7 @@ import type {
   TimerOf,
   UnforcedOf,
 } from "./process/process.ts"
+import { legacyOf } from "./process/profile.ts"
 import { withAlike } from "./symmetric-alias.ts"
 
 type ProcessNames<L extends Processes> = L[number]["name"]
@@ -356,6 +357,11 @@ export const system = <
   }
   const processes = definition.processes.map(({ name }) => name)
   const handlers = handlersOf(plan.definition)
+  const legacyModel = (properties: Properties): Model<any> | undefined => {
+    const earlier = definition.processes.map((one) => ({ ...one, process: legacyOf(one.process) })) as Processes as L
+    const isSame = earlier.every(({ process }, at) => process === definition.processes[at]!.process)
+    return isSame ? undefined : system<L, N, C, R, G>({ ...definition, processes: earlier }).model(properties)
+  }
   let clocked: Model<Of> | undefined
   const clockedModel = (): Model<Of> => {
     const loggedPlan = withLoggedClocks(plan)
@@ -393,6 +399,7 @@ export const system = <
       ...(definition.obligations?.length && { obligations: definition.obligations }),
       ...bounds,
       ...assumed,
+      legacy: (current) => current === actions ? legacyModel(properties) : undefined,
       withProperties: (properties) => modelOf(properties, constraint, isPatient),
       ...(plan.clock !== undefined && {
         withLoggedClocks: (current) => current === actions ? clocked ??= clockedModel() : undefined,

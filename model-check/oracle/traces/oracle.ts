@@ -18,6 +18,7 @@ import { show } from "../../../src/model/values/show.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
 import { ClockReadings } from "./clock-readings.ts"
 import { clockedModel, Expected, withoutReading } from "./expected-event.ts"
+import { LegacyFallback } from "./legacy-fallback.ts"
 import { logOrder } from "./log-order.ts"
 import { LoggedEvents } from "./logged-events.ts"
 import { type CoverageGaps, TraceCoverage } from "./trace-coverage.ts"
@@ -76,6 +77,10 @@ export class Oracle {
   #clocked: Oracle | undefined
   /** Whether the current trace has clock readings; undefined before its first event. */
   #isClocked: boolean | undefined
+  /** The model with the earlier rules of a shipped protocol, its oracle, and their state for the current trace. */
+  readonly #legacyModel: Model<any> | undefined
+  #legacy: Oracle | undefined
+  #fallback: LegacyFallback | undefined
 
   /**
    * @throws a ModelError, including for an unknown option; InvalidEvent if `unloggedActions` names an unknown action.
@@ -92,12 +97,17 @@ export class Oracle {
     this.#symmetry = new TraceSymmetry(this.#compiled)
     this.#search = this.#searchOf(new LoggedEvents([[]]))
     this.#readings = readingsOf(model)
+    const { actions, constraint, initial } = model
+    const legacy = model.legacy?.(actions)
+    this.#legacyModel = legacy && { ...legacy, initial, ...constraint && { constraint } }
+    this.#resetFallback()
   }
 
   /** Starts a new trace. */
   begin(): void {
     this.#isClocked = undefined
     this.#clocked?.begin()
+    this.#resetFallback()
     this.#start(new LoggedEvents([[]]))
   }
 
@@ -114,6 +124,11 @@ export class Oracle {
 
   /** Like {@link record}, for an array that may be too long to spread. */
   recordAll(events: ReadonlyArray<TraceEvent>): TraceVerdict {
+    const verdict = this.#record(events)
+    return this.#fallback?.record(events, verdict) ?? verdict
+  }
+
+  #record(events: ReadonlyArray<TraceEvent>): TraceVerdict {
     if (events.length > 0) this.#isClocked ??= hasReading(events[0])
     if (this.#isClocked === true && this.#forClocks !== undefined) return this.#forClocks.recordAll(events)
     return this.#search.record(
@@ -139,6 +154,17 @@ export class Oracle {
         reason: `the logs to judge are ${show(logs)}; expected one or more arrays of events`,
       })
     }
+    this.#resetFallback()
+    const verdict = this.#judge(logs)
+    return this.#fallback?.judge(logs, verdict) ?? verdict
+  }
+
+  #resetFallback(): void {
+    const model = this.#legacyModel
+    this.#fallback = model && new LegacyFallback(() => this.#legacy ??= new Oracle(model, this.#options))
+  }
+
+  #judge(logs: ReadonlyArray<ReadonlyArray<TraceEvent>>): TraceVerdict {
     this.#isClocked = logs.some((log) => log.some(hasReading))
     if (this.#isClocked && this.#forClocks !== undefined) return this.#forClocks.judge(...logs)
     const events = new LoggedEvents(
@@ -184,11 +210,10 @@ export class Oracle {
     const { unseen } = this.#coverage
     // Restore the state, because later events may make the search backtrack.
     this.#coverage.state = state
-    if (this.#clocked === undefined) return unseen
-    const { actions, milestones } = this.#clocked.unseen
+    const others = [this.#clocked, this.#legacy].flatMap((other) => other?.unseen ?? [])
     return {
-      actions: unseen.actions.filter((action) => actions.includes(action)),
-      milestones: unseen.milestones.filter((milestone) => milestones.includes(milestone)),
+      actions: unseen.actions.filter((action) => others.every(({ actions }) => actions.includes(action))),
+      milestones: unseen.milestones.filter((name) => others.every(({ milestones }) => milestones.includes(name))),
     }
   }
 

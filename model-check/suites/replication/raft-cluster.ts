@@ -416,8 +416,8 @@ export const raftClusterSuite: Suite = suite({
       "members-change",
       withoutClients,
       claiming({ changes: 2, timers: lazyHeartbeats }, safe, changes),
-      65014,
-      200820,
+      67606,
+      208707,
       35,
     ),
     covering(

@@ -10,6 +10,8 @@ import { withCurrentNames } from "../../model/validation/renamed-options.ts"
 import { show } from "../../model/values/show.ts"
 import { roles } from "../../system/composition/role.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
+import type { AnyProcess } from "../../system/process/process.ts"
+import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { HEARTBEAT_RULE, withTimerRules } from "../../system/process/timer-rule.ts"
 import type { QuorumSystem } from "../quorum-system.ts"
 import { acceptor } from "./acceptor.ts"
@@ -25,8 +27,8 @@ import { server } from "./state.ts"
  * @param definition - `self`: its name; `quorums`, whose members are all the servers; `object`: the replicated state
  *   machine; `rounds`: the maximum number of candidacies (default: unbounded); `sendsNacks`: whether it rejects a
  *   low ballot with a nack that carries its promise (default: true); `acknowledgedHeartbeats`: whether it retransmits
- *   only what a peer reports missing (default: true if `rounds` is unbounded; it multiplies the states of a bounded
- *   model); `batchBytes`: the size limit of a promise and of such a retransmission (default: 256 KiB).
+ *   only what a peer reports missing (default: true with the `profile` `full`, as for unbounded
+ *   `rounds`); `batchBytes`: the size limit of a promise and of such a retransmission (default: 256 KiB).
  * @throws InvalidBudget; InvalidDefinition if `batchBytes` is not positive.
  *
  * @category Multi-Paxos
@@ -41,26 +43,30 @@ import { server } from "./state.ts"
  * // => { _tag: "Send", to: "s1", message: { _tag: "Prepare", ballot: 1, slot: 0 } }
  * ```
  */
-export const multiPaxosServer = (definition: {
-  readonly self: string
-  readonly quorums: QuorumSystem
-  readonly object: SequentialObject<any, any, any>
-  readonly rounds?: Budget
-  readonly sendsNacks?: boolean
-  /** @deprecated Use `sendsNacks`. */
-  readonly negativeAnswers?: boolean
-  readonly acknowledgedHeartbeats?: boolean
-  readonly batchBytes?: number
-}) => {
-  const { batchBytes = 2 ** 18, sendsNacks = true, object, quorums, rounds = "unbounded", self } = knownOptions(
+export const multiPaxosServer = (
+  definition: Profiled & {
+    readonly self: string
+    readonly quorums: QuorumSystem
+    readonly object: SequentialObject<any, any, any>
+    readonly rounds?: Budget
+    readonly sendsNacks?: boolean
+    /** @deprecated Use `sendsNacks`. */
+    readonly negativeAnswers?: boolean
+    readonly acknowledgedHeartbeats?: boolean
+    readonly batchBytes?: number
+  },
+) => {
+  const { sendsNacks = true, object, quorums, rounds = "unbounded", self } = knownOptions(
     "multiPaxosServer",
     withCurrentNames("multiPaxosServer", definition, { negativeAnswers: "sendsNacks" }),
-    ["self", "quorums", "object", "rounds", "sendsNacks", "acknowledgedHeartbeats", "batchBytes"],
+    ["self", "quorums", "object", "rounds", "sendsNacks", "acknowledgedHeartbeats", "batchBytes", "profile"],
   )
+  const profile = profileOf(definition, [rounds])
+  const { acknowledgedHeartbeats = profile === "full", batchBytes = profile === "legacy" ? Infinity : 2 ** 18 } =
+    definition
   if (!(batchBytes > 0)) {
     throw new InvalidDefinition({ reason: `batchBytes is ${show(batchBytes)}; give a positive number` })
   }
-  const { acknowledgedHeartbeats = rounds === "unbounded" } = definition
   // Without nacks, a timeout is the only sign that a ballot is too low.
   const keepsBallot = acknowledgedHeartbeats && sendsNacks
   const peers = quorums.members.filter((name) => name !== self)
@@ -84,5 +90,9 @@ export const multiPaxosServer = (definition: {
     exhausted: ({ begun, role }) => role._tag === "Follower" && begun > 0 && begun === maxRounds,
     observed: ["log", "promised"],
   })
-  return withTimerRules(process, [HEARTBEAT_RULE])
+  return withLegacy(
+    withTimerRules(process, [HEARTBEAT_RULE]),
+    definition,
+    (): AnyProcess => multiPaxosServer({ ...definition, profile: "legacy" }),
+  )
 }

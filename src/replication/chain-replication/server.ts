@@ -7,7 +7,8 @@ import { Schema } from "effect"
 import { tryApply } from "../../history/failed-operation.ts"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
-import { andThen, defer, ignore, type Next, type Reaction } from "../../system/process/process.ts"
+import { andThen, type AnyProcess, defer, ignore, type Next, type Reaction } from "../../system/process/process.ts"
+import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
 import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
 import { applyOnce, ClientRequest, noSessions, responseTo, type SessionLimit, Sessions } from "../sessions.ts"
@@ -57,7 +58,7 @@ const server = machine({
  * @category Chain replication
  */
 export const chainServer = (
-  definition: SessionLimit & {
+  definition: SessionLimit & Profiled & {
     readonly self: string
     readonly views: string
     readonly view: ReplicaView
@@ -66,11 +67,13 @@ export const chainServer = (
 ) => {
   const { maxSessions, object, self, view: first, views } = knownOptions("chainServer", definition, [
     "maxSessions",
+    "profile",
     "self",
     "views",
     "view",
     "object",
   ])
+  const profile = profileOf(definition)
   const { next, process, send } = server
   type State = MachineState<typeof server>
   type Commands = ReadonlyArray<MachineCommand<typeof server>>
@@ -119,7 +122,7 @@ export const chainServer = (
       sessions,
       state.count + state.sent.length,
       state.sent.flatMap((update) => {
-        const response = responseTo(applied, update)
+        const response = responseTo(applied, update, profile)
         return response === undefined ? [] : send(update.client, response)
       }),
     )
@@ -253,5 +256,10 @@ export const chainServer = (
       },
     },
   })
-  return withChunkedTransfer(rules, ["History"])
+  if (profile === "legacy") return rules
+  return withLegacy(
+    withChunkedTransfer(rules, ["History"]),
+    definition,
+    (): AnyProcess => chainServer({ ...definition, profile: "legacy" }),
+  )
 }

@@ -6,7 +6,8 @@
 import { Schema, Struct } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
-import { andThen, ignore, type MessageContext, type Reaction } from "../../system/process/process.ts"
+import { andThen, type AnyProcess, ignore, type MessageContext, type Reaction } from "../../system/process/process.ts"
+import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { withChunkedTransfer } from "../chunked-transfer.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
@@ -40,7 +41,7 @@ import { ALL_SAFEGUARDS, SAFEGUARD_KEYS, type Safeguards } from "./safeguards.ts
  * @category Failover
  */
 export const failoverServer = (
-  definition: SessionLimit & {
+  definition: SessionLimit & Profiled & {
     readonly self: string
     readonly servers: ReadonlyArray<string>
     readonly manager: string
@@ -53,9 +54,10 @@ export const failoverServer = (
   const { heartbeat, manager, maxSessions, object, safeguards = {}, self, servers, view: first } = knownOptions(
     "failoverServer",
     definition,
-    ["maxSessions", "self", "servers", "manager", "view", "object", "heartbeat", "safeguards"],
+    ["maxSessions", "profile", "self", "servers", "manager", "view", "object", "heartbeat", "safeguards"],
     { safeguards: SAFEGUARD_KEYS },
   )
+  const profile = profileOf(definition)
   const enabled = { ...ALL_SAFEGUARDS, ...safeguards }
   const others = servers.filter((name) => name !== self)
   const server = machine({
@@ -70,7 +72,14 @@ export const failoverServer = (
   })
   const { broadcast, cancelTimer, next, process, send, setTimer } = server
   type State = MachineState<typeof server>
-  const { receive, restart, start } = primaryBackupServer({ self, views: manager, view: first, object, maxSessions })
+  const { receive, restart, start } = primaryBackupServer({
+    self,
+    views: manager,
+    view: first,
+    object,
+    maxSessions,
+    profile,
+  })
 
   const isPrimary = ({ sessions, view }: State): boolean => sessions !== null && view.members[0] === self
 
@@ -102,14 +111,17 @@ export const failoverServer = (
     const { [client]: waiting, ...unanswered } = state.unanswered
     return waiting === undefined || state.sessions === null
       ? ignore
-      : next({ ...state, unanswered }, send(client, latestResponse(state.sessions, client)))
+      : next({ ...state, unanswered }, send(client, latestResponse(state.sessions, client, profile)))
   }
 
   const lead = (state: State, without: string | null) =>
     next(state, send(manager, { _tag: "Lead", view: state.view.number, without }))
 
   const suspect = (server: string) => (state: State): Reaction<State> => {
-    const requested = lead(heartbeat === undefined ? state : { beatsUnanswered: 0, ...state }, server)
+    const requested = lead(
+      heartbeat === undefined || profile !== "full" ? state : { beatsUnanswered: 0, ...state },
+      server,
+    )
     if (enabled.waitsForManager) return requested
     // Without the safeguard, a suspected replica is treated as if it had confirmed.
     const copied = { _tag: "Copied", view: state.view.number, count: state.count }
@@ -200,5 +212,10 @@ export const failoverServer = (
     },
     observed: ["sessions"],
   })
-  return withChunkedTransfer(rules, ["State"])
+  if (profile === "legacy") return rules
+  return withLegacy(
+    withChunkedTransfer(rules, ["State"]),
+    definition,
+    (): AnyProcess => failoverServer({ ...definition, profile: "legacy" }),
+  )
 }

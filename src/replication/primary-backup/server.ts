@@ -6,7 +6,8 @@
 import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
-import { defer, ignore, type Next } from "../../system/process/process.ts"
+import { type AnyProcess, defer, ignore, type Next } from "../../system/process/process.ts"
+import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
 import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
 import { applyOnce, isApplied, latestResponse, noSessions, type SessionLimit, Sessions } from "../sessions.ts"
@@ -60,7 +61,7 @@ const server = machine({ ...primaryBackupState, messages: PrimaryBackupMessage }
  * @category Primary-backup
  */
 export const primaryBackupServer = (
-  definition: SessionLimit & {
+  definition: SessionLimit & Profiled & {
     readonly self: string
     readonly views: string
     readonly view: ReplicaView
@@ -69,11 +70,13 @@ export const primaryBackupServer = (
 ) => {
   const { maxSessions, object, self, view: first, views } = knownOptions("primaryBackupServer", definition, [
     "maxSessions",
+    "profile",
     "self",
     "views",
     "view",
     "object",
   ])
+  const profile = profileOf(definition)
   const { broadcast, next, process, send } = server
   type State = MachineState<typeof server>
   type Commands = ReadonlyArray<MachineCommand<typeof server>>
@@ -91,7 +94,9 @@ export const primaryBackupServer = (
     return next(
       { ...state, unanswered: Object.fromEntries(waiting.filter(([, count]) => count > replicated)) },
       ...commands,
-      waiting.flatMap(([client, count]) => count <= replicated ? send(client, latestResponse(sessions, client)) : []),
+      waiting.flatMap(([client, count]) =>
+        count <= replicated ? send(client, latestResponse(sessions, client, profile)) : []
+      ),
     )
   }
 
@@ -199,5 +204,10 @@ export const primaryBackupServer = (
     },
     observed: ["sessions"],
   })
-  return withChunkedTransfer(rules, ["State"])
+  if (profile === "legacy") return rules
+  return withLegacy(
+    withChunkedTransfer(rules, ["State"]),
+    definition,
+    (): AnyProcess => primaryBackupServer({ ...definition, profile: "legacy" }),
+  )
 }

@@ -10,7 +10,8 @@ import { withCurrentNames } from "../../model/validation/renamed-options.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost } from "../../system/faults/budget.ts"
 import { survivingDataLoss } from "../../system/process/data-loss.ts"
-import { ignore } from "../../system/process/process.ts"
+import { type AnyProcess, ignore } from "../../system/process/process.ts"
+import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { clientSession, clientSessionFields, type SessionStep } from "../client-session.ts"
 import { ServiceMessage, type ServiceRequests } from "../client.ts"
@@ -43,7 +44,7 @@ const client = machine({
     server: Schema.String,
     /** Present if the client has followed a hint since its retry timer was set. */
     isRedirected: Schema.optionalKey(Schema.Literal(true)),
-    /** The server that gave that hint. */
+    /** The server that gave that hint, with the profile `full`. */
     redirectedBy: Schema.optionalKey(Schema.String),
     ...clientSessionFields,
   },
@@ -81,6 +82,7 @@ export const raftClient = (
     & ServiceRequests
     & RaftClientOptions
     & SessionLimit
+    & Profiled
     & { readonly servers: ReadonlyArray<string>; readonly needsSession?: (operation: any) => boolean },
 ) => {
   const {
@@ -95,10 +97,11 @@ export const raftClient = (
   } = knownOptions(
     "raftClient",
     withCurrentNames("raftClient", definition, { patience: "retryTimeout" }),
-    ["operations", "requests", "retryTimeout", "numbers", "hints", "maxSessions", "servers", "needsSession"],
+    ["operations", "requests", "retryTimeout", "numbers", "hints", "maxSessions", "profile", "servers", "needsSession"],
   )
   wholeTicks("the retryTimeout of a client", retryTimeout, 1)
   wholeTicks("the numbers that a client reserves", numbers, 1)
+  const keepsTurn = profileOf(definition, [requests]) === "full"
   const expires = maxSessions !== undefined
   const session = clientSession({ maxOperations: atMost("requests", requests), block: numbers, expires, needsSession })
   const { cancelTimer, input, next, process, reply, send, setTimer } = client
@@ -152,7 +155,12 @@ export const raftClient = (
         if (!hints || !isCurrent || !servers.includes(leader)) return ignore
         // Hints may be stale, and two servers may name each other. So the client follows one hint per timeout.
         if (state.isRedirected) return ignore
-        const redirected: State = { ...state, server: leader, isRedirected: true, redirectedBy: from }
+        const redirected: State = {
+          ...state,
+          server: leader,
+          isRedirected: true,
+          ...keepsTurn && { redirectedBy: from },
+        }
         return next(redirected, request(redirected), setTimer("retry", retryTimeout))
       },
     },
@@ -168,5 +176,9 @@ export const raftClient = (
       },
     },
   })
-  return survivingDataLoss(rules, session.afterDataLoss)
+  return withLegacy(
+    survivingDataLoss(rules, session.afterDataLoss),
+    definition,
+    (): AnyProcess => raftClient({ ...definition, profile: "legacy" }),
+  )
 }

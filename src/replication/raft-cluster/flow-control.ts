@@ -98,8 +98,9 @@ const snapshotFor = (settings: Settings, state: State, role: Leader, follower: s
 /** Sends a follower one message from its `nextIndex` on: entries, snapshot data, or an empty heartbeat. */
 export const sendAppend = (settings: Settings, state: State, follower: string, maxChunk = Infinity): Step => {
   const { role } = state
+  if (role._tag !== "Leader") return next(state)
   // A removed server may be wiped and added again. Its acknowledgement of a later entry would then count wrongly.
-  if (role._tag !== "Leader" || !followersOf(state, settings.self).includes(follower)) return next(state)
+  if (settings.resetsMatchIndex && !followersOf(state, settings.self).includes(follower)) return next(state)
   const prevLogIndex = role.nextIndex[follower]! - 1
   const missing = lastIndex(state) - prevLogIndex
   const message = batchAfter(settings, state, prevLogIndex) ?? snapshotFor(settings, state, role, follower, maxChunk)

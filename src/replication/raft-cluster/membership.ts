@@ -121,21 +121,23 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
        * directly).
        */
       change: input({ server: servers }, (state, { server }) => toggle(state, server)),
-      /** As the leader, add the server as `change` does, unless it is a member or the learner already. */
-      addServer: input({ server: servers }, (state, { server }) => {
-        const { role } = state
-        if (role._tag !== "Leader") return ignore
-        return membersOf(state).includes(server) || role.learner?.server === server
-          ? next(state)
-          : toggle(state, server)
-      }),
-      /** As the leader, drop the server if it is the learner, or remove it as `change` does if it is a member. */
-      removeServer: input({ server: servers }, (state, { server }) => {
-        const { role } = state
-        if (role._tag !== "Leader") return ignore
-        if (role.learner?.server === server) return timed({ ...state, role: withField(role, "learner", undefined) })
-        return membersOf(state).includes(server) ? toggle(state, server) : next(state)
-      }),
+      ...settings.profile === "full" && {
+        /** As the leader, add the server as `change` does, unless it is a member or the learner already. */
+        addServer: input({ server: servers }, (state, { server }) => {
+          const { role } = state
+          if (role._tag !== "Leader") return ignore
+          return membersOf(state).includes(server) || role.learner?.server === server
+            ? next(state)
+            : toggle(state, server)
+        }),
+        /** As the leader, drop the server if it is the learner, or remove it as `change` does if it is a member. */
+        removeServer: input({ server: servers }, (state, { server }) => {
+          const { role } = state
+          if (role._tag !== "Leader") return ignore
+          if (role.learner?.server === server) return timed({ ...state, role: withField(role, "learner", undefined) })
+          return membersOf(state).includes(server) ? toggle(state, server) : next(state)
+        }),
+      },
     },
   }
 }

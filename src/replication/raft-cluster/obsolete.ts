@@ -13,10 +13,10 @@ import type { State } from "./state.ts"
  * The rule for a server. It survives a crash: the term is durable, and a follower cannot become a candidate or the leader
  * without a new term.
  *
- * @param resetsMatchIndex - whether a leader's `matchIndex` may decrease, which makes old responses relevant again.
+ * @param usesDuplicates - whether old responses matter: as a learner's sign of life, or after `matchIndex` is reset.
  */
 export const obsoleteAtRaftServer =
-  (resetsMatchIndex: boolean): ObsoleteRule<State, typeof RaftClusterMessage.Type> =>
+  (usesDuplicates: boolean): ObsoleteRule<State, typeof RaftClusterMessage.Type> =>
   ({ currentTerm, role }, message, { from }) => {
     switch (message._tag) {
       case "Vote":
@@ -28,7 +28,7 @@ export const obsoleteAtRaftServer =
         if (message.term !== currentTerm) return message.term < currentTerm
         if (role._tag !== "Leader") return role._tag !== "Candidate"
         // Check-quorum counts even a duplicate.
-        return role.active === undefined && !resetsMatchIndex && message.index <= role.matchIndex[from]!
+        return role.active === undefined && !usesDuplicates && message.index <= role.matchIndex[from]!
       case "Confirmed":
       case "ChunkReceived":
         return message.term < currentTerm

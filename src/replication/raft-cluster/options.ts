@@ -9,6 +9,7 @@ import { withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
+import { type Profiled, profileOf, type ServiceProfile } from "../../system/process/profile.ts"
 import type { SessionLimit } from "../sessions.ts"
 import type { RaftTiming } from "./timing.ts"
 
@@ -49,7 +50,7 @@ export interface RaftLimits {
   readonly snapshotEntries?: number | "unbounded"
   /**
    * For how many intervals between automatic snapshots a leader keeps the entries that a follower lacks, in memory. A
-   * snapshot transfer that takes longer starts again. Default: 16.
+   * snapshot transfer that takes longer starts again. Default: 16 with the profile `full`, otherwise 0.
    */
   readonly retention?: number
 }
@@ -59,7 +60,7 @@ export interface RaftLimits {
  *
  * @category Raft
  */
-export interface RaftOptions extends SessionLimit {
+export interface RaftOptions extends SessionLimit, Profiled {
   /** The replicated state machine. */
   readonly object: SequentialObject<any, any, any>
   /** The names of all servers, including those that may join later. */
@@ -67,8 +68,8 @@ export interface RaftOptions extends SessionLimit {
   /** The initial configuration. Default: all servers. */
   readonly members?: ReadonlyArray<string>
   /**
-   * The maximum number of membership changes in a log. It enables the inputs `addServer` and `removeServer`, which are
-   * idempotent, and `change`, which toggles a server's membership. Default: 0.
+   * The maximum number of membership changes in a log. It enables the input `change`, which toggles a server's
+   * membership, and with the profile `full`, the idempotent `addServer` and `removeServer`. Default: 0.
    */
   readonly changes?: Budget
   /** Whether a new server catches up as a non-voting learner before it is added (4.2.1). Default: true. */
@@ -79,7 +80,10 @@ export interface RaftOptions extends SessionLimit {
   readonly checkQuorum?: boolean
   /** Whether a server ignores vote requests while it has a current leader (4.2.3). Default: true. */
   readonly stickyLeader?: boolean
-  /** Whether a leader sends each entry once, instead of all unacknowledged ones each time (10.2.2). Default: true. */
+  /**
+   * Whether a leader sends each entry once, instead of all unacknowledged ones each time (10.2.2). Default: true with
+   * the profile `full`.
+   */
   readonly pipelining?: boolean
   /** Serves read-only operations without appending them to the log. By default they are logged like any other. */
   readonly reads?: RaftReads
@@ -110,6 +114,7 @@ export const RAFT_KEYS = [
   "takesSnapshots",
   "limits",
   "maxSessions",
+  "profile",
 ] as const
 
 /** The keys of the options that are objects themselves. */
@@ -151,14 +156,17 @@ const flag = (name: string, value: unknown = true): boolean => {
  * Whether a leader acts on the rejection of an acknowledged entry. It may report a gap in a pipeline, or a server that
  * has rejoined with a new disk. With neither feature, `matchIndex` only increases, as in figure 2 of the paper.
  */
-export const resetsMatchIndex = ({ changes = 0, pipelining = true }: RaftOptions): boolean =>
-  pipelining || changes !== 0
+export const resetsMatchIndex = ({ changes = 0, pipelining }: RaftOptions, profile: ServiceProfile): boolean =>
+  profile === "full" ? pipelining !== false || changes !== 0 : pipelining === true
 
 /** Checks the options of a server, and fills in the defaults. */
 export const settingsOf = (options: ServerOptions) => {
   const { changes = 0, limits = {}, reads, servers, takesSnapshots, terms = "unbounded" } = options
   const { election, heartbeat, jitter = Math.max(election - 1, 0) } = options.timing ?? { heartbeat: 1, election: 2 }
-  const { batchBytes = 2 ** 18, batchEntries = 64, batchesInFlight = 8, retention = 16, snapshotEntries = 256 } = limits
+  const { batchBytes = 2 ** 18, batchEntries = 64, batchesInFlight = 8, snapshotEntries = 256 } = limits
+  const profile = profileOf(options, [terms, changes])
+  const { pipelining = profile === "full" } = options
+  const { retention = profile === "full" ? 16 : 0 } = limits
   const interval = snapshotEntries === "unbounded" ? Infinity : integer("snapshotEntries", snapshotEntries, 1)
   return {
     self: options.self,
@@ -173,8 +181,9 @@ export const settingsOf = (options: ServerOptions) => {
     preVote: flag("preVote", options.preVote),
     checkQuorum: flag("checkQuorum", options.checkQuorum),
     stickyLeader: flag("stickyLeader", options.stickyLeader),
-    pipelining: flag("pipelining", options.pipelining),
-    resetsMatchIndex: resetsMatchIndex(options),
+    pipelining: flag("pipelining", pipelining),
+    resetsMatchIndex: resetsMatchIndex(options, profile),
+    profile,
     leaderHints: options.leaderHints === true,
     isRead: reads?.isRead,
     lease: reads?.lease ?? 0,

@@ -19,8 +19,8 @@ import { resetElectionTimer, stepDown } from "./timers.ts"
 const { broadcast, next, send } = server
 
 /** The response to an applied request, unless its client has moved on to a later one. */
-const respond = ({ sessions }: State, request: ClientRequest) => {
-  const response = responseTo(sessions, request)
+const respond = ({ profile }: Settings, { sessions }: State, request: ClientRequest) => {
+  const response = responseTo(sessions, request, profile)
   return response === undefined ? [] : [send(request.client, response)]
 }
 
@@ -33,7 +33,7 @@ const commitTo = (settings: Settings, state: State, index: number): Step => {
   const responses = requests.map((request) => {
     applied = applyRequest(settings, applied, request)
     // The response is taken now, since a later request of another client may expire the session.
-    return { request, response: state.role._tag === "Leader" ? respond(applied, request) : [] }
+    return { request, response: state.role._tag === "Leader" ? respond(settings, applied, request) : [] }
   })
   // A client with a later request no longer waits for an earlier one.
   const awaited = responses.filter(({ request }) => responseTo(applied.sessions, request) !== undefined)
@@ -141,7 +141,7 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
       const request = { client, sequence, operation }
       // The response was lost, so the session repeats it.
       if (isApplied(sessions, request)) {
-        const response = respond(state, request)
+        const response = respond(settings, state, request)
         return response.length === 0 ? ignore : next(state, response)
       }
       // A copy from an earlier term does not count: it commits only if the leader appends an entry of its own.

@@ -6,6 +6,8 @@
 import { knownOptions } from "../../model/validation/options.ts"
 import { roles } from "../../system/composition/role.ts"
 import type { Budget } from "../../system/faults/budget.ts"
+import type { AnyProcess } from "../../system/process/process.ts"
+import { withLegacy } from "../../system/process/profile.ts"
 import { withTimerRules } from "../../system/process/timer-rule.ts"
 import { noSessions } from "../sessions.ts"
 import { activity } from "./check-quorum.ts"
@@ -76,5 +78,9 @@ export const raftServer = (
     ),
     exhausted: ({ currentTerm, role }) => role._tag !== "Leader" && lastTerm > 0 && currentTerm >= lastTerm,
   })
-  return withTimerRules(process, timerRulesOf(lease))
+  return withLegacy(
+    withTimerRules(process, timerRulesOf(lease)),
+    definition,
+    (): AnyProcess => raftServer({ ...definition, profile: "legacy" }),
+  )
 }

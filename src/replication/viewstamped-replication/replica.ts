@@ -6,7 +6,8 @@
 import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
-import { andThen, defer, ignore, type Next, type Reaction } from "../../system/process/process.ts"
+import { andThen, type AnyProcess, defer, ignore, type Next, type Reaction } from "../../system/process/process.ts"
+import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
 import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
@@ -136,7 +137,7 @@ const replica = (others: ReadonlyArray<string>) =>
  * @category Viewstamped Replication
  */
 export const viewstampedReplica = (
-  definition: SessionLimit & {
+  definition: SessionLimit & Profiled & {
     readonly self: string
     readonly replicas: ReadonlyArray<string>
     readonly clients: ReadonlyArray<string>
@@ -148,11 +149,13 @@ export const viewstampedReplica = (
   const { clients, heartbeats, maxSessions, object, recovery, replicas, self } = knownOptions(
     "viewstampedReplica",
     definition,
-    ["maxSessions", "self", "replicas", "clients", "object", "recovery", "heartbeats"],
+    ["maxSessions", "profile", "self", "replicas", "clients", "object", "recovery", "heartbeats"],
     { heartbeats: ["period", "timeout", "viewChangeTimeout"] },
   )
+  const profile = profileOf(definition)
   validateReplicas(replicas)
   replicaSet(replicas, [self])
+  const isAcknowledged = heartbeats !== undefined && profile === "full"
   const f = (replicas.length - 1) / 2
   const others = replicas.filter((name) => name !== self)
   const constructors = replica(others)
@@ -181,7 +184,7 @@ export const viewstampedReplica = (
     return next(
       { ...state, committed: state.committed + due.length, sessions },
       ...commands,
-      answered.map((client) => send(client, latestResponse(sessions, client))),
+      answered.map((client) => send(client, latestResponse(sessions, client, profile))),
       // With heartbeats, this timer is already running.
       answered.length > 0 && heartbeats === undefined ? setTimer("commit") : [],
     )
@@ -306,7 +309,7 @@ export const viewstampedReplica = (
           if (self !== primaryOf(view)) return ignore
           const request = { client, sequence, operation }
           if (isApplied(state.sessions, request)) {
-            return next(state, send(client, latestResponse(state.sessions, client)))
+            return next(state, send(client, latestResponse(state.sessions, client, profile)))
           }
           // The request is already in the log, and gets its response when it commits.
           if (state.log.some((entry) => entry.client === client && entry.sequence === sequence)) return ignore
@@ -350,7 +353,7 @@ export const viewstampedReplica = (
         }),
       /**
        * In the current view, execute up to `committed`, and reset the primary's timer. Defer it until the view has
-       * started and `log` is that long. With heartbeats, reply `PrepareOk`.
+       * started and `log` is that long. With heartbeats and the profile `full`, reply `PrepareOk`.
        */
       Commit: (state, { committed, view }, { from: primary }) =>
         inNormalView(
@@ -363,7 +366,7 @@ export const viewstampedReplica = (
                 state,
                 committed,
                 monitorPrimary(view),
-                heartbeats === undefined ? [] : send(primary, { _tag: "PrepareOk", view, number: committed }),
+                isAcknowledged ? send(primary, { _tag: "PrepareOk", view, number: committed }) : [],
               ),
         ),
 
@@ -473,7 +476,7 @@ export const viewstampedReplica = (
       commit: (state: State) => {
         const { committed, status, view } = state
         const commit = broadcast(others, { _tag: "Commit", view, committed })
-        if (heartbeats === undefined || status._tag !== "Normal") return next(state, commit, beat)
+        if (!isAcknowledged || status._tag !== "Normal") return next(state, commit, beat)
         const { beatsUnanswered = 0 } = status
         // A primary that can send but not receive would otherwise never be suspected.
         if (beatsUnanswered * heartbeats.period > viewChangeTimeout!) return next(state, beat)
@@ -481,5 +484,10 @@ export const viewstampedReplica = (
       },
     },
   })
-  return withChunkedTransfer(rules, ["DoViewChange", "StartView", "RecoveryResponse"])
+  if (profile === "legacy") return rules
+  return withLegacy(
+    withChunkedTransfer(rules, ["DoViewChange", "StartView", "RecoveryResponse"]),
+    definition,
+    (): AnyProcess => viewstampedReplica({ ...definition, profile: "legacy" }),
+  )
 }

@@ -8,13 +8,14 @@ import { withTiming } from "../../consensus/timers.ts"
 import { awaitingLeader, lazyHeartbeats, type Scenario } from "./service.ts"
 import { dropping, stepsWhen } from "./steps-when.ts"
 
-/** The defaults of `raftCluster`. */
+/** The defaults of a deployed `raftCluster`. */
 export const extended = {
   preVote: true,
   checkQuorum: true,
   stickyLeader: true,
   learners: true,
   pipelining: true,
+  profile: "full",
 } as const
 
 const leads = (s: any, server: string): boolean => s.state[server].role._tag === "Leader"

@@ -1,0 +1,60 @@
+/**
+ * Validation against a shipped protocol's earlier rules. A trace does not say which version recorded it, so it is
+ * consistent if either the current or the earlier rules explain all of it.
+ *
+ * @module
+ */
+import type { TraceEvent } from "./trace-event.ts"
+import type { TraceVerdict } from "./trace-verdict.ts"
+
+type Log = ReadonlyArray<TraceEvent>
+
+interface Validator {
+  begin(): void
+  recordAll(events: Log): TraceVerdict
+  judge(...logs: ReadonlyArray<Log>): TraceVerdict
+}
+
+/** The events that may wait for the earlier rules while the current ones explain them. This bounds the memory. */
+const MAX_PENDING = 10_000
+
+/** Orders verdicts by how much of the trace they may explain. */
+const rank = (verdict: TraceVerdict): number =>
+  verdict.verdict === "inconsistent" ? verdict.explained : verdict.verdict === "unknown" ? Number.MAX_VALUE : Infinity
+
+/** The fallback for one trace. Each method takes the verdict under the current rules, and returns the better one. */
+export class LegacyFallback {
+  readonly #validator: () => Validator
+  #pending: Array<TraceEvent> = []
+  /** The start of the trace, until the validator has seen it. */
+  #start: ((validator: Validator) => unknown) | undefined = (validator) => validator.begin()
+  #isRuledOut = false
+
+  constructor(validator: () => Validator) {
+    this.#validator = validator
+  }
+
+  judge(logs: ReadonlyArray<Log>, current: TraceVerdict): TraceVerdict {
+    const judge = (validator: Validator) => validator.judge(...logs)
+    this.#start = current.verdict === "consistent" ? judge : undefined
+    return current.verdict === "consistent" ? current : this.#better(current, judge)
+  }
+
+  record(events: Log, current: TraceVerdict): TraceVerdict {
+    if (this.#isRuledOut) return current
+    for (const event of events) this.#pending.push(event)
+    if (current.verdict === "consistent" && this.#pending.length < MAX_PENDING) return current
+    return this.#better(current, (validator) => {
+      this.#start?.(validator)
+      this.#start = undefined
+      return validator.recordAll(this.#pending.splice(0))
+    })
+  }
+
+  #better(current: TraceVerdict, validate: (validator: Validator) => TraceVerdict): TraceVerdict {
+    const earlier = validate(this.#validator())
+    if (rank(earlier) > rank(current)) return earlier
+    this.#isRuledOut = earlier.verdict === "inconsistent"
+    return current
+  }
+}
