@@ -38,6 +38,7 @@ import {
   type HeartbeatClock,
   minTimeout,
   type Safeguards,
+  type ServiceProfile,
 } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
@@ -45,6 +46,7 @@ import { configurationRows, omitting, type PropertySource, type Timing } from ".
 import { atLeast } from "../constants.ts"
 import { without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
+import { withDeafServer } from "./deaf-server.ts"
 import { failoverPage } from "./failover/page.ts"
 import {
   busy,
@@ -80,6 +82,9 @@ type Constants = ConstantsOf<typeof constants>
 
 /** The faults, failure detector and disabled safeguards of a configuration. */
 interface Scenario extends Timing, Workload {
+  /** With heartbeats: the profile, `full` by default, and a server that never receives a message. */
+  readonly profile?: ServiceProfile
+  readonly deaf?: string
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
   readonly without?: ReadonlyArray<keyof Safeguards>
@@ -130,11 +135,12 @@ const services = (constants: Constants, scenario: Scenario) => {
     ...service,
     clock,
     network: fifo({ delay }),
+    profile: scenario.profile ?? "full",
     period,
     timeout: minTimeout(period, clock, delay) - missing,
     allowUnsafeTiming: missing > 0,
   })
-  return system({ ...definition, ghosts })
+  return system({ ...definition, processes: withDeafServer(definition.processes, scenario.deaf), ghosts })
 }
 
 type PropertySet = PropertySource<ReturnType<typeof services>, Constants, Scenario>
@@ -172,7 +178,12 @@ const moved: PropertySet = (system, { failures, promotions }) => ({
   leadMoves: mayChangePrimary(system, failures + promotions),
 })
 
-const { broken, claiming, violating } = configurationRows(services, [safe, copied, answers, stableLeader], {})
+/** A server that cannot receive does not remain the primary. */
+const yields: PropertySet = ({ eventuallyAlways }, _, { deaf }) => ({
+  deafServerYields: eventuallyAlways(({ state }: any) => state.manager.view.members[0] !== deaf),
+})
+
+const { broken, claiming, violating } = configurationRows(services, [safe, copied, answers, stableLeader, yields], {})
 
 type Missing = ReadonlyArray<keyof Safeguards>
 
@@ -191,6 +202,9 @@ const restarts = (constants: Constants): Scenario => ({
   faults: { crashRecovery: { total: constants.failures, of: serversOf(constants) } },
 })
 const withHeartbeats = (constants: Constants): Scenario => ({ ...stops()(constants), clock: {} })
+
+/** s2 suspects the primary, and is promoted. */
+const deafReplica: Scenario = { clock: {}, deaf: "s2" }
 
 const counts = (constants: Constants): Scenario => ({ ...stops()(constants), counts: true })
 const clientRestarts: Scenario = { counts: true, faults: clientCrash }
@@ -385,6 +399,24 @@ export const failoverSuite: Suite = suite({
 
     holds(
       "heartbeats",
+      base,
+      claiming(
+        (given) => ({ ...withHeartbeats(given), profile: "core" }),
+        safe,
+        copied,
+        answers,
+        stableLeader,
+        viewInvariants,
+        moved,
+      ),
+      1404,
+      3990,
+      25,
+    ),
+    holds("deaf-replica", idleThree, claiming(deafReplica, yields), 42858, 203334, 136),
+    violating("sabotage-deaf-primary-stays", idleThree, "deafServerYields", 39, { ...deafReplica, profile: "core" }),
+    holds(
+      "heartbeats-full",
       base,
       claiming(withHeartbeats, safe, copied, answers, stableLeader, viewInvariants, moved),
       1587,

@@ -101,7 +101,7 @@ export const raftClient = (
   )
   wholeTicks("the retryTimeout of a client", retryTimeout, 1)
   wholeTicks("the numbers that a client reserves", numbers, 1)
-  const keepsTurn = profileOf(definition, [requests]) === "full"
+  const keepsTurn = profileOf(definition) === "full"
   const expires = maxSessions !== undefined
   const session = clientSession({ maxOperations: atMost("requests", requests), block: numbers, expires, needsSession })
   const { cancelTimer, input, next, process, reply, send, setTimer } = client

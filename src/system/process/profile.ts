@@ -12,7 +12,7 @@ import { type AnyProcess, ignore } from "./process.ts"
 
 /**
  * The rules that a replicated service follows. The default is `full` if a client's `requests` or Raft's `changes` are
- * unbounded (in Multi-Paxos, `rounds`), and otherwise `core`. A server constructed alone has `full`, unless its `terms`
+ * unbounded (in Multi-Paxos, `rounds`), and otherwise `core`. A process constructed alone has `full`, unless its `terms`
  * or `rounds` are bounded. Pass `full` to check or deploy all rules with bounded budgets.
  *
  * - `full`: all rules.

@@ -199,6 +199,7 @@ export const failoverPage: ProtocolPage = {
     "counter-stops": { fails: "A server stops while a client increments a counter" },
     "client-restarts": { fails: "A client restarts and sends another request" },
     "sabotage-no-deduplication": { fails: "Servers execute a retried request again" },
+    "sabotage-deaf-primary-stays": { fails: "A primary that cannot receive keeps sending heartbeats" },
     "sabotage-numbers-reused": { fails: "A restarted client reuses its sequence numbers" },
     "sabotage-join-dropped": {
       fails: "A join request that arrives before the state is known to be complete is dropped",

@@ -193,6 +193,7 @@ export const viewstampedReplicationPage: ProtocolPage = {
         "Five replicas: a stop, restarts of a replica and a client, a wrong suspicion, duplicates and session expiry",
     },
     "overlapping-recoveries-5": { fails: "Four of five replicas restart, two at a time, with crash vectors" },
+    "sabotage-deaf-primary-stays": { fails: "A primary that cannot receive keeps sending heartbeats" },
     "sabotage-numbers-reused": { fails: "A restarted client reuses its sequence numbers" },
     "sabotage-recovery-asks-once": {
       fails: "A recovering replica does not ask the new primary again after a view change",

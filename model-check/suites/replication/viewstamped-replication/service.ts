@@ -37,6 +37,7 @@ import {
 } from "../../../../src/index.ts"
 import {
   minTimeout,
+  type ServiceProfile,
   type viewstampedReplica,
   viewstampedReplication,
   viewstampedReplicationByHeartbeats,
@@ -45,6 +46,7 @@ import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { configurationRows, type PropertySource, type Timing } from "../../configuration-rows.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
+import { withDeafServer } from "../deaf-server.ts"
 import {
   busy,
   chunking,
@@ -289,23 +291,46 @@ export const allFaults = (constants: Constants): Scenario => ({
  *
  * @param missing - by how many ticks the time-out of its backups is too short.
  */
-export const byHeartbeats = (missing: number) => ({ recovery, replicas, stops, writers }: Constants): Model<any> => {
-  const all = names("r", replicas)
+export const byHeartbeats =
+  (missing: number, profile: ServiceProfile = "full") =>
+  ({ recovery, replicas, stops, writers }: Constants): Model<any> => {
+    const all = names("r", replicas)
+    const delay = { min: 0, max: 1 }
+    const system = viewstampedReplicationByHeartbeats({
+      object,
+      replicas: all,
+      clients: range(1, writers).map(() => ({ operations: [{ _tag: "Write", value: "v1" }], requests: 1 })),
+      recovery,
+      profile,
+      period: 2,
+      timeout: minTimeout(2, {}, delay) - missing,
+      mayBeWrong: missing > 0,
+      network: unordered({ delay }),
+      clock: {},
+      faults: { crashStop: { total: stops, of: ["r1"] } },
+      recording: askedAndReplied,
+    })
+    return system.model({ ...viewstampedProperties(system, all), ...viewstampedHeartbeats(system, all) })
+  }
+
+/** The first primary never receives a message. */
+export const deafPrimary = (profile: ServiceProfile) => ({ recovery, replicas }: Constants): Model<any> => {
   const delay = { min: 0, max: 1 }
-  const system = viewstampedReplicationByHeartbeats({
+  const { definition } = viewstampedReplicationByHeartbeats({
     object,
-    replicas: all,
-    clients: range(1, writers).map(() => ({ operations: [{ _tag: "Write", value: "v1" }], requests: 1 })),
+    replicas: names("r", replicas),
+    clients: [],
     recovery,
+    profile,
     period: 2,
-    timeout: minTimeout(2, {}, delay) - missing,
-    allowUnsafeTiming: missing > 0,
+    timeout: minTimeout(2, {}, delay),
     network: unordered({ delay }),
     clock: {},
-    faults: { crashStop: { total: stops, of: ["r1"] } },
-    recording: clientHistoryRecording,
   })
-  return system.model({ ...viewstampedProperties(system, all), ...viewstampedHeartbeats(system, all) })
+  const { eventuallyAlways, model } = system({ ...definition, processes: withDeafServer(definition.processes, "r1") })
+  return model({
+    deafServerYields: eventuallyAlways(({ state }: any) => state.r2.view === 2 && state.r2.status._tag === "Normal"),
+  })
 }
 
 export const { broken, claiming, violating } = configurationRows(services, [
