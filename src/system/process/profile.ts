@@ -19,8 +19,8 @@ import { type AnyProcess, ignore } from "./process.ts"
  * - `core`: omits rules for throughput and availability that add states to a model. These are Raft's pipelining,
  *   retention, `addServer`, `removeServer` and catch-up of a replaced disk; and in the other services, the replacement
  *   of a leader that cannot receive.
- * - `legacy`: the rules of version 0.5.0. Also omits chunked transfers outside Raft, and the rules that protect a client
- *   from cyclic hints and from the expiry of its first request. Trace validation accepts them under any profile.
+ * - `legacy`: the rules of version 0.5.0. Also omits chunked transfers outside Raft, and the rules that protect a
+ *   client from cyclic hints and from the expiry of its first request. Trace validation always accepts it.
  *
  * @category Sessions
  */

@@ -304,11 +304,11 @@ export const byHeartbeats =
       profile,
       period: 2,
       timeout: minTimeout(2, {}, delay) - missing,
-      mayBeWrong: missing > 0,
+      allowUnsafeTiming: missing > 0,
       network: unordered({ delay }),
       clock: {},
       faults: { crashStop: { total: stops, of: ["r1"] } },
-      recording: askedAndReplied,
+      recording: clientHistoryRecording,
     })
     return system.model({ ...viewstampedProperties(system, all), ...viewstampedHeartbeats(system, all) })
   }
