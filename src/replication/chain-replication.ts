@@ -45,7 +45,11 @@
  * **Assumes** a perfect failure detector, unless reads travel down the chain; that the view service never fails (in
  * practice it is replicated by consensus); that messages between running processes arrive; that servers and clients
  * keep their disks, which hold the view, the incarnation and the client's sequence numbers; and that a client has one
- * outstanding request. A member whose disk is replaced or restored blocks all updates until it is suspected.
+ * outstanding request.
+ *
+ * **To replace a disk**, stop the server, and wait until a view excludes it and earlier requests have completed. Then
+ * start it empty with `acceptDataLoss`, and it rejoins. Started earlier, it takes the initial state for the current
+ * one, and may block the service or lose acknowledged writes.
  *
  * **Costs**, for *n* > 1 servers and no failures:
  *

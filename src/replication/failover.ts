@@ -53,7 +53,10 @@
  * again.
  *
  * **Not guaranteed.** The state is in memory, so it is lost if every server that has it fails, even if they restart.
- * A member whose disk is replaced or restored blocks all requests until it is stopped and suspected.
+ *
+ * **To replace a disk**, stop the server, and wait until a view excludes it and earlier requests have completed. Then
+ * start it empty with `acceptDataLoss`, and it rejoins. Started earlier, it takes the initial state for the current
+ * one, and may block the service or lose acknowledged writes.
  *
  * **Differences from the paper.** There, the primary serves reads locally under a lease. Here, it confirms reads with
  * its replicas, and needs no clock.

@@ -50,7 +50,10 @@
  *
  * **Not guaranteed.** The state is in memory, so it is lost if every server that has it fails, even if they restart. A
  * failed backup blocks all requests until it is suspected.
- * A member whose disk is replaced or restored blocks all requests until it is stopped and suspected.
+ *
+ * **To replace a disk**, stop the server, and wait until a view excludes it and earlier requests have completed. Then
+ * start it empty with `acceptDataLoss`, and it rejoins. Started earlier, it takes the initial state for the current
+ * one, and may block the service or lose acknowledged writes.
  *
  * **Differences from the papers**, in which a failed server stays down: a server that was removed or has restarted
  * discards its unacknowledged updates and rejoins as the last backup.

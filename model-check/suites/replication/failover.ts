@@ -21,6 +21,7 @@ import {
   serviceAnswers,
   viewsChange,
 } from "../../../spec/replication/index.ts"
+import type { PrimaryBackupVariables } from "../../../spec/replication/primary-backup.ts"
 import {
   type Detector,
   type DetectorKind,
@@ -28,6 +29,7 @@ import {
   fifo,
   ghost,
   type GhostStep,
+  type Language,
   names,
   system,
 } from "../../../src/index.ts"
@@ -179,7 +181,11 @@ const moved: PropertySet = (system, { failures, promotions }) => ({
 })
 
 /** A server that cannot receive does not remain the primary. */
-const yields: PropertySet = ({ eventuallyAlways }, _, { deaf }) => ({
+const yields: PropertySet = (
+  { eventuallyAlways }: Pick<Language<PrimaryBackupVariables>, "eventuallyAlways">,
+  _,
+  { deaf },
+) => ({
   deafServerYields: eventuallyAlways(({ state }: any) => state.manager.view.members[0] !== deaf),
 })
 

@@ -50,6 +50,39 @@ describe.each(SERVICES)("%s", (service) => {
     )))
 })
 
+describe.each(["primary-backup", "failover", "chain"] as const)("%s", (service) => {
+  it.each(SERVERS)(
+    "readmits %s with an empty disk, after a view has excluded it",
+    (replaced) =>
+      simulated(Effect.provide(
+        Effect.gen(function*() {
+          const system = systemOf(service, { clients: 1 })
+          const { kept, run } = running(system)
+          const { clock, processes } = system.definition
+          // The view service suspects only the replaced server, after two seconds.
+          const suspicions = Object.fromEntries(SERVERS.map((name) => [name, name === replaced ? 2_000 : 1e9]))
+          const begin = (name: string, acceptDataLoss = false) => {
+            const milliseconds = !clock && name === "views" ? suspicions : 1
+            return Effect.tap(run(name, {}, { milliseconds, acceptDataLoss, trace: false }), (node) => node.begin())
+          }
+          const nodes = yield* Effect.all(Object.fromEntries(processes.map(({ name }) => [name, begin(name)])))
+          const write = Effect.raceFirst(nodes["c1"]!.request("ask", { operation: "x=1" }), pass(40))
+          expect(yield* write).toBe(1)
+          yield* nodes[replaced]!.crash
+          expect(yield* write).toBe(2)
+          kept.set(replaced, new Map())
+          // The new log must have a later wall-clock time than the lost one.
+          yield* Effect.promise(() => new Promise((resolve) => setTimeout(resolve, 5)))
+          const server = yield* begin(replaced, true)
+          yield* pass(15)
+          expect(yield* write).toBe(3)
+          expect(yield* server.state()).toMatchObject({ sessions: { object: { writes: 3 } } })
+        }),
+        Logger.layer([]),
+      )),
+  )
+})
+
 it("a large key-value store on Raft survives an operation that has no key", () => {
   const puts = range(1, 5).map((key) => ({ _tag: "Put", key: String(key), value: "v" }))
   const operations = [...puts, null, { _tag: "Get", key: "5" }]
