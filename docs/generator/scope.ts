@@ -66,7 +66,7 @@ const DEFAULTS: { readonly [option: string]: unknown } = {
   keyOf: "task",
   keyScope: "client",
   learners: true,
-  negativeAnswers: true,
+  sendsNacks: true,
   pipelining: true,
   preVote: true,
   reads: "anywhere",

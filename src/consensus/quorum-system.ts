@@ -199,8 +199,8 @@ export const hasQuorum = (quorums: ReadonlyArray<Quorum>, acceptors: ReadonlyArr
   quorums.some((quorum) => quorum.every((name) => acceptors.includes(name)))
 
 /**
- * Groups the members that can be exchanged without changing the quorums, for a system's `symmetric` (symmetry reduction).
- * All members of a majority system are interchangeable; those of a grid are not.
+ * Groups the members that can be exchanged without changing the quorums, for a system's `symmetric` (symmetry
+ * reduction). All members of a majority system are interchangeable; those of a grid are not.
  *
  * @category Quorums
  * @example

@@ -235,8 +235,8 @@ export const failover = <R extends Recording | undefined = undefined>(
 /**
  * A failover system that detects failures with heartbeats: a server is suspected after `timeout` ticks of silence.
  *
- * @param definition - the {@link Failover} options; the heartbeat `period` and `timeout`; `allowUnsafeTiming`, which permits a
- *   timeout that is too short; a `network` with bounded delay; and the `clock`.
+ * @param definition - the {@link Failover} options; the heartbeat `period` and `timeout`; `allowUnsafeTiming`, which
+ *   permits a timeout that is too short; a `network` with bounded delay; and the `clock`.
  * @throws TimeoutTooShort when a running server could be suspected; otherwise as {@link failover}.
  *
  * @example

@@ -213,8 +213,8 @@ export const heartbeatWatcher = (servers: ReadonlyArray<string>, timeout: number
 /**
  * A heartbeat system: a `watcher` that monitors the `servers`.
  *
- * @param definition - the `servers`; the heartbeat `period` and `timeout`; `allowUnsafeTiming`, which permits a timeout that
- *   is too short; a `network` with bounded delay; the `clock`; and the `faults` (default: none).
+ * @param definition - the `servers`; the heartbeat `period` and `timeout`; `allowUnsafeTiming`, which permits a timeout
+ *   that is too short; a `network` with bounded delay; the `clock`; and the `faults` (default: none).
  * @throws {@link TimeoutTooShort}; InvalidReplicaSet when a server is listed twice or there are none.
  *
  * @example

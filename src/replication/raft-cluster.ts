@@ -162,8 +162,8 @@ export { LeaseTooLong, longestLease, type RaftTiming } from "./raft-cluster/timi
  * @param definition - the servers' {@link RaftOptions}; the workload of each of the `clients`; `seeking`, with which they
  *   find the leader themselves; the `network`, the `faults` (none by default), a `clock` and a `recording` of the
  *   history; per server, the last term in which it may be a candidate (`terms`, unbounded by default);
- *   `allowUnsafeTiming`, which accepts unsafe timeouts and leases; and `obsolete`, which declares stale responses obsolete, so
- *   that a search of an unordered network has fewer states (off by default).
+ *   `allowUnsafeTiming`, which accepts unsafe timeouts and leases; and `obsolete`, which declares stale responses
+ *   obsolete, so that a search of an unordered network has fewer states (off by default).
  * @throws InvalidReplicaSet if a server is unknown or named twice, or there is none; {@link TimeoutTooShort} if an
  *   election timeout may expire between two heartbeats; {@link LeaseTooLong} if the lease is too long for the clocks'
  *   drift; InvalidDefinition if an option is out of range.

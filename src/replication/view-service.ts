@@ -31,9 +31,9 @@ export * from "./view.ts"
 /**
  * The view service process.
  *
- * @param definition - the `servers` to monitor; the first `view`; `notifies`, which sends each view to `"all"` members or
- *   only to the `"first"`, which passes it on together with the state; and `subscribers`, other processes to notify, such as
- *   clients.
+ * @param definition - the `servers` to monitor; the first `view`; `notifies`, which sends each view to `"all"` members
+ *   or only to the `"first"`, which passes it on together with the state; and `subscribers`, other processes to notify,
+ *   such as clients.
  *
  * @example
  * ```ts

@@ -92,7 +92,7 @@ export const renewedLease = (interval: number): Model<any> => {
     processes: [named("store", store), ...clients.map((name) => named(name, client))],
     network: unordered({ delay: { min: 0, max: 1 }, links: 1 }),
     clock: {},
-    alike: [clients],
+    symmetric: [clients],
   })
   return model({
     exclusive: always({ a: clients, b: clients }, (s, { a, b }) => a === b || !s.holds[a] || !s.holds[b]),

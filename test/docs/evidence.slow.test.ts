@@ -11,7 +11,7 @@ describe("the evidence for a protocol", () => {
     [
       "single-decree-paxos",
       "majority",
-      /any number of duplicated messages; 1 crash with recovery; `negativeAnswers` off$/,
+      /any number of duplicated messages; 1 crash with recovery; `sendsNacks` off$/,
     ],
     ["commit/two-phase-commit", "participant-stops-10", /10 participants; .*1 permanent crash \(only p1\)/],
     ["raft-cluster", "three-terms-crash-two-candidates", /^3 servers, 1 client; .*`preVote`, [^;]* off/],

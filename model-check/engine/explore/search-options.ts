@@ -25,8 +25,8 @@ export interface SearchOptions {
   readonly exact?: boolean
   /**
    * Symmetry reduction, which treats states as equal if they differ only by a permutation of names. By default, it
-   * applies to names declared with `symmetric(…)`. `true` extends it to the processes that a system lists as `symmetric`,
-   * and `false` turns it off.
+   * applies to names declared with `symmetric(…)`. `true` extends it to the processes that a system lists as
+   * `symmetric`, and `false` turns it off.
    */
   readonly symmetry?: boolean
   /** The seed of the fingerprints. */

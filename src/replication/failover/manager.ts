@@ -18,8 +18,8 @@ const manager = machine({ durable: viewKeeperFields, messages: FailoverMessage }
  * The configuration manager, which owns the current view. It monitors no server: the servers monitor each other and ask
  * to be promoted. It grants the first request in a view, and rejects those from earlier views.
  *
- * @param definition - the `servers`; the first `view`; `subscribers`, other processes to notify of each view, such as clients;
- *   and the `safeguards` to turn off.
+ * @param definition - the `servers`; the first `view`; `subscribers`, other processes to notify of each view, such as
+ *   clients; and the `safeguards` to turn off.
  *
  * @example
  * ```ts

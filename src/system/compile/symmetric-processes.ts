@@ -13,8 +13,8 @@ import { haveSymmetricLinks } from "../environment/breakable.ts"
 import { groupBudgets } from "../faults/fault-group.ts"
 
 /**
- * The symmetric sets that a definition declares under `symmetric`, split so that the same faults apply to all members of a
- * set, and to their links.
+ * The symmetric sets that a definition declares under `symmetric`, split so that the same faults apply to all members
+ * of a set, and to their links.
  *
  * @throws {@link InvalidDefinition} unless they are arrays of distinct process names.
  */

@@ -14,7 +14,7 @@ import { capturedWarnings } from "../../../support/warnings.ts"
 
 /** The functions whose object argument is a value, such as a state or a clock, rather than options. */
 const TAKES_VALUE = [
-  /^(least|min[A-Z]|long|apply|is[A-Z]|[A-Z])/,
+  /^(least|min[A-Z]|long|validate|apply|is[A-Z]|[A-Z])/,
   /^(ignoredWeights|outcomes|interchangeable|tutorialProposer|heartbeatTiming)$/,
   /^(noSessions|raftObject|nextView|ifDone|semanticLock|rereadValue)$/,
 ]
