@@ -82,7 +82,7 @@ const FEATURES = new Set(["batchBytes", "changes", "deadline", "life", "limits",
 const GROUPS = new Set(["lease", "rules", "safeguards", "seeking"])
 
 /** Options that describe the model or skip a validation, and do not change the protocol. */
-const MODELLING = /^(may[A-Z]\w+|obsolete|detector|initial|isDue)$/
+const MODELLING = /^((may|allow)[A-Z]\w+|obsolete|detector|initial|isDue)$/
 
 const areMajorities = ({ members, phase1, phase2 }: QuorumSystem): boolean =>
   [...phase1, ...phase2].every(({ length }) => length === Math.floor(members.length / 2) + 1)
