@@ -672,7 +672,7 @@ describe("a system", () => {
 
     it("with a handler that returns no reaction", () => {
       const vague = process({ initial: {}, receive: { Ask: () => "yes" as never } })
-      expect(caught(exploring(requester("b"), vague)).message).toMatch(/it returns yes; return next\(…\) or ignore/)
+      expect(caught(exploring(requester("b"), vague)).message).toMatch(/it returns "yes"; return next\(…\) or ignore/)
     })
   })
 })
