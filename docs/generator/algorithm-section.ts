@@ -76,8 +76,9 @@ const roleMarkup = (role: Role, links: Links): string => {
   const topics = Map.groupBy(rules, ({ topic }) => rules.length > MAX_UNGROUPED ? topic : "")
   return folded(
     code(name),
-    render(about),
+    "",
     [
+      `<p>${render(about)}</p>`,
       fields("Parameters", parameters),
       ...Object.entries(STORAGE).map(([kind, title]) => fields(title, state.filter(({ storage }) => storage === kind))),
       fields("Messages received", messages),

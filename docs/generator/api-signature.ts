@@ -51,12 +51,18 @@ const expanded = (node: ts.Node, checker: ts.TypeChecker): string => {
   }, node.getText())
 }
 
+/** A deprecated member of a type literal, with its comment. */
+const DEPRECATED_MEMBER = /^ *\/\*\* @deprecated .*\*\/\n.*[^{(\n]\n/gm
+
 /** A declaration's source without its body, its `export` and its indentation. */
 export const signatureOf = (node: ts.Node, checker: ts.TypeChecker): string => {
   const source = node.getSourceFile()
   const indentation = /^ */.exec(source.text.slice(source.text.lastIndexOf("\n", node.getStart()) + 1))![0]
   const until = (end: number): string =>
-    source.text.slice(node.getStart(), end).replace(/^export /, "").replaceAll(`\n${indentation}`, "\n").trim()
+    source.text.slice(node.getStart(), end).replaceAll(DEPRECATED_MEMBER, "").replace(/^export /, "").replaceAll(
+      `\n${indentation}`,
+      "\n",
+    ).trim()
   const type = (): string => typeText(checker.getTypeAtLocation(node), checker)
   const returned = (declaration: ts.SignatureDeclaration): string =>
     declaration.type !== undefined || ts.isConstructorDeclaration(declaration)

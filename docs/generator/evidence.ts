@@ -24,7 +24,7 @@ const greatest = <A>(items: ReadonlyArray<A>, rank: (item: A) => ReadonlyArray<n
   items.toSorted((one, other) => rank(other).map((part, at) => part - rank(one)[at]!).find((by) => by !== 0) ?? 0)
     .slice(0, 1)
 
-const byNodes = ({ faults, nodes, states }: Evidence) => [...nodes, faults, states]
+const byNodes = ({ faults, nodes, states }: Evidence) => [...nodes, states, faults]
 const byFaults = ({ faults, nodes, states }: Evidence) => [faults, ...nodes, states]
 
 /**
@@ -57,8 +57,8 @@ export const evidenceLine = ({ proof, suite }: Subject): string => {
   const largest = strongest(suite, holding).find(({ isFuzzed }) => !isFuzzed)
   return inline([
     ...proved.length === 0 ? [] : [`Proved for any size: ${proved.map(({ name }) => `\`${name}\``).join(", ")}.`],
-    ...largest === undefined ? [] : [`${counted(holding.length - fuzzed, "configuration")} explored exhaustively.`],
+    ...largest === undefined ? [] : [`Explored exhaustively: ${counted(holding.length - fuzzed, "configuration")}.`],
     ...largest?.words ? [`The largest: ${largest.words}.`] : [],
-    ...fuzzed === 0 ? [] : [`${counted(fuzzed, "configuration")} only fuzzed.`],
+    ...fuzzed === 0 ? [] : [`Only fuzzed: ${counted(fuzzed, "configuration")}.`],
   ].join(" "))
 }

@@ -23,7 +23,9 @@ const typeScriptMarkup = (code: string, urlOf?: (name: string) => string | undef
   for (let at = 0; at < spans.length; at += 3) {
     const [start = 0, length = 0, type = 0] = spans.slice(at, at + 3)
     const token = code.slice(start, start + length)
-    const url = type === ts.ClassificationType.identifier ? urlOf?.(token) : undefined
+    // A key or a property is not a reference to a declaration of its name.
+    const isMember = code[start + length] === ":" || /[^.]\.$/.test(code.slice(start - 2, start))
+    const url = type === ts.ClassificationType.identifier && !isMember ? urlOf?.(token) : undefined
     if (url === undefined && TOKEN_CLASSES[type] === undefined) continue
     markup += escaped(code.slice(done, start))
     markup += url === undefined

@@ -146,7 +146,11 @@ export const propertySection = (subject: Subject, links: Links): string => {
       ],
       ...limits.length === 0
         ? []
-        : [`<a class="badge limitation" href="#limitation">Violated if</a> ${[...new Set(limits)].join(" ")}`],
+        : [
+          `<a class="badge limitation" href="#limitation">Violated in ${
+            new Set(limits).size === 1 ? "this case" : "these cases"
+          }</a> ${[...new Set(limits)].join(" ")}`,
+        ],
     ]
     const kind = KINDS[property?.about ?? (claim?.kind === "step" ? "steps" : "states")]
     return `<div id="${idOf(name)}"><dt><code>${escaped(name)}</code> <span class="quiet">${kind}</span></dt>${

@@ -32,7 +32,7 @@ small { display: block; font-size: .85rem; color: var(--quiet); overflow-wrap: a
 #state th, #state td { text-align: left; vertical-align: top; padding: .15rem .4rem; border-bottom: 1px solid var(--line) } #state th { font-weight: 400; width: 1% } #state td { font-family: ui-monospace, monospace; overflow-wrap: anywhere }
 #state table:last-child th { white-space: nowrap } #state table:last-child wbr { display: none }
 #parts .changed { background: var(--now); font-weight: 650 }
-#summary table { border-collapse: collapse; width: 100%; margin-bottom: .75rem; font-size: .9rem } #summary :is(th, td) { text-align: left; padding: .3rem .4rem; border-bottom: 1px solid var(--line) } #summary td { overflow-wrap: anywhere; min-width: 4rem } #summary [scope="col"] { color: var(--quiet) }
+#summary { overflow-x: auto } #summary table { border-collapse: collapse; width: 100%; margin-bottom: .75rem; font-size: .9rem } #summary :is(th, td) { text-align: left; padding: .3rem .4rem; border-bottom: 1px solid var(--line) } #summary td { overflow-wrap: anywhere; min-width: 4rem } #summary [scope="col"] { color: var(--quiet) }
 #summary:empty + details > summary { display: none } #play { min-width: 4.75rem }
 .entries { display: flex; flex-wrap: wrap; gap: 2px; margin: 0; padding: 0; list-style: none } .entries li { padding: .1rem .4rem; border: 1px solid var(--lane); border-radius: 3px }
 #claims li { display: flex; gap: .75rem; align-items: baseline; padding: .15rem 0; border-bottom: 1px solid var(--line) } #claims span:first-child { flex: 0 0 5.25rem } #claims span + span { flex: 1; min-width: 0; overflow-wrap: anywhere }

@@ -46,6 +46,7 @@ export type Fencing = "none" | "writes" | "all"
 /**
  * A resource that holds one number, and optionally checks fencing tokens.
  *
+ * @param fencing - the requests whose tokens it checks. Only `all` is safe; `writes` and `none` show why.
  * With `"all"`, it rejects every request whose token is lower than the highest that it has seen. With `"writes"`, it
  * ignores the tokens of reads, and so learns of a new holder only at that holder's first write. With `"none"`, it
  * executes every request.

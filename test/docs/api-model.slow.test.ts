@@ -16,11 +16,16 @@ const FILES = {
   "tsconfig.json": JSON.stringify({ compilerOptions: { module: "preserve", lib: ["es5"], types: [] } }),
   // The former name comes first, so TypeDoc takes it for the real one.
   "index.ts": `export * from "./deprecated"\nexport * from "./middle"`,
-  "middle.ts": `export { Messages, twice, type Options } from "./library"`,
+  "middle.ts": `export { Messages, twice, type Options, type Result } from "./library"`,
   "deprecated.ts": `export { twice as double } from "./library"`,
   "library.ts": `const shared = { Ping: 1 }
     export const Messages = { ...shared, Pong: 2 }
     export const twice = (count: number) => 2 * count
+    export type Result = {
+      /** @deprecated Never set. */
+      sampled?: true
+      count: number
+    }
     export interface Options {
       max: number
       /** @deprecated Use max. */
@@ -37,6 +42,7 @@ it("the API has inferred return types and expanded spreads, and nothing deprecat
   expect(Object.fromEntries(shown)).toEqual({
     Messages: ["const Messages = { Ping: 1, Pong: 2 }"],
     twice: ["const twice = (count: number): number"],
+    Result: ["type Result = {\n  count: number\n}"],
     Options: ["interface Options", "max: number"],
   })
   expect(module!.reexports).toEqual([])

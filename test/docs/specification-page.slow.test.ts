@@ -115,8 +115,8 @@ describe("the page of a specification", () => {
       )
     expect(entry("agreement")?.querySelector(".formula")?.textContent).toMatch(/^∀ .*decision\[/)
     expect(badges("agreement")).toEqual(["Proved for any size", "Exhaustively checked"])
-    expect(badges("nonBlocking")).toEqual(["Exhaustively checked", "Violated if"])
-    expect(entry("nonBlocking")?.textContent).toContain("Violated if The coordinator crashes permanently.")
+    expect(badges("nonBlocking")).toEqual(["Exhaustively checked", "Violated in these cases"])
+    expect(entry("nonBlocking")?.textContent).toContain("Violated in these cases The coordinator crashes permanently.")
     for (
       const text of [
         proof.scope,
@@ -206,6 +206,6 @@ it("the index lists stories by symptom, and seeded bugs apart from limitations",
   expect(kinds("acknowledged-writes-are-lost", "replication-raft-cluster")).toEqual(["Seeded bug"])
   expect(kinds("split-brain-two-leaders", "commit-three-phase-commit")).toContain("Limitation")
   expect(index.querySelector(".list li")?.textContent).toMatch(
-    /explored exhaustively\. The largest: 1 coordinator, \d+ participants; /,
+    /Explored exhaustively: \d+ configurations\. The largest: 1 coordinator, \d+ participants; /,
   )
 })

@@ -29,7 +29,7 @@ export const commentOf = (node: ts.Node): string => partsOf(node)[0]!
 export const parametersOf = (node: ts.Node): ReadonlyArray<{ readonly name: string; readonly meaning: string }> =>
   partsOf(node).flatMap((tag) => {
     const [, name, meaning = ""] = /^param (\S+) - ([^]*)/.exec(tag) ?? []
-    return name === undefined ? [] : [{ name, meaning }]
+    return name === undefined ? [] : [{ name, meaning: meaning.charAt(0).toUpperCase() + meaning.slice(1) }]
   })
 
 /** A node's source, without the indentation of its first line. */

@@ -67,7 +67,7 @@ export const raftPage: ProtocolPage = {
     "4-terms": { fails: "Up to four elections" },
     changes: { fails: "Servers leave and rejoin" },
     "fifth-server": { fails: "A fifth server joins" },
-    "fifth-server-3-terms": { fails: "The same, with three elections" },
+    "fifth-server-3-terms": { fails: "A fifth server joins, with three elections" },
     "earlier-term-committed": {
       kind: "seeded",
       fails: "A leader commits an entry of an earlier term",
