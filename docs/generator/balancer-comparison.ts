@@ -67,7 +67,7 @@ ${controls(selected, incident, isWeighted ? [3, 2] : [])}
 <p><a href="../${COMPARISON}">Compare all algorithms</a></p>`
 }
 
-/** The comparison's first settings. With equal weights, all round robins draw one chart, and so do both random choices. */
+/** The comparison's first settings. With equal weights, weighted and unweighted algorithms draw the same chart. */
 export const COMPARED = { incident: "slow", weights: [3, 5, 3, 2] } as const
 
 /** The page with all algorithms side by side. */
