@@ -474,7 +474,7 @@ export const systemOf = (description: SystemDescription) => {
       maxConcurrent: atMost(group.maxConcurrent, group.of),
       ...(group.total !== undefined && { total: group.total }),
     }))
-    const bounded = { total: fault.total, each: fault.each, of, groups }
+    const bounded = { total: fault.total, each: fault.each, of, domains: groups }
     if (of.length === 0) return [kind, 0] as const
     return [
       kind,

@@ -82,7 +82,7 @@ export const everyCrash = (servers: ReadonlyArray<string>, clients: ReadonlyArra
     total: 2,
     each: 1,
     of: [...servers, ...clients],
-    groups: [{ of: servers, maxConcurrent: 1, total: 1 }, { of: clients, maxConcurrent: 1, total: 1 }],
+    domains: [{ of: servers, maxConcurrent: 1, total: 1 }, { of: clients, maxConcurrent: 1, total: 1 }],
   },
 })
 

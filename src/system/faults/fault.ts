@@ -38,7 +38,7 @@ export interface FailureDomain {
 }
 
 /**
- * A {@link FailureDomain} as {@link plan} returns it, with the limit under its former name. Budgets accept both forms.
+ * A {@link FailureDomain} as {@link plan} returns it, with the limit under its former name.
  *
  * @category Faults
  */
@@ -68,8 +68,10 @@ export interface FaultBudget {
   readonly maxConcurrent?: number
   /** @deprecated Use `maxConcurrent`. */
   readonly atOnce?: number
-  /** Limits for failure domains, such as a rack or a power supply. A process may be in several groups. */
-  readonly groups?: ReadonlyArray<FailureDomain | FaultGroup>
+  /** Limits for failure domains, such as a rack or a power supply. A process may be in several. */
+  readonly domains?: ReadonlyArray<FailureDomain>
+  /** Further failure domains, in the form that {@link plan} returns. */
+  readonly groups?: ReadonlyArray<FaultGroup>
 }
 
 /**
@@ -173,12 +175,13 @@ export const plan = (faults: Faults, processes: ReadonlyArray<string>): Readonly
   return FAULTS.flatMap((kind) => {
     const given = faults[kind] ?? 0
     const definition: FaultBudget = typeof given === "object" ? given : { total: given }
-    const { each = "unbounded", groups: domains = [], maxConcurrent, of = processes, total } = withKnownKeys(
-      `the budget for ${kind}`,
-      withCurrentNames(`the budget for ${kind}`, definition, RENAMES),
-      ["total", "each", "of", "maxConcurrent", "groups"],
-    )
-    const groups = domains.map((domain) => planGroup(kind, domain))
+    const { domains = [], each = "unbounded", groups: planned = [], maxConcurrent, of = processes, total } =
+      withKnownKeys(
+        `the budget for ${kind}`,
+        withCurrentNames(`the budget for ${kind}`, definition, RENAMES),
+        ["total", "each", "of", "maxConcurrent", "domains", "groups"],
+      )
+    const groups = [...domains, ...planned].map((domain) => planGroup(kind, domain))
     const unknownName = [...of, ...groups.flatMap(({ of }) => of)].find((name) => !processes.includes(name))
     if (unknownName !== undefined) {
       throw new UnknownProcess({ from: "the faults of the system", to: unknownName, sent: undefined, known: processes })

@@ -525,7 +525,7 @@ describe("a system", () => {
       [
         "per",
         "the budget for pause",
-        "total, each, of, maxConcurrent, groups",
+        "total, each, of, maxConcurrent, domains, groups",
         () => plan({ pause: { total: 1, ...{ per: 1 } } }, ["a"]),
       ],
       [

@@ -71,8 +71,8 @@ describe("maxConcurrent", () => {
   })
 
   it("counts a process in each of its groups, and does not limit one without a group", () => {
-    const model = (...groups: ReadonlyArray<{ of: ReadonlyArray<string>; maxConcurrent: number }>) =>
-      three({ crashRecovery: { total: "unbounded", groups } })
+    const model = (...domains: ReadonlyArray<{ of: ReadonlyArray<string>; maxConcurrent: number }>) =>
+      three({ crashRecovery: { total: "unbounded", domains } })
     expect(failedSets(model({ of: ["a", "b"], maxConcurrent: 1 }))).toEqual(["", "a", "ac", "b", "bc", "c"])
     expect(failedSets(model({ of: ["a", "b"], maxConcurrent: 1 }, { of: ["b", "c"], maxConcurrent: 1 }))).toEqual([
       "",
@@ -85,8 +85,8 @@ describe("maxConcurrent", () => {
   })
 
   it("combines system-wide and group limits", () => {
-    const groups = [{ of: ["a", "b"], maxConcurrent: 1 }]
-    expect(failedSets(three({ crashRecovery: { total: "unbounded", maxConcurrent: 2, groups } }))).toEqual([
+    const domains = [{ of: ["a", "b"], maxConcurrent: 1 }]
+    expect(failedSets(three({ crashRecovery: { total: "unbounded", maxConcurrent: 2, domains } }))).toEqual([
       "",
       "a",
       "ac",
@@ -94,7 +94,7 @@ describe("maxConcurrent", () => {
       "bc",
       "c",
     ])
-    expect(failedSets(three({ crashRecovery: { total: 1, groups } }))).toEqual(["", "a", "b", "c"])
+    expect(failedSets(three({ crashRecovery: { total: 1, domains } }))).toEqual(["", "a", "b", "c"])
   })
 })
 
@@ -103,7 +103,7 @@ describe("a fault budget rejects", () => {
 
   it.each([-1, 0.5, Number.NaN, Infinity])("a maxConcurrent of %s", (maxConcurrent) => {
     expect(() => plan({ pause: { total: 1, maxConcurrent } }, names)).toThrow(InvalidBudget)
-    expect(() => three({ crashStop: { total: 1, groups: [{ of: ["a"], maxConcurrent }] } })).toThrow(
+    expect(() => three({ crashStop: { total: 1, domains: [{ of: ["a"], maxConcurrent }] } })).toThrow(
       /budget for maxConcurrent of crashStop is/,
     )
   })
@@ -117,14 +117,14 @@ describe("a fault budget rejects", () => {
     expect(() => plan({ pause: { total: 1, of: ["a"], maxConcurrent: 2 } }, names)).toThrow(
       /applies only to: a; use at most 1/,
     )
-    expect(() => plan({ pause: { total: 1, of: ["a"], groups: [{ of: ["b"], maxConcurrent: 1 }] } }, names)).toThrow(
+    expect(() => plan({ pause: { total: 1, of: ["a"], domains: [{ of: ["b"], maxConcurrent: 1 }] } }, names)).toThrow(
       /applies only to: none; use at most 0/,
     )
     expect(() => three({ pause: { total: 0, maxConcurrent: 4 } })).toThrow(InvalidDefinition)
   })
 
   it("an unknown process", () => {
-    const unknown = () => three({ pause: { total: 1, groups: [{ of: ["a", "d"], maxConcurrent: 1 }] } })
+    const unknown = () => three({ pause: { total: 1, domains: [{ of: ["a", "d"], maxConcurrent: 1 }] } })
     expect(unknown).toThrow(UnknownProcess)
     expect(unknown).toThrow("the faults of the system: unknown process d; expected one of: a, b, c")
     expect(() => three({ pause: { total: 1, of: ["d"] } })).toThrow(/unknown process d/)
@@ -133,6 +133,6 @@ describe("a fault budget rejects", () => {
   it("a misspelt key", () => {
     expect(() => three({ pause: { total: 1, atonce: 1 } as {} as { total: 1 } })).toThrow(/unknown key atonce/)
     const group = { of: ["a"], most: 1 } as {} as { of: ReadonlyArray<string>; maxConcurrent: number }
-    expect(() => three({ pause: { total: 1, groups: [group] } })).toThrow(/unknown key most in a group of pause/)
+    expect(() => three({ pause: { total: 1, domains: [group] } })).toThrow(/unknown key most in a group of pause/)
   })
 })
