@@ -20,7 +20,7 @@ export interface Scope {
   readonly nodes: readonly [servers: number, all: number]
   /** The number of fault kinds. One that spares some processes counts half. */
   readonly faults: number
-  /** Whether it turns off a feature that is on by default. */
+  /** Whether it turns off a feature that is on by default, or has a profile with fewer rules. */
   readonly isReduced: boolean
 }
 
@@ -69,6 +69,7 @@ const DEFAULTS: { readonly [option: string]: unknown } = {
   sendsNacks: true,
   pipelining: true,
   preVote: true,
+  profile: "full",
   reads: "anywhere",
   reuse: "first",
   stickyLeader: true,
@@ -140,6 +141,6 @@ export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope =>
     ].filter((part) => part !== "").join("; "),
     nodes: [processes.length - (kinds.get("client")?.length ?? 0), processes.length],
     faults: [...bounds.matchAll(BUDGET)].length - [...bounds.matchAll(/\(only /g)].length / 2,
-    isReduced: off.length > 0,
+    isReduced: off.length > 0 || options.some(([option, value]) => option === "profile" && value !== undefined),
   }
 }

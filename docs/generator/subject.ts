@@ -50,6 +50,8 @@ const build = (configuration: Configuration) => {
     const model = observingOptions(() => configuration.model(configuration.constants), (_, given) => {
       // Only the constructor of a whole system takes its environment.
       if ("network" in given || "faults" in given) Object.assign(options, given)
+      // It derives a default profile from its budgets, and passes that to its servers.
+      else if (given["profile"] !== undefined) Object.assign(options, { profile: given["profile"] })
     })
     built.set(configuration, { model, options })
   }

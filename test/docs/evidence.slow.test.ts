@@ -14,7 +14,11 @@ describe("the evidence for a protocol", () => {
       /any number of duplicated messages; 1 crash with recovery; `sendsNacks` off$/,
     ],
     ["commit/two-phase-commit", "participant-stops-10", /10 participants; .*1 permanent crash \(only p1\)/],
-    ["raft-cluster", "three-terms-crash-two-candidates", /^3 servers, 1 client; .*`preVote`, [^;]* off/],
+    [
+      "raft-cluster",
+      "three-terms-crash-two-candidates",
+      /^3 servers, 1 client; .*`preVote`, [^;]* off; .*`profile: "core"`/,
+    ],
   ])("says the nodes, faults and non-default options of %s/%s", (name, configuration, words) => {
     const suite = suiteOf(name)
     expect(scopeOf(suite, suite.configurations.find(({ name }) => name === configuration)!).words).toMatch(words)
