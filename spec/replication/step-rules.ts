@@ -21,8 +21,10 @@ export const ruleViolations = <S>(of: ReadonlyArray<string>, rules: Rules<S>) =>
     of,
     schema: Broken,
     initial: [],
-    next: (broken, step: GhostStep<S>) =>
-      Object.entries(rules).flatMap(([rule, isObeyed]) => broken.includes(rule) || !isObeyed(step) ? [rule] : []),
+    next: (broken, step: GhostStep<S>) => {
+      const after = Object.keys(rules).filter((rule) => broken.includes(rule) || !rules[rule]!(step))
+      return after.length === broken.length ? broken : after
+    },
   })
 
 /** One invariant per rule, for a system with the ghost {@link ruleViolations}: no process has broken it. */

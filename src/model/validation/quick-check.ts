@@ -96,13 +96,22 @@ const objectCheck = (ast: SchemaAST.Objects): QuickCheck => {
   return memoized((value) => isExactlyPlain(value) && Object.keys(value).every((key) => item(value[key])))
 }
 
+/** The tests of the tagged structs in a union, by tag. A value's own member is tried first. */
+const taggedMembers = (ast: SchemaAST.AST): ReadonlyArray<readonly [tag: unknown, check: QuickCheck]> => {
+  if (ast._tag === "Union") return isBare(ast) && ast.options?.mode !== "oneOf" ? ast.types.flatMap(taggedMembers) : []
+  const tag = ast._tag === "Objects" ? ast.propertySignatures.find(({ name }) => name === "_tag")?.type : undefined
+  return tag?._tag === "Literal" ? [[tag.literal, checkOf(ast)]] : []
+}
+
 const unionCheck = (ast: SchemaAST.Union): QuickCheck => {
   if (ast.options?.mode === "oneOf") return decoded(ast)
   const isLiteral = (type: SchemaAST.AST): type is SchemaAST.Literal => type._tag === "Literal" && isBare(type)
   const literals = new Set<unknown>(ast.types.filter(isLiteral).map(({ literal }) => literal))
   const others = ast.types.filter((type) => !isLiteral(type)).map(checkOf)
+  const tagged = new Map(ast.types.flatMap(taggedMembers))
   return (value) => {
     if (typeof value !== "object" && literals.has(value)) return true
+    if (tagged.size > 0 && isPlain(value) && tagged.get(value["_tag"])?.(value) === true) return true
     for (const check of others) if (check(value)) return true
     return false
   }

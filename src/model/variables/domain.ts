@@ -318,7 +318,10 @@ export const enumerate = (
 export const range = (from: number, to: number, limit: DomainLimit = {}): ReadonlyArray<number> => {
   const reason = tooLarge(to - from + 1, limitOf(limit))
   if (reason !== undefined) throw new DomainNotEnumerable({ of: `range(${from}, ${to})`, reason })
-  return Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => from + index)
+  // Properties call this in every state, and a loop is many times faster than `Array.from`.
+  const numbers: Array<number> = []
+  for (let index = 0; index <= to - from; index++) numbers.push(from + index)
+  return numbers
 }
 
 /** The maximum count for which `Names` is a tuple type. */

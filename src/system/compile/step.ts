@@ -10,7 +10,7 @@ import type { AnyState } from "../../model/actions/action.ts"
 import { FAULT, merged, MILESTONES, type Update } from "../../model/actions/update.ts"
 import { isSameValue } from "../../model/values/encoding.ts"
 import type { Blueprint } from "../blueprint.ts"
-import { type PlannedClock, Timer } from "../environment/clock.ts"
+import type { PlannedClock, Timer } from "../environment/clock.ts"
 import { closeConnections, isBroken, routeOverConnections } from "../environment/connection.ts"
 import { DeliveryTracker, UNDELIVERED } from "../environment/delivery-tracking.ts"
 import { type InFlight, posted, queued, unqueued } from "../environment/in-flight.ts"
@@ -461,9 +461,9 @@ export class SystemSteps {
       const timed = this.#blueprint.clock !== undefined
       // Without a clock a timer has no deadline, so it can be replaced without reading the set of timers.
       if (timed) update.remove.push(...s.timers.where({ process, timer }))
-      else if (after === null) update.remove.push(Timer.make({ process, timer, at: null }))
+      else if (after === null) update.remove.push({ _tag: "Timer", process, timer, at: null })
       if (after !== null) {
-        update.add.push(Timer.make({ process, timer, at: timed ? this.now(s, process) + after : null }))
+        update.add.push({ _tag: "Timer", process, timer, at: timed ? this.now(s, process) + after : null })
       }
     }
     return { timers: update }
