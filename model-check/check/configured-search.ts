@@ -15,7 +15,7 @@ export const optionsFor = (
   { fuzz, search }: {
     readonly verdict: string
     readonly search?: "symbolic"
-    readonly fuzz?: Pick<WalkOptions, "depth" | "seed" | "walks">
+    readonly fuzz?: Pick<WalkOptions, "depth" | "scheduler" | "seed" | "walks">
   },
   requested: CheckOptions = {},
 ): CheckOptions => {

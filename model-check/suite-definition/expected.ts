@@ -16,6 +16,8 @@ export interface Fuzzing {
   readonly depth: number
   /** The random seed. Default: 0. */
   readonly seed?: number
+  /** How steps are chosen. `profiles` suits long runs of large systems. Default: `swarm`. */
+  readonly scheduler?: "swarm" | "profiles" | "uniform"
 }
 
 /**

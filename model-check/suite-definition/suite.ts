@@ -331,7 +331,9 @@ export const suite = <const C extends ConstantSchemas>(definition: {
   )
   for (const configuration of configurations) {
     const expected: { readonly [key in typeof EXPECTED_KEYS[number]]?: unknown } = configuration.expected
-    knownOptions(`${configuration.name}.expected`, expected, EXPECTED_KEYS, { fuzz: ["walks", "depth", "seed"] })
+    knownOptions(`${configuration.name}.expected`, expected, EXPECTED_KEYS, {
+      fuzz: ["walks", "depth", "seed", "scheduler"],
+    })
     const reason = constantsError(definition.constants, configuration)
     if (reason !== undefined) reject(`cannot be used: its configuration ${reason}`)
   }

@@ -11,6 +11,7 @@ const BENCHMARKS = [
   "commit",
   "conformance",
   "dead-messages",
+  "fuzzing",
   "kernel",
   "liveness",
   "oracle",

@@ -82,9 +82,9 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     Flag.withDescription("with --search walk: maximum steps per walk (default: 100)"),
     Flag.optional,
   ),
-  scheduler: Flag.Literals("scheduler", ["swarm", "uniform"]).pipe(
+  scheduler: Flag.Literals("scheduler", ["swarm", "uniform", "profiles"]).pipe(
     Flag.withDescription(
-      "with --search walk: swarm (default), or uniform, which repeats the seeds of earlier releases",
+      "with --search walk: swarm (default), uniform (seeds of earlier releases), or profiles (large systems)",
     ),
     Flag.optional,
   ),

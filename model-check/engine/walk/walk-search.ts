@@ -19,9 +19,10 @@ import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
 import { Fuzzer } from "./fuzzer.ts"
 import { GuidedWalker, numbersOf } from "./guided-walk.ts"
 import { type FoundLasso, type LassoFinder, lassoFinders } from "./lasso-finder.ts"
+import { ProfileFuzzer, type ProfileWalk } from "./profile-fuzzer.ts"
 import { draw } from "./random.ts"
 import { RenewingWalker } from "./renewing-walker.ts"
-import type { Walk, Walker, WalkPath } from "./walk.ts"
+import type { Walker, WalkPath } from "./walk.ts"
 
 /** The options of fuzzing. */
 export interface WalkOptions {
@@ -34,8 +35,9 @@ export interface WalkOptions {
   /**
    * `swarm`, the default, varies the rates of faults and timeouts, and ends walks with a fair schedule. `uniform` makes
    * the walks of `guidedWalks`, which treat faults like other steps. Use it to repeat a seed of an earlier release.
+   * `profiles` is for long runs of large systems: it is faster there, and injects faults in patterns.
    */
-  readonly scheduler?: "swarm" | "uniform"
+  readonly scheduler?: "swarm" | "profiles" | "uniform"
   /** Makes only the walk with these numbers: the `replay` of a {@link PropertyResult}. */
   readonly replay?: ReadonlyArray<number>
   /** The memory limit, in bytes. */
@@ -55,7 +57,7 @@ const validateInteger = (name: string, value: unknown, min: number): void => {
 export const validateWalks = (
   { depth = 1, memory = 0, replay = [], scheduler = "swarm", seed = 0, walks = 1 }: WalkOptions,
 ): void => {
-  oneOf("scheduler", scheduler, ["swarm", "uniform"])
+  oneOf("scheduler", scheduler, ["swarm", "uniform", "profiles"])
   validateInteger("the number of walks", walks, 1)
   validateInteger("the depth of walks", depth, 1)
   validateInteger("the seed of walks", seed, Number.MIN_SAFE_INTEGER)
@@ -63,15 +65,18 @@ export const validateWalks = (
   validateLimit("memory", memory)
 }
 
-/** The steps that may be spent on shortening the witness of a `reachable` property. A counterexample has no limit. */
-const WITNESS_EFFORT = 2_000
+/** The steps that may be spent on shortening a witness or a counterexample. */
+const EFFORT = { example: 2_000, counterexample: Infinity }
+/** The same for the scheduler `profiles`, whose walks are long, and slow on the compiled model. */
+const LONG_WALK_EFFORT = { example: 300, counterexample: 20_000 }
 
 /** One fuzzing run. */
 export class WalkSearch implements Search {
   readonly #model: Model<any>
   readonly #options: WalkOptions
   readonly #walkers: RenewingWalker
-  readonly #next: (seed: number, index: number, depth: number) => Walk
+  readonly #next: (seed: number, index: number, depth: number) => ProfileWalk
+  readonly #profiles: ProfileFuzzer | undefined
   /** Absent without liveness properties. */
   readonly #lassosOf: ((walker: Walker) => LassoFinder) | undefined
   /** Per `reachable` property: the number of walks that reached it. */
@@ -95,6 +100,12 @@ export class WalkSearch implements Search {
       const guided = new GuidedWalker(model, memory, onCall)
       this.#walkers = guided.walkers
       this.#next = (seed, index, depth) => guided.walk(numbersOf(seed, index, depth))
+    } else if (scheduler === "profiles") {
+      this.#walkers = new RenewingWalker(model, { most: memory, onCall })
+      const fuzzer = new ProfileFuzzer(model, this.#walkers, onCall)
+      this.#profiles = options.replay === undefined ? fuzzer : undefined
+      this.#next = (seed, index, depth) =>
+        fuzzer.walk(draw(seed, index, 2 ** 32), depth, (property) => !this.#results.has(property))
     } else {
       const fuzzer = new Fuzzer(model, this.#walkers = new RenewingWalker(model, { most: memory, onCall }))
       this.#next = (seed, index, depth) => fuzzer.guided(draw(seed, index, 2 ** 32), depth)
@@ -144,7 +155,7 @@ export class WalkSearch implements Search {
       depth: this.#longest + 1,
       queue: 0,
       walks: this.#made,
-      userCalls: this.#walkers.userCalls,
+      userCalls: this.#walkers.userCalls + (this.#profiles?.direct.userCalls ?? 0),
       memoryBytes: this.#walkers.memory.held,
       seconds: this.#seconds,
     }
@@ -163,7 +174,7 @@ export class WalkSearch implements Search {
       coverage: [],
       stuttering: 0,
       ...this.progress(),
-      ...remarksOn(this.#model, this.#walkers.milestones),
+      ...remarksOn(this.#model, this.#walkers.milestones.union(this.#profiles?.direct.remarks ?? new Set())),
       peakMemoryBytes: this.#walkers.memory.peak,
       collisionProbability: 0,
       ...(this.#stopped !== undefined && { stopped: this.#stopped }),
@@ -186,11 +197,14 @@ export class WalkSearch implements Search {
 
   #walk(): void {
     const { depth = 100, replay, seed = 0 } = this.#options
-    const walk = replay === undefined ? this.#next(seed, this.#made, depth) : this.#walkers.current.walk([replay])
+    const walk: ProfileWalk = replay === undefined
+      ? this.#next(seed, this.#made, depth)
+      : this.#walkers.current.walk([replay])
     this.#made++
     this.#steps += walk.length
     this.#longest = Math.max(this.#longest, walk.length)
     for (const property of walk.reached) this.#reachedBy.set(property, (this.#reachedBy.get(property) ?? 0) + 1)
+    if (walk.isDirect) return
     const walker = this.#walkers.current
     const course = walker.lastPath
     const isOpen = (property: string): boolean => !this.#results.has(property)
@@ -202,9 +216,12 @@ export class WalkSearch implements Search {
   }
 
   /** Shortens a walk that decides a property, one trial at a time, and then records the result. */
-  *#shorten(property: string, { start, taken }: WalkPath): Generator<void> {
+  *#shorten(property: string, path: WalkPath): Generator<void> {
     const walker = this.#walkers.current
-    let effort = this.#model.properties[property]!.sought === "example" ? WITNESS_EFFORT : Infinity
+    const { sought } = this.#model.properties[property]!
+    let effort = (this.#options.scheduler === "profiles" ? LONG_WALK_EFFORT : EFFORT)[sought]
+    const shrunk = this.#profiles && (yield* this.#profiles.shrink(property))
+    const { start, taken } = shrunk ?? path
     const needed = (part: WalkPath["taken"]): WalkPath["taken"] | undefined => {
       if (effort <= 0) return undefined
       const again = walker.follow({ start, taken: part })

@@ -216,11 +216,15 @@ export class Walker {
       const { [0]: swarmSeed = 0, [at]: choice } = segments[segment] ?? []
       if (choice === undefined) return END_WALK
       if (at === 1) this.#setRarities(swarmSeed)
-      const instance = this.#pick(choice, this.#stutters, open, count, words, base)
+      const instance = this.#pick(
+        choice,
+        open.subarray(0, count),
+        (one) => this.#mayTake(one, this.#stutters, words, base),
+      )
       at++
       return this.#chosen(instance, open, count, words, base)
     }
-    return this.#from(this.#startOf(segments[0]?.[0] ?? 0))
+    return this.#from(this.startOf(segments[0]?.[0] ?? 0))
   }
 
   /**
@@ -234,7 +238,7 @@ export class Walker {
       const instance = steer(this.#choicePoint(open, count, words, base))
       return instance === undefined ? END_WALK : this.#chosen(instance, open, count, words, base)
     }
-    return this.#from(this.#startOf(start))
+    return this.#from(this.startOf(start))
   }
 
   /** The compiled model. */
@@ -299,13 +303,20 @@ export class Walker {
     const smallest = (matches: (number: number) => boolean): number => {
       for (let number = 0;; number++) if (matches(number)) return number
     }
-    const swarmSeed = smallest((number) => this.#startOf(number) === start)
+    const swarmSeed = smallest((number) => this.startOf(number) === start)
     this.#setRarities(swarmSeed)
     const choices: Array<number> = []
     this.#choose = (open, count, words, base) => {
       const instance = taken[choices.length]
       if (instance === undefined) return END_WALK
-      choices.push(smallest((number) => this.#pick(number, this.#stutters, open, count, words, base) === instance))
+      // Many numbers are tried in one state, so each instance is evaluated once, and dropped if it is disabled.
+      const [candidates, enabled] = [new Set(open.subarray(0, count)), new Set<number>()]
+      const mayTake = (one: number): boolean => {
+        if (enabled.has(one) || this.#mayTake(one, this.#stutters, words, base)) enabled.add(one)
+        else candidates.delete(one)
+        return enabled.has(one)
+      }
+      choices.push(smallest((number) => this.#pick(number, candidates, mayTake) === instance))
       return { instance, kinds: CHANGE }
     }
     this.#from(start)
@@ -387,7 +398,7 @@ export class Walker {
   }
 
   /** The initial state that a number chooses. */
-  #startOf(choice: number): number {
+  startOf(choice: number): number {
     const ranks = this.#initialHashes.map((hash) => mix(choice, hash))
     return ranks.indexOf(maximum(ranks))
   }
@@ -419,21 +430,20 @@ export class Walker {
     return this.#transitions.faults[this.#transitions.outcome(instance, words, base)] as boolean
   }
 
-  /** The enabled instance of highest rank, or -1. Stuttering steps count only with `stutters`. */
-  #pick(choice: number, stutters: boolean, open: Int32Array, count: number, words: Int32Array, base: number): number {
+  /** The instance of highest rank that may be taken, or -1. */
+  #pick(choice: number, open: Iterable<number>, mayTake: (instance: number) => boolean): number {
     const { instances } = this.#transitions
     this.#hashInstances()
     let best = -1
     let highest = -Infinity
-    for (let index = 0; index < count; index++) {
-      const instance = open[index] as number
+    for (const instance of open) {
       const uniform = (mix(choice, this.#hashes[instance] as number) + 1) / 2 ** 32
       // `uniform - 1` is a cheap upper bound on the rank, so instances that cannot win are skipped.
       if (uniform - 1 <= highest) continue
       // An exponential race: the probability of the highest rank is inversely proportional to the rarity.
       const rank = Math.log(uniform) * (this.#rarities[(instances[instance] as Instance).action] as number) *
         rarityOf(this.#slow, this.#hashes[instance] as number)
-      if (rank <= highest || !this.#mayTake(instance, stutters, words, base)) continue
+      if (rank <= highest || !mayTake(instance)) continue
       best = instance
       highest = rank
     }

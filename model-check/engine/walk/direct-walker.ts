@@ -1,0 +1,219 @@
+/**
+ * Direct walks: the actions and properties of a system, called on plain values.
+ *
+ * A long walk of a large system almost never meets a local state or a message twice, so interning, fingerprints and
+ * decision trees cost more than they save. A direct walk has none of them, and runs only the steps that it tries.
+ *
+ * It only proposes: the compiled model replays every walk that finds something (`profile-fuzzer.ts`), and gives the
+ * verdict, the trace, or the error.
+ *
+ * @module
+ */
+import type { Action, DependentParameters, Each } from "../../../src/model/actions/action.ts"
+import { FAULT, MILESTONES, type Update } from "../../../src/model/actions/update.ts"
+import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
+import type { Model } from "../../../src/model/model.ts"
+import type { StateProperty, StepProperty } from "../../../src/model/properties/property.ts"
+import type { PlainState } from "../../../src/model/trace.ts"
+import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
+import type { Layout } from "../state/layout.ts"
+import { bind, type Bound } from "../step/bindings.ts"
+import { compile } from "../step/transitions.ts"
+import { DirectState, isEqual, matches, type ReadSet } from "./direct-state.ts"
+
+/** An action with its arguments. Its read set is that of the last call that found it disabled. */
+export interface DirectStep extends ModelCall, ReadSet {
+  readonly action: Action<any>
+}
+
+/** A property with its arguments. */
+interface Check extends ModelCall, ReadSet {
+  readonly property: StateProperty | StepProperty
+  readonly lag: number
+}
+
+/** The steps of one action in the current state. Those over a set are listed oldest element first. */
+export interface Candidates {
+  readonly count: () => number
+  readonly at: (index: number) => DirectStep | undefined
+}
+
+const isStatic = (parameters: DependentParameters): boolean =>
+  Object.values(parameters).every((parameter) => isParameter(parameter) && !isEach(parameter))
+
+const bindings = (layout: Layout, of: string, parameters: DependentParameters): ReadonlyArray<Bound> => {
+  const all: Array<Bound> = []
+  bind(layout, of, parameters, (args) => void all.push(args))
+  return all
+}
+
+const unsupported = ({ name }: Model<any>, what: string): InvalidDefinition =>
+  new InvalidDefinition({ reason: `the scheduler "profiles" cannot fuzz ${name}, which ${what}; use "swarm"` })
+
+/** Makes one direct walk at a time. Its methods throw whatever the model's functions throw. */
+export class DirectWalker {
+  /** By action name. */
+  readonly candidates: ReadonlyMap<string, Candidates>
+  /** Whether it evaluates all properties. It omits refinements, liveness, and parameters that depend on the state. */
+  readonly checksAll: boolean
+  /** The model's remarks that steps have reached. */
+  readonly remarks = new Set<string>()
+  readonly state: DirectState
+  /** The steps of this walk, including one that has thrown. */
+  path: Array<DirectStep> = []
+  /** The `reachable` properties that this walk has reached. */
+  reached = new Set<string>()
+  /** The property that this walk appears to violate. */
+  violated: string | undefined
+  userCalls = 0
+  readonly #model: Model<any>
+  readonly #onCall: ((call: ModelCall) => void) | undefined
+  readonly #initial: ReadonlyArray<PlainState>
+  readonly #checks: Array<Check> = []
+  /** The checks that this walk has not decided. */
+  #open: ReadonlyArray<Check> = []
+  /** Per action over a set: its steps in this walk, by element. */
+  readonly #steps: Array<Map<unknown, DirectStep>> = []
+
+  /** @throws a ModelError if the model is invalid, or is not that of a system. */
+  constructor(model: Model<any>, onCall?: (call: ModelCall) => void) {
+    if (model.processes === undefined) throw unsupported(model, "is not a system")
+    if ((model.constraint ?? model.numbers) !== undefined) throw unsupported(model, "has a constraint or a view")
+    const transitions = compile({ ...model, actions: {} })
+    const { layout } = transitions
+    this.#model = model
+    this.#onCall = onCall
+    this.#initial = model.initial.map((_, index) => layout.plain(transitions.initial(model, index), 0))
+    this.state = new DirectState(layout.slots)
+    this.candidates = new Map(Object.keys(model.actions).map((name) => [name, this.#candidatesOf(layout, name)]))
+    this.checksAll = true
+    for (const [name, property] of Object.entries(model.properties)) {
+      if ((property.about === "states" || property.about === "steps") && isStatic(property.parameters)) {
+        const lag = Number(property.about === "steps")
+        for (const parameters of bindings(layout, `property ${name}`, property.parameters)) {
+          this.#checks.push({ kind: "property", name, parameters, property, lag, reads: [], time: -1 })
+        }
+      } else if (property.about !== "ends") this.checksAll = false
+    }
+  }
+
+  /** Starts a walk in the initial state with this index. */
+  start(initial: number): void {
+    this.state.load(this.#initial[initial]!)
+    this.path = []
+    this.reached = new Set()
+    this.violated = undefined
+    this.#open = this.#checks
+    for (const check of this.#checks) check.time = -1
+    for (const steps of this.#steps) steps.clear()
+    this.#check(this.#checks.filter(({ lag }) => lag === 0))
+  }
+
+  /**
+   * Takes a step if it is enabled and changes the state, and returns whether it did.
+   *
+   * @param isFault - whether the step must be a fault, or must not. By default it may be either.
+   */
+  attempt(step: DirectStep, isFault?: boolean): boolean {
+    const { state } = this
+    if (state.isCurrent(step)) return false
+    this.path.push(step)
+    const update = this.#call(step, () => step.action.run(state.view, step.parameters)) as Update | false | undefined
+    let isTaken = false
+    if (update !== false && update !== undefined) {
+      step.time = -1
+      isTaken = isFault !== (step.action.fault === undefined && update[FAULT] !== true) && state.apply(update)
+      if (isTaken) {
+        for (const remark of this.#model.remarks ?? []) {
+          if (update[MILESTONES]?.includes(remark)) this.remarks.add(remark)
+        }
+        this.#check(this.#open)
+      }
+      state.commit()
+    }
+    if (!isTaken) this.path.pop()
+    return isTaken
+  }
+
+  /** Takes steps of an earlier walk, skipping those that are not possible now. */
+  follow(steps: ReadonlyArray<DirectStep>): void {
+    for (const { name, parameters } of steps) {
+      const { at, count } = this.candidates.get(name)!
+      const step = Array.from({ length: count() }, (_, index) => at(index))
+        .find((one) => isEqual(one?.parameters, parameters))
+      if (step !== undefined && this.violated === undefined) this.attempt(step)
+    }
+  }
+
+  /** Checks the properties of terminal states. Call it in a state that only a fault can leave. */
+  checkTerminal(): void {
+    for (const [name, property] of Object.entries(this.#model.properties)) {
+      if (property.about !== "ends") continue
+      const call: ModelCall & ReadSet = { kind: "property", name, parameters: {}, reads: [], time: -1 }
+      if (this.#call(call, () => property.mayEnd(this.state.view)) !== true) this.violated ??= name
+    }
+  }
+
+  #call(call: ModelCall & ReadSet, run: () => unknown): unknown {
+    this.userCalls++
+    this.state.track(call)
+    const onReturn: unknown = this.#onCall?.(call)
+    try {
+      return run()
+    } finally {
+      if (typeof onReturn === "function") onReturn()
+    }
+  }
+
+  #check(checks: ReadonlyArray<Check>): void {
+    const { state } = this
+    for (const check of checks) {
+      if (state.isCurrent(check, check.lag)) continue
+      const { name, parameters, property } = check
+      const holds = this.#call(check, () =>
+        property.about === "states"
+          ? property.holds(state.view, parameters)
+          : property.holds(state.before, state.view, parameters))
+      if (holds === (property.sought === "counterexample")) continue
+      if (holds !== true) this.violated ??= name
+      else {
+        this.reached.add(name)
+        this.#open = this.#open.filter((other) => other.name !== name)
+      }
+    }
+  }
+
+  #candidatesOf(layout: Layout, name: string): Candidates {
+    const action = this.#model.actions[name]!
+    const stepOf = (parameters: Bound): DirectStep => ({
+      kind: "action",
+      name,
+      parameters,
+      action,
+      reads: [],
+      time: -1,
+    })
+    const parameters = Object.entries(action.parameters)
+    // The parameters of a process's input may depend on each other, but never on the state.
+    if (isStatic(action.parameters) || (name.includes(".") && !parameters.some(([, one]) => isEach(one)))) {
+      const steps = bindings(layout, `action ${name}`, action.parameters).map(stepOf)
+      return { count: () => steps.length, at: (index) => steps[index] }
+    }
+    if (parameters.length > 1 || !isEach(parameters[0]![1])) {
+      throw unsupported(this.#model, `has a dependent parameter, or each(…) beside another one, in ${name}`)
+    }
+    const [[parameter, { pattern, variable }]] = parameters as [[string, Each<unknown>]]
+    const slot = layout.slots.findIndex((one) => one.name === variable)
+    const steps = new Map<unknown, DirectStep>()
+    this.#steps.push(steps)
+    return {
+      count: () => this.state.elements(slot).length,
+      at: (index) => {
+        const element = this.state.elements(slot)[index]
+        let step = steps.get(element)
+        if (step === undefined && matches(pattern, element)) steps.set(element, step = stepOf({ [parameter]: element }))
+        return step
+      },
+    }
+  }
+}

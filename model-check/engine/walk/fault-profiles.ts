@@ -1,0 +1,68 @@
+/**
+ * Fault profiles: the random settings of one walk of a system. Each profile makes one pattern of faults frequent, since
+ * a bug that needs a pattern several times is rarely found by an even mix.
+ *
+ * @module
+ */
+import type { Random } from "./random.ts"
+
+/** The probabilities with which a walk disturbs the system. */
+interface Disturbances {
+  /** That a phase cuts off some processes, in one direction or in both. */
+  readonly partition: number
+  /** That a message is the one that its broadcast misses. */
+  readonly miss: number
+  /** That a message is delayed for many steps. */
+  readonly delay: number
+  /** That a process crashes just after its step. */
+  readonly crash: number
+  /** That a step is any of the model's faults. */
+  readonly fault: number
+  /** That a random timer fires early. */
+  readonly earlyTimeout: number
+}
+
+const MILD: Disturbances = { partition: 0.1, miss: 0, delay: 0.01, crash: 0, fault: 0.03, earlyTimeout: 0.005 }
+
+const PROFILES: ReadonlyArray<Disturbances> = [
+  { ...MILD, partition: 0, earlyTimeout: 0 },
+  { ...MILD, miss: 0.4, earlyTimeout: 0.04 },
+  { ...MILD, crash: 0.1, delay: 0.1, earlyTimeout: 0.02 },
+  { ...MILD, delay: 0.35, earlyTimeout: 0.04 },
+  { ...MILD, partition: 0.9 },
+  { ...MILD, fault: 0.3 },
+  { ...MILD, partition: 0.7, delay: 0.3, earlyTimeout: 0.12 },
+  { partition: 0.6, miss: 0.1, delay: 0.1, crash: 0.02, fault: 0.1, earlyTimeout: 0.03 },
+]
+
+/** The settings of a walk. */
+export interface Profile extends Disturbances {
+  /** The probability that a random message is delivered instead of the oldest. */
+  readonly reordering: number
+  /** The probability that a step is an input, while messages are deliverable, and while none is. */
+  readonly busyInput: number
+  readonly idleInput: number
+  /** The probability that a step ends a fault: a restart, or the healing of a partition. */
+  readonly recovery: number
+  /** The maximum number of steps of a phase, and of a delay. */
+  readonly span: number
+  /** The number of undisturbed steps at the start. */
+  readonly onset: number
+  /** The probability that an input has the walk's preferred arguments, so that all participants vote alike, say. */
+  readonly habit: number
+  /** Determines those arguments, and which inputs are frequent. */
+  readonly inputSeed: number
+}
+
+/** A random profile. */
+export const randomProfile = (random: Random): Profile => ({
+  ...random.oneOf(PROFILES),
+  reordering: random.oneOf([0.05, 0.5, 1]),
+  busyInput: random.oneOf([0.02, 0.06, 0.2]),
+  idleInput: random.oneOf([0.3, 0.7, 1]),
+  recovery: random.oneOf([0.05, 0.3, 0.9]),
+  span: random.oneOf([16, 48, 96, 192]),
+  onset: random.below(random.oneOf([8, 16, 32, 64])),
+  habit: random.oneOf([0, 0.7, 1]),
+  inputSeed: random.seed(),
+})

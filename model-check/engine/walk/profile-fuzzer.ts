@@ -1,0 +1,119 @@
+/**
+ * The fuzzer for long runs of large systems: independent direct walks, each under a random fault profile.
+ *
+ * A walk that finds something is replayed on the compiled model. So verdicts, traces, errors and replay numbers have
+ * one source, whichever scheduler made the walk.
+ *
+ * @module
+ */
+import { InvalidDefinition } from "../../../src/model/errors.ts"
+import type { Model } from "../../../src/model/model.ts"
+import { shrinkList } from "../../../src/model/values/shrink.ts"
+import { type DirectStep, DirectWalker } from "./direct-walker.ts"
+import { randomProfile } from "./fault-profiles.ts"
+import { ProfileScheduler } from "./profile-scheduler.ts"
+import { Random } from "./random.ts"
+import type { RenewingWalker } from "./renewing-walker.ts"
+import { hashOf, NO_STEP, type Walk, type Walker, type WalkerOptions, type WalkPath } from "./walk.ts"
+
+/** Faults may occur in up to this share of the depth. The rest is left for recovery. */
+const FAULTY_SHARE = 1 / 3
+/** The steps that may be spent on shrinking the faulty part of a counterexample. */
+const SHRINK_EFFORT = 100_000
+
+/** The result of a walk. */
+export interface ProfileWalk extends Pick<Walk, "length" | "reached" | "violation"> {
+  /** Set if the walk has decided nothing new, and so was not replayed on the compiled model. */
+  readonly isDirect?: true
+}
+
+/** Makes the walks of one fuzzing run. */
+export class ProfileFuzzer {
+  readonly direct: DirectWalker
+  readonly #name: string
+  readonly #walkers: RenewingWalker
+  readonly #scheduler: ProfileScheduler
+  /** The last walk: its settings, and its steps before the fair suffix. */
+  #last: { readonly seed: number; readonly depth: number; readonly faulty: ReadonlyArray<DirectStep> } | undefined
+
+  /** @throws a ModelError. */
+  constructor(model: Model<any>, walkers: RenewingWalker, onCall?: WalkerOptions["onCall"]) {
+    this.direct = new DirectWalker(model, onCall)
+    this.#name = model.name
+    this.#walkers = walkers
+    this.#scheduler = new ProfileScheduler(model, this.direct)
+  }
+
+  /**
+   * A walk of at most `depth` steps that depends only on the model and the seed.
+   *
+   * @param isOpen - whether a property is still undecided.
+   * @throws a ModelError.
+   */
+  walk(seed: number, depth: number, isOpen: (property: string) => boolean): ProfileWalk {
+    // The first walk is always replayed: only the compiled model audits the purity of functions.
+    const isFirst = this.#last === undefined
+    const random = new Random(~seed)
+    const length = Math.ceil(depth * FAULTY_SHARE * (1 + random.below(16)) / 16)
+    const faulty = this.#run(seed, depth, () => this.#scheduler.disturb(random, randomProfile(random), length))
+    this.#last = { seed, depth, faulty }
+    const { checksAll, path, reached, state, violated } = this.direct
+    if (checksAll && !isFirst && violated === undefined && !reached.values().some(isOpen)) {
+      return { length: path.length, reached, violation: undefined, isDirect: true }
+    }
+    const walker = this.#walkers.next()
+    const walk = this.#replay(walker, seed)
+    if (walk.violation !== undefined || (walk.length === path.length && state.equals(walker.state))) return walk
+    throw new InvalidDefinition({
+      reason: `${this.#name} behaves differently when a walk is repeated; its functions must be pure, and must not ` +
+        "depend on the identity of objects or on the order of their keys",
+    })
+  }
+
+  /**
+   * Shrinks the last walk, which violates a property. Each trial gets a new fair suffix, since the old one rarely
+   * survives the removal of an earlier step.
+   *
+   * @returns the shorter path on the current walker, if one was found.
+   * @throws a ModelError.
+   */
+  *shrink(property: string): Generator<void, WalkPath | undefined> {
+    const { depth, faulty, seed } = this.#last!
+    if (this.direct.violated !== property) return undefined
+    const follow = (steps: ReadonlyArray<DirectStep>) => this.#run(seed, depth, () => this.direct.follow(steps))
+    let effort = SHRINK_EFFORT
+    follow(
+      yield* shrinkList(faulty, (part) => {
+        if (effort <= 0) return undefined
+        const taken = follow(part)
+        effort -= this.direct.path.length
+        return this.direct.violated === property ? taken : undefined
+      }),
+    )
+    const walker = this.#walkers.current
+    return this.#replay(walker, seed).violation?.property === property ? walker.lastPath : undefined
+  }
+
+  /** Makes a direct walk, and returns the steps that `disturb` took. */
+  #run(seed: number, depth: number, disturb: () => void): ReadonlyArray<DirectStep> {
+    try {
+      this.direct.start(this.#walkers.current.startOf(seed))
+      disturb()
+      const faulty = [...this.direct.path]
+      this.#scheduler.settle(new Random(seed), depth)
+      return faulty
+    } catch (error) {
+      // This throws the same mistake as a ModelError, with its trace.
+      this.#replay(this.#walkers.current, seed)
+      throw error
+    }
+  }
+
+  #replay(walker: Walker, seed: number): Walk {
+    const hashes = this.direct.path.map(({ name, parameters }) => hashOf(name, parameters)).values()
+    return walker.steered(seed, (point) => {
+      const { value: hash } = hashes.next()
+      return point.open.find((instance) => point.hashOf(instance) === hash && point.isEnabled(instance)) ?? NO_STEP
+    })
+  }
+}

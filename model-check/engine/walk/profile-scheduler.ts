@@ -1,0 +1,207 @@
+/**
+ * Schedules a direct walk of a system: first under a fault profile, then in a fair suffix without faults.
+ *
+ * Unless the profile disturbs it, the system runs as in production: messages are delivered first, and then the timer
+ * that was set longest ago fires. So heartbeats keep a leader in office, and a walk gets deep into the protocol.
+ *
+ * A message that a partition or a broadcast misses is lost if the model's budget allows that, and is delayed otherwise.
+ *
+ * @module
+ */
+import type { Model } from "../../../src/model/model.ts"
+import type { Candidates, DirectStep, DirectWalker } from "./direct-walker.ts"
+import type { Profile } from "./fault-profiles.ts"
+import { draw, type Random } from "./random.ts"
+import { hashOf } from "./walk.ts"
+
+/** The action by which a model itself ends all faults, if it has one. It starts the fair suffix. */
+const STABILIZE = "stabilize"
+const RECOVERIES = ["restart", "replace", "resume", "heal", "healLink"]
+/** The probability that an input is considered: each walk has one of these for each kind of input. */
+const INPUT_RATES = [1, 1, 0.2, 0.01]
+/** Inputs are rare and start something new, so a crash is this many times likelier after one. */
+const CRASH_AFTER_INPUT = 4
+/** The fair suffix fires a timer after at most this many other steps. */
+const PATIENCE = 64
+/** The offsets at which a search for a step starts are below this, which keeps them small integers. */
+const OFFSETS = 2 ** 30
+
+interface Link {
+  readonly from: string
+  readonly to: string
+}
+
+const linkOf = ({ parameters }: DirectStep): Link => (parameters["envelope"] ?? parameters["channel"]) as Link
+
+/** The process that takes a delivery, a timeout or an input. */
+const actorOf = (step: DirectStep): string =>
+  linkOf(step)?.to ?? Object(step.parameters["timer"]).process ?? step.name.split(".")[0]
+
+const NONE: Candidates = { count: () => 0, at: () => undefined }
+const always = (): boolean => true
+
+/** Schedules the walks of one walker. */
+export class ProfileScheduler {
+  readonly #walker: DirectWalker
+  readonly #processes: ReadonlyArray<string>
+  readonly #faults: ReadonlyArray<string>
+  readonly #crashesInStep: ReadonlyArray<string>
+  readonly #inputs: ReadonlyArray<string>
+  /** Per input: a hash of its name that is the same for all replicas. */
+  readonly #kinds: ReadonlyMap<string, number>
+
+  constructor({ actions, processes = [] }: Model<any>, walker: DirectWalker) {
+    const names = Object.keys(actions)
+    const scheduled = new Set([STABILIZE, "deliver", "timeout", "tick", ...RECOVERIES])
+    this.#walker = walker
+    this.#processes = processes
+    // A timeout is a fault if it is a wrong suspicion.
+    this.#faults = names.filter((name) => actions[name]!.fault === "alone" || name === "timeout")
+    this.#crashesInStep = names.filter((name) => actions[name]!.fault === "in a step")
+    this.#inputs = names.filter((name) => actions[name]!.fault === undefined && !scheduled.has(name))
+    this.#kinds = new Map(this.#inputs.map((name) => [name, hashOf("input", name.replace(/\d+/g, ""))]))
+  }
+
+  /** Continues the walk under a profile, up to this length. */
+  disturb(random: Random, profile: Profile, length: number): void {
+    const walker = this.#walker
+    const deliver = this.#network(random, profile)
+    const preference = (input: string, round: number): number =>
+      draw(profile.inputSeed ^ this.#kinds.get(input)!, round, OFFSETS)
+    const isDue = (input: string): boolean => random.chance(INPUT_RATES[preference(input, 0) % INPUT_RATES.length]!)
+    const input = (names: ReadonlyArray<string>): boolean =>
+      this.#any(
+        random,
+        names,
+        false,
+        (name) => random.chance(profile.habit) ? preference(name, 1) : random.below(OFFSETS),
+      )
+    while (walker.path.length < length && walker.violated === undefined) {
+      const isDisturbed = walker.path.length >= profile.onset
+      const isEager = !isDisturbed || profile.idleInput === 1
+      const hasStepped = (isDisturbed && this.#disturbance(random, profile)) ||
+        (random.chance(profile.busyInput) && input(this.#inputs.filter(isDue))) ||
+        deliver() ||
+        (isEager ? input(this.#inputs) : random.chance(profile.idleInput) && input(this.#inputs.filter(isDue))) ||
+        this.#timeout(random) || input(this.#inputs) || this.#any(random, ["deliver", ...RECOVERIES], false)
+      if (hasStepped) continue
+      if (!walker.candidates.has(STABILIZE)) walker.checkTerminal()
+      if (walker.violated !== undefined || !this.#any(random, this.#faults, true)) return
+    }
+  }
+
+  /** Continues the walk without faults, until no step is left or it has this length. */
+  settle(random: Random, length: number): void {
+    const walker = this.#walker
+    const isOpen = (): boolean => walker.path.length < length && walker.violated === undefined
+    if (isOpen()) this.#any(random, [STABILIZE], false)
+    while (isOpen() && this.#any(random, RECOVERIES, false));
+    while (isOpen()) {
+      const hasStepped = (walker.path.length % PATIENCE === 0 && this.#timeout(random)) ||
+        this.#any(random, ["deliver"], false) || this.#any(random, this.#inputs, false) ||
+        this.#timeout(random) || this.#any(random, RECOVERIES, false)
+      if (!hasStepped) return walker.checkTerminal()
+    }
+  }
+
+  /** Returns a function that delivers or loses one message, unless all are held back. */
+  #network(random: Random, { delay, miss, onset, partition, reordering, span }: Profile): () => boolean {
+    const walker = this.#walker
+    const [deliveries, losses] = [this.#of("deliver"), this.#of("lose")]
+    const heldUntil = new Map<DirectStep, number>()
+    let isCut: (link: Link) => boolean = () => false
+    let phaseEnd = 0
+    let hasMissed = false
+    let sender: string | undefined
+    return () => {
+      const now = walker.path.length
+      const count = deliveries.count()
+      if (now < onset) return this.#any(random, ["deliver"], false)
+      if (now >= phaseEnd) {
+        phaseEnd = now + 1 + random.below(span)
+        isCut = random.chance(partition) ? this.#partition(random, sender) : () => false
+      }
+      const start = random.chance(reordering) ? random.below(OFFSETS) : 0
+      for (let offset = 0; offset < count; offset++) {
+        const index = (start + offset) % count
+        const step = deliveries.at(index)
+        if (step === undefined || walker.state.isCurrent(step)) continue
+        const held = heldUntil.get(step)
+        if (held !== undefined && held > now) continue
+        const link = linkOf(step)
+        // Consecutive messages of one sender count as a broadcast.
+        if (link.from !== sender) hasMissed = false
+        const isMissed: boolean = !hasMissed && held === undefined && random.chance(miss)
+        hasMissed ||= isMissed
+        sender = link.from
+        if (isCut(link) || isMissed) {
+          const loss = index < losses.count() && random.chance(0.8) ? losses.at(index) : undefined
+          if (loss !== undefined && walker.attempt(loss, true)) return true
+          heldUntil.set(step, phaseEnd + random.below(span))
+        } else if (held === undefined && random.chance(delay)) heldUntil.set(step, now + random.below(span))
+        else if (walker.attempt(step, false)) {
+          heldUntil.delete(step)
+          return true
+        }
+      }
+      return false
+    }
+  }
+
+  /** Cuts off one or two processes. One is often the latest sender, which is likely to be a leader. */
+  #partition(random: Random, sender: string | undefined): (link: Link) => boolean {
+    const one = sender !== undefined && random.chance(0.7) ? sender : random.oneOf(this.#processes)
+    const side = new Set([one, random.chance(0.5) ? one : random.oneOf(this.#processes)])
+    const blocked = random.oneOf(["in", "out", "both", "both"])
+    return ({ from, to }) => side.has(from) ? blocked !== "in" && !side.has(to) : blocked !== "out" && side.has(to)
+  }
+
+  /** At the rates of the profile, takes a fault, a recovery or an early timeout. */
+  #disturbance(random: Random, { crash, earlyTimeout, fault, recovery }: Profile): boolean {
+    const last = this.#walker.path.at(-1)
+    const isLastActor = ({ parameters }: DirectStep): boolean => parameters["process"] === (last && actorOf(last))
+    // Unsent messages and unforced writes can be lost only before the restart.
+    const mayHaveCrashed = last?.action.fault !== undefined && last.name !== "lose"
+    const isAfterInput = last !== undefined && this.#kinds.has(last.name)
+    return (mayHaveCrashed && random.chance(0.5) && this.#any(random, ["loseUnsent", "loseUnforced"], true)) ||
+      (random.chance(recovery) && this.#any(random, RECOVERIES, false)) ||
+      (random.chance(isAfterInput ? CRASH_AFTER_INPUT * crash : crash) && this.#first("crash", 0, true, isLastActor)) ||
+      (random.chance(fault) && this.#any(random, random.chance(0.15) ? this.#crashesInStep : this.#faults, true)) ||
+      (random.chance(earlyTimeout) && this.#any(random, ["timeout", "tick"], false))
+  }
+
+  #timeout(random: Random): boolean {
+    return this.#first("timeout", 0, false) || this.#any(random, ["tick"], false)
+  }
+
+  /** Takes a step of one of these actions. Each is equally likely, however many steps it has. */
+  #any(
+    random: Random,
+    actions: ReadonlyArray<string>,
+    isFault: boolean,
+    startOf: (action: string) => number = () => random.below(OFFSETS),
+  ): boolean {
+    const untried = [...actions]
+    while (untried.length > 0) {
+      const at = random.below(untried.length)
+      if (this.#first(untried[at]!, startOf(untried[at]!), isFault)) return true
+      untried[at] = untried.at(-1)!
+      untried.pop()
+    }
+    return false
+  }
+
+  /** Takes the first possible step of an action, searching cyclically from an index. */
+  #first(action: string, start: number, isFault: boolean, isWanted: (step: DirectStep) => boolean = always): boolean {
+    const { at, count } = this.#of(action)
+    for (let offset = 0, all = count(); offset < all; offset++) {
+      const step = at((start + offset) % all)
+      if (step !== undefined && isWanted(step) && this.#walker.attempt(step, isFault)) return true
+    }
+    return false
+  }
+
+  #of(action: string): Candidates {
+    return this.#walker.candidates.get(action) ?? NONE
+  }
+}

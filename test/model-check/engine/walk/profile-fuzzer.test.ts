@@ -1,0 +1,102 @@
+import { Effect, Schema } from "effect"
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
+import { ProfileFuzzer } from "../../../../model-check/engine/walk/profile-fuzzer.ts"
+import { RenewingWalker } from "../../../../model-check/engine/walk/renewing-walker.ts"
+import { TwoPhase } from "../../../../spec/tla/index.ts"
+import { machine, type Model, named, system, unordered, variant } from "../../../../src/index.ts"
+import type { AnyState } from "../../../../src/model/actions/action.ts"
+import { randomSystem, systemDescription } from "../../../support/random-system.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+
+const fuzz = (model: Model<any>, options: CheckOptions = {}) =>
+  check(model, { search: "walk", scheduler: "profiles", walks: 20, depth: 60, ...options })
+
+it("a direct walk of a random system has the states and verdicts of the compiled model", () => {
+  const seen = { steps: 0, violations: 0, passes: 0 }
+  const names = fc.subarray(["agree", "keeps", "lossless", "ends"], { minLength: 1 })
+  fc.assert(
+    fc.property(systemDescription, names, (description, chosen) => {
+      const whole = randomSystem(description)
+      // Only the compiled model evaluates `rings`, so every walk is replayed, which compares the final states.
+      const properties = Object.fromEntries(
+        ["rings", "quiet", ...chosen].map((name) => [name, whole.properties[name]!]),
+      )
+      const model = { ...whole, properties }
+      const fuzzer = new ProfileFuzzer(model, new RenewingWalker(model))
+      for (let seed = 0; seed < 5; seed++) {
+        const { isDirect, length, reached, violation } = fuzzer.walk(seed, 120, () => true)
+        const { direct } = fuzzer
+        expect(isDirect).toBeUndefined()
+        seen.steps += length
+        seen[violation === undefined ? "passes" : "violations"]++
+        // A fault may leave a terminal state before the scheduler has tried all other steps.
+        const { action, name } = direct.path[length] ?? {}
+        if (violation?.property === "ends" && (action?.fault !== undefined || name === "timeout")) continue
+        // A bound of the model may excuse a terminal state.
+        const isExcused = violation === undefined && direct.violated === "ends"
+        expect([direct.path.length, direct.violated === undefined || isExcused]).toEqual([
+          length,
+          violation === undefined,
+        ])
+        expect(violation !== undefined || direct.reached.has("quiet") === reached.has("quiet")).toBe(true)
+      }
+    }),
+    { ...replay, numRuns: models(200) },
+  )
+  expect(seen.steps).toBeGreaterThan(inFull(1_000))
+  expect(Math.min(seen.violations, seen.passes)).toBeGreaterThan(inFull(40))
+})
+
+describe("the scheduler profiles", () => {
+  const { input, next, process } = machine({ volatile: { n: Schema.Int }, messages: Schema.TaggedStruct("None", {}) })
+  const counting = (up: (state: { readonly n: number }) => { readonly n: number } = ({ n }) => ({ n: n + 1 })) =>
+    system({
+      name: "counting",
+      processes: ["p", "q"].map((name) =>
+        named(name, process({ initial: { n: 0 }, receive: {}, inputs: { up: input((state) => next(up(state))) } }))
+      ),
+      network: unordered(),
+      faults: { crashRecovery: 2 },
+    })
+  const { always, model, reachable } = counting()
+
+  it("shrinks a counterexample, and gives numbers that replay it with any scheduler", () => {
+    const bounded = model({ small: always((s) => s.state["p"]!.n < 4) })
+    const [found] = Effect.runSync(fuzz(bounded)).properties
+    expect(found?.trace?.steps.map(({ action }) => action)).toEqual([null, "p.up", "p.up", "p.up", "p.up"])
+    for (const scheduler of ["swarm", "profiles"] as const) {
+      expect(Effect.runSync(fuzz(bounded, { scheduler, replay: found!.replay! })).properties).toEqual([found])
+    }
+  })
+
+  it("counts the walks that reach a witness, and repeats them for a seed", () => {
+    const witnessed = model({
+      starts: reachable((s) => s.state["p"]!.n === 0),
+      crashes: reachable((s) => s.status["p"] === "down"),
+    })
+    const [first, second] = [0, 1].map(() => Effect.runSync(fuzz(witnessed, { depth: 120 })).properties)
+    expect(first?.map(({ reachedBy }) => reachedBy)).toEqual([20, expect.toSatisfy((n: number) => n > 0 && n < 20)])
+    expect(second).toEqual(first)
+  })
+
+  const acting = (run: (s: AnyState) => unknown) =>
+    variant(model(), "mistaken", () => ({ actions: { mistake: { parameters: {}, run } } }))
+
+  it.each<[string, Model<any>]>([
+    ["a handler that mutates its state", counting((state) => Object.assign(state, { n: 1 })).model()],
+    ["an undeclared read", acting((s) => s.state.r)],
+    ["an undeclared write", acting(() => ({ status: { r: "up" } }))],
+    ["a value outside its domain", acting(() => ({ status: { p: "gone" } }))],
+  ])("reports %s as the default scheduler does", (_, mistaken) => {
+    const errorOf = (options: CheckOptions) => Effect.runSync(Effect.flip(fuzz(mistaken, options)))._tag
+    expect(errorOf({})).toBe(errorOf({ scheduler: "swarm" }))
+  })
+
+  it("rejects a model that is not a system, or has a constraint", () => {
+    const messageOf = (given: Model<any>) => Effect.runSync(Effect.flip(fuzz(given))).message
+    expect(messageOf(TwoPhase({ rms: 1 }))).toContain(`which is not a system; use "swarm"`)
+    expect(messageOf(variant(model(), "small", () => ({ constraint: () => true })))).toContain("has a constraint")
+  })
+})
