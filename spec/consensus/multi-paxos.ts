@@ -255,3 +255,12 @@ export const retriesReturnSameResult = (
         history[c]?.completed.some(({ result }) => encode(result) === encode(value)) === true
       ),
   )
+
+/** The ballot of the leader among some servers, if it has no open proposal and all of them have its log. */
+export const convergedBallot = (s: State<LeaderProgressVariables>, servers: ReadonlyArray<string>): number | false => {
+  const leader = leaderOf(s, servers)
+  if (leader === undefined) return false
+  const { log, role } = s.state[leader] as Server
+  return role._tag === "Leader" && role.proposals.length === 0 &&
+    servers.every((name) => (s.state[name] as Server).log.length === log.length) && role.ballot
+}

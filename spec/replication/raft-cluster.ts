@@ -23,6 +23,7 @@ import {
   type StateOf,
   type TimerOf,
 } from "../../src/index.ts"
+import { isSameValue } from "../../src/model/values/encoding.ts"
 import { type raftClient, type RaftLogEntry, raftObject, type raftServer } from "../../src/replication/index.ts"
 import { waits } from "../timer-discipline.ts"
 import { isWaiting, type ServiceVariables } from "./replicated-service.ts"
@@ -47,7 +48,7 @@ export const lastIndex = ({ log, snapshot }: Server): number => snapshot.lastInc
 
 /** The entry at an index, unless that is in the snapshot or beyond the log. */
 export const entryAt = ({ log, snapshot }: Server, index: number): RaftLogEntry | undefined =>
-  log[index - snapshot.lastIncludedIndex - 1]
+  index > snapshot.lastIncludedIndex ? log[index - snapshot.lastIncludedIndex - 1] : undefined
 
 /** The latest configuration in a log. */
 export const membersOf = ({ log, snapshot }: Pick<Server, "log" | "snapshot">): ReadonlyArray<string> =>
@@ -73,7 +74,7 @@ const appliedBy = (server: Server) => ({ ...server.sessions, object: raftObject(
 /** Whether two logs are equal up to an index. Entries in a snapshot cannot be compared, and are skipped. */
 export const isSameUpTo = (last: number, one: Server, other: Server): boolean =>
   range(1 + Math.max(one.snapshot.lastIncludedIndex, other.snapshot.lastIncludedIndex), last)
-    .every((index) => encode(entryAt(one, index) ?? null) === encode(entryAt(other, index) ?? null))
+    .every((index) => isSameValue(entryAt(one, index), entryAt(other, index)))
 
 /**
  * The safety properties of a Raft cluster. The first five are those of figure 3.
@@ -128,7 +129,7 @@ export const raftClusterProperties = (
     stateMachineSafety: always({ pair: pairs }, ({ state }, { pair }) => {
       const [one, other] = [state[pair.one] as Server, state[pair.other] as Server]
       return isSameUpTo(Math.min(one.commitIndex, other.commitIndex), one, other) &&
-        (one.commitIndex !== other.commitIndex || encode(appliedBy(one)) === encode(appliedBy(other)))
+        (one.commitIndex !== other.commitIndex || isSameValue(appliedBy(one), appliedBy(other)))
     }),
     runsOnce: always({ server: servers }, ({ state }, { server }) => {
       const { commitIndex, log, snapshot } = state[server] as Server
@@ -190,12 +191,41 @@ const leaderOf = (s: State<RaftClusterVariables>, servers: ReadonlyArray<string>
   })
 }
 
-/** Whether all running members have the leader's log. */
+/** A leader's learner, if it has one. */
+export const learnersOf = ({ role }: Server): ReadonlyArray<string> =>
+  role._tag === "Leader" && role.learner !== undefined ? [role.learner.server] : []
+
+/** The term of the leader among some servers, if it, its members and its learner have applied its whole log. */
+export const convergedTerm = (s: State<RaftClusterVariables>, servers: ReadonlyArray<string>): number | false => {
+  const leader = leaderOf(s, servers)
+  if (leader === undefined) return false
+  const own = s.state[leader] as Server
+  return [leader, ...membersOf(own), ...learnersOf(own)].every((name) =>
+    !servers.includes(name) || (s.state[name] as Server).commitIndex === lastIndex(own)
+  ) && own.currentTerm
+}
+
+/** Whether each configuration that may still take effect has a majority without some servers. */
+export const hasMajorityWithout = (
+  s: State<RaftClusterVariables>,
+  servers: ReadonlyArray<string>,
+  absent: ReadonlyArray<string>,
+): boolean =>
+  servers.every((name) => {
+    const own = s.state[name] as Server
+    return [own.snapshot.members, ...own.log.map(({ members }) => members), [...membersOf(own), ...learnersOf(own)]]
+      .every((members) => members === null || 2 * members.filter((one) => absent.includes(one)).length < members.length)
+  })
+
+/**
+ * Whether all running members have the leader's log. A follower may keep further entries of an earlier term: they are
+ * uncommitted, and only a conflicting entry deletes them.
+ */
 const haveLogOf = (s: State<RaftClusterVariables>, leader: string): boolean => {
   const own = s.state[leader] as Server
   return membersOf(own).every((name) => {
     const other = s.state[name] as Server
-    return s.status[name] !== "up" || (lastIndex(other) === lastIndex(own) && isSameUpTo(lastIndex(own), own, other))
+    return s.status[name] !== "up" || (lastIndex(other) >= lastIndex(own) && isSameUpTo(lastIndex(own), own, other))
   })
 }
 

@@ -20,13 +20,21 @@ import {
   type State,
   type StateOf,
 } from "../../src/index.ts"
-import type { raftClient, RaftLimits, RaftMessage, raftServer, ServiceMessage } from "../../src/replication/index.ts"
+import type {
+  raftClient,
+  RaftLimits,
+  RaftMessage,
+  RaftOptions,
+  raftServer,
+  ServiceMessage,
+} from "../../src/replication/index.ts"
 import {
   entryAt,
   isMajorityOf,
   isSameUpTo,
   isUpToDate,
   lastIndex,
+  learnersOf,
   membersOf,
   type RaftClusterVariables,
   termAt,
@@ -336,4 +344,43 @@ export const sizeRules = (
         ? sent.entries.length <= batchEntries
         : JSON.stringify("snapshot" in sent ? sent.snapshot : "data" in sent ? sent.data : "").length <= batchBytes
     ),
+})
+
+/**
+ * Rules for each step of a server without leases, for the extensions of the dissertation.
+ *
+ * | rule | meaning |
+ * |---|---|
+ * | `leaderIsSticky` | with `stickyLeader`, a leader, and a follower that has heard from it since its last timeout, ignore candidates; without it, no server is loyal |
+ * | `preVotesAreEarned` | a pre-vote goes only to a log at least as up to date as the voter's |
+ * | `isolatedLeaderStepsDown` | with `checkQuorum`, a leader outlasts an election timeout only if a majority has responded during it |
+ * | `changesTakeEffect` | after `addServer` the server is a member or the learner, and after `removeServer` it is neither |
+ */
+export const extensionRules = (
+  { checkQuorum = false, stickyLeader = false }: Pick<RaftOptions, "checkQuorum" | "stickyLeader">,
+): Rules<Server> => ({
+  leaderIsSticky: (step) => {
+    const { before, reaction: { state } } = step
+    const received = receivedIn<Message>(step)
+    if (!stickyLeader) return !state.isLoyal
+    if (received?._tag === "AppendEntries") return received.term < state.currentTerm || state.isLoyal
+    const isCandidacy = received?._tag === "RequestVote" || received?._tag === "RequestPreVote"
+    return !isCandidacy || !(before.isLoyal || before.role._tag === "Leader")
+  },
+  preVotesAreEarned: (step) => {
+    const received = receivedIn<Message>(step)
+    if (received?._tag !== "RequestPreVote" || !sentIn<Message>(step).some(isPositiveResponse)) return true
+    const last = lastIndex(step.before)
+    return (received.lastLogTerm - termAt(step.before, last)! || received.lastLogIndex - last) >= 0
+  },
+  isolatedLeaderStepsDown: ({ before, event, reaction: { state: { role } } }) => {
+    const isCheck = checkQuorum && event._tag === "Timer" && event.timer === "election"
+    if (!isCheck || before.role._tag !== "Leader" || role._tag !== "Leader") return true
+    return isMajorityOf(before, before.role.active ?? []) && role.active?.length === 1
+  },
+  changesTakeEffect: ({ event, reaction: { state } }) => {
+    if (event._tag !== "Input" || (event.input !== "addServer" && event.input !== "removeServer")) return true
+    return [...membersOf(state), ...learnersOf(state)].includes(String(event.args["server"])) ===
+      (event.input === "addServer")
+  },
 })

@@ -69,8 +69,8 @@
  * **The exhaustively checked configurations** are small: three servers (two where a request must appear twice in the
  * log, five with up to two leaders), with up to three candidacies, two clients and two requests. They allow one crash
  * of a server or a client, or one permanent crash of a server (two of five), or two lost messages; with unbounded or no
- * duplication; on unordered or FIFO channels. Fuzzing covers five servers, three leaders, three clients and four
- * crashes.
+ * duplication; on unordered or FIFO channels. Fuzzing covers five leaders, three clients, ten crashes, and progress
+ * after them.
  *
  * @module
  */

@@ -8,6 +8,13 @@ import { LARGE, MAX_QUICK_STATES, outcome } from "./suite-tiers.ts"
 
 const large: Array<string> = []
 
+/** The witnesses that fewer than 5 % of the walks reach. The configurations `stabilizes-…` commit more often. */
+const RARE_WITNESSES: { readonly [configuration: string]: ReadonlyArray<string> } = {
+  "commit/two-phase-commit/all-faults-4": ["mayCommit"],
+  "commit/presumed-abort/all-faults-4": ["mayCommit", "readOnly + duplication"],
+  "lock/redlock/all-faults-5": ["crashStop + crashRecovery"],
+}
+
 describe.each(suites)("the suite $name", (suite) => {
   const reports = new Map<string, Promise<Report>>()
   const reportOf = (configuration: typeof suite.configurations[number]): Promise<Report> => {
@@ -25,6 +32,8 @@ describe.each(suites)("the suite $name", (suite) => {
     }
     // Fields that the expectation omits are not compared.
     expect(outcome(report, expected)).toMatchObject(expected)
+    const rare = report.properties.filter(({ reachedBy = Infinity }) => reachedBy < (report.walks ?? 0) / 20)
+    expect(rare.map(({ name }) => name)).toEqual(RARE_WITNESSES[`${suite.name}/${configuration.name}`] ?? [])
   })
 
   it("has no coverage gaps across the configurations that hold", async () => {

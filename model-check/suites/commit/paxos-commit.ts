@@ -35,6 +35,7 @@ import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
+import { allDecided, recoveringTo, RECOVERY_WALKS } from "./fuzzing.ts"
 import { paxosCommitPage } from "./paxos-commit/page.ts"
 
 const constants = {
@@ -293,10 +294,16 @@ export const paxosCommitProcessesSuite: Suite = suite({
       `abort + ${ALL_FEATURES}`,
     ),
     fuzzed(
+      "stabilizes-2-F1",
+      { participants: 2, F: 1 },
+      claiming({ ...recoveringTo(allDecided), asks: "unbounded", ballots: 100 }, safety),
+      RECOVERY_WALKS,
+    ),
+    fuzzed(
       "all-faults-2-F2",
       { participants: 2, F: 2 },
       allFaults,
-      { walks: 100, depth: 120 },
+      { walks: 100, depth: 600, scheduler: "profiles" },
       "crashStop + crashRecovery",
     ),
     violated("leader-stops-2-F0", { participants: 2, F: 0 }, failing(["l1"]), "nonBlocking", 7),

@@ -52,6 +52,7 @@ import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
+import { allDecided, recoveringTo, RECOVERY_WALKS } from "./fuzzing.ts"
 import { presumedAbortPage } from "./presumed-abort/page.ts"
 
 const constants = { participants: atLeast(1, "participants") }
@@ -239,6 +240,25 @@ const allFaults = erased.claiming(
 )
 const FAULTS = "loss + duplication + crashStop + crashRecovery"
 
+/** After the faults end, all decide and forget. */
+const stabilizes = claiming(
+  {
+    ...recoveringTo((s) => allDecided(s) && Object.values(s.phase).every((phase) => phase === "forgotten")),
+    asks: "unbounded",
+    announces: "unbounded",
+  },
+  safety,
+)
+
+/** After the faults end, every process may erase its records. */
+const erasesAndStabilizes = erased.claiming(
+  recoveringTo(({ life, phase }) =>
+    Object.keys(life).every((name) => life[name] !== "open" || phase[name] === "forgotten")
+  ),
+  atomicCommitment,
+  (system) => ({ erasesOnlyDecided: erasing(system)["erasesOnlyDecided"]! }),
+)
+
 const isErased = ({ life }: AnyState): boolean => life === "forgotten"
 
 /** The suite `presumed-abort`. */
@@ -319,6 +339,8 @@ export const presumedAbortSuite: Suite = suite({
       `commit + erasure + ${FAULTS}`,
       `abort + erasure + ${FAULTS}`,
     ),
+    fuzzed("stabilizes-2", two, stabilizes, RECOVERY_WALKS),
+    fuzzed("erases-stabilizes-2", two, erasesAndStabilizes, RECOVERY_WALKS),
     fuzzed(
       "all-faults-4",
       { participants: 4 },

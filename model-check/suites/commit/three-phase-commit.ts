@@ -31,6 +31,7 @@ import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { type HandlerOverride, next, reply, setTimer, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
+import { RECOVERY_WALKS } from "./fuzzing.ts"
 import { threePhaseCommitPage } from "./three-phase-commit/page.ts"
 
 const constants = { participants: atLeast(1, "participants") }
@@ -214,6 +215,7 @@ export const threePhaseCommitSuite: Suite = suite({
       `commit + ${ALL_FEATURES}`,
       `abort + ${ALL_FEATURES}`,
     ),
+    fuzzed("two-recover-4", { participants: 4 }, claiming(fails(2), safety, limitedBlocking), RECOVERY_WALKS),
     fuzzed(
       "all-faults-4",
       { participants: 4 },

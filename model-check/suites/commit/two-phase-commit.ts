@@ -17,6 +17,7 @@ import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
+import { allDecided, recoveringTo, RECOVERY_WALKS } from "./fuzzing.ts"
 import { twoPhaseCommitPage } from "./two-phase-commit/page.ts"
 
 const constants = { participants: atLeast(1, "participants") }
@@ -202,6 +203,12 @@ export const twoPhaseCommitSuite: Suite = suite({
       holds("all-faults-1", one, allFaults, 3335, 14376, 12),
       `commit + ${ALL_FEATURES}`,
       `abort + ${ALL_FEATURES}`,
+    ),
+    fuzzed(
+      "stabilizes-4",
+      { participants: 4 },
+      claiming({ ...recoveringTo(allDecided), asks: "unbounded" }, safety),
+      RECOVERY_WALKS,
     ),
     fuzzed(
       "all-faults-4",

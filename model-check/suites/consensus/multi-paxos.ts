@@ -19,16 +19,15 @@ import { slotVotes } from "../../../spec/consensus/slot-votes.ts"
 import { majority } from "../../../src/consensus/index.ts"
 import { ignore } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
-import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { omitting } from "../configuration-rows.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { becomes } from "../progress.ts"
 import { suite } from "../shipped-suite.ts"
 import { flowControl } from "./multi-paxos/flow-control.ts"
+import { fuzzedServices } from "./multi-paxos/fuzzed.ts"
 import { multiPaxosPage } from "./multi-paxos/page.ts"
 import { seededBugs } from "./multi-paxos/sabotage.ts"
 import {
   acceptorsRespond,
-  allFaults,
   answering,
   base,
   changing,
@@ -36,7 +35,6 @@ import {
   consistentRetries,
   constants,
   duellingLeaders,
-  duplicatingOnce,
   fiveServers,
   inTurn,
   leaderProgress,
@@ -64,9 +62,6 @@ const answered = serve(majority, slotVotes, answering)
 const learnt = serve(majority, slotVotes, leaderProgress)
 const answeredAndLearnt = serve(majority, slotVotes, answering, leaderProgress)
 const nacked = serve(majority, slotVotes, acceptorsRespond)
-
-/** Every kind of fault. A gap in the log is too rare for a few walks; the configuration `gaps` has one. */
-const underAllFaults = omitting(duplicatingOnce, "mayFillGap")
 
 /** The suite `multi-paxos`. */
 export const multiPaxosSuite: Suite = suite({
@@ -182,26 +177,7 @@ export const multiPaxosSuite: Suite = suite({
     holds("outbid-loss", { ...withNacks, losses: 2 }, nacked, 7805, 67348, 16),
     // One server leads. Messages are lost without bound, and are retransmitted until they arrive.
     holds("answered-in-the-end", { ...base, servers: 2 }, lossy(), 3735, 31122, 18),
-    fuzzed(
-      "all-faults-5",
-      allFaults,
-      underAllFaults,
-      { walks: 60, depth: 150 },
-      "leaderChange + crashStop + crashRecovery",
-    ),
-    fuzzed(
-      "all-faults-client-crashes",
-      { ...allFaults, servers: 3, crashing: 0 },
-      underAllFaults,
-      {
-        walks: 80,
-        depth: 100,
-      },
-      "leaderChange + clientRestart + crashRecovery + loss",
-      "leaderChange + clientRestart + crashRecovery + duplication",
-      "clientRestart + crashStop",
-      "loss + duplication + crashStop",
-    ),
+    ...fuzzedServices,
     violated("outbid-forever", { ...base, servers: 2, leaders: 2 }, duellingLeaders, "everybodyIsAnswered", 12),
     // A client never retries.
     violated(

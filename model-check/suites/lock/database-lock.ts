@@ -108,7 +108,7 @@ export const databaseLockSuite: Suite = suite({
       "unique-row-all-faults-5",
       { ...uniqueRow, ...allFaults },
       omitting(uniqueRowUnderFaults, "mayCommit"),
-      WALKS,
+      { ...WALKS, walks: 600 },
       `uniqueRow + ${FAULTS}`,
     ),
     // The database notices a dropped connection first, and grants the lock to the next client.

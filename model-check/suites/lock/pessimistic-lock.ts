@@ -187,7 +187,7 @@ export const pessimisticLockSuite: Suite = suite({
       "all-faults-5",
       { clients: 5, term: 2, requests: 2, extensions: 1 },
       allFaults,
-      { walks: 120, depth: 120 },
+      { walks: 120, depth: 600, scheduler: "profiles" },
       "loss + duplication",
       "loss + crashStop + crashRecovery",
       "duplication + crashStop + crashRecovery",

@@ -6,16 +6,16 @@
  */
 import { counter } from "../../../spec/consensus/multi-paxos.ts"
 import { fifo } from "../../../src/index.ts"
-import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { suite } from "../shipped-suite.ts"
 import { withDefaultOptions } from "./raft-cluster/default-options.ts"
+import { clientRestart, fuzzedClusters } from "./raft-cluster/fuzzed.ts"
 import type { InitialDisks } from "./raft-cluster/initial-disks.ts"
 import { raftClusterPage } from "./raft-cluster/page.ts"
 import { atSomeServer, leaderChange, membership, progress, reads } from "./raft-cluster/pairwise.ts"
 import { raftSabotage } from "./raft-cluster/sabotage.ts"
 import {
   afterCrash,
-  allFeatures,
   deafLeader,
   extended,
   inLockstep,
@@ -40,7 +40,6 @@ import {
   duplicating,
   elects,
   fallingBehind,
-  fuzzable,
   lazyHeartbeats,
   leaderDiscovery,
   lemmas,
@@ -123,8 +122,7 @@ const features = {
   reads,
   snapshots: atSomeServer(({ snapshot }) => snapshot.lastIncludedIndex > 0),
   sessionExpiry: atSomeServer(({ sessions }) => (sessions.expiry?.upTo ?? 0) > 0),
-  clientRestart: ({ leftOf }: any) =>
-    Object.keys(leftOf.crashRecovery).some((name) => name.startsWith("c") && leftOf.crashRecovery[name] === 0),
+  clientRestart,
 }
 
 /** The suite `replication/raft-cluster`. */
@@ -671,43 +669,7 @@ export const raftClusterSuite: Suite = suite({
       80,
       11,
     ),
-    fuzzed(
-      "everything-2",
-      { terms: [6, 6], clients: 3, requests: 3, crashes: 3 },
-      claiming(allFeatures, fuzzable, reaching({ mayLearn, mayGetChunks })),
-      { walks: 120, depth: 150 },
-      "leaderChange + membership + clientRestart + crashRecovery + loss",
-      "leaderChange + snapshots + duplication + partitions",
-      "leaderChange + reads",
-      "leaderChange + sessionExpiry",
-      "reads + sessionExpiry",
-      "snapshots + clientRestart + crashRecovery + loss",
-      "sessionExpiry + clientRestart + crashRecovery",
-      "sessionExpiry + snapshots + loss",
-      "reads + clientRestart + crashRecovery + duplication + partitions + loss",
-      "membership + reads + snapshots",
-      "membership + duplication + partitions",
-      "membership + sessionExpiry",
-      "sessionExpiry + duplication + partitions",
-    ),
-    fuzzed(
-      "everything-5",
-      { terms: [6, 6, 6, 6, 6], clients: 2, requests: 4, crashes: 3 },
-      claiming(allFeatures, fuzzable, reaching({ mayLearn })),
-      { walks: 20, depth: 250 },
-      "snapshots + crashRecovery",
-    ),
-    {
-      ...fuzzed(
-        "everything-5-long",
-        { terms: [6, 6, 6, 6, 6], clients: 2, requests: 4, crashes: 3 },
-        claiming(allFeatures, fuzzable, reaching({ mayLearn, mayGetChunks })),
-        { walks: 400, depth: 400 },
-        "leaderChange + membership + crashRecovery",
-        "snapshots + reads + loss + duplication + partitions",
-      ),
-      long: true,
-    },
+    ...fuzzedClusters,
     broken(
       "sabotage-removed-never-campaigns",
       selfRemoval,

@@ -461,6 +461,27 @@ export const raftReadsSuite: Suite = suite({
       "membership",
     ),
     fuzzed(
+      "lease-all-faults-3",
+      { terms: [50, 50, 50], writes: 5, reads: 10 },
+      claiming(
+        {
+          clock: {},
+          election: 4,
+          lease: 3,
+          readers: 2,
+          isWatched: true,
+          network: unordered({ loss: 10, duplication: 10 }),
+          faults: { crashRecovery: { total: 4, of: names("s", 3) } },
+          options: { timing: { heartbeat: 1, election: 4 } },
+        },
+        linearizable,
+        leased,
+        lemmas,
+      ),
+      { walks: 30, depth: 450, scheduler: "profiles" },
+      "lease + leaderChange + crashRecovery",
+    ),
+    fuzzed(
       "everything-5",
       { terms: [4, 4, 4, 4, 4], writes: 3, reads: 4 },
       claiming(

@@ -122,7 +122,7 @@ export const sagaSuite: Suite = suite({
         safety,
         ends,
       ),
-      { walks: 300, depth: 150 },
+      { walks: 300, depth: 150, scheduler: "profiles" },
       "compensation + deadline + loss + duplication + crashRecovery",
     ),
     // The compensation of the first step never succeeds.

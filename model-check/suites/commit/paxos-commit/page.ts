@@ -73,6 +73,7 @@ export const paxosCommitPage: ProtocolPage = {
   },
   configurations: {
     "all-faults-1-F0": { fails: "One acceptor under every kind of fault" },
+    "stabilizes-2-F1": { fails: "Crashes, loss and duplication, until the faults end" },
     "all-faults-2-F2": { fails: "Five acceptors under every kind of fault" },
     "nothing-fails-2-F0": { fails: "No faults" },
     "nothing-fails-2-F1": { fails: "No faults" },

@@ -121,6 +121,8 @@ export const presumedAbortPage: ProtocolPage = {
   },
   configurations: {
     "all-faults-1": { fails: "One participant under every kind of fault" },
+    "stabilizes-2": { fails: "Crashes, loss and duplication, until the faults end" },
+    "erases-stabilizes-2": { fails: "Crashes, loss and duplication, until the faults end; records are erased" },
     "all-faults-4": { fails: "Four participants under every kind of fault" },
     "nothing-fails-2": { fails: "No faults" },
     "nothing-fails-3": { fails: "No faults" },

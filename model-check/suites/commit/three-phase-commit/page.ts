@@ -93,6 +93,7 @@ export const threePhaseCommitPage: ProtocolPage = {
   },
   configurations: {
     "all-faults-1": { fails: "One participant; crashes, recoveries and duplicated messages" },
+    "two-recover-4": { fails: "Four participants; two processes crash and recover" },
     "all-faults-4": { fails: "Four participants; crashes, recoveries and duplicated messages" },
     "failed-once-asking-again-3": { fails: "One process crashes, recovers and requests the decision twice" },
     "failed-never-asking-1": { fails: "One process crashes, recovers and sends no request" },

@@ -98,6 +98,7 @@ export const twoPhaseCommitPage: ProtocolPage = {
   },
   configurations: {
     "all-faults-1": { fails: "One participant under every kind of fault" },
+    "stabilizes-4": { fails: "Crashes, loss and duplication, until the faults end" },
     "all-faults-4": { fails: "Four participants under every kind of fault" },
     "nothing-fails-2": { fails: "No faults" },
     "nothing-fails-3": { fails: "No faults" },

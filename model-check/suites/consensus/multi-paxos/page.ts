@@ -126,6 +126,7 @@ export const multiPaxosPage: ProtocolPage = {
   },
   configurations: {
     "all-faults-client-crashes": { fails: "Clients restart, under every kind of fault" },
+    "all-faults-3": { fails: "Three servers restart, with loss and duplication" },
     "all-faults-5": { fails: "Five servers under every kind of fault" },
     "one-leader": { fails: "One leader; delayed and duplicated messages" },
     "leader-change": { fails: "Another server takes over" },

@@ -373,29 +373,3 @@ export const pair = { ...rivals, servers: 2 } as const
 export const oneCrash = { crashes: 1, crashing: 1 } as const
 /** Servers send nacks. */
 export const withNacks = { ...base, negativeAnswers: true } as const
-
-/** Five servers, three of which may lead, with nacks, client crashes and every kind of fault. */
-export const allFaults = {
-  ...withNacks,
-  servers: 5,
-  leaders: 3,
-  clients: 2,
-  crashes: 2,
-  crashing: 5,
-  clientsCrash: true,
-  stops: 1,
-  stopping: "all",
-  losses: 1,
-} as const
-
-/** The faults of the constants, and one duplicated message. Unbounded duplication would leave no trace for a witness. */
-export const duplicatingOnce = (constants: Constants): Model<any> => {
-  const definition = {
-    ...definitionOf(constants, majority),
-    network: unordered({ loss: constants.losses, duplication: 1 }),
-  }
-  const service = withSlotVotes(multiPaxos(definition), definition)
-  return service.model(
-    Object.assign({}, ...[always, consistentRetries].map((propertySet) => propertySet(service, definition))),
-  )
-}

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { fifo, isQuiet, type Model, names, unordered } from "../../../../src/index.ts"
+import { fifo, isQuiet, type Model } from "../../../../src/index.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { awaitingLeader, lazyHeartbeats, type Scenario } from "./service.ts"
 import { dropping, stepsWhen } from "./steps-when.ts"
@@ -110,21 +110,3 @@ export const unreachableJoiner = (learners: boolean): Scenario => ({
 
 /** One entry per message, and three chunks per snapshot. */
 export const tinyMessages = { batchEntries: 1, batchBytes: 150 }
-
-/** All features together, with every kind of fault that Raft tolerates. */
-export const allFeatures = (
-  { crashes, terms }: { readonly crashes: number; readonly terms: ReadonlyArray<number> },
-): Scenario => ({
-  members: names("s", Math.max(1, terms.length - 2)),
-  changes: 2,
-  takesSnapshots: true,
-  seeking: { numbers: 1, hints: true },
-  options: {
-    ...extended,
-    reads: { isRead: (operation) => operation === "read" },
-    maxSessions: 1,
-    limits: { ...tinyMessages, batchBytes: 300, snapshotEntries: 3 },
-  },
-  network: unordered({ loss: 3, duplication: 3, partitions: 1 }),
-  faults: { crashRecovery: { total: crashes, each: 1 } },
-})

@@ -21,7 +21,7 @@ import {
 import { lastIndex, membersOf } from "../../../../spec/replication/raft-cluster.ts"
 import { clientRules, raftLemmas, raftRules, settles, sizeRules } from "../../../../spec/replication/raft-lemmas.ts"
 import { noPendingOperations } from "../../../../spec/replication/replicated-service.ts"
-import { ruleInvariants, ruleViolations } from "../../../../spec/replication/step-rules.ts"
+import { ruleInvariants, type Rules, ruleViolations } from "../../../../spec/replication/step-rules.ts"
 import { lasts } from "../../../../spec/timer-discipline.ts"
 import {
   type AnyNetwork,
@@ -93,8 +93,12 @@ export interface Scenario extends Timing {
   readonly past?: InitialDisks
   /** Whether a ghost records broken rules: those of the clients if they are seeking, otherwise those of the servers. */
   readonly isWatched?: boolean
+  /** Further rules of the servers. With these, the ghost watches the servers in any case. */
+  readonly rules?: Rules<Server>
   /** Options that override {@link basicRaft}. With `reads`, clients also read the counter. */
   readonly options?: Partial<RaftOptions>
+  /** The operations of clients, if `options` has another object than the counter. */
+  readonly operations?: ReadonlyArray<Schema.Json>
   /** The limits that `messagesAreBounded` checks. */
   readonly bounds?: RaftLimits
   /** Whether processes declare obsolete messages. */
@@ -126,13 +130,14 @@ const clusters = (
     changes = 0,
     isIdempotent = false,
     options = {},
+    operations = options.reads === undefined ? ["increment"] : ["increment", "read"],
     bounds,
+    rules,
     obsolete = false,
   }: Scenario,
 ) => {
   const { clients, requests } = constants
   const servers = serversOf(constants)
-  const operations = options.reads === undefined ? ["increment"] : ["increment", "read"]
   const { definition } = raftCluster({
     object,
     servers,
@@ -153,8 +158,8 @@ const clusters = (
   })
   const simulated = simulatedRaft(servers as [string, ...Array<string>])
   const watching = isWatched && {
-    conduct: seeking === undefined
-      ? ruleViolations(servers, { ...raftRules, ...bounds && sizeRules(bounds) })
+    conduct: seeking === undefined || rules !== undefined
+      ? ruleViolations(servers, { ...raftRules, ...rules, ...bounds && sizeRules(bounds) })
       : ruleViolations(names("c", clients), clientRules(seeking.numbers)),
   }
   return system({

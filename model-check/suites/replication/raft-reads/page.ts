@@ -60,6 +60,7 @@ export const raftReadsPage: ProtocolPage = {
     "under-load": { fails: "Later rounds of confirmations are delayed" },
     "two-readers-lease": { fails: "Two concurrent reads request a lease" },
     "members-shrink": { fails: "The cluster shrinks during a read" },
+    "lease-all-faults-3": { fails: "Leases with crashes, loss and duplication" },
     "everything-5": { fails: "All features and faults, with five servers" },
     "sabotage-lease-rounded-up": { fails: "The lease is longer than the election timeout" },
     "sabotage-reads-restart": { fails: "Each new read restarts the round of earlier ones" },

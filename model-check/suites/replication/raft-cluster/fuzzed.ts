@@ -1,0 +1,225 @@
+/**
+ * The general fuzzed configurations of Raft: all features and faults, the safety properties, and progress.
+ *
+ * @module
+ */
+import { convergedTerm, hasMajorityWithout, membersOf } from "../../../../spec/replication/raft-cluster.ts"
+import { extensionRules, raftRules, readLemmas } from "../../../../spec/replication/raft-lemmas.ts"
+import { replicatedService } from "../../../../spec/replication/replicated-service.ts"
+import { ruleInvariants } from "../../../../spec/replication/step-rules.ts"
+import { stabilizing } from "../../../../spec/stabilization.ts"
+import { keyValueStore } from "../../../../src/history/objects/key-value-store.ts"
+import { type Model, names, unordered, variables } from "../../../../src/index.ts"
+import type { AnyState } from "../../../../src/model/actions/action.ts"
+import type { ConstantsOf } from "../../../suite-definition/constant.ts"
+import { fuzzed } from "../../../suite-definition/suite.ts"
+import { omitting } from "../../configuration-rows.ts"
+import { extended } from "./scenarios.ts"
+import {
+  bounded,
+  changes,
+  claiming,
+  type constants,
+  fuzzable,
+  leaderDiscovery,
+  reaching,
+  type Scenario,
+} from "./service.ts"
+
+type Constants = ConstantsOf<typeof constants>
+type Witnesses = Parameters<typeof reaching>[0]
+
+const CRASHES_EACH = 3
+/** Small enough for batches and pipelines to fill, and for a snapshot to take several chunks. */
+const limits = { batchEntries: 2, batchBytes: 300, batchesInFlight: 2, snapshotEntries: 4, retention: 1 }
+const longLogs = { ...limits, snapshotEntries: 16 }
+
+const isRead = (operation: AnyState): boolean => operation === "read" || operation._tag === "Get"
+
+/** The feature that a client has crashed. */
+export const clientRestart = ({ leftOf: { crashRecovery } }: AnyState): boolean =>
+  Object.keys(crashRecovery).some((name) => name.startsWith("c") && crashRecovery[name] < CRASHES_EACH)
+
+/** After the faults end, one leader stays in office, answers every client, and brings every member up to date. */
+const withProgress = (model: Model<any>, { clients, terms }: Constants, { options }: Scenario): Model<any> => {
+  const servers: ReadonlyArray<string> = names("s", terms.length)
+  const callers = names("c", clients)
+  return stabilizing(model, {
+    servers,
+    within: 1_000,
+    holdsFor: 70,
+    // This stands for jitter: each term gives another server the shortest election timeout.
+    duration: ({ process, timer }, { state }) =>
+      timer === "election" ? 25 + 2 * ((servers.indexOf(process) + state[process].currentTerm) % servers.length) : 20,
+    // Without check-quorum, a leader that cannot receive stays in office forever.
+    tolerates: (s, { blocks, of }) =>
+      (options?.checkQuorum === true || blocks === "both") && hasMajorityWithout(s, servers, of),
+    goal: (s, cutOff) =>
+      callers.every((name) => !s.state[name].waiting) &&
+      convergedTerm(s, servers.filter((name) => !cutOff.includes(name))),
+  })
+}
+
+/** All features, with every kind of fault that Raft tolerates, except as `given`. */
+const allFeatures = (given: Scenario) => (constants: Constants): Scenario => {
+  const { clients, crashes, terms: { length } } = constants
+  return {
+    members: names("s", given.changes === 0 ? length : Math.max(1, length - 1)),
+    changes: 6,
+    takesSnapshots: true,
+    seeking: { numbers: 2, hints: true },
+    isWatched: true,
+    rules: extensionRules(given.options ?? {}),
+    bounds: given.options?.limits ?? limits,
+    network: unordered({ loss: 100, duplication: 20, partitions: 2, links: 2 }),
+    ...given,
+    options: { reads: { isRead }, maxSessions: Math.max(1, clients - 1), limits, ...given.options },
+    faults: { crashRecovery: { total: crashes, each: CRASHES_EACH }, ...given.faults },
+    timers: (model) => withProgress(given.timers?.(model) ?? model, constants, given),
+  }
+}
+
+const modelOf = (given: Scenario, witnesses: Witnesses, ...omitted: ReadonlyArray<string>) =>
+  omitting(
+    claiming(
+      allFeatures(given),
+      fuzzable,
+      changes,
+      bounded,
+      leaderDiscovery,
+      reaching(witnesses),
+      (system, { terms }, { rules }) => ({
+        ...ruleInvariants(system, { ...raftRules, ...rules }),
+        ...readLemmas(system, { hasLeases: false, isRead, servers: names("s", terms.length) }),
+        ...given.options?.object &&
+          { linearizable: replicatedService(system, { object: given.options.object, requests: 0 }).linearizable },
+      }),
+    ),
+    // A leader counts only the changes after its own snapshot, and a client that restarts skips sequence numbers.
+    "fewChanges",
+    "askSoOften",
+    ...given.changes === 0 ? ["mayChange"] : [],
+    ...omitted,
+  )
+
+/** The operator replaces a server's disk once all others know of its removal, and its messages have drained. */
+const wipingRemoved = (model: Model<any>): Model<any> => {
+  const { parameters, run } = model.actions["wipe"]!
+  const servers = model.processes!.filter((name) => name.startsWith("s"))
+  const isRemoved = (s: AnyState, server: string): boolean =>
+    !s.network.some({ from: server }) && !s.network.some({ to: server }) &&
+    convergedTerm(s, servers.filter((name) => name !== server)) !== false &&
+    servers.every((name) =>
+      name === server || (!membersOf(s.state[name]).includes(server) && s.state[name].role.learner === undefined)
+    )
+  // A server that catches up passes through old configurations, and could elect itself in one that has no other member.
+  const wasAlone = ({ state }: AnyState, server: string): boolean =>
+    servers.some((name) => [state[name].snapshot, ...state[name].log].some(({ members }) => members?.join() === server))
+  const wipe = {
+    parameters,
+    run: (s: AnyState, args: AnyState) =>
+      s.state[args.process].commitIndex > 0 && isRemoved(s, args.process) && !wasAlone(s, args.process) && run(s, args),
+  }
+  const description =
+    "a server is wiped only if it was never the only member, all know of its removal, and its messages have drained"
+  return {
+    ...model,
+    actions: { ...model.actions, wipe },
+    properties: {
+      ...model.properties,
+      mayWipe: variables(model.variables).reachable((s: AnyState) => Object.values(s.status).includes("wiped")),
+    },
+    assumptions: [...model.assumptions ?? [], { kind: "guard", description }],
+  }
+}
+
+const mayApplyWrite = ({ sessions }: AnyState): boolean => sessions?.object > 0
+const mayLearn = ({ role }: AnyState): boolean => role?.learner !== undefined
+const mayGetChunks = ({ role }: AnyState): boolean => role?.incoming !== undefined
+const mayPipeline = ({ role }: AnyState): boolean => role?.inFlight !== undefined
+const mayHaveFiveMembers = (local: AnyState): boolean => local.role?._tag === "Leader" && membersOf(local).length === 5
+
+const ofTwo = modelOf({ options: { ...extended, limits: longLogs } }, { mayApplyWrite, mayLearn, mayGetChunks })
+const ofFive = modelOf(
+  { options: extended, isIdempotent: true },
+  { mayApplyWrite, mayLearn, mayGetChunks, mayPipeline, mayHaveFiveMembers },
+)
+/** Without pre-vote and sticky leaders, elections are frequent and logs diverge. */
+const basic = modelOf({ changes: 0, options: { limits: longLogs } }, { mayApplyWrite })
+/** A key-value store that counts as large, with snapshots that fit into one message, and without check-quorum. */
+const store = modelOf({
+  changes: 0,
+  takesSnapshots: false,
+  operations: ["x", "y", "z"].flatMap((
+    key,
+  ) => [{ _tag: "Get", key }, { _tag: "Put", key, value: 1 }, { _tag: "Put", key, value: 2 }, { _tag: "Delete", key }]),
+  options: {
+    ...extended,
+    checkQuorum: false,
+    object: keyValueStore(),
+    limits: { ...limits, batchBytes: 2_000, snapshotEntries: 2 },
+  },
+}, { mayLayerWrites: ({ recentWrites }) => recentWrites !== undefined })
+/** Many membership changes, all of which stay in the log. */
+const churn: Scenario = {
+  takesSnapshots: false,
+  changes: 20,
+  options: { ...extended, limits: { ...limits, snapshotEntries: 100 } },
+}
+const replaced = modelOf(
+  {
+    ...churn,
+    faults: { replacement: { total: 10, of: ["s2", "s3"] } },
+    timers: wipingRemoved,
+  },
+  { mayApplyWrite },
+  // These two say that a server still has what it has acknowledged.
+  "progressIsTrue",
+  "votesAreGiven",
+)
+
+/** No walk is long enough to use up these terms. */
+const sized = (servers: number): Constants => ({
+  terms: Array.from({ length: servers }, () => 1_000),
+  clients: 3,
+  requests: 20,
+  crashes: 10,
+})
+const lightLoad = { clients: 1, requests: 4 }
+const effort = (walks: number) => ({ walks, depth: 1_600, scheduler: "profiles" } as const)
+const FAULTS = "clientRestart + crashRecovery + loss + duplication + partitions + links"
+
+/** The rows of the suite. */
+export const fuzzedClusters = [
+  fuzzed(
+    "everything-2",
+    sized(2),
+    ofTwo,
+    effort(60),
+    "leaderChange + membership + snapshots + reads + sessionExpiry",
+    `leaderChange + membership + snapshots + ${FAULTS}`,
+    `reads + sessionExpiry + ${FAULTS}`,
+  ),
+  fuzzed("everything-5", sized(5), ofFive, effort(40), "snapshots + crashRecovery"),
+  fuzzed("basic-all-faults-3", sized(3), basic, effort(25), "leaderChange + crashRecovery + loss"),
+  fuzzed("store-all-faults-5", sized(5), store, effort(20), "leaderChange + crashRecovery + loss"),
+  fuzzed(
+    "churn-all-faults-2",
+    { ...sized(2), ...lightLoad },
+    modelOf(churn, {}),
+    effort(60),
+    "leaderChange + membership + crashRecovery",
+  ),
+  fuzzed("replaced-all-faults-3", { ...sized(3), ...lightLoad }, replaced, effort(40)),
+  {
+    ...fuzzed(
+      "everything-5-long",
+      sized(5),
+      ofFive,
+      effort(500),
+      "leaderChange + membership + crashRecovery",
+      "snapshots + reads + loss + duplication + partitions",
+    ),
+    long: true,
+  },
+]

@@ -1,0 +1,163 @@
+/**
+ * # Progress after stabilization
+ *
+ * Partial synchrony (Dwork, Lynch and Stockmeyer, 1988) as a safety property, for fuzzing. At any time the step
+ * `stabilize` ends the faults. From then on, messages are faster than any timer, timers fire in the order of their
+ * deadlines, and the system must reach its goal within a bounded number of steps.
+ *
+ * A livelock violates that bound even if no state repeats, as with growing terms. Neither a lasso nor a terminal state
+ * would show it.
+ *
+ * @module
+ */
+import { Schema } from "effect"
+import { type Action, type Envelope, type Model, type Timer, variables } from "../src/index.ts"
+import type { AnyState } from "../src/model/actions/action.ts"
+import type { Update } from "../src/model/actions/update.ts"
+
+const Outage = Schema.Struct({
+  of: Schema.Array(Schema.String),
+  blocks: Schema.Literals(["incoming", "outgoing", "both"]),
+})
+
+/** A partition that outlasts stabilization: messages between these servers and the others are lost. */
+type Outage = typeof Outage.Type
+
+/** The progress that a system guarantees, and the assumptions under which it does. */
+export interface Stabilization {
+  /** False until the work is done; then true, or the leader's term. Servers that are `cutOff` need not take part. */
+  readonly goal: (s: AnyState, cutOff: ReadonlyArray<string>) => boolean | number
+  /** The time for which `goal` must keep its value, so that a leader must also stay in office. Default: 0. */
+  readonly holdsFor?: number
+  /** The maximum number of steps to the goal, once the delayed messages have drained. */
+  readonly within: number
+  /** The duration of a timer, in any unit. Default: all are equal. */
+  readonly duration?: (timer: Timer, s: AnyState) => number
+  /** The inputs that still occur, such as `vote`. The goal must not depend on them: a timer may come first. */
+  readonly inputs?: ReadonlyArray<string>
+  /** One or two of these servers may stay cut off from the others. Clients still reach them. */
+  readonly servers?: ReadonlyArray<string>
+  /** Whether progress is guaranteed from this state despite an outage. Default: always. */
+  readonly tolerates?: (s: AnyState, outage: Outage) => boolean
+}
+
+const outagesOf = (servers: ReadonlyArray<string>): ReadonlyArray<Outage> =>
+  [[], ...servers.flatMap((one, index) => [[one], ...servers.slice(index + 1, index + 2).map((next) => [one, next])])]
+    .flatMap((of) => Outage.fields.blocks.literals.map((blocks) => ({ of, blocks })))
+
+/** The extra steps that each delayed message may cause before the first timer fires. */
+const STEPS_PER_MESSAGE = 10
+
+const keyOf = ({ process, timer }: Timer): string => `${process}.${timer}`
+
+/**
+ * Adds stabilization to the model of a system without a clock, on an unordered network with bounded duplication.
+ *
+ * | property | meaning |
+ * |---|---|
+ * | `recovers` | the system does not stop short of its goal |
+ * | `recoversInTime` | it takes at most `within` steps after stabilization |
+ * | `mayRecover` | a run reaches the goal after stabilization |
+ */
+export const stabilizing = (
+  model: Model<any>,
+  { duration = () => 1, goal, holdsFor = 0, inputs = [], servers = [], tolerates = () => true, within }: Stabilization,
+): Model<any> => {
+  const added = {
+    /** Null until stabilization. */
+    outage: Schema.NullOr(Outage),
+    stableSteps: Schema.Int,
+    stableTime: Schema.Int,
+    /** The value of `goal` when the last timer fired, and the time since which it has had that value. */
+    lastGoal: Schema.Union([Schema.Boolean, Schema.Int]),
+    goalSince: Schema.Int,
+    /** The time at which each timer was set, unless that was before stabilization. */
+    setAt: Schema.Record(Schema.String, Schema.Int),
+  }
+  const { action, always, deadlockFree, reachable } = variables(added)
+  const isRunning = (s: AnyState): boolean => Object.values(s.status).every((one) => one === "up" || one === "stopped")
+  const isDone = (s: AnyState): boolean => {
+    if (s.outage === null || s.stableTime - s.goalSince < holdsFor || !isRunning(s)) return false
+    const value = goal(s, s.outage.of)
+    return value !== false && (holdsFor === 0 || value === s.lastGoal)
+  }
+  const deadlineOf = (s: AnyState, timer: Timer): number => (s.setAt[keyOf(timer)] ?? 0) + duration(timer, s)
+  const isBlocked = ({ blocks, of }: Outage, { from, to }: Envelope): boolean =>
+    of.includes(from) !== of.includes(to) && servers.includes(from) && servers.includes(to) &&
+    blocks !== (of.includes(from) ? "incoming" : "outgoing")
+  const deliver = (s: AnyState, args: { readonly envelope: Envelope }): unknown =>
+    isBlocked(s.outage, args.envelope)
+      ? { network: { remove: [args.envelope] } }
+      : model.actions["deliver"]!.run(s, args)
+  /** A deferred message may be waiting for a timer. */
+  const isIdle = (s: AnyState): boolean => ![...s.network].some((envelope) => deliver(s, { envelope }))
+
+  /** The step of an action after stabilization. */
+  const stableRun = (name: string, { fault, run }: Action<any>): Action<any>["run"] => {
+    if (name === "deliver") return deliver
+    if (name === "timeout") {
+      return (s, args) => {
+        const stableTime = deadlineOf(s, args.timer)
+        const isNext = [...s.timers].every((other) => deadlineOf(s, other) >= stableTime)
+        const update = isNext && isIdle(s) && isRunning(s) && !isDone(s) && run(s, args)
+        if (!update) return false
+        const lastGoal = goal(s, s.outage.of)
+        return { ...update, stableTime, ...lastGoal !== s.lastGoal && { lastGoal, goalSince: s.stableTime } }
+      }
+    }
+    const continues = fault === undefined && (!name.includes(".") || inputs.includes(name.split(".")[1]!))
+    return continues ? run : () => false
+  }
+
+  const guarded = (name: string, usual: Action<any>): Action<any> => {
+    const run = stableRun(name, usual)
+    return {
+      ...usual,
+      run: (s, args) => {
+        if (s.outage === null) return usual.run(s, args)
+        const update = run(s, args) as Update | false
+        if (!update) return false
+        const now = update["stableTime"] ?? s.stableTime
+        const setAt = { ...s.setAt }
+        for (const timer of update["timers"]?.add ?? []) setAt[keyOf(timer)] = now
+        return { ...update, setAt, stableSteps: 1 + (name === "timeout" && s.stableTime === 0 ? 0 : s.stableSteps) }
+      },
+    }
+  }
+
+  const stabilize = action(
+    { outage: outagesOf(servers) },
+    (s: AnyState, { outage }): {} | false =>
+      s.outage === null && (outage.of.length === 0 || tolerates(s, outage)) &&
+      { outage, stableSteps: 0 - STEPS_PER_MESSAGE * s.network.size, cut: null, cutLinks: [] },
+  )
+  const description = "after stabilization no fault occurs, and timers fire in order once no message can be delivered"
+  // A budget excuses no terminal state here, and the derived models would lack the new variables.
+  const { boundOf: _, patient: __, withProperties: ___, ...base } = model
+  return {
+    ...base,
+    variables: { ...model.variables, ...added },
+    initial: model.initial.map((state) => ({
+      ...state,
+      outage: null,
+      stableSteps: 0,
+      stableTime: 0,
+      lastGoal: false,
+      goalSince: 0,
+      setAt: {},
+    })),
+    actions: {
+      ...Object.fromEntries(
+        Object.entries<Action<any>>(model.actions).map(([name, one]) => [name, guarded(name, one)]),
+      ),
+      stabilize,
+    },
+    properties: {
+      ...model.properties,
+      recovers: deadlockFree((s) => s.outage === null || isDone(s)),
+      recoversInTime: always((s) => s.stableSteps <= within),
+      mayRecover: reachable(isDone),
+    },
+    assumptions: [...model.assumptions ?? [], { kind: "guard", description }],
+  }
+}
