@@ -170,10 +170,11 @@ export class Publisher {
   }
 
   #property(result: PropertyResult): RenderedProperty<unknown, unknown> {
-    const { trace } = result
+    const { reachedBy, trace } = result
     const rendered = trace && this.#rendered.get(trace) || renderProperty(result, this.#about.model, this.#renderer)
     if (trace !== undefined) this.#rendered.set(trace, rendered)
-    return rendered
+    // Later walks keep the trace, but add to the count.
+    return reachedBy === undefined ? rendered : { ...rendered, reachedBy }
   }
 
   /** Renders a result, omitting its trace if that was already published. */

@@ -175,6 +175,11 @@ describe.concurrent("touchstone check", () => {
     expect(results(again.stdout)[0]?.properties).toContainEqual(violated)
   })
 
+  it("counts the walks that reach a witness after the first has", async () => {
+    const { stdout } = await touchstone("check", "commit/two-phase-commit/stabilizes-4", "--walks", "600", "--json")
+    expect(results(stdout)[0]?.properties.find(({ name }) => name === "mayRecover")?.reachedBy).toBe(600)
+  })
+
   it("repeats a seed and a replay of an earlier release", async () => {
     const about = ["check", "two-phase/sabotage-one-missing-3-rms", "--search", "walk", "--json"]
     const replay = [0, 1, 0, 2, 6, 1, 1, 2]
