@@ -18,16 +18,12 @@ const missed = (bugs: ReadonlyArray<SeededBug>, walks: number): ReadonlyArray<st
 describe.each(all ? ["with five nodes, the fuzzer finds"] : [])("%s", () => {
   const bugs = bugsAtFiveNodes()
 
-  it("half of the seeded bugs of a sample within 200 walks each", () => {
+  // A regression test of the default scheduler; `random-mutants.ts` measures unseen bugs.
+  it("half of the seeded bugs of a sample within 200 walks each", { timeout: 1_800_000 }, () => {
     // By name, so that a new configuration does not change the rest of the sample.
-    const sample = bugs.filter(({ name }) => hashOf("sample", name) % 40 === 0)
-    expect(sample.length).toBeGreaterThan(5)
+    const sample = bugs.filter(({ name }) => hashOf("sample", name) % 4 === 0)
+    expect(sample.length).toBeGreaterThan(50)
     expect(missed(sample, 200)).toSatisfy((names: ReadonlyArray<string>) => names.length <= sample.length / 2)
-  }, 600_000)
-
-  // A bug that cannot occur at this size counts as missed, so the true share is at least as high.
-  it("90 % of the seeded bugs within 10,000 walks each", { timeout: 4 * 3_600_000 }, () => {
-    expect(missed(bugs, 10_000)).toSatisfy((names: ReadonlyArray<string>) => names.length <= bugs.length / 10)
   })
 })
 
