@@ -123,6 +123,8 @@ export const failoverPage: ProtocolPage = {
     "idle-moved-and-restarts": { fails: "A switchover and a restart, without requests" },
     "idle-moved-and-slow": { fails: "A switchover to a server that has just joined, and a wrong suspicion" },
     heartbeats: { fails: "A server stops, and heartbeats detect it" },
+    "heartbeats-full": { fails: "A server stops, and acknowledged heartbeats detect it" },
+    "deaf-replica": { fails: "A server can send, but never receives" },
     "heartbeats-too-rare": { kind: "flawed", fails: "The heartbeat timeout is one tick too short" },
     "moved-behind-its-back": {
       fails: "A switchover with asynchronous replication, without notifying the old primary",

@@ -152,6 +152,9 @@ export const viewstampedReplicationPage: ProtocolPage = {
     "crashes-known": { fails: "Two crashes without requests, with crash vectors" },
     "by-heartbeats": { fails: "The primary sends heartbeats" },
     "by-heartbeats-stops": { fails: "The primary stops, and its heartbeats cease" },
+    "deaf-primary": { fails: "The primary can send, but never receives" },
+    "acknowledged-heartbeats": { fails: "The backups acknowledge heartbeats" },
+    "acknowledged-heartbeats-stops": { fails: "The primary stops, with acknowledged heartbeats" },
     "too-short": { kind: "flawed", fails: "The heartbeat timeout is one tick too short" },
     "sabotage-no-round": {
       fails: "A replica sends DoViewChange without waiting for StartViewChange messages",
