@@ -11,9 +11,11 @@ describe("the fuzzer finds the seeded bug", () => {
     expect(found.length).toBeGreaterThan(variants.length * 2 / 3)
   })
 
-  // The hardest take some ten thousand walks.
-  it.each(all ? seededBugs() : [])("in $name", ({ model }) => {
-    expect(find(model, replay.seed, 1_000_000, false)).toBeDefined()
+  // Not in all: some counterexamples of the balancers need dozens of particular steps in a row.
+  it("in 19 of 20 configurations within 10,000 walks", { timeout: 1_800_000 }, () => {
+    const variants = seededBugs()
+    const missed = variants.filter(({ model }) => find(model, replay.seed, 10_000, false) === undefined)
+    expect(missed.length, missed.map(({ name }) => name).join(", ")).toBeLessThan(variants.length / 20)
   })
 })
 
