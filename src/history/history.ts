@@ -268,6 +268,64 @@ export type Observation =
 /**
  * Defines how a system records its history: which observations are invocations, and which are responses.
  *
+ * @example A read from an asynchronous backup is sequentially consistent, but not linearizable.
+ * ```ts
+ * import { check, ignore, isLinearizable, isSequentiallyConsistent, machine, named, system } from "touchstone"
+ * import { type Observation, Read, ReadOk, register, unordered, Write, WriteOk } from "touchstone"
+ * import { Effect, Schema } from "effect"
+ *
+ * const Copy = Schema.TaggedStruct("Copy", { value: Schema.Int })
+ * const copy = Copy.make({ value: 1 })
+ *
+ * const primaries = machine({ volatile: { value: Schema.Int }, messages: Copy, replies: WriteOk })
+ * const primary = primaries.process({
+ *   initial: { value: 0 },
+ *   inputs: {
+ *     write: primaries.input(({ value }) =>
+ *       value === 1
+ *         ? ignore
+ *         : primaries.next({ value: 1 }, primaries.send("backup", copy), primaries.reply(WriteOk.make({})))
+ *     ),
+ *   },
+ * })
+ *
+ * const backups = machine({
+ *   volatile: { value: Schema.Int, reads: Schema.Int },
+ *   messages: Copy,
+ *   replies: ReadOk,
+ * })
+ * const backup = backups.process({
+ *   initial: { value: 0, reads: 0 },
+ *   inputs: {
+ *     read: backups.input(({ reads, value }) =>
+ *       reads === 2 ? ignore : backups.next({ value, reads: reads + 1 }, backups.reply(ReadOk.make({ value })))
+ *     ),
+ *   },
+ *   receive: { Copy: ({ reads }, { value }) => backups.next({ value, reads }) },
+ * })
+ *
+ * const { always, model } = system({
+ *   name: "A cache",
+ *   processes: [named("primary", primary), named("backup", backup)],
+ *   network: unordered(),
+ *   recording: {
+ *     invocation: (seen: Observation) =>
+ *       seen._tag === "Chosen"
+ *         ? { client: seen.process, operation: seen.input === "write" ? Write.make({ value: 1 }) : Read.make({}) }
+ *         : undefined,
+ *     response: (seen: Observation) =>
+ *       seen._tag === "Replied" ? { client: seen.from, result: seen.value } : undefined,
+ *   },
+ * })
+ *
+ * const cache = model({
+ *   linearizable: always((s) => isLinearizable(register(0), s.history)),
+ *   sequential: always((s) => isSequentiallyConsistent(register(0), s.history)),
+ * })
+ * const { properties } = Effect.runSync(check(cache, { keepGoing: true }))
+ * properties.map(({ verdict }) => verdict) // => ["violated", "holds"]
+ * ```
+ *
  * @category Histories
  */
 export interface Recording {

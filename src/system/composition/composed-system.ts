@@ -188,6 +188,17 @@ export type ComposedProcesses<L extends Processes, S extends ReadonlyArray<Subsy
 /**
  * Composes a system from `subsystems` and its own `processes`, which may play processes of the subsystems.
  *
+ * - **Network, clock:** Those of the whole. A subsystem that needs another clock or a stronger network is rejected,
+ *   including one in which fewer links may break. `links` and `disconnects` that are restricted to other processes do
+ *   not concern it.
+ * - **Faults:** Those of the whole and of the subsystems. A fault needs every applicable budget; a process counts as
+ *   the ones that it plays.
+ * - **Detector:** That of the whole, if it suffices for each subsystem. Otherwise their common one, with the sum of
+ *   their `wrongSuspicions`; a subsystem's plain timeouts stay plain.
+ * - **Ghosts:** Those of the whole, and `stock.votes` for the ghost `votes` of `stock`, except for played processes.
+ * - **History:** The `recording` of the whole, or that of the only subsystem with one, if none of its processes is
+ *   played.
+ *
  * @throws {@link InvalidDefinition} if a subsystem assumes a stronger network or failure detector, or a different
  *   clock. Also throws the errors of {@link system}.
  *

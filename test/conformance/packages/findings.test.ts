@@ -15,9 +15,9 @@ it("docs/case-studies.md names the versions that are tested", () => {
   )
   expect(named).toHaveLength(10)
   expect(tested).toMatchObject(Object.fromEntries(named))
-  const rows = Array.from(page.matchAll(/^\| \[.*?\) \| ([\d.]+) \|/gm), ([, version]) => version)
-  // The last link is in the text on the conformance kits.
-  expect(rows).toEqual(named.slice(0, -1).map(([, version]) => version))
+  for (const [name, version] of named) {
+    expect(page).toContain(` ${version}](https://www.npmjs.com/package/${name}/v/${version})`)
+  }
 })
 
 it("docs/case-studies.md names the affected and fixed versions that are simulated", () => {
