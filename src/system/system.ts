@@ -196,6 +196,25 @@ type HistoryVariables = {
  * The variables of the model that a system compiles into. If the network's ordering is not known statically, the type
  * has the variables of every ordering, and reading one that does not exist is an error during the check.
  *
+ * | variable | content |
+ * |---|---|
+ * | `state` | the local state of each process |
+ * | each observed field, each ghost | its value, by process |
+ * | `status` | `"up"`, `"paused"`, `"down"`, `"wiped"` or `"stopped"`, by process |
+ * | `timers` | the set timers, `{ _tag: "Timer", process, timer, at }`. `at` is `null` without a clock, the local due time with a horizon, and otherwise the ticks left, at least `-late` |
+ * | `replies` | the set of replies, `{ _tag: "Reply", from, value }`. To count repeated replies, use a `history` |
+ * | `cut` | `null`, or the side of the partition without the first process |
+ * | `cutLinks` | the failed links, sorted, as `"from → to"` |
+ * | `left` | the remaining budget of each fault and of `wrongSuspicions`: a number or `"unbounded"`. A group's `total` is under a key like `"crashStop of s1, s2"` |
+ * | `leftOf` | the same by process, for the four process faults |
+ * | `network` | on `unordered`: the messages in flight, `{ _tag: "Envelope", from, to, message }`, as a bag, or a set if duplication is unbounded. With a `delay` each has an `age`, at most `max` |
+ * | `yet to arrive` | with unbounded duplication on `unordered`: the messages that must still arrive |
+ * | `channels` | on `fifo` and `connections`: the queue of each `"from → to"`. With a `delay` its items are `{ _tag: "Aged", message, age }` |
+ * | `broken` | on `connections`: the ends that have not noticed a break, `{ _tag: "Channel", from, to }`, where `from` owns the end |
+ * | `unforced` | with unforced fields: the writes that a crash may lose, `{ _tag: "Unforced", process, before }`, for processes that can recover |
+ * | `clock`, `offset` | with a horizon: the global clock, and the offset of each local clock |
+ * | `history` | with a `recording`. If it records deliveries, bound duplication, or it grows forever |
+ *
  * @category Type helpers
  */
 export type SystemVariables<

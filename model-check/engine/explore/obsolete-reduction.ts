@@ -1,6 +1,41 @@
 /**
  * The reduction of obsolete messages within one exploration: it sees every step before any is dropped as a duplicate.
- * The guide to the engine has the argument for its soundness.
+ *
+ * The *key* of a state is the state without its obsolete messages. The visited set stores keys
+ * (`obsolete-messages.ts`), and the search explores the first real state of each. Removing the messages from the states
+ * instead would make every step read all messages to its process, and would change traces.
+ *
+ * The reduction is sound if each reachable state has the key of an explored state that is no deeper. By induction, let
+ * *s* have the key of the explored state *r*, and take a step from *s*:
+ *
+ * - If it delivers or loses an obsolete message, the key stays, because the receiver ignores the message (1).
+ * - Otherwise it reads no obsolete message (3), so *r* has the same step with the same writes. The obsolete messages of
+ *   both states stay obsolete (2), so both successors have the same key.
+ *
+ * Properties agree on *s* and *r* by (3), and the path to *r* is real, so verdicts and shortest lengths are unchanged.
+ *
+ * The conditions are checked as follows:
+ *
+ * - **(1) ignored, (2) stays obsolete:** A message of *s* may be in no explored state. But it first became obsolete in
+ *   a generated successor, and from there its receiver took only steps that the search takes too. So
+ *   `obsolete-table.ts` records every change of a local state as an edge, and checks each dropped message in all local
+ *   states reachable from the drop, whichever of the two is found first.
+ * - **(3) not read:** `obsolete-readers.ts` compares the dropped messages with the reads, search patterns and `each`
+ *   parameters of all functions. Only the system's own deliveries, losses and crash-stops are exempt
+ *   (`src/system/compile/obsolete.ts`, which also lists the networks in which an ignored message has an effect).
+ * - **Step properties:** The search takes no step that only removes an obsolete message. So each step property must
+ *   accept a step that changes nothing, which is checked as an extra invariant (`obsolete-search.ts`).
+ * - **Deadlock:** *s* can be a deadlock only if no step of *r* but a fault changes the key. Such an *r* is checked as a
+ *   terminal state.
+ *
+ * If (1) or (2) fails, the declaration is wrong. If another check fails, the search starts over without the reduction.
+ * That includes a real deadlock, since its shortest trace depends on how many obsolete messages must be delivered
+ * first.
+ *
+ * Steps that only remove an obsolete message are not counted as generated, so `distinct`, `generated` and the depth do
+ * not depend on which state of a key is found first; action coverage and `stuttering` may. Threads, runners and resumed
+ * searches would each know only a part of the edges and drops, and symmetry would need both closed under permutation.
+ * Under fairness a pending delivery matters.
  *
  * @module
  */

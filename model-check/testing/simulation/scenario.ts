@@ -70,6 +70,25 @@ export interface World {
    * Puts an object or function behind a simulated network, and returns the client for it. The request and the reply of
    * each call are scheduling points. During the setup and the final check, calls go straight to the target.
    *
+   * - **Nested clients:** `db.users.find()`, static methods, and clients in an array, `Map` or `Set` are remote too.
+   * - **Builders:** `redis.multi().incr("n").exec()` travels as one request. Statements that fill a builder keep their
+   *   order. Since any method that is not `async` might return a builder, its promise accepts further method calls.
+   * - **Lazy queries:** A thenable runs each time that it is awaited, and not otherwise. After a lost request, awaiting
+   *   the same object fails again: build a new one to retry.
+   * - **Async iterators:** Each element is a call.
+   * - **Returned connections:** The result of `await pool.connect()` stays remote for its `async` methods and those in
+   *   `methods`. Other methods run synchronously, and it is an error if one returns a promise.
+   * - **Abort signals:** An aborted call rejects with the signal's reason, unless its method is running: that sees the
+   *   signal and decides. A request in flight may still arrive.
+   * - **Functions:** Transaction bodies, callbacks and listeners run as the process that passed them. If it crashes, a
+   *   running body fails for the remote. Methods of a class instance that you pass run as the remote.
+   * - **Events:** They reach listeners immediately, which the report says. To schedule their delivery, subscribe with a
+   *   call and `callbacks: true`.
+   * - **`AsyncLocalStorage`:** It flows into methods and back into callbacks, as without the proxy. It does not cross
+   *   `world.fetch`.
+   * - **Data:** It is copied in both directions, except buffers and instances with methods. If callers modify such an
+   *   instance, let your fake store and return copies: a shared object would hide a lost update.
+   *
    * @param name - several connections to one server may share it.
    */
   readonly remote: <Target extends object>(name: string, target: Target, options?: RemoteOptions) => Target
