@@ -7,7 +7,7 @@ import type { JudgedObject } from "../../model-check/oracle/index.ts"
 import type { RunnableSystem, RunningNode, RunOptions } from "../../src/runtime/index.ts"
 
 /** The context of one turn of a client. */
-export interface Turn {
+interface Turn {
   readonly node: RunningNode
   /** Its name in the history, which differs for each incarnation. */
   readonly client: string

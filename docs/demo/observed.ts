@@ -17,7 +17,7 @@ export interface Observed {
 }
 
 /** Checks the history recorded so far. */
-export const judged = ({ history, deployment }: Cluster): Observed => {
+const judged = ({ history, deployment }: Cluster): Observed => {
   const { operations } = readHistory(history)
   return {
     operations,

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs"
 import ts from "typescript"
 
 /** A function with its doc comment. */
-export interface DocumentedFunction {
+interface DocumentedFunction {
   readonly name: string
   readonly exported: boolean
   /** Its doc comment without tags, as Markdown. */
@@ -17,7 +17,7 @@ export interface DocumentedFunction {
 }
 
 /** A row of a suite, such as `holds("crash", …)`, with its comment. */
-export type DocumentedRow = Omit<DocumentedFunction, "exported">
+type DocumentedRow = Omit<DocumentedFunction, "exported">
 
 /** A row of a `| property | meaning | formula |` table in a doc comment. The cells are Markdown. */
 export interface DocumentedProperty {

@@ -12,7 +12,7 @@ import { showValue } from "../report/text/value.ts"
 import type { Expressions } from "../report/trace/expression.ts"
 
 /** The text is not a valid condition. The message is shown to the user. */
-export class InvalidCondition extends Error {}
+class InvalidCondition extends Error {}
 
 /** Matches identifiers, including property names. A false match only costs an unnecessary read. */
 const NAMES = /[\p{L}_$][\p{L}\p{N}_$]*/gu

@@ -7,7 +7,7 @@ import type { CompiledState, CompiledStep } from "../engine/step/compiled-model.
 import type { ExplorerPath } from "../report/trace/explorer-path.ts"
 
 /** A state near another one. */
-export interface Neighbour {
+interface Neighbour {
   /** The path from the central state. */
   readonly way: ExplorerPath
   /** Whether a property is false there, or was violated by the step that led there. */
@@ -17,7 +17,7 @@ export interface Neighbour {
 }
 
 /** A step between two states, identified by their indices. */
-export interface Link {
+interface Link {
   readonly from: number
   readonly to: number
   readonly isFault: boolean

@@ -7,7 +7,7 @@ import { Effect, Schema } from "effect"
 import type { Explorer, PathSearchResult, Scene } from "./explorer.ts"
 
 /** A request for the scene at the end of a path or, with `wanted`, for the shortest path to a goal. */
-export const ExplorerRequest = Schema.Struct({
+const ExplorerRequest = Schema.Struct({
   way: Schema.Array(Schema.String),
   wanted: Schema.optionalKey(
     Schema.Union([Schema.Struct({ expression: Schema.String }), Schema.Struct({ property: Schema.String })]),
@@ -15,7 +15,7 @@ export const ExplorerRequest = Schema.Struct({
 })
 
 /** The type of {@link ExplorerRequest}. */
-export type ExplorerRequest = typeof ExplorerRequest.Type
+type ExplorerRequest = typeof ExplorerRequest.Type
 
 /** Sends a request. The response type depends on the kind of request. */
 export interface SendRequest {

@@ -49,7 +49,7 @@ export interface ConstantSchemas {
 export type ConstantsOf<C extends ConstantSchemas = ConstantSchemas> = { readonly [name in keyof C]: C[name]["Type"] }
 
 /** The result of parsing a constant: its value, or the reason why the text is rejected. */
-export type ConstantRead = { readonly value: ConstantValue } | { readonly refused: string }
+type ConstantRead = { readonly value: ConstantValue } | { readonly refused: string }
 
 /**
  * A constant that a suite's models depend on.

@@ -6,7 +6,7 @@
 import type { ProtocolNarration, Sentences } from "../suite-definition/protocol-page.ts"
 
 /** `rm1: prepared, rm2: working` */
-export const statesOf = (states: { readonly [rm: string]: string }): string =>
+const statesOf = (states: { readonly [rm: string]: string }): string =>
   Object.entries(states).map(([rm, state]) => `${rm}: ${state}`).join(", ")
 
 /** The sentences for the steps of resource managers. */

@@ -11,7 +11,7 @@ import { ValueInterner } from "./value-interner.ts"
 import type { Entry } from "./witness.ts"
 
 /** An operation that the object declares a blind write (`overwrites`) depends on the previous state. */
-export class KeepsState extends Data.TaggedError("KeepsState")<{ readonly operation: unknown }> {
+class KeepsState extends Data.TaggedError("KeepsState")<{ readonly operation: unknown }> {
   override get message(): string {
     return `overwrites is true for ${
       show(this.operation)

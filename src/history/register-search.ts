@@ -292,7 +292,7 @@ class RegisterSearch {
 }
 
 /** Whether an order has every operation that returned, respects real time, and gives each read its value. */
-export const isLinearization = (
+const isLinearization = (
   { invoked, isWrite, responses, returned, value }: RegisterHistory,
   order: ArrayLike<number>,
 ): boolean => {

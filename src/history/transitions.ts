@@ -30,9 +30,7 @@ export class QueryChangesState extends Data.TaggedError("QueryChangesState")<{ r
 }
 
 /** The object's `apply` did not return a state and a result. */
-export class NoAnswer
-  extends Data.TaggedError("NoAnswer")<{ readonly operation: unknown; readonly returned: unknown }>
-{
+class NoAnswer extends Data.TaggedError("NoAnswer")<{ readonly operation: unknown; readonly returned: unknown }> {
   override get message(): string {
     return `the object's apply returns ${show(this.returned)} for ${
       show(this.operation)

@@ -6,7 +6,7 @@
 import type ts from "typescript"
 
 /** The kinds of mutation. */
-export const KINDS = [
+const KINDS = [
   "condition",
   "comparison",
   "number",

@@ -96,6 +96,3 @@ export const installNode = async (version: string): Promise<string> => {
   }
   return cached
 }
-
-/** Packs the package and installs it into an empty folder, which is returned. */
-export const installPackedPackage = async (): Promise<string> => install((await pack()).tarball)

@@ -77,7 +77,7 @@ export interface Core {
 }
 
 /** A step: the event, its arguments, whether it is a fault, and the next state. */
-export interface SystemStep {
+interface SystemStep {
   readonly event: string
   readonly args: By<unknown>
   readonly isFault: boolean

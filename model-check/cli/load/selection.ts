@@ -94,7 +94,7 @@ interface Candidate {
 }
 
 /** The configurations to check. */
-export interface Selection {
+interface Selection {
   readonly selected: ReadonlyArray<Selected>
   /** The long-running configurations that are skipped because they were not named. */
   readonly leftOut: ReadonlyArray<string>

@@ -34,7 +34,7 @@ import { restoreLabels, storedLabels } from "./stored-labels.ts"
 import { finishSuspension, isSuspension, type Suspension } from "./suspension.ts"
 
 /** Tests make these so small that random models have many pages and cycle checks. */
-export interface ResumableSizes {
+interface ResumableSizes {
   /** The number of states per frontier page. */
   readonly page: number
   /** See {@link CheckpointDriver}. */

@@ -16,7 +16,7 @@ import type { CallCache } from "../memo/call-cache.ts"
 
 /** The values of a cell. */
 export const UNKNOWN = 0
-export const LIVE = 1
+const LIVE = 1
 export const OBSOLETE = 2
 
 /** The bytes of a row besides its cells, and of an edge. */

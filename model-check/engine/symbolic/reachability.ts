@@ -43,7 +43,7 @@ export interface Evidence {
 }
 
 /** The counts of a symbolic search. */
-export class Totals {
+class Totals {
   distinct = 0n
   /** Per action: how often it was enabled. These, `stuttering` and `outside` are counted once all states are found. */
   enabled: ReadonlyArray<number> = []

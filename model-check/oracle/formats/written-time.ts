@@ -8,7 +8,7 @@ import type { RecordedOperation } from "../histories/recorded-operation.ts"
 import type { Validator } from "./json-text.ts"
 
 /** A timestamp as written: a number, a bigint, or a string of digits. */
-export type WrittenTime = number | bigint | string
+type WrittenTime = number | bigint | string
 
 /** An operation whose timestamps are not yet normalised. */
 export type TimedOperation = Omit<RecordedOperation, "invoked" | "outcome"> & {

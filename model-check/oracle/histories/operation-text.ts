@@ -14,7 +14,7 @@ const fieldsOf = (value: object): string =>
   Object.entries(value).filter(([name]) => name !== "_tag").map(([, field]) => show(field)).join(" ")
 
 /** Formats an operation. */
-export const operationText = (operation: unknown): string =>
+const operationText = (operation: unknown): string =>
   isTagged(operation) ? `${operation._tag} ${fieldsOf(operation)}`.trimEnd() : show(operation)
 
 /** Formats a result. A bare acknowledgement is `ok`, and the tag is shown only if it is unexpected. */

@@ -18,7 +18,7 @@ const kinds: { readonly [level in IsolationLevel]: ReadonlySet<DependencyKind> }
 }
 
 /** Whether two anti-dependencies follow each other in a cycle. */
-export const hasAdjacentAntiDependencies = (cycle: ReadonlyArray<Dependency>): boolean =>
+const hasAdjacentAntiDependencies = (cycle: ReadonlyArray<Dependency>): boolean =>
   cycle.some(({ kind }, at) => kind === "read-write" && cycle.at(at - 1)?.kind === "read-write")
 
 /** Whether a level prohibits a cycle made of the kinds of dependencies that it considers. */

@@ -50,7 +50,7 @@ export interface CellValue {
 }
 
 /** The state as a table, with the successive values of each cell. */
-export interface StateTable {
+interface StateTable {
   readonly columns: ReadonlyArray<string>
   readonly rows: ReadonlyArray<{ readonly name: string; readonly cells: ReadonlyArray<ReadonlyArray<CellValue>> }>
 }

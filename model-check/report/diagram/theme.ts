@@ -6,7 +6,7 @@
  */
 
 /** The CSS variables of the light and dark themes. */
-export const COLOURS = {
+const COLOURS = {
   light:
     "--ground: #fff; --stone: #eff3f4; --ink: #172126; --quiet: #4d5e66; --line: #c5d0d4; --lane: #6d8089; --now: #ffdc73; --link: #0a5a8a; --good: #0a6b60; --bad: #b02a12",
   dark:

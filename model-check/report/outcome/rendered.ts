@@ -11,7 +11,7 @@ import type { SpaceTime } from "../diagram/space-time.ts"
 import type { Outcome } from "./judgement.ts"
 
 /** A rendered trace. */
-export interface RenderedTrace<Step> {
+interface RenderedTrace<Step> {
   readonly steps: ReadonlyArray<Step>
   /** For a lasso: the step that the last step returns to. */
   readonly loop?: number

@@ -39,7 +39,7 @@ const nameOf = ({ action, parameters }: Pick<CompiledStep, "action" | "parameter
 }
 
 /** The names of the steps enabled in a state, in order. Duplicate names get a numeric suffix. */
-export const namesOf = (steps: ReadonlyArray<Pick<CompiledStep, "action" | "parameters">>): ReadonlyArray<string> => {
+const namesOf = (steps: ReadonlyArray<Pick<CompiledStep, "action" | "parameters">>): ReadonlyArray<string> => {
   const taken = new Set<string>()
   return steps.map((step) => {
     const name = nameOf(step)
@@ -57,7 +57,7 @@ const INITIAL_MARKER = /^@(\d+)$/
 export const initialMarker = (initial: number): string => `@${initial + 1}`
 
 /** Splits a path into the index of its initial state and its steps. */
-export const splitInitial = (path: ExplorerPath): { readonly initial: number; readonly steps: ExplorerPath } => {
+const splitInitial = (path: ExplorerPath): { readonly initial: number; readonly steps: ExplorerPath } => {
   const [, number] = INITIAL_MARKER.exec(path[0] ?? "") ?? []
   return number === undefined ? { initial: 0, steps: path } : { initial: Number(number) - 1, steps: path.slice(1) }
 }
@@ -72,7 +72,7 @@ const decoded = (name: string): string => {
 }
 
 /** Decodes a step name for display. */
-export const stepText = (name: string): string => decoded(name).replaceAll("~", " → ")
+const stepText = (name: string): string => decoded(name).replaceAll("~", " → ")
 
 /** Normalises the escaping of a path, which chat and mail programs may change. */
 export const normalisePath = (path: ExplorerPath): ExplorerPath =>

@@ -45,7 +45,7 @@ export interface PendingEvent {
 }
 
 /** A request or reply. */
-export interface Message {
+interface Message {
   readonly remote: Actor
   /** Distinguishes the replies to one call, of which a subscription has several. */
   readonly ordinal: number

@@ -55,7 +55,7 @@ export const isSequence = (update: unknown): update is Sequence<unknown> =>
   typeof update === "object" && update !== null && Object.hasOwn(update, SEQUENCE)
 
 /** The key of the items of an {@link append}, which lets the engine append to a list without reading its items. */
-export const APPENDED: unique symbol = Symbol.for("touchstone/appended")
+const APPENDED: unique symbol = Symbol.for("touchstone/appended")
 
 /** The items that an update appends, if it is an {@link append}. */
 export const appended = (update: unknown): ReadonlyArray<unknown> | undefined =>

@@ -53,7 +53,7 @@ export class ViewMismatch extends Error {}
 export class Unowned extends Error {}
 
 /** The owner of a number that all processes share. Other owners are indices into {@link CounterOwners.owners}, plus 1. */
-export const SHARED = 0
+const SHARED = 0
 /** The owner of a number that must have one, in a scope that names none. */
 export const NO_OWNER = -1
 

@@ -64,7 +64,7 @@ export const ifDone: {
  *
  * @throws {@link InvalidSaga} when two have the same name.
  */
-export const validateStepNames = (steps: ReadonlyArray<SagaStep>): void => {
+const validateStepNames = (steps: ReadonlyArray<SagaStep>): void => {
   const names = steps.map(({ name }) => name)
   const duplicate = names.find((name, at) => names.indexOf(name) !== at)
   if (duplicate !== undefined) {

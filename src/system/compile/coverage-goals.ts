@@ -17,8 +17,7 @@ const isSent = (tag: string) => `${tag} is sent`
 const takesStep = (process: string) => `${process} takes a step`
 
 /** The remark for a process that has no `restart` handler, and so runs `start` again after a crash. */
-export const startsAgain = (process: string) =>
-  `${process}: \`start\` ran again after a crash, as there is no \`restart\``
+const startsAgain = (process: string) => `${process}: \`start\` ran again after a crash, as there is no \`restart\``
 
 const otherwise = "its handler never returned `next`"
 

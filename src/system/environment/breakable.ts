@@ -25,7 +25,7 @@ export interface LinkBudget {
 }
 
 /** The faults that hit one link or one connection. */
-export const LINK_FAULTS = ["links", "disconnects"] as const
+const LINK_FAULTS = ["links", "disconnects"] as const
 export type LinkFault = (typeof LINK_FAULTS)[number]
 
 /** Every link from one of the first processes to one of the second. */

@@ -50,9 +50,3 @@ export const etcdCluster = async (
   }
   return { servers, [Symbol.asyncDispose]: stop }
 }
-
-/** Starts a single-node etcd. */
-export const etcdServer = async (): Promise<Server> => {
-  const { servers, [Symbol.asyncDispose]: stop } = await etcdCluster(1)
-  return { ...servers[0] as Server, [Symbol.asyncDispose]: stop }
-}

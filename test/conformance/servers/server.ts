@@ -19,7 +19,7 @@ import { program } from "./debian.ts"
 export interface Server extends ServerUnderTest, AsyncDisposable {}
 
 /** A server's port and working directory. */
-export interface ServerLocation {
+interface ServerLocation {
   readonly port: number
   readonly folder: string
 }

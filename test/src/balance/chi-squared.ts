@@ -6,7 +6,7 @@
 import { chiSquaredDistributionTable } from "simple-statistics"
 
 /** The probability of rejecting a correct distribution. */
-export const SIGNIFICANCE = 0.005
+const SIGNIFICANCE = 0.005
 
 const isListed = (freedom: number): freedom is keyof typeof chiSquaredDistributionTable =>
   freedom in chiSquaredDistributionTable

@@ -16,7 +16,7 @@ import {
 } from "../../../src/replication/index.ts"
 import { callsThroughBreaker, idempotencyKey, type ReplicatedStore, shop } from "../../../src/service/index.ts"
 
-export const WRITE = { _tag: "Write", value: "v1" }
+const WRITE = { _tag: "Write", value: "v1" }
 export const READ = { _tag: "Read" }
 
 const client = { operations: [WRITE, READ], requests: "unbounded" } as const

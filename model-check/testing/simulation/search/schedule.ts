@@ -11,7 +11,7 @@ import { SimulationError } from "../simulation-error.ts"
 import { atPlace } from "../source-place.ts"
 
 /** At this step, take this choice instead of the first. */
-export type Deviation = readonly [step: number, choice: number]
+type Deviation = readonly [step: number, choice: number]
 
 /** Deviations in the order of their steps. */
 export type Schedule = ReadonlyArray<Deviation>

@@ -15,7 +15,7 @@ export interface SmallAction {
 }
 
 /** A fairness condition to check rather than assume: the states that enable it, and the steps that take it. */
-export interface FairnessCondition {
+interface FairnessCondition {
   readonly strength: "weak" | "strong"
   readonly isEnabled: (state: number) => boolean
   readonly isTaken: (from: number, to: number) => boolean

@@ -39,7 +39,7 @@ const modelOf = ({ nodes, order, partitions, rack }: Description): Model<any> =>
     network: unordered({ partitions }),
     faults: rack === undefined
       ? {}
-      : { crashStop: { total: 2, of: rack, groups: [{ of: rack, total: 1, maxConcurrent: 1 }] } },
+      : { crashStop: { total: 2, of: rack, domains: [{ of: rack, total: 1, maxConcurrent: 1 }] } },
   }) as any
   const isAlone = (s: any, name: string) =>
     s.cut !== null && order.every((other) => other === name || s.cut.includes(other) !== s.cut.includes(name))
