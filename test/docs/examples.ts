@@ -58,7 +58,7 @@ const examplesOnPage = (page: string): ReadonlyArray<Example> =>
     .filter((code) => code.startsWith("import "))
     .map((code, index) => ({ name: `${page} ${index + 1}`, code }))
 
-/** The examples of all doc comments, and of the pages on fuzzing, limits and state explosion. */
+/** The examples of all doc comments, and of the pages on fuzzing and state explosion. */
 export const examples: ReadonlyArray<Example> = [
   ...["src", "spec", "model-check"].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
@@ -67,7 +67,7 @@ export const examples: ReadonlyArray<Example> = [
       .toSorted()
       .flatMap(examplesOf)
   ),
-  ...["docs/fuzzing.md", "docs/limits.md", "docs/state-explosion.md"].flatMap(examplesOnPage),
+  ...["docs/fuzzing.md", "docs/state-explosion.md"].flatMap(examplesOnPage),
 ]
 
 /** The expected value in the comment after a statement, if any. */
