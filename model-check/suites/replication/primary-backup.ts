@@ -226,6 +226,7 @@ export const primaryBackupSuite: Suite = suite({
   constants,
   unreachable: {
     "s3 receives Chunk": "chunked transfers are explored with two servers",
+    "c3 receives NewView": "three clients are explored exhaustively only without a view change",
     "s3 receives StateQuery": "a leader fails during a join only with two servers, or in a fuzzed configuration",
   },
   pairwise: { features, progress: completes },
