@@ -152,7 +152,10 @@ export const applyOnce = (
 
 /** The message for a client whose request {@link isApplied}: its latest result, or that it has no session. */
 export const latestResponse = ({ answers, expiry }: Sessions, client: string, profile?: ServiceProfile) => {
-  if (Object.hasOwn(answers, client)) return { _tag: "Response", ...answers[client]! } as const
+  if (Object.hasOwn(answers, client)) {
+    const { result, sequence } = answers[client]!
+    return { _tag: "Response", sequence, result } as const
+  }
   const upTo = expiry?.upTo ?? 0
   const highest = maximum([upTo, ...Object.values(answers).map(({ sequence }) => sequence)])
   return { _tag: "SessionExpired", upTo, ...highest > upTo && profile !== "legacy" && { highest } } as const

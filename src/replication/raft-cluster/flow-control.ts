@@ -69,7 +69,8 @@ export const withTransfer = (
 /** The message with the entries after an index, unless they were discarded. */
 const batchAfter = (settings: Settings, state: State, prevLogIndex: number, maxEntries = settings.batchEntries) => {
   const log = logAfter(state, prevLogIndex)
-  return log && {
+  if (log === undefined) return undefined
+  return {
     _tag: "AppendEntries" as const,
     term: state.currentTerm,
     prevLogIndex,
@@ -88,8 +89,8 @@ const snapshotFor = (settings: Settings, state: State, role: Leader, follower: s
   const [text, size] = [snapshotText(settings, snapshot), Math.floor(settings.batchBytes / 3)]
   if (text.length <= size) return { _tag: "InstallSnapshot", term, snapshot } as const
   // If the leader no longer retains the snapshot of a transfer, it starts again with a newer one.
-  const transfer = role.transfers?.[follower]
-  const offset = transfer?.lastIncludedIndex === lastIncludedIndex ? transfer.offset : 0
+  const transfer = role.transfers?.[follower] ?? { lastIncludedIndex, offset: 0 }
+  const offset = transfer.lastIncludedIndex === lastIncludedIndex ? transfer.offset : 0
   const end = offset + Math.min(size, maxChunk)
   const [data, done] = [text.slice(offset, end), end >= text.length]
   return { _tag: "SnapshotChunk", term, lastIncludedIndex, lastIncludedTerm, offset, data, done } as const

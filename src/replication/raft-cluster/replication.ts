@@ -30,11 +30,12 @@ const commitTo = (settings: Settings, state: State, index: number): Step => {
   if (index <= state.commitIndex) return next(state)
   const requests = entriesAfter(state, state.commitIndex, index).flatMap(({ request }) => request ?? [])
   let applied: State = { ...state, commitIndex: index }
-  const responses = requests.map((request) => {
+  const responses = []
+  for (const request of requests) {
     applied = applyRequest(settings, applied, request)
     // The response is taken now, since a later request of another client may expire the session.
-    return { request, response: state.role._tag === "Leader" ? respond(settings, applied, request) : [] }
-  })
+    responses.push({ request, response: state.role._tag === "Leader" ? respond(settings, applied, request) : [] })
+  }
   // A client with a later request no longer waits for an earlier one.
   const awaited = responses.filter(({ request }) => responseTo(applied.sessions, request) !== undefined)
   return next(compactIfDue(settings, applied), awaited.flatMap(({ response }) => response))
