@@ -7,6 +7,7 @@
 export type { InstanceValues } from "../../src/system/proof/instance.ts"
 export type {
   ProofDefinition,
+  ProofFocus,
   ProofLanguage,
   ProofSystem,
   ProofView,

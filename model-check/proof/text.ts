@@ -122,7 +122,7 @@ const verdictLines = (result: ProofResult): Lines => {
         ...indented(
           result.open.map(({ handler = "the start", statement = "no failure" }) => `${statement} after "${handler}"`),
         ),
-        "Raise the effort, try another seed, or split the lemma into simpler ones.",
+        "Raise the effort, try another seed, or split the lemma into simpler ones. It may also be false, with more than 5 names.",
       ]
     case "refused":
       return [result, ...result.more ?? []].flatMap(({ reason, source, within }) => [

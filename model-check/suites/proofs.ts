@@ -12,6 +12,7 @@ import { fencedLeaseProof } from "../../spec/lock/fenced-lease-proof.ts"
 import { optimisticLockProof } from "../../spec/lock/optimistic-lock-proof.ts"
 import { pessimisticLockProof } from "../../spec/lock/pessimistic-lock-proof.ts"
 import { ricartAgrawalaProof } from "../../spec/lock/ricart-agrawala-proof.ts"
+import { raftClusterProof } from "../../spec/replication/raft-cluster-proof.ts"
 import type { Proof } from "../../src/system/proof/proof.ts"
 
 /** All proofs. */
@@ -24,4 +25,5 @@ export const proofs: ReadonlyArray<Proof> = [
   optimisticLockProof,
   pessimisticLockProof,
   ricartAgrawalaProof,
+  raftClusterProof,
 ]

@@ -14,6 +14,7 @@ export {
   type PrimaryBackupVariables,
   viewsChange,
 } from "./primary-backup.ts"
+export * from "./raft-cluster-proof.ts"
 export {
   catchUp,
   changingMembers,

@@ -4,11 +4,13 @@
  *
  * @module
  */
-import { encode } from "../../../src/model/values/encoding.ts"
+import { isSameValue } from "../../../src/model/values/encoding.ts"
 import { range } from "../../../src/model/variables/domain.ts"
 import type { ProofInstance } from "../../../src/system/proof/instance.ts"
 import { candidates, type Environment, evaluate, type Structure } from "../logic/structure.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
+import { HIDDEN } from "../symbolic/template.ts"
+import { isPlainObject } from "../symbolic/value.ts"
 import { initialStep, PATH, type Step, stepAlong } from "../translation/step.ts"
 import type { Path, Transition } from "../translation/transition.ts"
 import type { Translation } from "../translation/translation.ts"
@@ -17,10 +19,17 @@ import { judgeOf } from "./snapshot.ts"
 import { abstracted, loaderOf, Tables } from "./tables.ts"
 
 /** The largest integer that `any.below` is evaluated for. Short walks through small instances stay below it. */
-const MOST_INTEGERS = 200
+const MAX_INTEGERS = 200
 
 const comparable = ({ ghosts, messages, state, timers }: Snapshot) =>
   abstracted({ state, ghosts, messages, timers: timers.map(({ process, timer }) => ({ process, timer })) }) as object
+
+/** Whether a real value equals a decoded one, wherever that is tracked. */
+const covers = (decoded: unknown, real: unknown): boolean => {
+  if (decoded === HIDDEN) return true
+  if (!isPlainObject(decoded) || !isPlainObject(real)) return isSameValue(abstracted(decoded), abstracted(real))
+  return Object.keys({ ...decoded, ...real }).every((key) => covers(decoded[key], real[key]))
+}
 
 export class Agreement {
   readonly #translation: Translation
@@ -38,15 +47,17 @@ export class Agreement {
    *
    * @param isDense - whether to include the integers between those that occur, as `any.below` needs.
    */
-  #structure(before: Snapshot, after: Snapshot, isDense: boolean): Structure {
+  #structure(before: Snapshot, after: Snapshot, isDense: boolean, event?: Occurrence["event"]): Structure {
     const tables = new Tables()
     encodeSnapshot(this.#translation, before, tables, false)
     encodeSnapshot(this.#translation, after, tables, true)
-    const numbers = [0, ...tables.numbers()]
+    // An untracked message is in no table.
+    const fields: ReadonlyArray<unknown> = event?._tag === "Message" ? Object.values(event.message) : []
+    const numbers = [0, ...tables.numbers(), ...fields.filter((field) => typeof field === "number")]
     const limits = [...numbers, ...Object.values(this.#instance.values).filter((value) => typeof value === "number")]
     const [low, high] = [
-      Math.max(Math.min(...limits), -MOST_INTEGERS),
-      Math.min(Math.max(...limits) + 1, MOST_INTEGERS),
+      Math.max(Math.min(...limits), -MAX_INTEGERS),
+      Math.min(Math.max(...limits) + 1, MAX_INTEGERS),
     ]
     const between = isDense ? [...range(low, high), ...limits.flatMap((limit) => [limit - 1, limit])] : []
     return structureOf(this.#translation, this.#instance.values, tables, [...new Set([...numbers, ...between])])
@@ -57,9 +68,13 @@ export class Agreement {
     if (unmet !== undefined) throw new Mismatch(`${when}, the condition ${unmet.text} is false`)
     const after = structureAfter(this.#translation, step, before, constants)
     const computed = comparable(decodeSnapshot(this.#translation, after))
-    for (const [part, real] of Object.entries(comparable(expected))) {
+    const { focus } = this.#translation.space
+    const tracked = focus === undefined
+      ? expected
+      : decodeSnapshot(this.#translation, this.#structure(expected, expected, false))
+    for (const [part, real] of Object.entries(comparable(tracked))) {
       const other = Reflect.get(computed, part)
-      if (encode(real) === encode(other)) continue
+      if (isSameValue(real, other)) continue
       throw new Mismatch(`${when}, ${part} is ${JSON.stringify(real)}, but the formulas give ${JSON.stringify(other)}`)
     }
   }
@@ -88,25 +103,38 @@ export class Agreement {
   }
 
   #checkStep(before: Snapshot, occurrence: Occurrence, after: Snapshot, isDense: boolean): readonly [Transition, Path] {
-    const structure = this.#structure(before, after, isDense)
+    const structure = this.#structure(before, after, isDense, occurrence.event)
     const when = `after ${JSON.stringify(occurrence)} in the state ${JSON.stringify(before.state[occurrence.process])}`
-    const [text, load] = [encode(abstracted(occurrence)), loaderOf(structure)]
+    const load = loaderOf(structure)
+    let mismatch = new Mismatch(`${when}: no transition has this event`)
     for (const transition of this.#translation.transitions) {
       const { guard, parameters, paths } = transition
-      const values = candidates(parameters, guard, structure)
-        .find((values) =>
-          encode(abstracted(transition.occurrence(values, load))) === text && evaluate(guard, structure, values)
+      const matching = candidates(parameters, guard, structure)
+        .filter((values) =>
+          covers(transition.occurrence(values, load), occurrence) && evaluate(guard, structure, values)
         )
-      if (values === undefined) continue
-      const [path, ...others] = paths.filter(({ when }) => evaluate(when, structure, values))
-      if (path === undefined || others.length > 0) throw new Mismatch(`${when}, the formulas do not select one path`)
-      const constants = { ...values, [PATH.text]: paths.indexOf(path) }
-      if (path.failure === undefined) {
-        this.#requireResult(after, stepAlong(transition, paths), structure, constants, when)
+      for (const values of matching) {
+        const possible = paths.filter(({ when }) => evaluate(when, structure, values))
+        mismatch = new Mismatch(`${when}, the formulas do not select one path`)
+        if (possible.length > 1 && this.#translation.space.focus === undefined) throw mismatch
+        // With a focus several paths are possible. A failure counts only if no other explains the step.
+        for (const path of possible.filter(({ failure }) => failure === undefined)) {
+          try {
+            this.#requireResult(after, stepAlong(transition, paths), structure, {
+              ...values,
+              [PATH.text]: paths.indexOf(path),
+            }, when)
+            return [transition, path]
+          } catch (error) {
+            if (!(error instanceof Mismatch)) throw error
+            mismatch = error
+          }
+        }
+        const failing = possible.find(({ failure }) => failure !== undefined)
+        if (failing !== undefined) return [transition, failing]
       }
-      return [transition, path]
     }
-    throw new Mismatch(`${when}: no transition has this event`)
+    throw mismatch
   }
 
   /** Each statement and its formula agree on a pair of states. Returns the names of the statements that are false. */

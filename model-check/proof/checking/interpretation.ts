@@ -16,9 +16,9 @@ import {
 } from "../logic/structure.ts"
 import { BOOL, INT, isNameSort, NONLINEAR, type Signature, type Values, type Witness } from "../logic/vocabulary.ts"
 import type { Snapshot } from "../result.ts"
-import { fill } from "../symbolic/template.ts"
+import { fill, HIDDEN } from "../symbolic/template.ts"
 import { isPlainObject } from "../symbolic/value.ts"
-import type { Cell, Layout, Relation } from "../translation/layout.ts"
+import { type Cell, hasFields, type Layout, type Relation } from "../translation/layout.ts"
 import { primed } from "../translation/local-state.ts"
 import { type Role, roleOfProcess } from "../translation/role.ts"
 import { parametersOf, type Step } from "../translation/step.ts"
@@ -39,10 +39,13 @@ const fits = (layout: Layout, value: unknown): boolean => {
       return new Tables().match({ kind: "hole", sort: layout.cell.result }, value) !== undefined
     case "record":
       return isPlainObject(value)
+    case "untracked":
+      return true
+    case "sequence":
     case "list":
       return Array.isArray(value)
     case "struct":
-      return isPlainObject(value) && Object.keys(value).length === layout.fields.length &&
+      return isPlainObject(value) && hasFields(layout.fields, value) &&
         layout.fields.every(([name, field]) => fits(field, value[name]))
     case "union":
       return layout.variants.some((variant) => fits(variant, value))
@@ -74,7 +77,7 @@ export const encodeSnapshot = ({ space }: Translation, snapshot: Snapshot, table
         if (space.ranks.has(cell)) put(space.ranks.get(cell)!, tuple, index)
       }
     }
-    if (layout.kind === "record") {
+    if (layout.kind === "record" || layout.kind === "sequence") {
       put(
         layout.cell,
         key,
@@ -96,7 +99,10 @@ export const encodeSnapshot = ({ space }: Translation, snapshot: Snapshot, table
     for (const [name, ghost] of Object.entries(layout.ghosts)) store(ghost, key, snapshot.ghosts[process]![name])
     if (Object.hasOwn(snapshot.clocks, process)) put(space.clock(role), key, snapshot.clocks[process]!)
     const routes = [...space.routes.values()].filter(({ sender }) => sender === role)
-    for (const { from, message, to } of snapshot.messages) if (from === process) add(routes, key, { message, to })
+    for (const { from, message, to } of snapshot.messages) {
+      if (from === process && space.focus?.messages.includes(message._tag) !== false) add(routes, key, { message, to })
+    }
+    if (space.focus !== undefined) continue
     for (const { isDue, timer } of snapshot.timers.filter((timer) => timer.process === process)) {
       const [{ due }, tuple] = add(space.timersOf(role), key, timer)
       put(due, tuple, isDue)
@@ -178,6 +184,9 @@ export const decodeSnapshot = ({ hasClock, space }: Translation, structure: Stru
         return value(layout.cell.name, key)
       case "struct":
         return Object.fromEntries(layout.fields.map(([name, field]) => [name, load(field, key)]))
+      case "untracked":
+        return HIDDEN
+      case "sequence":
       case "record":
         return instance({ kind: "hole", sort: INT, heap: layout.heap }, [value(layout.cell.name, key)])
       case "list": {

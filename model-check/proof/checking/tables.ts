@@ -7,7 +7,7 @@ import { encode } from "../../../src/model/values/encoding.ts"
 import { product, type Structure, type Tuple, type Value } from "../logic/structure.ts"
 import { isNameSort, mayBeMember } from "../logic/vocabulary.ts"
 import { normalKey } from "../symbolic/object.ts"
-import { addressesIn, fill, type Heap, type Template } from "../symbolic/template.ts"
+import { addressesIn, fill, type Heap, HIDDEN, type Template } from "../symbolic/template.ts"
 import { isPlainObject } from "../symbolic/value.ts"
 import { CollectionHeap, type HeapEntry } from "../translation/heap.ts"
 import type { Load } from "../translation/transition.ts"
@@ -40,7 +40,7 @@ export class Tables {
 
   /** The contents of the holes, if a value has this template. Its collections are added to their heaps. */
   match(template: Template, value: unknown): Tuple | undefined {
-    if (template.kind === "constant") return value === template.value ? [] : undefined
+    if (template.kind === "constant") return value === template.value || template.value === HIDDEN ? [] : undefined
     if (template.kind === "hole") {
       const { heap, sort } = template
       if (heap instanceof CollectionHeap) return this.#allocate(heap, value)
@@ -69,16 +69,26 @@ export class Tables {
     return undefined
   }
 
+  #addressOf(heap: Heap, contents: unknown): number {
+    const [addresses, text] = [this.#addresses.get(heap) ?? new Map<string, number>(), encode(contents)]
+    this.#addresses.set(heap, addresses.set(text, addresses.get(text) ?? addresses.size + 1))
+    return addresses.get(text)!
+  }
+
   #allocate(heap: CollectionHeap, collection: unknown): Tuple | undefined {
-    if (!(heap.isRecord ? isPlainObject(collection) : Array.isArray(collection))) return undefined
+    if (!(heap.kind === "record" ? isPlainObject(collection) : Array.isArray(collection))) return undefined
     const rows = Object.entries(collection as object).map(([key, value]) =>
-      this.select(heap.columns.flat(), heap.isRecord ? { key: normalKey(key), value } : { key: value, value: null })
+      this.select(
+        heap.columns.flat(),
+        heap.kind !== "set" ? { key: normalKey(key), value } : { key: value, value: null },
+      )
     )
     if (!rows.every((row) => row !== undefined)) return undefined
-    const [addresses, text] = [this.#addresses.get(heap) ?? new Map<string, number>(), encode(abstracted(collection))]
     // Every unused address is empty, and the search for a witness tries 0 first.
-    const address = rows.length === 0 ? 0 : addresses.get(text) ?? addresses.size + 1
-    this.#addresses.set(heap, addresses.set(text, address))
+    const address = rows.length === 0
+      ? 0
+      : this.#addressOf(heap, asSet(rows.map(([{ has }, holes]) => [has.name, holes])))
+    if (heap.length !== undefined) this.put(heap.length.name, [address], rows.length)
     for (const [{ has, values }, holes] of rows) {
       const key = holes.slice(0, holes.length - values.length)
       this.put(has.name, [address, ...key], true)
@@ -99,13 +109,22 @@ export class Tables {
 export const loaderOf = ({ elements, tuples, value }: Structure): Load => {
   const load: Load = (template, holes) =>
     fill(template, ({ heap }, index) => heap instanceof CollectionHeap ? contents(heap, holes[index]!) : holes[index])
-  const contents = ({ columns, isRecord }: CollectionHeap, address: Value): unknown => {
+  const contents = ({ columns, kind, length }: CollectionHeap, address: Value): unknown => {
+    if (length !== undefined) {
+      return columns.flatMap((group) =>
+        Array.from({ length: value(length.name, [address]) as number }, (_, index) => {
+          const { template, values } = group.find(({ has }) => value(has.name, [address, index])) ?? group.at(-1)!
+          return (load(template, [index, ...values.map(({ name }) => value(name, [address, index]))]) as HeapEntry)
+            .value
+        })
+      )
+    }
     const entries = columns.flat().flatMap(({ has, template, values }) =>
       (tuples(has.name) ?? product([[address], ...has.parameters.slice(1).map(({ name }) => elements(name))]))
         .filter((row) => row[0] === address && value(has.name, row))
         .map((row) => load(template, [...row.slice(1), ...values.map(({ name }) => value(name, row))]) as HeapEntry)
     )
-    if (!isRecord) return asSet(entries.map(({ key }) => key))
+    if (kind === "set") return asSet(entries.map(({ key }) => key))
     const first = entries.filter((entry) => entry === entries.find(({ key }) => key === entry.key))
     return Object.fromEntries(first.map((entry) => [entry.key, entry.value]))
   }

@@ -84,6 +84,20 @@ export const equal = (one: Formula, other: Formula): Formula => {
 
 export const less = (one: Formula, other: Formula): Formula => one.text === other.text ? FALSE : apply("<", one, other)
 
+/** A sum. Positions in concatenated lists add and subtract the same offsets, which this cancels. */
+export const plus = (one: Formula, other: Formula): Formula => {
+  for (const [offset, rest] of [[one, other], [other, one]] as const) {
+    if (offset.text === "0") return rest
+    if (rest.operator === "-" && rest.operands[1]?.text === offset.text) return rest.operands[0]!
+  }
+  return apply("+", one, other)
+}
+
+export const minus = (one: Formula, other: Formula): Formula => other.text === "0" ? one : apply("-", one, other)
+
+/** `max(value, 0)`. */
+export const nonNegative = (value: Formula): Formula => ifThenElse(less(value, numeral(0)), numeral(0), value)
+
 /** `low ≤ value < high`. */
 export const within = (value: Formula, low: Formula, high: Formula): Formula =>
   and(not(less(value, low)), less(value, high))
@@ -172,3 +186,10 @@ export const exists = (variables: ReadonlyArray<Variable>, body: Formula): Formu
 }
 
 export const forall = (variables: ReadonlyArray<Variable>, body: Formula): Formula => not(exists(variables, not(body)))
+
+/** Renames the variables that a text binds in the order of their binders, so that it is the same at any depth. */
+export const canonical = (text: string): string => {
+  const names = [...new Set(text.match(/(?<=\()x\d+(?= )/g))]
+  if (names.length === 0) return text
+  return text.replaceAll(/(?<=[ (])x\d+(?=[ )])/g, (name) => names.includes(name) ? `#${names.indexOf(name)}` : name)
+}

@@ -6,6 +6,7 @@
  */
 import { isSameValue } from "../../../src/model/values/encoding.ts"
 import { range } from "../../../src/model/variables/domain.ts"
+import { fieldsOf, type Tagged } from "../../../src/system/process/process.ts"
 import { instantiate, type ProofInstance } from "../../../src/system/proof/instance.ts"
 import type { ProofDefinition } from "../../../src/system/proof/language.ts"
 import { Agreement } from "../checking/agreement.ts"
@@ -14,6 +15,8 @@ import { advance, initialSnapshot, judgeOf } from "../checking/snapshot.ts"
 import { loaderOf } from "../checking/tables.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
 import { Failure } from "../symbolic/paths.ts"
+import { HIDDEN } from "../symbolic/template.ts"
+import { withExamples } from "../translation/focus.ts"
 import type { Path } from "../translation/transition.ts"
 import type { Bounds } from "./finite-query.ts"
 import { Prover } from "./induction.ts"
@@ -54,6 +57,8 @@ const confirm = (
   if (occurrence === undefined) return judge(goal!.name, before) ? undefined : { ...found, after: before }
   const after = orNothing(() => advance(instance, before, occurrence))
   if (goal !== undefined && after === undefined) return undefined
+  // Untracked values allow paths that the real ones do not take.
+  if (goal === undefined && after !== undefined && path?.failure?.message.startsWith("it throws")) return undefined
   // This also confirms that the event is enabled. It throws if the real handler disagrees with its formulas.
   const pathTo = (result: Snapshot): Path =>
     new Agreement(translation, instance).checkStep(before, occurrence, result)[1]
@@ -92,6 +97,32 @@ const minimise = (prover: Prover, found: Refutation): Refutation => {
   return found
 }
 
+/** Gives the untracked fields their initial values, or examples. The real handler may then take another path. */
+const completed = (
+  { system }: ProofInstance,
+  before: Snapshot,
+  occurrence: Occurrence | undefined,
+): readonly [Snapshot, Occurrence | undefined] => {
+  const processes = new Map(system.processes.map(({ name, process }) => [name, process]))
+  const messageTo = (to: string, message: Tagged) => withExamples(processes.get(to)!.messages.ast, message) as Tagged
+  const state = Object.fromEntries(Array.from(processes, ([name, process]) => {
+    const tracked = Object.entries(before.state[name]!).filter(([, value]) => value !== HIDDEN)
+      .map(([field, value]) => [field, withExamples(fieldsOf(process)[field]!.ast, value)])
+    return [name, { ...process.start.state, ...Object.fromEntries(tracked) }]
+  }))
+  const messages = before.messages.map((sent) => ({ ...sent, message: messageTo(sent.to, sent.message) }))
+  if (occurrence?.event._tag !== "Message") return [{ ...before, state, messages }, occurrence]
+  const { event, from, process } = occurrence
+  return [
+    { ...before, state, messages },
+    {
+      process,
+      from: from === HIDDEN ? process : from!,
+      event: { ...event, message: messageTo(process, event.message) },
+    },
+  ]
+}
+
 const refuteWithin = (
   prover: Prover,
   define: ProofDefinition,
@@ -100,6 +131,8 @@ const refuteWithin = (
 ): Refutation | undefined => {
   const { condition, goal, paths, transition } = obligation
   const { translation } = prover
+  // A sequence needs an element at every position below its length.
+  if (translation.space.indexed.size > 0 && typeof bounds.integers === "number") return undefined
   const model = prover.finite(
     condition,
     bounds,
@@ -117,13 +150,9 @@ const refuteWithin = (
     return judgeOf(instance)(goal!.name, after) ? undefined : { obligation, instance, after }
   }
   const before = decodeSnapshot(translation, model.structure)
-  return confirm(
-    prover,
-    obligation,
-    instance,
-    before,
-    transition?.occurrence(model.constants, loaderOf(model.structure)),
-  )
+  const occurrence = transition?.occurrence(model.constants, loaderOf(model.structure))
+  if (translation.space.focus === undefined) return confirm(prover, obligation, instance, before, occurrence)
+  return orNothing(() => confirm(prover, obligation, instance, ...completed(instance, before, occurrence)))
 }
 
 /** The integers to try: natural numbers read best. */

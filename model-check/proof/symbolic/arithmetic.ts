@@ -14,6 +14,7 @@ import {
   not,
   numeral,
   or,
+  plus,
   within,
 } from "../logic/formula.ts"
 import { INT, isNameCount } from "../logic/vocabulary.ts"
@@ -40,7 +41,8 @@ const divisorOf = (value: unknown): Formula => {
 
 const add = (one: unknown, other: unknown): object => {
   const [left, right] = [operandOf(one), operandOf(other)]
-  const sum = apply("+", left, right)
+  // All lengths have the same text, so a sum with one must not be simplified.
+  const sum = [left, right].flatMap(lengthsIn).length > 0 ? apply("+", left, right) : plus(left, right)
   for (const [offset, multiple] of [[left, right], [right, left]] as const) {
     if (multiple.operator !== "roundUp" || lengthsIn(offset).length > 0) continue
     const divisor = multiple.operands[1]!

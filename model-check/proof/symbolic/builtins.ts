@@ -5,15 +5,18 @@
  * @module
  */
 import { Schema } from "effect"
+import { withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { knownOptions } from "../../../src/model/validation/options.ts"
 import { withCurrentNames } from "../../../src/model/validation/renamed-options.ts"
-import { groupBy } from "../../../src/model/validation/runtime-support.ts"
+import { isSameValue } from "../../../src/model/values/encoding.ts"
 import { maximum, minimum } from "../../../src/model/values/extremes.ts"
 import { names, range } from "../../../src/model/variables/domain.ts"
 import { named } from "../../../src/system/blueprint.ts"
 import { ghost } from "../../../src/system/process/ghost.ts"
+import { profileOf, withLegacy } from "../../../src/system/process/profile.ts"
+import { withTimerRules } from "../../../src/system/process/timer-rule.ts"
 import { round } from "./arithmetic.ts"
-import { isEqual, isTruthy } from "./comparison.ts"
+import { isEqual, isSameData, isTruthy } from "./comparison.ts"
 import { callOnList } from "./list-methods.ts"
 import { type Callback, concatenate, flatten, includes, interval, isList, list, map, partsOf } from "./list.ts"
 import { entriesOf, fromEntries, hasKey, keyText, normalKey } from "./object.ts"
@@ -22,13 +25,14 @@ import { extreme } from "./order.ts"
 import { fail } from "./paths.ts"
 import { refuse } from "./refusal.ts"
 import {
+  guessFor,
   integer,
-  isArbitrary,
   isInteger,
   isPlainObject,
   isPrimitive,
   operandOf,
   orArbitrary,
+  resolved,
   symbolicOf,
   termOf,
 } from "./value.ts"
@@ -151,7 +155,7 @@ const BUILTINS: ReadonlyMap<unknown, Builtin> = new Map<unknown, Builtin>([
     )
   ),
   [Boolean, (_, [value]) => isTruthy(value)],
-  [Array.isArray, (_, [value]) => isList(isArbitrary(value) ? partsOf(value) : value)],
+  [Array.isArray, (_, [value]) => guessFor(value) ?? isList(value)],
   [Array.from, (_, [elements, ...rest]) => concatenate([elements, ...noMore("Array.from", rest)])],
   [Set.prototype.has, (set, [sought]) => includes(partsOf([...set]), sought)],
   listing(Object.keys, (key) => key),
@@ -165,8 +169,11 @@ const BUILTINS: ReadonlyMap<unknown, Builtin> = new Map<unknown, Builtin>([
         ? Object.fromEntries(entries)
         : fromEntries(partsOf(entries)),
   ],
-  // `roles` only iterates over the groups.
-  [groupBy, (_, [items, keyOf]) => [...groupBy(items, (item) => keyOf(item))]],
+  [isSameValue, (_, [one, other]) => isSameData(one, other) ?? refuse("isSameValue of collections", "use every")],
+  [withLegacy, (_, [process]) => process],
+  [withTimerRules, (_, [process]) => process],
+  [profileOf, (_, [options, budgets]) => profileOf(options, budgets?.map(resolved))],
+  [withKnownKeys, (_, [, object]) => object],
   [named, (_, [name, process]) => ({ name, process })],
   [knownOptions, (_, [, options]) => options],
   [withCurrentNames, (_, args) => Reflect.apply(withCurrentNames, undefined, args)],
@@ -179,6 +186,8 @@ const SCHEMA_CONSTRUCTORS: ReadonlySet<unknown> = new Set([
   Schema.Literal,
   Schema.Literals,
   Schema.NullOr,
+  Schema.optional,
+  Schema.optionalKey,
   Schema.Record,
   Schema.Struct,
   Schema.TaggedStruct,

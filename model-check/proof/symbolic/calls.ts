@@ -3,14 +3,16 @@
  *
  * @module
  */
+import { approximateMethod, exactOr, joined, TRUSTED_RESULT } from "./approximation.ts"
 import { builtinFor, TAKES_CALLBACK } from "./builtins.ts"
-import { rewriteOf } from "./list-methods.ts"
-import { concatenate } from "./list.ts"
+import { callOnList, rewriteOf } from "./list-methods.ts"
+import { concatenate, partsOf } from "./list.ts"
+import { alternatives, currentTracking, memoized, oneOf } from "./nondeterminism.ts"
 import { extreme } from "./order.ts"
 import { fail, isSymbolic } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { FUNCTION_MARK } from "./rewriter.ts"
-import { resolved } from "./value.ts"
+import { ASSIGNMENT_MARK, FUNCTION_MARK } from "./rewriter.ts"
+import { arbitrary, isArbitrary, requireKnown, resolved, UNTRACKED } from "./value.ts"
 
 type Args = ReadonlyArray<unknown>
 
@@ -29,9 +31,11 @@ export const trustAll = <A extends { readonly [K in keyof A]: Function }>(method
   return methods
 }
 
+const sourceOf = (callee: Function): string => Function.prototype.toString.call(callee)
+
 /** Whether symbolic code can run a function as it is. */
-export const isRewritten = (callee: Function): boolean =>
-  trusted.has(callee) || (Function.prototype.toString.call(callee).includes(FUNCTION_MARK) && Boolean(trust(callee)))
+const isRewritten = (callee: Function): boolean =>
+  trusted.has(callee) || (sourceOf(callee).includes(FUNCTION_MARK) && Boolean(trust(callee)))
 
 const spreads = new WeakMap<object, unknown>()
 
@@ -50,8 +54,8 @@ export const argumentList = (args: Args): object =>
 
 /** The translations that take precedence over a function's own code. They get the arguments with their spreads. */
 export const replacements = new Map<unknown, (...args: Args) => unknown>([
-  [Math.max, (...args) => extreme(">", argumentList(args))],
-  [Math.min, (...args) => extreme("<", argumentList(args))],
+  [Math.max, (...args) => exactOr(() => extreme(">", argumentList(args)), arbitrary)],
+  [Math.min, (...args) => exactOr(() => extreme("<", argumentList(args)), arbitrary)],
 ])
 
 /** Throws if an argument stands for several. */
@@ -59,20 +63,51 @@ export const unspread = (args: Args): Args =>
   args.some(isSpread) ? refuse("spreading a list of unknown length into this call", "pass the list itself") : args
 
 /** Native code must not call a callback directly: it could be `Boolean`, say, which is wrong about symbolic values. */
-export const guarded = (method: unknown, args: Args): Args =>
+const guarded = (method: unknown, args: Args): Args =>
   TAKES_CALLBACK.has(method) && args[0] !== undefined
     ? [(...given: Args) => call(args[0], given), ...unspread(args).slice(1)]
     : unspread(args)
 
+/** Natives whose results are arbitrary under a focus. Writing to a cache is harmless if every read is arbitrary. */
+const OPAQUE_NATIVES: ReadonlySet<unknown> = new Set(
+  [JSON.parse, JSON.stringify, WeakMap.prototype.get, WeakMap.prototype.has, WeakMap.prototype.set],
+)
+
 /** Calls a function. */
 export const call = (callee: unknown, args: Args, self?: unknown): unknown => {
   if (!isSymbolic()) return Reflect.apply(callee as Function, self, args)
+  const tracking = currentTracking()
+  if (callee === TRUSTED_RESULT && args.every((arg) => typeof arg !== "function")) return callee
+  requireKnown(callee)
   if (typeof callee !== "function") return fail("it calls something that is not a function")
+  if (tracking?.results.has(callee)) return tracking.results.get(callee)
+  if (tracking !== undefined && OPAQUE_NATIVES.has(callee) && args.every((arg) => typeof arg !== "function")) {
+    return UNTRACKED
+  }
   if (replacements.has(callee)) return replacements.get(callee)!(...args)
-  if (isRewritten(callee)) return Reflect.apply(callee, self, unspread(args))
+  if (isRewritten(callee)) {
+    const run = (): unknown => Reflect.apply(callee, self, unspread(args))
+    return tracking === undefined
+      ? run()
+      : oneOf(memoized(() => joined(alternatives(run, !sourceOf(callee).includes(ASSIGNMENT_MARK)))))
+  }
   const builtin = builtinFor(callee) ?? refuse(
     `the call of ${callee.name || "an anonymous function"}`,
     rewriteOf(callee.name) ?? "write a pure function in one of your own ES modules, or take the value from an input",
   )
-  return builtin(self, guarded(callee.name, args.map(resolved)))
+  if (tracking !== undefined && self === Object && isArbitrary(args[0]) && callee !== Object.hasOwn) return UNTRACKED
+  const given = guarded(callee.name, args.map(resolved))
+  return exactOr(
+    () => builtin(self, given),
+    (refusal) => Array.isArray(self) ? approximateMethod(self, callee.name, given, refusal) : arbitrary(refusal),
+  )
+}
+
+/** Calls a method of a list of unknown length, or of an arbitrary value. */
+export const callMethod = (self: unknown, method: string, args: Args): unknown => {
+  const [parts, given] = [partsOf(self), guarded(method, args)]
+  const vagueness = parts.find(({ vagueness }) => vagueness)?.vagueness
+  if (vagueness !== undefined && currentTracking() === undefined) throw vagueness()
+  if (vagueness !== undefined) return approximateMethod(self, method, given, vagueness)
+  return exactOr(() => callOnList(parts, method, given), (refusal) => approximateMethod(self, method, given, refusal))
 }

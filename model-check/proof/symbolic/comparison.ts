@@ -5,9 +5,21 @@
  */
 import { equal, less } from "../logic/formula.ts"
 import { INT, isNameSort, mayBeMember } from "../logic/vocabulary.ts"
+import { guess } from "./nondeterminism.ts"
 import { branch } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { describe, integerOf, isArbitrary, isLength, symbolicOf, type Term, termOf } from "./value.ts"
+import {
+  describe,
+  guessFor,
+  integerOf,
+  isArbitrary,
+  isLength,
+  isPlainObject,
+  isPrimitive,
+  symbolicOf,
+  type Term,
+  termOf,
+} from "./value.ts"
 
 const isObject = (value: unknown): boolean =>
   typeof value === "function" || (typeof value === "object" && value !== null)
@@ -25,9 +37,9 @@ const termEquals = (one: Term, other: unknown): boolean => {
 
 /** `one === other`. */
 export const isEqual = (one: unknown, other: unknown): boolean => {
-  // Only an arbitrary value may be null or undefined without our knowing.
-  const isNullish = [one, other].some((value) => value === null || value === undefined)
-  if (isNullish && ![one, other].some(isArbitrary)) return one === other
+  if (isArbitrary(one) || isArbitrary(other)) return guessFor(one, other)!
+  // No other symbolic value is null or undefined.
+  if ([one, other].some((value) => value === null || value === undefined)) return one === other
   for (const symbolic of [symbolicOf(one), symbolicOf(other)]) {
     if (symbolic !== undefined && symbolic.kind !== "term") {
       refuse(`comparing ${describe(symbolic)}`, "compare names, numbers or fields")
@@ -65,5 +77,19 @@ export const isTruthy = (value: unknown): boolean => {
   if (symbolic === undefined) return Boolean(value)
   if (symbolic.kind === "term") return !isEqual(value, 0)
   if (symbolic.kind === "count" && isLength(symbolic.formula)) return !symbolic.formula.isZero()
-  return "parts" in symbolic || refuse(`the truthiness of ${describe(symbolic)}`, "compare it with a number")
+  if (symbolic.kind === "arbitrary") return guess(symbolic.refusal)
+  return "parts" in symbolic || symbolic.kind === "command" || symbolic.kind === "digits" ||
+    refuse(`the truthiness of ${describe(symbolic)}`, "compare it with a number")
+}
+
+/** Structural equality, as `isSameValue` decides it; nothing for collections, whose order is not known. */
+export const isSameData = (one: unknown, other: unknown): boolean | undefined => {
+  if (isArbitrary(one) || isArbitrary(other)) return undefined
+  if ([one, other].some((value) => isPrimitive(value) || termOf(value))) return isEqual(one, other)
+  if (!isPlainObject(one) || !isPlainObject(other) || [one, other].flatMap(Object.values).some(isArbitrary)) {
+    return undefined
+  }
+  const keys = Object.keys(one)
+  if (keys.length !== Object.keys(other).length || !keys.every((key) => Object.hasOwn(other, key))) return false
+  return keys.reduce<boolean | undefined>((isSame, key) => isSame && isSameData(one[key], other[key]), true)
 }

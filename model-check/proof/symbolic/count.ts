@@ -15,7 +15,7 @@ import { allEqual, someIn, subset } from "./list.ts"
 import { type Contains, membersOfAll } from "./membership.ts"
 import { bind, branch } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { ABSENT, isLength, lengthsIn, mapLengths, type Part, term } from "./value.ts"
+import { ABSENT, isLength, lengthsIn, mapLengths, type Part, term, unknownLength } from "./value.ts"
 
 export type Relation = "===" | "<" | ">"
 
@@ -130,5 +130,7 @@ export const compareCounts = (one: Formula, relation: Relation, other: Formula):
   const difference = lengthsIn(given).length === 1 ? given : mapLengths(given, (length) => length.exact() ?? length)
   if (lengthsIn(difference).length !== 1) return undefined
   const [above, below] = [isPositive(difference), relation === "===" ? isPositive(apply("-", difference)) : FALSE]
+  // Positions would make this length an integer, but the solver could not relate that to a set of names.
+  if (above === undefined && nameCountsIn(given).length > 0 && !lengthsIn(difference)[0]!.exact()) unknownLength()
   return above && below && (branch(above) || branch(below)) !== (relation === "===")
 }

@@ -3,14 +3,17 @@
  *
  * @module
  */
-import { argumentList, replacements, unspread } from "./calls.ts"
-import { flat, list, nameSortOf, partsOf, subset } from "./list.ts"
+import { groupBy } from "../../../src/model/validation/runtime-support.ts"
+import { argumentList, call, callMethod, replacements, trust, trustAll, unspread } from "./calls.ts"
+import { flat, list, map, nameSortOf, partsOf, sampleOf, shuffled, some, subset } from "./list.ts"
+import { operate } from "./operators.ts"
 import { Failure } from "./paths.ts"
 import { placeIn, Refusal } from "./refusal.ts"
-import { isPlainObject } from "./value.ts"
+import { ABSENT, guessFor, isArbitrary, isPlainObject, isPrimitive, opaque, type Part, UNTRACKED } from "./value.ts"
 
 /** The exports of the rewritten modules of the library. */
 interface Library {
+  readonly andThen: Function
   readonly majority: Function
   readonly untyped: { readonly next: Function }
 }
@@ -29,13 +32,45 @@ export const atReaction = <A>(reaction: unknown, body: () => A): A => {
   }
 }
 
+/** `Map.groupBy`. `get` returns a group in an unknown order. */
+const grouped = (items?: unknown, keyOf?: unknown): object => {
+  const pairs = map(partsOf(items), (item, index) => [call(keyOf, [item, index]), item])
+  const has = (key: unknown): boolean => guessFor(key) ?? some(pairs, (pair: any) => operate("===", pair[0], key))
+  const get = (key: unknown): unknown => {
+    if (isArbitrary(key)) return UNTRACKED
+    return !has(key) ? undefined : list(
+      shuffled(pairs).map((part, index): Part => ({
+        ...part,
+        sample: () => sampleOf(partsOf(items)[index]!),
+        pick: (variables) => {
+          const pair = part.pick(variables)
+          return Array.isArray(pair) && operate("===", pair[0], key) ? pair[1] : ABSENT
+        },
+      })),
+    )
+  }
+  const entries = list(pairs)
+  const known = Array.isArray(entries) && entries.every(([key]) => isPrimitive(key))
+    ? Array.from(Map.groupBy(entries, ([key]) => key), ([key, group]) => [key, group.map(([, item]) => item)])
+    : undefined
+  const methods = trustAll({ has, get })
+  return opaque({ kind: "groups", entries: known }, (key) => key === "has" || key === "get" ? methods[key] : ABSENT)
+}
+
 /** Registers the translations. */
-export const replaceLibrary = ({ majority, untyped: { next } }: Library): void => {
+export const replaceLibrary = ({ andThen, majority, untyped: { next } }: Library): void => {
   replacements.set(next, (state, ...commands) => {
     if (isPlainObject(state)) stacks.set(state, new Error())
     const all = argumentList(commands)
     return next(...unspread([state]), ...Array.isArray(all) ? all : [list(flat(partsOf(all)))])
   })
+  replacements.set(andThen, (first, ...steps) => {
+    const [all, [start]] = [argumentList(steps), unspread([first])]
+    return Array.isArray(all)
+      ? andThen(start, ...all)
+      : callMethod(all, "reduce", [trust((before: unknown, step: unknown) => andThen(before, step)), start])
+  })
+  for (const native of [groupBy, Map.groupBy]) replacements.set(native, (...args) => grouped(...unspread(args)))
   replacements.set(majority, (members) => {
     const sort = nameSortOf(members, "majority")
     const quorums = list([{

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { INT } from "../logic/vocabulary.ts"
 import { isEqual, isTruthy } from "./comparison.ts"
 import {
   type Callback,
@@ -26,11 +27,11 @@ import {
 import { COPY_FIRST, MUTATORS } from "./locals.ts"
 import { membersOfAll } from "./membership.ts"
 import { operate } from "./operators.ts"
-import { drop, elementAtEnd, sorted } from "./order.ts"
+import { drop, elementAtEnd, extreme, sorted } from "./order.ts"
 import { branch, fail } from "./paths.ts"
 import { refuse } from "./refusal.ts"
 import { holesOf, instanceOf } from "./template.ts"
-import { ABSENT, opaque, type Part } from "./value.ts"
+import { ABSENT, integerOf, opaque, type Part, term } from "./value.ts"
 
 type Parts = ReadonlyArray<Part>
 
@@ -53,8 +54,11 @@ const at = (parts: Parts, index: unknown): unknown => {
 }
 
 const sliced = (parts: Parts, start: unknown = 0, end?: unknown): object => {
+  if (typeof end === "number" && end < 0 && extentOf(parts) !== undefined) {
+    return slice(parts, start, extreme(">", [0, operate("+", lengthOf(parts), end)]))
+  }
   const trimsEnds = isNear(start) && start >= 0 && (end === undefined || (isNear(end) && end < 0))
-  return trimsEnds && (extentOf(parts) === undefined || end !== undefined)
+  return trimsEnds && extentOf(parts) === undefined
     ? list(drop(drop(parts, "first", start), "last", -(end as number | undefined ?? 0)))
     : slice(parts, start, end)
 }
@@ -102,6 +106,16 @@ export const callOnList = (parts: Parts, method: string, args: ReadonlyArray<unk
     refuse(`${method} with ${args.length} argument${args.length === 1 ? "" : "s"}`, "omit the last")
   }
   return implementation(parts, ...args)
+}
+
+/** The list after `list[index] = value`. */
+export const withElement = (parts: Parts, index: unknown, value: unknown): object => {
+  const [position, length] = [index, Reflect.get(list(parts), "length")].map((number) =>
+    Number.isSafeInteger(number) ? number : term(INT, integerOf(number))
+  )
+  if (operate("===", position, length)) return concatenate([list(parts), [value]])
+  if (operate("<", position, 0) || operate(">", position, length)) fail("it assigns to a position outside of a list")
+  return list(map(parts, (element, own) => operate("===", own, position) ? value : element))
 }
 
 /** `new Set(elements)`. The order of insertion is not modelled. */

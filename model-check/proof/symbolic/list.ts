@@ -11,18 +11,24 @@ import {
   FALSE,
   type Formula,
   less,
+  minus,
+  nonNegative,
   numeral,
   or,
+  plus,
   solvedFor,
   truth,
   within,
 } from "../logic/formula.ts"
-import { INT, isNameSort, type NameSort, type Sort } from "../logic/vocabulary.ts"
+import { INT, isNameCount, isNameSort, type NameSort, type Sort } from "../logic/vocabulary.ts"
 import { isEqual, isLess, isTruthy } from "./comparison.ts"
-import { branch, deferred, fail, merge, noteFact, quantify } from "./paths.ts"
-import { refuse } from "./refusal.ts"
+import { oneOf } from "./nondeterminism.ts"
+import { branch, deferred, fail, merge, noteFact, quantify, unreachable } from "./paths.ts"
+import { Refusal, refuse } from "./refusal.ts"
 import {
   ABSENT,
+  demandPositions,
+  type Extent,
   integer,
   integerOf,
   isArbitrary,
@@ -32,19 +38,22 @@ import {
   symbolicOf,
   term,
   termOf,
+  UNTRACKED,
 } from "./value.ts"
 
 type Parts = ReadonlyArray<Part>
 
 export type Callback = (...args: ReadonlyArray<unknown>) => unknown
 
-const plus = (one: Formula, other: Formula): Formula => one.text === "0" ? other : apply("+", one, other)
-
-const sizeOf = (extent: 1 | NameSort): Formula => extent === 1 ? numeral(1) : extent.count
+const sizeOf = (extent: 1 | Extent): Formula => extent === 1 ? numeral(1) : extent.count
 
 /** The number of elements, if the positions of all parts are known. */
 export const extentOf = (parts: Parts): Formula | undefined =>
   parts.reduce<Formula | undefined>((sum, { extent }) => sum && extent && plus(sum, sizeOf(extent)), numeral(0))
+
+/** A lower bound on the number of elements: a sort of names is never empty. */
+const minimalLength = (parts: Parts): number =>
+  parts.filter(({ extent }) => extent === 1 || isNameCount(extent!.count)).length
 
 /** The length of a list that has all names but one, such as the peers of a process. */
 const lengthOfPeers = ([part, ...others]: Parts): Formula | undefined => {
@@ -59,20 +68,41 @@ const lengthOfPeers = ([part, ...others]: Parts): Formula | undefined => {
 /** The `length` of a list. */
 export const lengthOf = (parts: Parts): object => {
   const extent = extentOf(parts)
-  if (extent !== undefined) return term(INT, extent, parts.length)
+  if (extent !== undefined) return term(INT, extent, minimalLength(parts))
+  if (parts.some(({ vagueness }) => vagueness)) return UNTRACKED
   const length: Length = { ...apply("#length"), parts, isZero: () => isEmpty(parts), exact: () => lengthOfPeers(parts) }
   return integer(length)
 }
 
 /** A list; an ordinary array, if each part is one element. */
-export const list = (parts: Parts): object =>
-  parts.every(({ extent }) => extent === 1)
-    ? parts.map(({ pick }) => pick([]))
-    : opaque({ kind: "list", parts }, (key) => key === "length" ? lengthOf(parts) : ABSENT)
+export const list = (parts: Parts): object => {
+  if (parts.every(({ extent }) => extent === 1)) return parts.map(({ pick }) => pick([]))
+  let length: object | undefined
+  return opaque({ kind: "list", parts }, (key) => key === "length" ? length ??= lengthOf(parts) : ABSENT)
+}
+
+/** A part of which only samples are known. Every exact operation on it throws the refusal. */
+export const vague = (sample: () => unknown, refusal: () => Refusal): Part => ({
+  sorts: [],
+  pick: () => {
+    throw refusal()
+  },
+  sample,
+  vagueness: refusal,
+})
+
+/** Any one of the values that cover the elements of a part, or `ABSENT`. */
+export const sampleOf = ({ sample = () => UNTRACKED }: Part): unknown => sample()
 
 /** The same elements in an unknown order. */
 export const shuffled = (parts: Parts): Parts =>
-  parts.map((part) => ({ ...part, extent: undefined, isInterleaved: true, rank: undefined }))
+  parts.map((part) => ({
+    ...part,
+    extent: undefined,
+    requirePositions: undefined,
+    isInterleaved: true,
+    rank: undefined,
+  }))
 
 /** The sort key of an element. */
 export const rankOf = ({ rank }: Part, variables: ReadonlyArray<Formula>): ReadonlyArray<unknown> =>
@@ -83,6 +113,7 @@ export const isList = (value: unknown): boolean => symbolicOf(value)?.kind === "
 const single = (element: unknown, index: number): Part => ({
   sorts: [],
   pick: () => element,
+  sample: () => element,
   extent: 1,
   rank: () => [index],
 })
@@ -91,7 +122,8 @@ const single = (element: unknown, index: number): Part => ({
 export const partsOf = (value: unknown): Parts => {
   const symbolic = symbolicOf(value)
   if (symbolic?.kind === "list" || symbolic?.kind === "set") return symbolic.parts
-  if (symbolic?.kind === "arbitrary") throw symbolic.refusal()
+  if (symbolic?.kind === "groups") return partsOf(symbolic.entries)
+  if (symbolic?.kind === "arbitrary") return [vague(() => value, symbolic.refusal)]
   return Array.isArray(value)
     ? Array.from(value, single)
     : refuse("iterating over something other than an array", "use an array")
@@ -126,7 +158,15 @@ export const subset = (sort: Sort, has: (value: Formula) => Formula): Part => ({
 /** The integers from `start` up to, but not including, `end`. */
 export const interval = (start: unknown, end: unknown): object => {
   const [low, high] = [integerOf(start), integerOf(end)]
-  return list([{ ...subset(INT, (number) => within(number, low, high)), rank: ([number]) => [term(INT, number!)] }])
+  return list([{
+    ...subset(INT, (number) => within(number, low, high)),
+    extent: {
+      count: nonNegative(minus(high, low)),
+      index: (number) => minus(number, low),
+      member: (at) => plus(low, at),
+    },
+    rank: ([number]) => [term(INT, number!)],
+  }])
 }
 
 /** The formula "some element of the part satisfies `test`". */
@@ -139,18 +179,32 @@ export const someIn = (
     return element === ABSENT ? FALSE : test(element, variables)
   })
 
+/** The results of `select` for the elements of a part, on all paths. Their variables are out of scope. */
+export const gatherFrom = <A>(
+  part: Part,
+  select: (element: unknown, variables: ReadonlyArray<Formula>) => A,
+): ReadonlyArray<A> => {
+  const results: Array<A> = []
+  someIn(part, (element, variables) => {
+    results.push(select(element, variables))
+    return FALSE
+  })
+  return results
+}
+
 const positionOf = (parts: Parts, number: number, [name]: ReadonlyArray<Formula>): unknown => {
   const [offset, { extent }] = [extentOf(parts.slice(0, number)), parts[number]!]
-  if (offset === undefined || extent === undefined) return opaque({ kind: "position" })
+  if (offset === undefined || extent === undefined) return opaque({ kind: "position", within: parts })
   if (parts.slice(0, number + 1).every((part) => part.extent === 1)) return number
-  // Each earlier part has at least one element.
-  return term(INT, extent === 1 ? offset : plus(offset, extent.index(name!)), number)
+  return term(INT, extent === 1 ? offset : plus(offset, extent.index(name!)), minimalLength(parts.slice(0, number)))
 }
 
 /** Calls a callback as an array method does: with the element, its position and the list. */
-const visitor =
-  (parts: Parts, number: number, callback: Callback) => (element: unknown, variables: ReadonlyArray<Formula>) =>
-    callback(element, positionOf(parts, number, variables), list(parts))
+const visitor = (parts: Parts, number: number, callback: Callback) => {
+  const whole = list(parts)
+  return (element: unknown, variables: ReadonlyArray<Formula>) =>
+    callback(element, positionOf(parts, number, variables), whole)
+}
 
 export const some = (parts: Parts, test: Callback): boolean =>
   branch(or(...parts.map((part, number) => {
@@ -160,23 +214,25 @@ export const some = (parts: Parts, test: Callback): boolean =>
 
 export const isEmpty = (parts: Parts): boolean => !some(parts, () => true)
 
-/** Applies `change` to the elements lazily: each use calls it again, with the variables of that use. */
-const transform = (parts: Parts, callback: Callback, change: (element: unknown, result: unknown) => unknown): Parts =>
+/** `map`, lazily: each use calls the callback again, with the variables of that use. */
+export const map = (parts: Parts, change: Callback): Parts =>
   parts.map((part, number) => {
-    const visit = deferred(visitor(parts, number, callback))
+    const visit = deferred(visitor(parts, number, change))
     const changed: Part = {
       ...part,
+      sample: deferred(() => {
+        const element = sampleOf(part)
+        return element === ABSENT ? ABSENT : change(element, UNTRACKED, UNTRACKED)
+      }),
       pick: (variables) => {
         const element = part.pick(variables)
-        return element === ABSENT ? ABSENT : change(element, visit(element, variables))
+        return element === ABSENT ? ABSENT : visit(element, variables)
       },
     }
     // Run it once now, so that a callback that throws or has side effects is noticed even if the result is never used.
     someIn(changed, () => FALSE)
     return changed
   })
-
-export const map = (parts: Parts, change: Callback): Parts => transform(parts, change, (_, result) => result)
 
 /** The parts of an element of `flatMap`, by a key that identifies each across paths. */
 const innerParts = (element: unknown): ReadonlyMap<string, Part> => {
@@ -193,11 +249,8 @@ const innerParts = (element: unknown): ReadonlyMap<string, Part> => {
 /** `flat`: each resulting part has the variables of an outer part, and then those of an inner one. */
 export const flat = (parts: Parts): Parts =>
   parts.flatMap((outer) => {
-    const seen: Array<readonly [string, Part]> = []
-    someIn(outer, (element) => {
-      seen.push(...innerParts(element))
-      return FALSE
-    })
+    const seen = gatherFrom(outer, (element) => [...innerParts(element)]).flat()
+    for (const [, { vagueness }] of seen) if (vagueness !== undefined) throw vagueness()
     const sources = [outer, ...seen.map(([, part]) => part)].flatMap(({ requireDistinct }) => requireDistinct ?? [])
     const [shapes, { length }] = [new Map(seen), outer.sorts]
     return Array.from(shapes, ([key, { sorts }]): Part => {
@@ -212,21 +265,36 @@ export const flat = (parts: Parts): Parts =>
       return {
         sorts: [...outer.sorts, ...sorts],
         pick: (variables) => (inner(variables)?.pick ?? (() => ABSENT))(variables.slice(length)),
-        rank: (all) => [...rankOf(outer, all.slice(0, length)), ...rankOf(inner(all)!, all.slice(length))],
+        rank: (
+          all,
+        ) => [...rankOf(outer, all.slice(0, length)), ...rankOf(inner(all) ?? unreachable(), all.slice(length))],
         isInterleaved: true,
         isFlattened: true,
+        sample: () => {
+          const element = sampleOf(outer)
+          const all = element === ABSENT ? [] : partsOf(flatten([element]))
+          return all.length === 0 ? ABSENT : sampleOf(oneOf(all))
+        },
         ...sources.length > 0 && { requireDistinct: () => sources.forEach((require) => require()) },
       }
     })
   })
 
+/** `filter`, lazily and with one early run, like `map`. */
 export const filter = (parts: Parts, test: Callback): object =>
-  list(
-    transform(parts, test, (element, isKept) => isTruthy(isKept) ? element : ABSENT)
-      .map((part) => ({ ...part, extent: undefined })),
-  )
+  list(parts.map((part, number): Part => {
+    const visit = deferred(visitor(parts, number, test))
+    const pick: Part["pick"] = (variables) => {
+      const element = part.pick(variables)
+      return element !== ABSENT && isTruthy(visit(element, variables)) ? element : ABSENT
+    }
+    const kept: Part = { ...part, extent: undefined, requirePositions: undefined, pick }
+    someIn(kept, () => FALSE)
+    return kept
+  }))
 
 const requirePositions = (parts: Parts, operation: string): void => {
+  demandPositions(parts)
   if (extentOf(parts) === undefined) {
     refuse(
       `${operation} on a list whose order is unknown`,
@@ -235,8 +303,11 @@ const requirePositions = (parts: Parts, operation: string): void => {
   }
 }
 
+/** The element at a position that is known to exist. */
+export const elementIn = (parts: Parts, index: unknown): unknown => elementAt(parts, index, unreachable)
+
 /** `list[index]`. */
-export const elementAt = (parts: Parts, index: unknown): unknown => {
+export const elementAt = (parts: Parts, index: unknown, otherwise = (): unknown => undefined): unknown => {
   requirePositions(parts, "indexing")
   const position = integerOf(index)
   for (const [number, { extent, pick }] of parts.entries()) {
@@ -244,15 +315,22 @@ export const elementAt = (parts: Parts, index: unknown): unknown => {
     if (extent === 1) {
       if (branch(equal(position, offset))) return pick([])
     } else if (branch(within(position, offset, plus(offset, extent!.count)))) {
-      const inPart = offset.text === "0" ? position : apply("-", position, offset)
+      const inPart = minus(position, offset)
       const name = extent!.member(inPart)
-      noteFact(
-        or(less(inPart, numeral(0)), less(extent!.count, plus(numeral(1), inPart)), equal(extent!.index(name), inPart)),
-      )
-      return pick([name])
+      if (isNameCount(extent!.count)) {
+        noteFact(
+          or(
+            less(inPart, numeral(0)),
+            less(extent!.count, plus(numeral(1), inPart)),
+            equal(extent!.index(name), inPart),
+          ),
+        )
+      }
+      const element = pick([name])
+      return element === ABSENT ? unreachable() : element
     }
   }
-  return undefined
+  return otherwise()
 }
 
 export const indexOf = (parts: Parts, sought: unknown): unknown => {
@@ -261,7 +339,7 @@ export const indexOf = (parts: Parts, sought: unknown): unknown => {
     if (part.extent !== 1 && sortOfNames(part) === undefined) {
       refuse("indexOf on a list that map has changed", "call it on the list of names")
     }
-    const name = termOf(sought)
+    const name = termOf(typeof sought === "number" ? term(INT, integerOf(sought)) : sought)
     if (part.extent === 1 ? isEqual(part.pick([]), sought) : some([part], (element) => isEqual(element, sought))) {
       return positionOf(parts, number, part.extent === 1 ? [] : [name!.formula])
     }
@@ -291,6 +369,15 @@ export const slice = (parts: Parts, ...bounds: ReadonlyArray<unknown>): object =
     typeof one === "number" && typeof other === "number" ? one < other : isLess(one, other)
   for (const bound of [start, end]) if (bound !== Infinity) integerOf(bound)
   if (isBelow(start, 0) || isBelow(end, 0)) fail("it calls slice with a negative position")
+  if (minimalLength(parts) < parts.length) {
+    const length = lengthOf(parts)
+    return list(
+      map(
+        partsOf(interval(start, isBelow(end, length) ? end : length)),
+        (index) => isArbitrary(index) ? index : elementIn(parts, index),
+      ),
+    )
+  }
   return filter(parts, (_, position) => !isBelow(position, start) && isBelow(position, end))
 }
 

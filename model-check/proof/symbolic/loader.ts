@@ -58,7 +58,7 @@ const load: LoadHookSync = (url, context, next) => {
 
 const install = async (): Promise<void> => {
   registerHooks({ resolve, load })
-  const paths = ["src/consensus/quorum-system", "model-check/proof/symbolic/machine"]
+  const paths = ["src/consensus/quorum-system", "src/system/process/process", "model-check/proof/symbolic/machine"]
   replaceLibrary(Object.assign({}, ...await Promise.all(paths.map((path) => import(`${own(path)}${SYMBOLIC}`)))))
 }
 

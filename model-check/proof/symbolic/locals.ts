@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { AnyNode, ForOfStatement } from "acorn"
+import type { AnyNode } from "acorn"
 import { childrenOf, descendantsOf, isFunction, isLoop, unwrapped } from "./syntax.ts"
 
 /** The methods that change an array or a set. */
@@ -92,6 +92,8 @@ interface Binding {
 export class Locals {
   /** The name of the variable, for each change that can be translated. */
   readonly changes = new Map<AnyNode, string>()
+  /** The names of those variables that an inner function uses. */
+  readonly captured = new Set<string>()
   /** The `const` declarations that must become `let`. */
   readonly reassigned = new Set<AnyNode>()
   readonly #parents = new Map<AnyNode, AnyNode>()
@@ -138,10 +140,29 @@ export class Locals {
     const isConstant = statement.type === "VariableDeclaration" && statement.kind === "const"
     const assignments = binding.changes.filter((change) => targetOf(change)!.type === "Identifier")
     const isOwned = assignments.length === 0 && this.#isUnshared(declaration, binding)
-    const changes = isOwned ? binding.changes : isConstant ? [] : assignments
+    const changes = (isOwned ? binding.changes : isConstant ? [] : assignments).filter((change) =>
+      !this.#isOptional(change)
+    )
     if (isOwned && isConstant) this.reassigned.add(statement)
     for (const change of changes) this.changes.set(change, binding.name)
+    const own = this.ancestors(declaration).find(isFunction)
+    if (
+      this.#usesBefore({ ...binding, changes }, Infinity).some((use) => this.ancestors(use).find(isFunction) !== own)
+    ) {
+      this.captured.add(binding.name)
+    }
     this.#accepted.push({ ...binding, changes })
+  }
+
+  /** Whether a node runs only if some value is, or is not, nullish. An arbitrary value would take just one branch. */
+  #isOptional(node: AnyNode): boolean {
+    const path = [node, ...this.ancestors(node)]
+    return path.slice(1, path.findIndex(isFunction)).some((outer, index) =>
+      outer.type === "ChainExpression"
+        ? outer.start < node.start
+        : (outer.type === "AssignmentPattern" || (outer.type === "LogicalExpression" && outer.operator === "??")) &&
+          outer.right === path[index]
+    )
   }
 
   /** The uses of a variable that may run before a position. Shadowing is ignored, which only adds some. */
@@ -187,9 +208,9 @@ export class Locals {
   }
 
   /** The outer variables that a loop changes, and for an accumulator what it accumulates. */
-  variablesOf(loop: ForOfStatement): ReadonlyArray<readonly [name: string, accumulates: string | undefined]> {
+  variablesOf(loop: AnyNode): ReadonlyArray<readonly [name: string, accumulates: string | undefined]> {
     return this.#accepted.flatMap((binding) => {
-      const changes = binding.changes.filter((change) => contains(loop.left, change) || contains(loop.body, change))
+      const changes = binding.changes.filter((change) => contains(loop, change))
       if (changes.length === 0 || contains(loop, binding.scope)) return []
       const own = this.ancestors(loop).find(isFunction)
       const isRead = changes.some((change) => this.#parents.get(change)!.type !== "ExpressionStatement") ||
@@ -201,7 +222,8 @@ export class Locals {
   }
 }
 
-const accumulationOf = (change: AnyNode): string | undefined => {
+/** The kind of accumulator that a change is compatible with. */
+export const accumulationOf = (change: AnyNode): string | undefined => {
   if (methodOf(change) === "push") return "elements"
   const addsOne = change.type === "AssignmentExpression"
     ? change.operator === "+=" && change.right.type === "Literal" && change.right.value === 1

@@ -4,12 +4,16 @@
  *
  * @module
  */
-import { concatenate, filter, flat, isEmpty, lengthOf, list, map, partsOf, some } from "./list.ts"
+import { truth } from "../logic/formula.ts"
+import { INT } from "../logic/vocabulary.ts"
+import { isLess } from "./comparison.ts"
+import { concatenate, filter, flat, gatherFrom, interval, isEmpty, lengthOf, list, map, partsOf, some } from "./list.ts"
 import { operate } from "./operators.ts"
 import { elementAtEnd } from "./order.ts"
-import { assign, deferred, type Local } from "./paths.ts"
+import { assign, attempt, boundVariables, deferred, Failure, type Local } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { isPrimitive, type Part } from "./value.ts"
+import { ABSENT, integerOf, isPrimitive, type Part, term } from "./value.ts"
+import { witness } from "./witness.ts"
 
 /** How an iteration leaves its loop: by `return`, or with no field by `break`. */
 export interface Exit {
@@ -65,12 +69,16 @@ export const loopOver = (
   const plain = (values: ReadonlyArray<unknown>) => values.filter((_, index) => !variables[index]!.accumulates)
   const hasEffect = (from: ReadonlyArray<unknown>, { exit, values }: Iteration): boolean =>
     exit !== undefined || !isSame(plain(from), plain(values))
-  /** The iterations with an effect, on all paths. Their values may mention variables that are out of scope. */
-  const effects = (from: ReadonlyArray<unknown>): ReadonlyArray<Iteration> => {
-    const all: Array<Iteration> = []
-    some(parts, (element) => void all.push(iterate(from, element)))
-    return all.filter((iteration) => hasEffect(from, iteration))
-  }
+  const contentsOf = ({ exit, values }: Iteration) => [...values, !exit, !exit?.returned, ...exit?.returned ?? []]
+  /** The iterations with an effect, on all paths. In their values, `ABSENT` stands for no change. */
+  const effects = (from: ReadonlyArray<unknown>): ReadonlyArray<Iteration> =>
+    parts.flatMap((part) =>
+      gatherFrom(part, (element) => {
+        const iteration = iterate(from, element)
+        const values = iteration.values.map((value, index) => Object.is(value, from[index]) ? ABSENT : value)
+        return hasEffect(from, iteration) ? [{ ...iteration, values }] : []
+      })
+    ).flat()
 
   const possible = effects(start)
   if (variables.some(({ accumulates }) => accumulates)) {
@@ -94,13 +102,25 @@ export const loopOver = (
   const effective = partsOf(filter(parts, (element) => hasEffect(start, iterate(start, element))))
   if (isEmpty(effective)) return undefined
   // If the effect does not depend on the element, no witness is needed, and so the loop may be in a statement.
-  const contentsOf = ({ exit, values }: Iteration) => [...values, !exit, !exit?.returned, ...exit?.returned ?? []]
-  const isUniform = possible.every((iteration) =>
-    isSame(contentsOf(iteration), contentsOf(possible[0]!)) &&
-    contentsOf(iteration).every((value) => isPrimitive(value) || start.includes(value))
-  )
-  const { exit, values } = isUniform ? possible[0]! : iterate(start, elementAtEnd(effective, "first"))
-  if (exit === undefined && effects(values).length > 0) unsupported()
+  const isUniform = possible.map(contentsOf).every((own, _, [first]) => own.every(isPrimitive) && isSame(own, first!))
+  const { exit, values: changed } = isUniform ? possible[0]! : iterate(start, elementAtEnd(effective, "first"))
+  const values = changed.map((value, index) => value === ABSENT ? start[index] : value)
+  // This tries the earlier elements again, so a failure here need not be one of the real loop.
+  const later = exit === undefined ? attempt(() => effects(values)) : []
+  if (later instanceof Failure || later.length > 0) unsupported()
   variables.forEach((variable, index) => assign(variable, values[index]))
   return exit
+}
+
+/** `while (test()) counter++`. If the loop does not end, the handler takes no step, so it may be assumed to. */
+export const countUp = (counter: Local, test: () => boolean): void => {
+  if (boundVariables().length > 0) refuse("a while loop inside a callback on a list", "use find")
+  const iterate = iterationOf(() => test() ? undefined : {}, [counter])
+  const stopsAt = (value: unknown): boolean => iterate([value], undefined).exit !== undefined
+  const start = term(INT, integerOf(counter.get()))
+  const [end] = witness([INT], ([value]) => {
+    const end = term(INT, value!)
+    return truth(!isLess(end, start) && stopsAt(end) && !some(partsOf(interval(start, end)), stopsAt))
+  })
+  assign(counter, term(INT, end!))
 }

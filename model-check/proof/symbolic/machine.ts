@@ -17,9 +17,11 @@ export const machine = ({ durable = {}, messages, peers, replies, unforced = {},
   process: (behaviour: Behaviour<any, any, string, any>) => {
     const { closed, exhausted, initial, inputs = {}, observed = [], receive = {}, restart, start, timers = {} } =
       behaviour
-    const initialOf = (field: string) => [field, initial[field]]
-    const startAgain = start &&
-      ((state: object) => start({ ...state, ...Object.fromEntries(Object.keys(volatile).map(initialOf)) }))
+    const reset = (state: object, field: string): object => {
+      const { [field]: _, ...others } = state as { readonly [field: string]: unknown }
+      return Object.hasOwn(initial, field) ? { ...others, [field]: initial[field] } : others
+    }
+    const startAgain = start && ((state: object) => start(Object.keys(volatile).reduce(reset, state)))
     return {
       durable,
       unforced,

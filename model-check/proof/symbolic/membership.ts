@@ -5,7 +5,7 @@
  */
 import { and, FALSE, type Formula, not, or } from "../logic/formula.ts"
 import type { Sort } from "../logic/vocabulary.ts"
-import { allEqual, someIn } from "./list.ts"
+import { allEqual, gatherFrom, someIn } from "./list.ts"
 import { bind, branch, fail } from "./paths.ts"
 import { type Heaps, holesOf, keyOf, split, type Template } from "./template.ts"
 import { ABSENT, type Part } from "./value.ts"
@@ -18,6 +18,10 @@ export interface Members {
   readonly template: Template
   readonly contains: Contains
 }
+
+const DUPLICATE =
+  "it adds a duplicate to a list that is counted, shortened or read from its end; check with includes " +
+  "first, or use positions: list[list.length - 1]"
 
 export const NOTHING: Contains = () => FALSE
 
@@ -45,19 +49,15 @@ export const membersOf = (part: Part, isCounted: boolean, heaps?: Heaps): Readon
     const { holes, template } = split(element, heaps)
     return [{ template, contains: (tuple) => allEqual(holes, tuple) }]
   }
-  const templates = new Map<string, Template>()
-  /** The templates, each with the holes that have the variables on some path. */
-  const placements = new Set<string>()
-  someIn(part, (element, variables) => {
+  const found = gatherFrom(part, (element, variables) => {
     const { holes, template } = split(element, heaps)
-    const positions = variables.map((variable) => holes.findIndex(({ text }) => text === variable.text))
-    if (positions.includes(-1)) placements.add("lossy")
-    placements.add(`${keyOf(template)} ${positions.join()}`)
-    templates.set(keyOf(template), template)
-    return FALSE
+    return { template, positions: variables.map((variable) => holes.findIndex(({ text }) => text === variable.text)) }
   })
+  const templates = new Map(found.map(({ template }) => [keyOf(template), template]))
+  const placements = new Set(found.map(({ positions, template }) => `${keyOf(template)} ${positions.join()}`))
   // An element determines its variables only if all paths put them into the same holes.
-  if (isCounted && placements.size > templates.size && branch(hasCollision(part, heaps))) {
+  const mayCollide = placements.size > templates.size || found.some(({ positions }) => positions.includes(-1))
+  if (isCounted && mayCollide && branch(hasCollision(part, heaps))) {
     fail("it maps two elements of a list to the same value, which is then counted or sent twice")
   }
   return Array.from(templates, ([key, template]) => ({
@@ -84,7 +84,7 @@ export const membersOfAll = (
   const all = new Map<string, Members>()
   for (const { contains, template } of parts.flatMap((part) => membersOf(part, isCounted, heaps))) {
     const earlier = all.get(keyOf(template))?.contains ?? NOTHING
-    if (isCounted) requireDisjoint(holesOf(template), earlier, contains, "a list that is counted gets a duplicate")
+    if (isCounted) requireDisjoint(holesOf(template), earlier, contains, DUPLICATE)
     all.set(keyOf(template), { template, contains: (tuple) => or(earlier(tuple), contains(tuple)) })
   }
   return all

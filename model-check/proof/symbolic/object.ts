@@ -7,11 +7,14 @@ import { FALSE, truth } from "../logic/formula.ts"
 import { INT } from "../logic/vocabulary.ts"
 import { isEqual } from "./comparison.ts"
 import { map, partsOf, shuffled, some, someIn } from "./list.ts"
+import { currentTracking, untrackedRefusal } from "./nondeterminism.ts"
 import { fail } from "./paths.ts"
 import { refuse } from "./refusal.ts"
 import {
   ABSENT,
+  guessFor,
   integerOf,
+  isArbitrary,
   isInteger,
   isPlainObject,
   isPrimitive,
@@ -51,6 +54,8 @@ export const copyField = (target: object, source: object, key: string | symbol):
   const descriptor = Object.getOwnPropertyDescriptor(source, key)
   if (descriptor?.enumerable !== true) return
   const isLazy = descriptor.get !== undefined && origins.has(descriptor.get)
+  // Assigning is much faster, and means the same for a new key.
+  if (!isLazy && !(key in target)) return void Reflect.set(target, key, Reflect.get(source, key))
   const copy = isLazy ? descriptor : { value: Reflect.get(source, key), writable: true }
   Object.defineProperty(target, key, { ...copy, enumerable: true, configurable: true })
 }
@@ -85,6 +90,8 @@ export const dictionary = (parts: ReadonlyArray<Part>): object => {
 
 const layersOf = (record: object): ReadonlyArray<Part> => {
   const symbolic = symbolicOf(record)
+  // A field with an arbitrary value may be absent.
+  if (symbolic === undefined && currentTracking() && Object.values(record).some(isArbitrary)) throw untrackedRefusal()
   return symbolic?.kind === "dictionary"
     ? symbolic.parts
     : Object.keys(record).map((key) => ({ sorts: [], pick: () => [normalKey(key), Reflect.get(record, key)] }))
@@ -96,6 +103,7 @@ export const objectLiteral = (sources: ReadonlyArray<unknown>): object => {
   let object = {}
   for (const [index, source] of sources.entries()) {
     const symbolic = symbolicOf(source)
+    if (symbolic?.kind === "arbitrary") return source as object
     if (symbolic?.kind === "dictionary") {
       layers = [...layers ?? [], ...layersOf(object), ...symbolic.parts]
       object = {}
@@ -110,7 +118,11 @@ export const objectLiteral = (sources: ReadonlyArray<unknown>): object => {
 
 /** `{ [key]: value }`. */
 export const singleton = (key: any, value: unknown): object =>
-  symbolicOf(key) === undefined ? { [key]: value } : dictionary(partsOf([[normalKey(key), value]]))
+  isArbitrary(key)
+    ? key
+    : symbolicOf(key) === undefined
+    ? { [key]: value }
+    : dictionary(partsOf([[normalKey(key), value]]))
 
 /** `Object.fromEntries` of a list. */
 export const fromEntries = (given: ReadonlyArray<Part>): object => {
@@ -129,7 +141,10 @@ export const fromEntries = (given: ReadonlyArray<Part>): object => {
         truth(variable !== undefined && (more.length > 0 || termOf(keyOf(entry))?.formula.text !== variable.text)),
     )
     if (isOther.text !== FALSE.text) {
-      refuse("Object.fromEntries with computed keys", "map over the keys: keys.map((key) => [key, …])")
+      refuse(
+        "Object.fromEntries with computed keys",
+        "map over the distinct keys: [...new Set(keys)].map((key) => [key, …])",
+      )
     }
     const earlier = dictionary(parts.slice(0, index).filter(({ isInterleaved }) => isInterleaved))
     if (part.isInterleaved && some([part], (entry) => hasKey(earlier, keyOf(entry)))) {
@@ -160,8 +175,12 @@ export const lookUp = (container: object, given: unknown): unknown => {
 }
 
 /** `Object.hasOwn(record, key)`. */
-export const hasKey = (record: object, key: any): boolean =>
-  (symbolicOf(record) ?? symbolicOf(key)) === undefined ? Object.hasOwn(record, key) : lookUp(record, key) !== ABSENT
+export const hasKey = (record: any, key: any): boolean => {
+  if (isArbitrary(record) || isArbitrary(key)) return guessFor(record, key)!
+  if ((symbolicOf(record) ?? symbolicOf(key) ?? currentTracking()) === undefined) return Object.hasOwn(record, key)
+  const value = lookUp(record, key)
+  return guessFor(value) ?? value !== ABSENT
+}
 
 /** `record[key]`. */
 export const propertyOf = (record: object, key: unknown): unknown => {
@@ -188,6 +207,7 @@ export const entriesOf = (record: object): ReadonlyArray<Part> =>
 
 /** A copy of an object without some keys. */
 export const without = (source: object, keys: ReadonlyArray<any>): object => {
+  if ([source, ...keys].some(isArbitrary)) return [source, ...keys].find(isArbitrary)
   if ([source, ...keys].some((value) => symbolicOf(value) !== undefined)) {
     const isRemoved = (key: unknown): boolean => keys.some((other) => isEqual(key, normalKey(other)))
     return dictionary(layersOf(source).map((part) => excluding(part, isRemoved)))

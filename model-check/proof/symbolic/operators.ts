@@ -12,8 +12,10 @@ import { hasKey, isRecord } from "./object.ts"
 import { isSymbolic } from "./paths.ts"
 import { refuse } from "./refusal.ts"
 import {
+  guessFor,
   integer,
   integerOf,
+  isArbitrary,
   isInteger,
   isPrimitive,
   operandOf,
@@ -56,6 +58,7 @@ const compare = (one: unknown, relation: Relation, other: unknown): boolean => {
   if (second?.kind === "quotient" && !second.isRoundedUp) return compareWithQuotient(one, relation, second)
   if (first?.kind === "quotient" && !first.isRoundedUp) return compareWithQuotient(other, MIRRORED[relation], first)
   if (first?.kind === "count" || second?.kind === "count") {
+    if (one === other) return relation === "==="
     const [left, right] = [one, other].map((value) => symbolicOf(value) === undefined ? value : 0)
     if ([left, right].some((value) => value === Infinity || value === -Infinity)) {
       return NATIVE[relation]!(left, right) as boolean
@@ -80,6 +83,9 @@ const compareWithQuotient = (one: unknown, relation: Relation, { dividend, divis
 export const operate = (operator: string, left: unknown, right: unknown): unknown => {
   const [one, other] = [resolved(left), resolved(right)]
   if (!isSymbolic() || (isPrimitive(one) && isPrimitive(other))) return NATIVE[operator]!(one, other)
+  if (isArbitrary(one) || isArbitrary(other)) {
+    return /^(?:[<>]=?|[=!]==?|in|instanceof)$/.test(operator) ? guessFor(one, other) : [one, other].find(isArbitrary)
+  }
   const isNullish = [one, other].some((value) => value === null || value === undefined)
   const equals = (): boolean => isNullish ? isEqual(one, other) : compare(one, "===", other)
   if (operator === "===" || (operator === "==" && isNullish)) return equals()

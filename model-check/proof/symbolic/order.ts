@@ -7,6 +7,7 @@
 import { apply, FALSE, type Formula, not, or, truth } from "../logic/formula.ts"
 import { product } from "../logic/structure.ts"
 import { INT } from "../logic/vocabulary.ts"
+import { isSameData } from "./comparison.ts"
 import { allEqual, type Callback, isEmpty, map, partsOf, rankOf, shuffled, some, someIn } from "./list.ts"
 import { operate } from "./operators.ts"
 import { branch, deferred, fail, quantify, unreachable } from "./paths.ts"
@@ -49,14 +50,16 @@ const locate = (parts: Parts, end: End): readonly [Part, Variables] | undefined 
   if (isEmpty(parts)) return undefined
   const hasRival = (part: Part, own: Variables, outcome: false | undefined): Formula =>
     or(...parts.map((other) =>
-      someIn(other, (_, variables) => {
+      someIn(other, (element, variables) => {
         if (other === part && branch(allEqual(own, variables))) return FALSE
         const [one, rival] = [rankOf(part, own), rankOf(other, variables)]
-        return truth((end === "first" ? isLower(one, rival) : isLower(rival, one)) === outcome)
+        if ((end === "first" ? isLower(one, rival) : isLower(rival, one)) !== outcome) return FALSE
+        // The order of equal elements does not matter.
+        return truth(outcome === false || isSameData(elementOf([part, own]), element) !== true)
       })
     ))
   if (branch(or(...parts.map((part) => someIn(part, (_, own) => hasRival(part, own, undefined)))))) {
-    fail(`it takes the ${end} of several elements whose order a proof does not know`)
+    fail(`it takes the ${end} of several elements whose order a proof does not know; sort them first`)
   }
   return choose(parts, (part, own) => not(hasRival(part, own, false)))
 }
@@ -76,6 +79,7 @@ export const drop = (parts: Parts, end: End, count: number): Parts => {
     part !== found ? part : {
       ...part,
       extent: undefined,
+      requirePositions: undefined,
       pick: (variables) => branch(allEqual(own!, variables)) ? ABSENT : part.pick(variables),
     }
   )
@@ -106,7 +110,7 @@ export const sorted = (parts: Parts, compare?: Callback): Parts => {
     : sortKeyOf(parts, deferred(compare))
   return shuffled(parts).map((part, index) => ({
     ...part,
-    rank: (variables) => [keyOf(part.pick(variables)), ...rankOf(parts[index]!, variables)],
+    rank: (variables) => [keyOf(elementOf([part, variables])), ...rankOf(parts[index]!, variables)],
   }))
 }
 
@@ -122,6 +126,6 @@ export const extreme = (operator: "<" | ">", numbers: unknown): unknown => {
   const parts = map(partsOf(numbers), (number) => term(INT, integerOf(number)))
   if (isEmpty(parts)) return native()
   return elementOf(
-    choose(parts, (part, own) => truth(!some(parts, (other) => operate(operator, other, part.pick(own))))),
+    choose(parts, (part, own) => truth(!some(parts, (other) => operate(operator, other, elementOf([part, own]))))),
   )
 }

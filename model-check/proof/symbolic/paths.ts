@@ -6,6 +6,7 @@
  */
 import {
   and,
+  canonical,
   cases,
   exists,
   FALSE,
@@ -20,8 +21,9 @@ import type { Sort } from "../logic/vocabulary.ts"
 import { type Place, placeIn, refuse } from "./refusal.ts"
 
 /** Limits that end recursion on symbolic values, and explosions of paths. */
-const MOST_DECISIONS = 100
-const MOST_PATHS = 20_000
+const MAX_DECISIONS = 100
+const MAX_PATHS = 20_000
+const MAX_NESTED_PATHS = 200_000
 const MAX_ITERATIONS = 10_000
 
 interface Decision {
@@ -29,9 +31,12 @@ interface Decision {
   readonly answer: boolean
 }
 
+/** The values of some conditions, by their canonical texts. */
+export type Knowledge = ReadonlyMap<string, boolean>
+
 interface Run {
   /** The answers so far by condition, including those of the enclosing runs. */
-  readonly known: Map<string, boolean>
+  known: Knowledge
   /** The decisions to repeat. All later ones are answered `true`. */
   readonly script: ReadonlyArray<Decision>
   readonly decisions: Array<Decision>
@@ -49,6 +54,8 @@ export interface Local {
 }
 
 let run: Run | undefined
+/** The paths of the outermost exploration so far, with those under its quantifiers. */
+let nestedPaths = 0
 /** The bound variables in scope. Naming them by their depth makes a repeated run produce the same texts. */
 let bound: ReadonlyArray<Variable> = []
 let facts: Map<string, Formula> | undefined
@@ -56,10 +63,20 @@ let facts: Map<string, Formula> | undefined
 /** Whether code is being run symbolically. Otherwise rewritten code behaves as it was written. */
 export const isSymbolic = (): boolean => run !== undefined
 
+/** The innermost run. It may forget answers: asked again, it gives the same ones. */
+export const currentRun = (): Pick<Run, "known"> | undefined => run
+
+const keys = new WeakMap<Formula, string>()
+
+const keyOf = (condition: Formula): string => {
+  if (!["exists", "and", "or"].includes(condition.operator)) return condition.text
+  return keys.get(condition) ?? keys.set(condition, canonical(condition.text)).get(condition)!
+}
+
 /** The value of a condition on this path, if it is known. */
 export const decided = (condition: Formula): boolean | undefined => {
   if (condition.text === TRUE.text || condition.text === FALSE.text) return condition.text === TRUE.text
-  return run?.known.get(condition.text)
+  return run?.known.get(keyOf(condition))
 }
 
 /** Forks the run on a condition. */
@@ -68,17 +85,23 @@ export const branch = (condition: Formula): boolean => {
   const known = decided(condition)
   if (known !== undefined) return known
   if (run === undefined) return refuse("a symbolic value outside of a proof")
-  if (run.decisions.length >= MOST_DECISIONS) {
+  const { answer } = run.decisions.find((earlier) => keyOf(earlier.condition) === keyOf(condition)) ??
+    decide(run, condition)
+  run.known = new Map(run.known).set(keyOf(condition), answer)
+  return answer
+}
+
+const decide = (run: Run, condition: Formula): Decision => {
+  if (run.decisions.length >= MAX_DECISIONS) {
     return refuse(
-      `a path with more than ${MOST_DECISIONS} decisions`,
+      `a path with more than ${MAX_DECISIONS} decisions`,
       "replace a loop or a recursion of unknown depth by for…of, some, every, filter or map",
     )
   }
   const { answer, condition: expected } = run.script[run.decisions.length] ?? { condition, answer: true }
   if (expected.text !== condition.text) return refuse("code that behaves differently when it is run again")
   run.decisions.push({ condition, answer })
-  run.known.set(condition.text, answer)
-  return answer
+  return { condition, answer }
 }
 
 /** Counts an iteration of a `while` or `for` loop. In a state that is not reachable, even correct code may not end. */
@@ -90,12 +113,15 @@ export const countIteration = (): void => {
 export const explore = <A>(body: () => A, join: (condition: Formula, yes: A, no: A) => A): A => {
   const outer = run
   let paths = 0
+  if (outer === undefined) nestedPaths = 0
   const from = (script: ReadonlyArray<Decision>): A => {
-    if (++paths > MOST_PATHS) refuse(`code with more than ${MOST_PATHS} paths`)
+    if (++paths > MAX_PATHS || ++nestedPaths > MAX_NESTED_PATHS) {
+      refuse("code with this many paths", "compute values outside of the callbacks that use them")
+    }
     const decisions: Array<Decision> = []
     let result: A
     run = {
-      known: new Map(outer?.known),
+      known: outer?.known ?? new Map(),
       script,
       decisions,
       iterations: 0,
@@ -167,10 +193,12 @@ export const bind = (sorts: ReadonlyArray<Sort>, body: Predicate): Formula =>
   withVariables(sorts, (variables) => exists(variables, body(termsOf(variables))))
 
 /** Adds a condition to this path. It must be true whenever the real code takes the path. */
-export const assume = (condition: Formula): void => void run?.assumptions.push(condition)
+export const assume = (condition: Formula): void => {
+  if (condition.text !== TRUE.text) run?.assumptions.push(condition)
+}
 
 /** The conjunction of the assumptions of this run. */
-export const assumed = (): Formula => and(...run!.assumptions)
+export const assumed = (): Formula => run!.assumptions.length === 0 ? TRUE : and(...run!.assumptions)
 
 /**
  * A predicate as one formula in new variables: its paths are merged instead of forking the caller. If it fails for some

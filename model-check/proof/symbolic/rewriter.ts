@@ -14,12 +14,16 @@ import {
   type ObjectExpression,
   parse,
   type VariableDeclarator,
+  type WhileStatement,
 } from "acorn"
-import { isFresh, Locals, methodOf, MUTATORS, namesIn, targetOf } from "./locals.ts"
+import { accumulationOf, isFresh, Locals, methodOf, MUTATORS, namesIn, targetOf } from "./locals.ts"
 import { childrenOf, descendantsOf, isFunction, isLoop, unwrapped } from "./syntax.ts"
 
 /** Marks the source text of every rewritten function. */
 export const FUNCTION_MARK = "/*touchstone:symbolic*/"
+
+/** Marks the source text of every function that assigns to a variable of a closure. */
+export const ASSIGNMENT_MARK = "/*touchstone:assigns*/"
 
 const RUNTIME = "$touchstone"
 
@@ -219,7 +223,7 @@ class Rewriter {
 
   #node(node: AnyNode, isLabelled = false): void {
     if (this.#changed(node) || this.#jumped(node)) return
-    if (node.type === "ForOfStatement" && !isLabelled && this.#looped(node)) return
+    if ((node.type === "ForOfStatement" || node.type === "WhileStatement") && !isLabelled && this.#looped(node)) return
     if (node.type === "VariableDeclarator" && this.#destructured(node)) return
     if (this.#locals.reassigned.has(node)) {
       this.#skipTo(node.start + "const".length)
@@ -258,6 +262,7 @@ class Rewriter {
   #changed(node: AnyNode): boolean {
     const name = this.#locals.changes.get(node)
     if (name === undefined) return false
+    if (this.#locals.captured.has(name)) this.#write(` ${ASSIGNMENT_MARK}`)
     const [local, target] = [accessor(name), targetOf(node)!]
     if (target.type === "MemberExpression" && isExoticChain(target)) return false
     const key = target.type !== "MemberExpression"
@@ -290,28 +295,36 @@ class Rewriter {
     return this.#loops.has(outer) ? ["return { returned: [(", ")] };"] : ["return (", ");"]
   }
 
-  /** Writes `for…of` with its body as a function, and returns whether that is possible. */
-  #looped(node: ForOfStatement): boolean {
-    const { body, left, right } = node
-    if (left.type !== "VariableDeclaration" || !isMovable(node)) return false
+  /** Writes a loop with its body as a function, and returns whether that is possible. */
+  #looped(node: ForOfStatement | WhileStatement): boolean {
     const outer = this.#locals.ancestors(node).find((outer) => isFunction(outer) || outer.type === "StaticBlock")
-    if (outer === undefined || !isFunction(outer)) return false
+    if (outer === undefined || !isFunction(outer) || !isMovable(node)) return false
+    if ("left" in node && node.left.type !== "VariableDeclaration") return false
     const variables = this.#locals.variablesOf(node).map((variable) => accessor(...variable))
-    const { id } = left.declarations[0]!
-    this.#write(`{ const ${RUNTIME}Exit = ${RUNTIME}.loop((`)
-    this.#operand(right)
+    this.#write(`{ const ${RUNTIME}Exit = ${RUNTIME}.${"left" in node ? "loop(" : "repeat(() => "}(`)
+    this.#operand("left" in node ? node.right : node.test)
     this.#write(`), [${variables.join()}], (`)
+    if ("left" in node) this.#loopPattern(childrenOf(childrenOf(node.left)[0]!)[0]!)
+    this.#write(") => {")
+    this.#loops.add(node)
+    this.#operand(node.body)
+    const [only, ...others] = node.body.type === "BlockStatement" ? node.body.body : [node.body]
+    const isCounting = only?.type === "ExpressionStatement" && accumulationOf(only.expression) === "count" &&
+      others.length === 0 && variables.length === 1 && descendantsOf(node).filter(targetOf).length === 1
+    this.#write(
+      `}, ${isCounting}); if (${RUNTIME}Exit?.returned) ${this.#returning(node).join(`${RUNTIME}Exit.returned[0]`)} }`,
+    )
+    return true
+  }
+
+  #loopPattern(id: AnyNode): void {
     // The pattern precedes the list in the source, and its line breaks are already written.
     const [resume, written] = [this.#cursor, this.#output.length]
     this.#cursor = id.start
     this.#node(id)
     const pattern = this.#output.splice(written).join("")
-    this.#write(`${pattern.includes("//") ? pattern : pattern.replaceAll("\n", " ")}) => {`)
+    this.#write(pattern.includes("//") ? pattern : pattern.replaceAll("\n", " "))
     this.#cursor = resume
-    this.#loops.add(node)
-    this.#operand(body)
-    this.#write(`}); if (${RUNTIME}Exit?.returned) ${this.#returning(node).join(`${RUNTIME}Exit.returned[0]`)} }`)
-    return true
   }
 
   /** Writes a statement that leaves the body of such a loop, and returns whether the node is one. */

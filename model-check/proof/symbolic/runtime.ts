@@ -4,19 +4,32 @@
  *
  * @module
  */
+import { truth } from "../logic/formula.ts"
 import { INT } from "../logic/vocabulary.ts"
-import { argumentList, call, guarded, spread, unspread } from "./calls.ts"
+import { approximateLoop, exactOr, joined, samplesOf } from "./approximation.ts"
+import { argumentList, call, callMethod, spread, unspread } from "./calls.ts"
 import { isTruthy } from "./comparison.ts"
 import { effectFunction, effectMethod } from "./effect.ts"
-import { callOnList, indexed, mutated, rewriteOf, setOf } from "./list-methods.ts"
+import { indexed, mutated, rewriteOf, setOf, withElement } from "./list-methods.ts"
 import { type Callback, concatenate, includes, isList, partsOf } from "./list.ts"
 import { COPY_FIRST, CREATORS } from "./locals.ts"
-import { type Body, type Exit, loopOver, type LoopVariable } from "./loop.ts"
+import { type Body, countUp, type Exit, loopOver, type LoopVariable } from "./loop.ts"
+import { currentTracking } from "./nondeterminism.ts"
 import { isRecord, objectLiteral, propertyOf, singleton, without } from "./object.ts"
 import { operate } from "./operators.ts"
-import { assign, countIteration, fail, isSymbolic, type Local } from "./paths.ts"
+import { assign, countIteration, decided, fail, isSymbolic, type Local, quantify } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { describe, isPrimitive, orArbitrary, resolved, symbolicOf } from "./value.ts"
+import {
+  arbitrary,
+  describe,
+  isArbitrary,
+  isPrimitive,
+  orArbitrary,
+  requireKnown,
+  resolved,
+  symbolicOf,
+  UNTRACKED,
+} from "./value.ts"
 
 type Args = ReadonlyArray<unknown>
 
@@ -27,7 +40,10 @@ const isNullish = (value: unknown): value is null | undefined => value === null 
 
 const memberOf = (object: any, key: any): unknown => {
   if ((symbolicOf(object) ?? symbolicOf(key)) === undefined) return object[key]
-  if (isList(object) && key !== "length") return indexed(partsOf(object), key)
+  if (isArbitrary(object) || (isArbitrary(key) && currentTracking())) {
+    return isArbitrary(object) ? object : UNTRACKED
+  }
+  if (isList(object) && key !== "length") return exactOr(() => indexed(partsOf(object), key), arbitrary)
   return isRecord(object) ? propertyOf(object, key) : object[key]
 }
 
@@ -39,8 +55,8 @@ const owned = ({ get }: Local): any =>
 
 const boundMethod = (self: any, key: any): unknown => {
   const symbolic = symbolicOf(self)
-  if (symbolic?.kind === "list" && typeof key === "string") {
-    return (...args: Args) => callOnList(symbolic.parts, key, guarded(key, args))
+  if ((symbolic?.kind === "list" || symbolic?.kind === "arbitrary") && typeof key === "string") {
+    return (...args: Args) => callMethod(self, key, args)
   }
   if (symbolic?.kind === "set") {
     if (key !== "has") refuse(`${key} on this Set`, rewriteOf(key) ?? "spread it into an array")
@@ -50,7 +66,9 @@ const boundMethod = (self: any, key: any): unknown => {
   if (isNullish(method)) return method
   return (...args: Args) => {
     const result = call(effectFunction(method) ?? method, args, self)
-    if (CREATORS.has(key) && !isPrimitive(result) && isUserDefined(self)) shared.add(result as object)
+    if (CREATORS.has(key) && !isPrimitive(result) && !isArbitrary(result) && isUserDefined(self)) {
+      shared.add(result as object)
+    }
     return result
   }
 }
@@ -62,6 +80,7 @@ const mutator = (variable: Local, method: string) => (...args: Args): unknown =>
   const collection = isSymbolic() ? owned(variable) : variable.get()
   const invoke = (name: string): unknown => (boundMethod(collection, name) as Callback)(...args)
   if (!isSymbolic()) return invoke(method)
+  if (isArbitrary(collection) && method !== "sort") return collection
   if (isRecord(collection)) return refuse(`the method ${method} of a local object`, "rename it")
   if (method === "sort") return assign(variable, invoke("toSorted"))
   const [changed, result] = mutated(collection, method, argumentList(args))
@@ -79,7 +98,7 @@ const store = (place: Target, value: unknown): unknown => {
 }
 
 const recordIn = (variable: Local): object =>
-  isRecord(owned(variable)) ? variable.get() : refuse("changing an element of an array", "use map or filter")
+  isRecord(owned(variable)) ? variable.get() : refuse("this change of a collection", "use map or filter")
 
 export const runtime = {
   /** Wraps an expression without starting a line with a parenthesis. */
@@ -91,12 +110,15 @@ export const runtime = {
     return result
   },
   isNullish: (value: unknown): boolean => isNullish(held = value),
-  operate,
+  operate: (operator: string, one: unknown, other: unknown): unknown =>
+    exactOr(() => operate(operator, one, other), (refusal) => operate(operator, arbitrary(refusal), other)),
   negate: (value: any): unknown => symbolicOf(value) === undefined ? -value : operate("-", 0, value),
   typeOf: (operand: unknown): string => {
     const value = resolved(operand)
     const symbolic = symbolicOf(value)
-    if (symbolic === undefined || "parts" in symbolic) return typeof value
+    if (symbolic === undefined || "parts" in symbolic || symbolic.kind === "command" || symbolic.kind === "groups") {
+      return typeof value
+    }
     if (symbolic.kind === "arbitrary") throw symbolic.refusal()
     return symbolic.kind === "digits" || (symbolic.kind === "term" && symbolic.sort !== INT) ? "string" : "number"
   },
@@ -113,12 +135,36 @@ export const runtime = {
   },
   loop: (given: any, variables: ReadonlyArray<LoopVariable>, body: Body): Exit | undefined => {
     const elements = isSymbolic() ? concatenate([given]) : given
-    if (symbolicOf(elements) !== undefined) return loopOver(partsOf(elements), body, variables)
+    if (symbolicOf(elements) !== undefined) {
+      const [parts, start] = [partsOf(elements), variables.map(({ get }) => get())]
+      return exactOr(() => {
+        if (currentTracking()) start.forEach(requireKnown)
+        return loopOver(parts, body, variables)
+      }, () => {
+        variables.forEach((variable, index) => assign(variable, start[index]))
+        return approximateLoop(joined(samplesOf(parts)), body, variables)
+      })
+    }
     for (const element of elements) {
       const exit = body(element)
       if (exit !== undefined) return exit
     }
     return undefined
+  },
+  /** A `while` loop. `isCounting` if its body only increments its one variable. */
+  repeat: (test: () => unknown, variables: ReadonlyArray<Local>, body: Body, isCounting: boolean): Exit | undefined => {
+    const holds = (): boolean => runtime.repeats(test())
+    const iteration = (): Exit | undefined => holds() ? body(undefined) : {}
+    for (;;) {
+      if (currentTracking() && variables.some(({ get }) => isArbitrary(get()))) {
+        return approximateLoop([undefined], iteration, variables)
+      }
+      if (isCounting && isSymbolic() && decided(quantify([], () => truth(holds()))) === undefined) {
+        return void countUp(variables[0]!, holds)
+      }
+      const exit = iteration()
+      if (exit !== undefined) return exit
+    }
   },
   /** The test of any other loop. */
   repeats: (value: unknown): boolean => {
@@ -144,6 +190,7 @@ export const runtime = {
     get: () => memberOf(variable.get(), key),
     set: (value) => {
       if (!isSymbolic()) variable.get()[key] = value
+      else if (isList(variable.get())) assign(variable, withElement(partsOf(owned(variable)), key, value))
       else if (key === "__proto__") refuse("an assignment to __proto__", "use a spread")
       else assign(variable, objectLiteral([{}, recordIn(variable), {}, singleton(key, value)]))
     },

@@ -7,7 +7,7 @@
 import type { Formula } from "../logic/formula.ts"
 import { INT, type Sort } from "../logic/vocabulary.ts"
 import { refuse } from "./refusal.ts"
-import { describe, integerOf, isPlainObject, resolved, symbolicOf, term } from "./value.ts"
+import { describe, integerOf, isPlainObject, resolved, symbolicOf, term, UNTRACKED } from "./value.ts"
 
 /** The arrays or the records that occur in one place. Each is represented by an integer, its address. */
 export interface Heap {
@@ -30,6 +30,9 @@ export type Template =
   | { readonly kind: "constant"; readonly value: string | boolean | null | undefined }
   | Hole
   | { readonly kind: "struct"; readonly fields: ReadonlyArray<readonly [string, Template]> }
+
+/** The constant that stands for an untracked field, in templates and in decoded states. */
+export const HIDDEN = "(untracked)"
 
 /** A text that identifies a template. */
 export const keyOf = (template: Template): string => {
@@ -66,6 +69,7 @@ export const split = (
   const of = (part: unknown, path: string): Template => {
     const value = resolved(part)
     const symbolic = symbolicOf(value)
+    if (symbolic?.kind === "arbitrary") throw symbolic.refusal()
     if (symbolic?.kind === "term") return hole(symbolic.sort, symbolic.formula)
     if (typeof value === "number" || symbolic?.kind === "count") return hole(INT, integerOf(value))
     if (value === null || value === undefined || typeof value === "string" || typeof value === "boolean") {
@@ -88,15 +92,20 @@ export const split = (
 }
 
 /** The value of a template whose holes are filled by `fillHole`. */
-export const fill = (whole: Template, fillHole: (hole: Hole, index: number) => unknown): unknown => {
+export const fill = (
+  whole: Template,
+  fillHole: (hole: Hole, index: number) => unknown,
+  hidden: unknown = HIDDEN,
+): unknown => {
   let holes = 0
   const of = (template: Template): unknown => {
     if (template.kind === "struct") return Object.fromEntries(template.fields.map(([name, field]) => [name, of(field)]))
-    return template.kind === "hole" ? fillHole(template, holes++) : template.value
+    if (template.kind === "hole") return fillHole(template, holes++)
+    return template.value === HIDDEN ? hidden : template.value
   }
   return of(whole)
 }
 
 /** The symbolic value of a template with these terms in its holes. */
 export const instanceOf = (template: Template, terms: ReadonlyArray<Formula>): unknown =>
-  fill(template, ({ heap, sort }, index) => heap?.at(terms[index]!) ?? term(sort, terms[index]!))
+  fill(template, ({ heap, sort }, index) => heap?.at(terms[index]!) ?? term(sort, terms[index]!), UNTRACKED)

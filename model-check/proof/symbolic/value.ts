@@ -7,6 +7,7 @@
  */
 import { apply, type Formula, numeral } from "../logic/formula.ts"
 import { INT, type NameSort, type Sort } from "../logic/vocabulary.ts"
+import { guess, untrackedRefusal } from "./nondeterminism.ts"
 import { fail } from "./paths.ts"
 import { Refusal, refuse } from "./refusal.ts"
 
@@ -22,13 +23,22 @@ export interface Term {
 /** What `Part.pick` returns for variables that select no element. */
 export const ABSENT = Symbol("absent")
 
+/** The positions of a part with one variable: their number, the position of a value of the variable, and the inverse. */
+export type Extent = Pick<NameSort, "count" | "index" | "member">
+
 /** A stretch of a list: one element for each value of some variables, or none. Their order and number are unknown. */
 export interface Part {
   readonly sorts: ReadonlyArray<Sort>
   /** The element that these variables select, or `ABSENT`. It may fork the run. */
   readonly pick: (variables: ReadonlyArray<Formula>) => unknown
-  /** Set if positions are known: the part has exactly one element, or one for each name of a sort, in order. */
-  readonly extent?: 1 | NameSort | undefined
+  /** Set if positions are known: the part has exactly one element, or one for each position of an extent. */
+  readonly extent?: 1 | Extent | undefined
+  /** Set on a stored list. After a call, the next round of the translation represents the list with its positions. */
+  readonly requirePositions?: (() => void) | undefined
+  /** Any one of some values that together cover the elements, or `ABSENT`. By default an arbitrary value. */
+  readonly sample?: () => unknown
+  /** Set if only samples are known: the reason. */
+  readonly vagueness?: () => Refusal
   /** Set if its elements may be interleaved with those of neighbouring parts. */
   readonly isInterleaved?: boolean
   /**
@@ -81,6 +91,17 @@ export interface Arbitrary {
   readonly refusal: () => Refusal
 }
 
+/** Any command that a proof with a focus does not track. Its fields are arbitrary. */
+export interface UntrackedCommand {
+  readonly kind: "command"
+}
+
+/** The result of `Map.groupBy`, with its entries if all keys are constants. */
+export interface Groups {
+  readonly kind: "groups"
+  readonly entries: ReadonlyArray<unknown> | undefined
+}
+
 /** A quotient with a positive divisor, possibly after `Math.ceil`. */
 export interface Quotient {
   readonly kind: "quotient"
@@ -99,6 +120,7 @@ export interface Dictionary {
 /** The position of an element in a list whose order is unknown. */
 export interface Position {
   readonly kind: "position"
+  readonly within: ReadonlyArray<Part>
 }
 
 /** An integer or `unbounded`. The run forks where it is used, since a definition, which passes it on, must not fork. */
@@ -118,11 +140,15 @@ export type Symbolic =
   | SymbolicSet
   | Digits
   | Arbitrary
+  | UntrackedCommand
+  | Groups
 
 const DESCRIPTIONS: { readonly [kind in Exclude<Symbolic["kind"], "term" | "arbitrary">]: string } = {
   budget: "an unknown budget",
   list: "a list of unknown length",
   set: "a Set",
+  groups: "a Map",
+  command: "an untracked command",
   digits: "an integer key as a string",
   count: "the length of a list",
   quotient: "a quotient",
@@ -137,9 +163,17 @@ const ARITHMETIC_ADVICE: { readonly [kind in Symbolic["kind"]]?: string } = {
   digits: "convert it with Number first",
 }
 
+/** Asks for the positions of the stored lists among some parts. Until the next round they remain unknown. */
+export const demandPositions = (parts: ReadonlyArray<Part>): void => {
+  if (parts.every(({ extent, requirePositions }) => extent ?? requirePositions)) {
+    for (const { requirePositions } of parts) requirePositions?.()
+  }
+}
+
 /** A noun phrase for a refusal. An arbitrary value throws the refusal that explains its origin instead. */
 export const describe = (value: Symbolic): string => {
   if (value.kind === "arbitrary") throw value.refusal()
+  if (value.kind === "position") demandPositions(value.within)
   return value.kind === "term" ? `an unknown ${value.sort === INT ? "number" : "name"}` : DESCRIPTIONS[value.kind]
 }
 
@@ -208,9 +242,27 @@ export const termOf = (value: unknown): Term | undefined => {
 export const isInteger = (value: unknown): boolean => Number.isSafeInteger(value) || termOf(value)?.sort === INT
 
 /** The result of a pure operation that has no translation. It is an error only if the proof needs its value. */
-export const arbitrary = (refusal: () => Refusal): object => opaque({ kind: "arbitrary", refusal })
+export const arbitrary = (refusal: () => Refusal): object => {
+  const made: object = opaque({ kind: "arbitrary", refusal }, () => made)
+  return made
+}
+
+/** The value of everything outside the focus of a proof. */
+export const UNTRACKED = arbitrary(untrackedRefusal)
+
+/** The outcome of a test of some values, if one is arbitrary. */
+export const guessFor = (...values: ReadonlyArray<unknown>): boolean | undefined => {
+  const found = values.map(symbolicOf).find((symbolic) => symbolic?.kind === "arbitrary")
+  return found && guess(found.refusal)
+}
 
 export const isArbitrary = (value: unknown): boolean => symbolicOf(value)?.kind === "arbitrary"
+
+/** Throws the refusal of an arbitrary value. */
+export const requireKnown = (value: unknown): void => {
+  const symbolic = symbolicOf(value)
+  if (symbolic?.kind === "arbitrary") throw symbolic.refusal()
+}
 
 /** The result of `body`, or an arbitrary value if it has no translation. It must have no side effects. */
 export const orArbitrary = (body: () => unknown): unknown => {
@@ -256,15 +308,19 @@ export const operandOf = (value: unknown): Formula => {
   )
 }
 
+/** Throws the refusal for a length that has no term. */
+export const unknownLength = (): never =>
+  refuse(
+    "this use of a list's length",
+    "compare it with a constant up to 4, with the number n of all names, with n - 1 or with a majority of them",
+  )
+
 /** The term of an integer, for the solver. */
 export const integerOf = (value: unknown): Formula =>
-  symbolicOf(value)?.kind !== "count" ?
-    operandOf(value) :
-    mapLengths(operandOf(value), ({ exact }) =>
-      exact() ?? refuse(
-        "this use of a list's length",
-        "compare it with a constant up to 4, with the number n of all names, with n - 1 or with a majority of them",
-      ))
+  symbolicOf(value)?.kind !== "count" ? operandOf(value) : mapLengths(operandOf(value), ({ exact, parts }) => {
+    demandPositions(parts)
+    return exact() ?? unknownLength()
+  })
 
 export const isPrimitive = (value: unknown): boolean =>
   value === null || (typeof value !== "object" && typeof value !== "function")

@@ -4,7 +4,16 @@
  *
  * @module
  */
-import { apply, binders, type Formula, occurrences, substitute, termsOf, type Variable } from "../logic/formula.ts"
+import {
+  apply,
+  binders,
+  canonical,
+  type Formula,
+  occurrences,
+  substitute,
+  termsOf,
+  type Variable,
+} from "../logic/formula.ts"
 import { type Sort, Vocabulary } from "../logic/vocabulary.ts"
 import { assume, boundVariables, merge } from "./paths.ts"
 import { refuse } from "./refusal.ts"
@@ -29,15 +38,6 @@ export const requireHandler = (): void => {
     "selecting an element of a list outside of a handler",
     "use some or every: list.every((x) => !matches(x) || …)",
   )
-}
-
-/** Renames the bound variables in the order of their occurrence, so that the text is the same at any depth. */
-const canonical = (text: string): string => {
-  const numbers = new Map<string, number>()
-  return text.replaceAll(/(?<=[ (])x\d+(?=[ )])/g, (name) => {
-    if (!numbers.has(name)) numbers.set(name, numbers.size)
-    return `x${numbers.get(name)}`
-  })
 }
 
 /** Values that satisfy `test`. For soundness some must exist on this path, and it must not matter which are taken. */

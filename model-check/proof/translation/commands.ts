@@ -6,16 +6,19 @@
 import type { Command } from "../../../src/system/process/process.ts"
 import { and, not, or } from "../logic/formula.ts"
 import { isNameSort } from "../logic/vocabulary.ts"
+import { samplesOf, UNTRACKED_COMMAND } from "../symbolic/approximation.ts"
 import { partsOf } from "../symbolic/list.ts"
 import { type Contains, membersOf, NOTHING, requireDisjoint } from "../symbolic/membership.ts"
+import { currentTracking } from "../symbolic/nondeterminism.ts"
 import { fail } from "../symbolic/paths.ts"
 import { refuse } from "../symbolic/refusal.ts"
 import { holesOf } from "../symbolic/template.ts"
-import { ABSENT, isPlainObject, type Part, termOf } from "../symbolic/value.ts"
+import { ABSENT, isPlainObject, type Part, requireKnown, termOf } from "../symbolic/value.ts"
+import { trackedPart } from "./focus.ts"
 import type { Cell } from "./layout.ts"
 import { cellAt } from "./local-state.ts"
 import { findRole, type Role } from "./role.ts"
-import type { StateSpace } from "./state-space.ts"
+import { StateSpace } from "./state-space.ts"
 
 const TAGS: ReadonlySet<unknown> = new Set(["Send", "SetTimer", "CancelTimer", "SendReply"])
 
@@ -24,7 +27,8 @@ const selecting = (part: Part, select: (command: Command) => unknown): Part => (
   ...part,
   pick: (variables) => {
     const command = part.pick(variables)
-    if (command === ABSENT) return ABSENT
+    if (command === ABSENT || currentTracking()?.isUntrackedCommand(command)) return ABSENT
+    requireKnown(command)
     return isPlainObject(command) && TAGS.has(command["_tag"])
       ? select(command as object as Command)
       : fail("it returns something that is not a command")
@@ -79,6 +83,9 @@ export class Effects {
     /** The timers that commands of unknown relative order have changed, and how. */
     const interleaved = new Map<Cell, string>()
     for (const part of partsOf(commands)) {
+      if (part.vagueness && currentTracking() && samplesOf([part]).every((sample) => sample === UNTRACKED_COMMAND)) {
+        continue
+      }
       this.#send(part, isInFlight)
       const changed = part.isInterleaved === true ? interleaved : new Map<Cell, string>()
       for (const tag of ["SetTimer", "CancelTimer"] as const) {
@@ -100,11 +107,12 @@ export class Effects {
     const envelopes = selecting(part, (command) => {
       if (command._tag !== "Send") return ABSENT
       const { message, to } = command
+      for (const value of [message, to]) requireKnown(value)
       if (findRole(this.#space.roles, to) === undefined) fail("it sends to a process that does not exist")
       if (!isPlainObject(message) || typeof message._tag !== "string") {
         refuse("a message that is not a plain object with a _tag", "use Schema.TaggedUnion")
       }
-      return { message, to }
+      return { message: trackedPart(this.#space.focus, message), to }
     })
     // Counting marks the list that the commands come from, so it is only asked for where there are messages.
     const heaps = this.#space.heapsAt("sent")

@@ -5,7 +5,7 @@
  * @module
  */
 import type { Envelope } from "../../../src/system/environment/network.ts"
-import type { AnyProcess, Event, Reaction } from "../../../src/system/process/process.ts"
+import { type AnyProcess, type Event, fieldsOf, type Reaction } from "../../../src/system/process/process.ts"
 import type { ProofSystem } from "../../../src/system/proof/language.ts"
 import { lostWrites } from "../../../src/system/proof/model.ts"
 import { requireClock } from "../../../src/system/proof/view.ts"
@@ -25,18 +25,22 @@ import {
 import { type Environment, product } from "../logic/structure.ts"
 import { INT, isNameSort, type Sort } from "../logic/vocabulary.ts"
 import type { Occurrence } from "../result.ts"
+import { joined } from "../symbolic/approximation.ts"
 import { call, trust } from "../symbolic/calls.ts"
+import { isTruthy } from "../symbolic/comparison.ts"
 import { atReaction } from "../symbolic/library.ts"
 import { callOnList } from "../symbolic/list-methods.ts"
 import { allEqual, partsOf } from "../symbolic/list.ts"
 import { type Contains, NOTHING } from "../symbolic/membership.ts"
+import { alternatives, withTracking } from "../symbolic/nondeterminism.ts"
 import { copyField, lazyObject, lookUp } from "../symbolic/object.ts"
 import { branch, fail } from "../symbolic/paths.ts"
 import { Refusals, refuse } from "../symbolic/refusal.ts"
-import { fill, holesOf, instanceOf, split } from "../symbolic/template.ts"
-import { ABSENT, isPlainObject, symbolicOf, term, termOf } from "../symbolic/value.ts"
+import { fill, HIDDEN, holesOf, instanceOf, split } from "../symbolic/template.ts"
+import { ABSENT, isPlainObject, requireKnown, symbolicOf, term, termOf, UNTRACKED } from "../symbolic/value.ts"
 import { withWitnesses } from "../symbolic/witness.ts"
 import { Effects } from "./commands.ts"
+import { trackingOf, untrackedMessages } from "./focus.ts"
 import { type Cell, fieldPath } from "./layout.ts"
 import { cellAt, read, tupleOf, Writes } from "./local-state.ts"
 import { findRole, type Role, SELF } from "./role.ts"
@@ -83,10 +87,17 @@ const handlerIn = (table: object, name: unknown, what: string): unknown => {
 }
 
 const checkedReaction = (reaction: unknown, event: Event | undefined): Reaction<unknown> => {
+  requireKnown(reaction)
   const allowed = event === undefined ? ["Next"] : ["Next", "Ignored", ...event._tag === "Message" ? ["Deferred"] : []]
   return isPlainObject(reaction) && allowed.includes(reaction["_tag"] as string)
     ? reaction as object as Reaction<unknown>
     : fail("it returns no valid reaction")
+}
+
+/** The initial state is defined by cases, which must not overlap. */
+const onlyResult = (start: () => unknown): unknown => {
+  const [first, ...others] = joined(alternatives(start))
+  return others.length === 0 ? first : refuse("a start that depends on untracked values", "add them to the focus")
 }
 
 export class Handlers {
@@ -105,7 +116,7 @@ export class Handlers {
     return this.#space.roles.map((role) =>
       this.#transition(role, `${role.name} starts`, { occurrence: () => ({ event: RESTART }) }, (process) => ({
         before: undefined,
-        reaction: process.start,
+        reaction: onlyResult(() => process.start),
         prepare: (effects) => {
           for (const { cell } of this.#space.timersOf(role)) effects.clear(cell)
           for (const { cell, sender } of this.#space.routes.values()) if (sender === role) effects.clear(cell)
@@ -114,16 +125,20 @@ export class Handlers {
     )
   }
 
-  /** All other transitions. The loops over timers and routes include those that they discover. */
+  /** All other transitions, unless something is discovered. The loops over timers and routes include the new ones. */
   steps(): ReadonlyArray<Transition> {
+    const { version } = this.#space
     const transitions = this.#space.roles.flatMap((role) => [
       ...this.#inputs(role),
+      ...this.#untrackedTimeouts(role),
       ...this.#system.recovery === false ? [] : this.#restarts(role),
       ...this.#system.clock === true ? [this.#tick(role)] : [],
     ])
     for (const route of this.#space.routes.values()) transitions.push(this.#delivery(route))
     for (const timer of this.#space.timers.values()) transitions.push(this.#timeout(timer))
-    return transitions
+    // After a discovery the round is repeated anyway, and the remaining handlers are slow and rarely discover anything.
+    if (this.#space.version !== version) return []
+    return [...transitions, ...this.#space.roles.flatMap((role) => this.#untrackedDeliveries(role))]
   }
 
   #transition(
@@ -135,6 +150,7 @@ export class Handlers {
     this.#space.refresh()
     const { state } = this.#space.layoutOf(role)
     const parameters = [...role.sort === undefined ? [] : [{ name: SELF.text, sort: role.sort.name }], ...variables]
+    const { focus } = this.#system
     let refused = 0
     // A refusal ends only its own path, so that one run reports as many as possible.
     const run = (): Outcome => {
@@ -150,7 +166,12 @@ export class Handlers {
     }
     const explored = this.#refusals.collect(
       handler,
-      () => withWitnesses(this.#space.vocabulary, parameters, () => pathsOf(run)),
+      () =>
+        withWitnesses(
+          this.#space.vocabulary,
+          parameters,
+          () => withTracking(focus && trackingOf(focus), () => pathsOf(run)),
+        ),
     )
     return {
       handler,
@@ -210,7 +231,7 @@ export class Handlers {
   #requireWrittenOnce(role: Role, process: AnyProcess, before: object, after: object): void {
     if (this.#system.recovery === false) return
     for (const [field, { ast }] of Object.entries(role.unforced)) {
-      if (ast._tag !== "Boolean") {
+      if (ast._tag !== "Boolean" || ast.context?.isOptional === true) {
         refuse(`the unforced field ${field}, which is not a boolean,`, "make it durable or volatile")
       }
       const initial = process.start.state[field]
@@ -227,6 +248,7 @@ export class Handlers {
     }
     const isDue = trust((name: unknown): boolean => {
       if (more.hasTimers === false) return false
+      if (this.#system.focus !== undefined) return isTruthy(UNTRACKED)
       const { holes, template } = split(name)
       const { cell, due } = this.#space.timer(role, template)
       return branch(cellAt(cell, role, ...holes)) && branch(cellAt(due, role, ...holes))
@@ -265,12 +287,52 @@ export class Handlers {
     })
   }
 
+  /** With a focus, any timer may fire at any time. */
+  #untrackedTimeouts(role: Role): ReadonlyArray<Transition> {
+    return role.handles.timers.map((timer) => {
+      const event = { _tag: "Timer", timer } as const
+      return this.#transition(
+        role,
+        handlerNames.timer(role.name, timer),
+        { occurrence: () => ({ event }) },
+        (process, before) => (
+          { before, event, reaction: call(process.timers[timer], [before, this.#context(role)]) }
+        ),
+      )
+    })
+  }
+
+  /** With a focus, any untracked message of the Schema may arrive at any time. */
+  #untrackedDeliveries(role: Role): ReadonlyArray<Transition> {
+    const { focus } = this.#system
+    return role.handles.tags.filter((tag) => !focus!.messages.includes(tag)).flatMap((tag) =>
+      untrackedMessages(focus!, role.messages.ast, tag).map((template) => {
+        const variables = variablesFor(holesOf(template))
+        const eventOf = (message: unknown) => ({ _tag: "Message", message } as Event)
+        const trigger: Trigger = {
+          variables,
+          occurrence: (values, load) => ({
+            event: eventOf(load(template, variables.map(({ name }) => values[name]!))),
+            from: HIDDEN,
+          }),
+        }
+        return this.#transition(role, handlerNames.message(role.name, tag), trigger, (process, before) => {
+          const [message, context] = [
+            instanceOf(template, termsOf(variables)),
+            this.#context(role, { from: UNTRACKED }),
+          ]
+          return { before, event: eventOf(message), reaction: call(process.receive[tag], [before, message, context]) }
+        })
+      })
+    )
+  }
+
   #restarts(role: Role): ReadonlyArray<Transition> {
     return lostWrites(Object.keys(role.unforced)).map((lost) => {
       const trigger: Trigger = { occurrence: () => ({ event: RESTART, ...(lost.length > 0 && { lost }) }) }
       return this.#transition(role, `${role.name} restarts`, trigger, (process, state) => {
         const before = {}
-        for (const field of Object.keys(state)) {
+        for (const field of Object.keys(fieldsOf(role))) {
           const isReset = Object.hasOwn(role.volatile, field) || lost.includes(field)
           copyField(before, isReset ? process.start.state : state, field)
         }

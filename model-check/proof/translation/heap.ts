@@ -7,18 +7,31 @@
  *
  * @module
  */
-import { and, apply, FALSE, type Formula, not, or } from "../logic/formula.ts"
+import {
+  and,
+  apply,
+  equal,
+  FALSE,
+  type Formula,
+  nonNegative,
+  not,
+  numeral,
+  or,
+  TRUE,
+  within,
+} from "../logic/formula.ts"
 import { BOOL, INT, type Sort } from "../logic/vocabulary.ts"
-import { allEqual, list, map, partsOf, shuffled, someIn } from "../symbolic/list.ts"
+import { allEqual, extentOf, list, map, partsOf, shuffled, someIn } from "../symbolic/list.ts"
 import { membersOfAll } from "../symbolic/membership.ts"
 import { dictionary, entriesOf } from "../symbolic/object.ts"
 import { bind, branch } from "../symbolic/paths.ts"
+import { refuse } from "../symbolic/refusal.ts"
 import { type Heap, type Heaps, holesOf, instanceOf, keyOf, split, type Template } from "../symbolic/template.ts"
-import { ABSENT, type Part } from "../symbolic/value.ts"
+import { ABSENT, demandPositions, type Part, term } from "../symbolic/value.ts"
 import { witness } from "../symbolic/witness.ts"
 import type { Cell } from "./layout.ts"
 
-/** The entries of one template. An array is a set: its elements are keys, and have no values. */
+/** The entries of one template. A set is an array without order: its elements are keys, and have no values. */
 export interface Column {
   /** The template of `{ key, value }`. */
   readonly template: Template
@@ -35,27 +48,34 @@ export interface HeapEntry {
   readonly value: unknown
 }
 
+/** A sequence is an array with its positions as keys. Its last column has every element that no other has. */
+export type CollectionKind = "set" | "record" | "sequence"
+
 /** The parts of the state space that a heap uses. */
 export interface HeapContext {
   readonly cell: (path: string, parameters: ReadonlyArray<Sort>, result: Sort) => Cell
   readonly heaps: Heaps
   readonly noteStored: (template: Template) => void
   readonly noteCounted: () => void
+  readonly noteIndexed: () => void
 }
 
 /** The arrays or the records of one place. */
 export class CollectionHeap implements Heap {
   readonly name: string
-  readonly isRecord: boolean
+  readonly kind: CollectionKind
+  /** The length of a sequence, if it is not negative. */
+  readonly length: Cell | undefined
   /** Grouped by the template of the key. Within a group, the first column that has a key gives its value. */
   columns: ReadonlyArray<ReadonlyArray<Column>> = []
   #isCounted = false
   readonly #context: HeapContext
   readonly #addresses = new WeakMap<object, Formula>()
 
-  constructor(name: string, isRecord: boolean, context: HeapContext) {
+  constructor(name: string, kind: CollectionKind, context: HeapContext) {
     this.name = name
-    this.isRecord = isRecord
+    this.kind = kind
+    this.length = kind === "sequence" ? context.cell(`${name}.length`, [INT], INT) : undefined
     this.#context = context
   }
 
@@ -76,25 +96,57 @@ export class CollectionHeap implements Heap {
       sorts: holesOf(group[0]!.key),
       pick: (holes) => {
         const read = ({ name }: Cell): Formula => apply(name, address, ...holes)
-        const column = group.find(({ has }) => branch(read(has)))
+        const column = group.find((column) => this.#isDefault(column) || branch(read(column.has)))
         if (column === undefined) return ABSENT
         const { key, value } = instanceOf(column.template, [...holes, ...column.values.map(read)]) as HeapEntry
-        return this.isRecord ? [key, value] : key
+        return { record: [key, value], set: key, sequence: value }[this.kind]
       },
-      ...!this.isRecord && { requireDistinct: this.#context.noteCounted },
+      ...this.kind === "set" && { requireDistinct: this.#context.noteCounted },
     }))
-    const collection = this.isRecord ? dictionary(parts) : list(shuffled(parts))
+    const collection = this.#collection(address, parts)
     this.#addresses.set(collection, address)
     return collection
+  }
+
+  #isDefault(column: Column): boolean {
+    return this.kind === "sequence" && column === this.columns[0]!.at(-1)
+  }
+
+  #collection(address: Formula, parts: ReadonlyArray<Part>): object {
+    if (this.kind === "record") return dictionary(parts)
+    if (this.length === undefined) {
+      return list(shuffled(parts).map((part) => ({ ...part, requirePositions: this.#context.noteIndexed })))
+    }
+    const count = nonNegative(apply(this.length.name, address))
+    return list(parts.map(({ pick, sorts }) => ({
+      sorts,
+      pick: ([index]) => branch(within(index!, numeral(0), count)) ? pick([index!]) : ABSENT,
+      extent: { count, index: (index) => index, member: (index) => index },
+      rank: ([index]) => [term(INT, index!)],
+    })))
+  }
+
+  #entries(collection: unknown): ReadonlyArray<Part> {
+    if (this.kind === "record") {
+      return map(entriesOf(collection as object), (entry: any) => ({ key: entry[0], value: entry[1] }))
+    }
+    const parts = partsOf(collection)
+    if (this.kind === "set") return map(parts, (key) => ({ key, value: null }))
+    demandPositions(parts)
+    if (extentOf(parts) === undefined) {
+      refuse(
+        "storing a filtered or sorted list whose positions or exact length are used",
+        "only append to it, map it or slice it",
+      )
+    }
+    return map(parts, (value, key) => ({ key, value }))
   }
 
   addressOf(collection: unknown): Formula {
     const known = this.#addresses.get(collection as object)
     if (known !== undefined) return known
     const { heaps, noteStored } = this.#context
-    const entries = this.isRecord
-      ? map(entriesOf(collection as object), (entry: any) => ({ key: entry[0], value: entry[1] }))
-      : map(partsOf(collection), (key) => ({ key, value: null }))
+    const entries = this.#entries(collection)
     for (const { template } of membersOfAll(entries, this.#isCounted, heaps).values()) noteStored(template)
     const someEntry = (column: Column, test: (holes: ReadonlyArray<Formula>) => Formula): Formula =>
       or(...entries.map((part) =>
@@ -108,14 +160,20 @@ export class CollectionHeap implements Heap {
       const sorts = holesOf(column.key)
       const lacks = someEntry(column, (holes) => {
         const read = ({ name }: Cell): Formula => apply(name, address, ...holes.slice(0, sorts.length))
-        return not(and(read(has), allEqual(values.map(read), holes.slice(sorts.length))))
+        return not(
+          and(this.#isDefault(column) ? TRUE : read(has), allEqual(values.map(read), holes.slice(sorts.length))),
+        )
       })
-      const exceeds = bind(
+      const exceeds = this.#isDefault(column) ? FALSE : bind(
         sorts,
         (key) => and(apply(has.name, address, ...key), not(someEntry(column, (holes) => allEqual(key, holes)))),
       )
       return or(lacks, exceeds)
     }
-    return witness([INT], ([address]) => not(or(...this.columns.flat().map((column) => differs(address!, column)))))[0]!
+    return witness([INT], ([address]) =>
+      and(
+        this.length === undefined ? TRUE : equal(apply(this.length.name, address!), extentOf(entries)!),
+        ...this.columns.flat().map((column) => not(differs(address!, column))),
+      ))[0]!
   }
 }

@@ -8,9 +8,12 @@
  * @module
  */
 import type { SchemaAST } from "effect"
+import type { ProofFocus } from "../../../src/system/proof/language.ts"
+import { product } from "../logic/structure.ts"
 import { BOOL, INT, type Signature, type Sort } from "../logic/vocabulary.ts"
 import { refuse } from "../symbolic/refusal.ts"
 import { type Heap, holesOf, keyOf, type Template } from "../symbolic/template.ts"
+import { alternativesOf, isTracked } from "./focus.ts"
 
 /** A state symbol. Its parameters are the process that owns it, if its role has several, and then its own. */
 export interface Cell extends Signature {
@@ -30,7 +33,8 @@ export type Layout =
   | { readonly kind: "constant"; readonly value: unknown }
   | { readonly kind: "boolean"; readonly cell: Cell }
   | { readonly kind: "scalar"; readonly cell: Cell }
-  | { readonly kind: "record"; readonly cell: Cell; readonly heap: Heap }
+  | { readonly kind: "record" | "sequence"; readonly cell: Cell; readonly heap: Heap }
+  | { readonly kind: "untracked" }
   | { readonly kind: "struct"; readonly path: string; readonly fields: ReadonlyArray<readonly [string, Layout]> }
   | { readonly kind: "list"; readonly path: string; readonly members: ReadonlyArray<Relation> }
   | Union
@@ -49,7 +53,10 @@ export interface Union {
 /** What a layout is built from. */
 export interface LayoutContext {
   readonly cell: (path: string, parameters: ReadonlyArray<Sort>, result: Sort) => Cell
-  readonly records: (path: string) => Heap
+  readonly heap: (path: string, kind: "record" | "sequence") => Heap
+  /** Whether the positions of a list are used. */
+  readonly isIndexed: (path: string) => boolean
+  readonly focus: ProofFocus | undefined
   /** The templates that were stored in a string or a list so far. */
   readonly stored: (path: string) => ReadonlyArray<Template>
 }
@@ -67,9 +74,6 @@ const isInhabited = (layout: Layout): boolean => {
 }
 
 const isString = ({ _tag }: SchemaAST.AST): boolean => _tag === "String" || _tag === "TemplateLiteral"
-
-const alternativesOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> =>
-  ast._tag === "Union" ? ast.types.flatMap(alternativesOf) : [ast]
 
 const unionOf = (ast: SchemaAST.AST, path: string, context: LayoutContext): Union => {
   const alternatives = alternativesOf(ast)
@@ -99,15 +103,31 @@ export const structOf = (
   fields: ReadonlyArray<readonly [string, SchemaAST.AST]>,
   path: string,
   context: LayoutContext,
-): Layout => ({
-  kind: "struct",
-  path,
-  fields: fields.map(([name, ast]) => {
-    const own = fieldPath(path, name)
-    if (ast.context?.isOptional === true) refuse(`the optional field ${showPath(own)}`, "use Schema.NullOr")
-    return [name, layoutOf(ast, own, context)]
-  }),
-})
+): Layout => {
+  const choices = fields.map(([name, ast]): ReadonlyArray<ReadonlyArray<readonly [string, Layout]>> => {
+    if (!isTracked(context.focus, name)) return [[[name, { kind: "untracked" }]]]
+    const present = [[name, layoutOf(ast, fieldPath(path, name), context)] as const]
+    return ast.context?.isOptional === true ? [[], present] : [present]
+  })
+  // Optional fields make a union of structs, which share the cells of their fields.
+  const structs = product(choices).map((row): Layout => ({ kind: "struct", path, fields: row.flat() }))
+  if (structs.length === 1) return structs[0]!
+  const variants = structs.filter(isInhabited)
+  const flags = variants.slice(0, -1).map((struct) => context.cell(`${path}.with${structs.indexOf(struct)}?`, [], BOOL))
+  return {
+    kind: "union",
+    path,
+    variants,
+    flags,
+    empty: structs.filter((struct) => !isInhabited(struct)),
+    takesStrings: false,
+  }
+}
+
+/** Whether an object has the fields of a struct, and no others. Untracked ones may be absent. */
+export const hasFields = (fields: ReadonlyArray<readonly [string, Layout]>, object: object): boolean =>
+  Object.keys(object).every((key) => fields.some(([name]) => name === key)) &&
+  fields.every(([name, { kind }]) => kind === "untracked" || Object.hasOwn(object, name))
 
 /**
  * The layout of a Schema. Its checks are ignored, which only adds states, and the report says that they are not proved.
@@ -133,6 +153,9 @@ export const layoutOf = (ast: SchemaAST.AST, path: string, context: LayoutContex
       return unionOf(ast, path, context)
     case "Arrays": {
       if (ast.elements.length > 0 || ast.rest.length !== 1) return unsupported("a tuple")
+      if (context.isIndexed(path)) {
+        return { kind: "sequence", cell: context.cell(path, [], INT), heap: context.heap(path, "sequence") }
+      }
       const members = context.stored(path).map((template) => ({
         template,
         cell: context.cell(`${path}.${keyOf(template)}`, holesOf(template), BOOL),
@@ -141,7 +164,7 @@ export const layoutOf = (ast: SchemaAST.AST, path: string, context: LayoutContex
     }
     case "Objects":
       if (ast.indexSignatures.length > 0) {
-        return { kind: "record", cell: context.cell(path, [], INT), heap: context.records(path) }
+        return { kind: "record", cell: context.cell(path, [], INT), heap: context.heap(path, "record") }
       }
       return structOf(ast.propertySignatures.map(({ name, type }) => [String(name), type]), path, context)
     default:

@@ -22,8 +22,9 @@ import {
   symbolicOf,
   term,
   termOf,
+  UNTRACKED,
 } from "../symbolic/value.ts"
-import { type Cell, fieldPath, type Layout, type Relation, showPath, type Union } from "./layout.ts"
+import { type Cell, fieldPath, hasFields, type Layout, type Relation, showPath, type Union } from "./layout.ts"
 import { StateSpace } from "./state-space.ts"
 
 /** Whose cells are meant, and in which state. */
@@ -61,7 +62,10 @@ export const read = (space: StateSpace, layout: Layout, at: Location): unknown =
       return branch(cellAt(layout.cell, at))
     case "scalar":
       return term(layout.cell.result, cellAt(layout.cell, at))
+    case "untracked":
+      return UNTRACKED
     case "record":
+    case "sequence":
       return layout.heap.at(cellAt(layout.cell, at))
     case "struct":
       return lazyObject(
@@ -72,6 +76,7 @@ export const read = (space: StateSpace, layout: Layout, at: Location): unknown =
         ...membersAt(members, at),
         isInterleaved: layout.members.length > 1,
         rank: (tuple) => [term(INT, cellAt(space.rank(members.cell), at, ...tuple))],
+        requirePositions: () => space.noteIndexed(layout.path),
         requireDistinct: () => space.noteCounted(layout.path),
       })))
     case "union": {
@@ -93,15 +98,17 @@ const fits = (layout: Layout, value: unknown): boolean => {
       return termOf(value)?.sort === layout.cell.result || (layout.cell.result === INT && typeof value === "number")
     case "record":
       return isRecord(value)
+    case "untracked":
+      return true
+    case "sequence":
     case "list":
       return isList(value)
     case "struct":
-      return isPlainObject(value) && Object.keys(value).length === layout.fields.length &&
-        layout.fields.every(([name, field]) =>
-          Object.hasOwn(value, name) && (field.kind !== "constant" || fits(field, value[name]))
-        )
+      return isPlainObject(value) && hasFields(layout.fields, value) &&
+        layout.fields.every(([name, field]) => field.kind !== "constant" || fits(field, value[name]))
     case "union":
-      return true
+      return (layout.takesStrings && !isPlainObject(value)) ||
+        [...layout.variants, ...layout.empty].some((variant) => fits(variant, value))
   }
 }
 
@@ -130,6 +137,7 @@ export class Writes {
   }
 
   write(layout: Layout, given: unknown, path: string): void {
+    if (layout.kind === "untracked") return
     const value = symbolicOf(given)?.kind === "count" ? term(INT, integerOf(given)) : resolved(given)
     const symbolic = symbolicOf(value)
     if (symbolic !== undefined && !["term", "list", "dictionary"].includes(symbolic.kind)) {
@@ -147,6 +155,7 @@ export class Writes {
       case "scalar":
         return this.set(layout.cell, layout.cell.result === INT ? integerOf(value) : termOf(value)!.formula)
       case "record":
+      case "sequence":
         return this.set(layout.cell, layout.heap.addressOf(value))
       case "struct":
         for (const [name, field] of layout.fields) {

@@ -30,6 +30,9 @@ export type Choice = { readonly value: unknown } | { readonly sort: NameSort }
 
 /** The parts of a process that must not depend on the unknowns. */
 interface Outline {
+  readonly messages: AnyProcess["messages"]
+  /** With a focus, the tags and the timers that it handles. */
+  readonly handles: { readonly tags: ReadonlyArray<string>; readonly timers: ReadonlyArray<string> }
   readonly durable: Fields
   readonly unforced: Fields
   readonly volatile: Fields
@@ -68,7 +71,12 @@ const choicesOf = (domain: unknown, of: string): ReadonlyArray<Choice> => {
 const mapValues = <A, B>(record: { readonly [key: string]: A }, change: (value: A, key: string) => B) =>
   Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value, key)]))
 
-const outlineOf = ({ durable, inputs, unforced, volatile }: AnyProcess): Outline => ({
+const outlineOf = (
+  { durable, inputs, messages, receive, timers, unforced, volatile }: AnyProcess,
+  hasFocus: boolean,
+): Outline => ({
+  messages,
+  handles: { tags: hasFocus ? Object.keys(receive) : [], timers: hasFocus ? Object.keys(timers) : [] },
   durable,
   unforced,
   volatile,
@@ -79,18 +87,21 @@ const outlineOf = ({ durable, inputs, unforced, volatile }: AnyProcess): Outline
   ),
 })
 
-const textOf = ({ durable, inputs, unforced, volatile }: Outline): string =>
+const textOf = ({ durable, handles, inputs, unforced, volatile }: Outline): string =>
   encode([
+    handles,
     [durable, unforced, volatile].map(Object.keys),
     mapValues(inputs, (parameters) =>
       mapValues(parameters, (choices) =>
         choices.map((choice) => "sort" in choice ? choice.sort.name : choice))),
   ])
 
-const roleOf = (part: Part, ghosts: Ghosts): Role => {
+const roleOf = (part: Part, ghosts: Ghosts, hasFocus: boolean): Role => {
   const { extent } = part
   if (extent === undefined) return refuse("a list of processes that is filtered or sorted", "map over any.names")
-  const sort = extent === 1 ? undefined : extent
+  const sort = extent === 1
+    ? undefined
+    : part.sorts.find(isNameSort) ?? refuse("processes for a range", "map over any.names")
   const key = sort === undefined ? [] : [SELF]
   const member = () => part.pick(key) as Named<string, AnyProcess>
   const sample = explore(
@@ -100,7 +111,7 @@ const roleOf = (part: Part, ghosts: Ghosts): Role => {
         const isOwn = sort === undefined ? typeof name === "string" : termOf(name)?.formula.text === SELF.text
         if (!isOwn) refuse("a process whose name is computed", "use a string, or a name from any.names")
         if (process.closed !== undefined) refuse("a process that handles closed connections")
-        return { name, outline: outlineOf(process) }
+        return { name, outline: outlineOf(process, hasFocus) }
       }),
     (_, yes, no) => {
       if (yes instanceof Failure || no instanceof Failure) return yes instanceof Failure ? yes : no
@@ -124,8 +135,8 @@ const roleOf = (part: Part, ghosts: Ghosts): Role => {
   }
 }
 
-export const rolesOf = ({ ghosts = {}, processes }: ProofSystem): ReadonlyArray<Role> => {
-  const roles = partsOf(processes).map((part) => roleOf(part, ghosts))
+export const rolesOf = ({ focus, ghosts = {}, processes }: ProofSystem): ReadonlyArray<Role> => {
+  const roles = partsOf(processes).map((part) => roleOf(part, ghosts, focus !== undefined))
   for (const { name, sort } of roles) {
     const isTaken = (other: Role): boolean =>
       other.name === name || (sort === undefined && other.sort !== undefined && mayBeMember(other.sort, name))

@@ -7,13 +7,14 @@
  * @module
  */
 import { fieldsOf } from "../../../src/system/process/process.ts"
+import type { ProofFocus } from "../../../src/system/proof/language.ts"
 import { BOOL, INT, mayBeMember, type Sort, Vocabulary } from "../logic/vocabulary.ts"
 import { isList } from "../symbolic/list.ts"
 import { isRecord } from "../symbolic/object.ts"
 import { refuse } from "../symbolic/refusal.ts"
 import { type Heap, type Heaps, holesOf, keyOf, leavesOf, type Template } from "../symbolic/template.ts"
 import { isPlainObject } from "../symbolic/value.ts"
-import { CollectionHeap } from "./heap.ts"
+import { CollectionHeap, type CollectionKind } from "./heap.ts"
 import { type Cell, fieldPath, type Layout, type LayoutContext, layoutOf, type Relation, structOf } from "./layout.ts"
 import type { Role } from "./role.ts"
 
@@ -35,7 +36,7 @@ export interface RoleLayout {
 }
 
 /** More templates than this in one place mean that a handler computes ever new strings. */
-const MOST_TEMPLATES = 64
+const MAX_TEMPLATES = 64
 
 export class StateSpace {
   readonly vocabulary: Vocabulary
@@ -45,7 +46,11 @@ export class StateSpace {
   readonly heaps = new Map<string, CollectionHeap>()
   /** For the relations of stored lists whose order is used, the position of each tuple. No formula constrains it. */
   readonly ranks = new Map<Cell, Cell>()
+  readonly focus: ProofFocus | undefined
   version = 0
+  /** The lists whose positions are used. A new one changes templates, so it takes a new state space. */
+  readonly indexed: Set<string>
+  readonly #sequences: ReadonlySet<string>
   readonly #cells = new Map<string, Cell>()
   readonly #stored = new Map<string, Map<string, Template>>()
   readonly #counted = new Set<string>()
@@ -53,7 +58,15 @@ export class StateSpace {
   #knownCounted: ReadonlySet<string> = new Set()
   #layouts = new Map<Role, RoleLayout>()
 
-  constructor(vocabulary: Vocabulary, roles: ReadonlyArray<Role>) {
+  constructor(
+    vocabulary: Vocabulary,
+    roles: ReadonlyArray<Role>,
+    focus: ProofFocus | undefined,
+    sequences: ReadonlySet<string>,
+  ) {
+    this.#sequences = sequences
+    this.indexed = new Set(sequences)
+    this.focus = focus
     this.vocabulary = vocabulary
     this.roles = roles
   }
@@ -75,7 +88,9 @@ export class StateSpace {
     this.#layouts = new Map(this.roles.map((role) => {
       const context: LayoutContext = {
         cell: (path, parameters, result) => this.#cell(role, path, parameters, result),
-        records: (path) => this.#heap(path, true),
+        heap: (path, kind) => this.#heap(path, kind),
+        isIndexed: (path) => this.#sequences.has(path),
+        focus: this.focus,
         stored: (path) => [...this.#stored.get(path)?.values() ?? []],
       }
       const fields = Object.entries(fieldsOf(role)).map(([name, { ast }]) => [name, ast] as const)
@@ -92,14 +107,15 @@ export class StateSpace {
     }
   }
 
-  #heap(path: string, isRecord: boolean): Heap {
-    const name = `${path}${isRecord ? "{}" : "[]"}`
+  #heap(path: string, kind: CollectionKind): Heap {
+    const name = `${path}/${kind}`
     if (!this.heaps.has(name)) {
-      if (this.heaps.size >= MOST_TEMPLATES) refuse("collections of unbounded depth", "keep them in a flat list")
-      const heap = new CollectionHeap(name, isRecord, {
+      if (this.heaps.size >= MAX_TEMPLATES) refuse("collections of unbounded depth", "keep them in a flat list")
+      const heap = new CollectionHeap(name, kind, {
         cell: (path, parameters, result) => this.#cell(undefined, path, parameters, result),
         heaps: this.heapsAt(name),
         noteStored: (template) => this.noteStored(name, template),
+        noteIndexed: () => this.noteIndexed(path),
         noteCounted: () => this.noteCounted(name),
       })
       this.heaps.set(name, heap)
@@ -111,9 +127,9 @@ export class StateSpace {
   /** The heaps for the values of a place. Once a path has had unknown keys, every object there counts as a record. */
   heapsAt(place: string): Heaps {
     return (path, value) => {
-      if (isList(value)) return this.#heap(place + path, false)
-      const isBoxed = isPlainObject(value) ? this.#knownHeaps.has(`${place}${path}{}`) : isRecord(value)
-      return isBoxed ? this.#heap(place + path, true) : undefined
+      if (isList(value)) return this.#heap(place + path, this.#sequences.has(place + path) ? "sequence" : "set")
+      const isBoxed = isPlainObject(value) ? this.#knownHeaps.has(`${place}${path}/record`) : isRecord(value)
+      return isBoxed ? this.#heap(place + path, "record") : undefined
     }
   }
 
@@ -131,7 +147,7 @@ export class StateSpace {
   }
 
   #discovered(template: Template, siblings: number): void {
-    if (siblings >= MOST_TEMPLATES) refuse("a handler that computes ever new strings", "use integers")
+    if (siblings >= MAX_TEMPLATES) refuse("a handler that computes ever new strings", "use integers")
     for (const leaf of leavesOf(template)) {
       const name = leaf.kind === "constant" && typeof leaf.value === "string" ? leaf.value : ""
       if (!this.vocabulary.nameSorts.some((sort) => mayBeMember(sort, name))) continue
@@ -152,6 +168,12 @@ export class StateSpace {
   noteCounted(path: string): void {
     if (!this.#counted.has(path)) this.version++
     this.#counted.add(path)
+  }
+
+  /** Notes that the positions of a list are used. It then becomes a sequence. */
+  noteIndexed(path: string): void {
+    if (!this.indexed.has(path)) this.version++
+    this.indexed.add(path)
   }
 
   isCounted(path: string): boolean {

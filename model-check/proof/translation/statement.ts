@@ -9,12 +9,12 @@ import { declared, rejectEnvelopeFields, requireClock, withDeclaredFields } from
 import { cases, type Formula, truth } from "../logic/formula.ts"
 import { INT } from "../logic/vocabulary.ts"
 import { call, trustAll } from "../symbolic/calls.ts"
-import { isEqual, isTruthy } from "../symbolic/comparison.ts"
+import { isEqual } from "../symbolic/comparison.ts"
 import { list } from "../symbolic/list.ts"
 import { attempt, branch, explore, Failure } from "../symbolic/paths.ts"
 import { Refusal, refuse } from "../symbolic/refusal.ts"
-import { addressesIn, fill, instanceOf, keyOf, split } from "../symbolic/template.ts"
-import { ABSENT, isArbitrary, type Part, symbolicOf, term, termOf } from "../symbolic/value.ts"
+import { addressesIn, fill, HIDDEN, instanceOf, keyOf, split } from "../symbolic/template.ts"
+import { ABSENT, type Part, requireKnown, symbolicOf, term, termOf } from "../symbolic/value.ts"
 import { cellAt, type Location, read } from "./local-state.ts"
 import { findRole, type Role } from "./role.ts"
 import { type Route, StateSpace } from "./state-space.ts"
@@ -40,8 +40,8 @@ const sentOn = ({ cell, sender, template }: Route, isAfter: boolean, ends: Ends)
     const isWanted = (!("from" in ends) || isEqual(ends.from, from)) && (!("to" in ends) || isEqual(ends.to, to))
     return isWanted ? { ...message, from, to } : ABSENT
   },
-  // Messages that differ only in the order of an array are one tuple.
-  ...addressesIn(template) > 0 && {
+  // Messages that differ only in the order of an array, or in an untracked field, are one tuple.
+  ...(addressesIn(template) > 0 || keyOf(template).includes(HIDDEN)) && {
     requireDistinct: () =>
       refuse("counting messages that contain arrays or records", "compare their fields with every"),
   },
@@ -65,6 +65,7 @@ const viewOf = (space: StateSpace, system: ProofSystem, tags: ReadonlyArray<stri
     },
     sent: (tag: string, ends: Ends = {}) => {
       declared("message", tag, tags)
+      if (system.focus?.messages.includes(tag) === false) refuse(`the untracked message ${tag}`, "add it to the focus")
       for (const [end, name] of Object.entries(ends)) {
         declared("end of a message", end, ["from", "to"])
         locate(name)
@@ -74,6 +75,7 @@ const viewOf = (space: StateSpace, system: ProofSystem, tags: ReadonlyArray<stri
     },
     armed: (name: unknown, timer: unknown) => {
       const [role, at] = locate(name)
+      if (system.focus !== undefined) refuse("a timer in a proof with a focus", "remove one of them")
       const { holes, template } = split(timer)
       const found = space.timersOf(role).find((other) => keyOf(other.template) === keyOf(template))
       if (found !== undefined) return branch(cellAt(found.cell, at, ...holes))
@@ -109,7 +111,7 @@ export const goalOf = (
     explore(() => {
       const result = attempt(() => call(holds, [first, second]))
       if (typeof result === "boolean") return truth(result)
-      if (isArbitrary(result)) isTruthy(result)
+      requireKnown(result)
       if (symbolicOf(result) !== undefined || !(result instanceof Failure)) {
         throw new Refusal("a statement must return a boolean")
       }

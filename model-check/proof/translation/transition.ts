@@ -7,6 +7,7 @@
 import { cases, FALSE, type Formula, type Variable } from "../logic/formula.ts"
 import type { Environment, Tuple } from "../logic/structure.ts"
 import type { Occurrence } from "../result.ts"
+import { alternatives } from "../symbolic/nondeterminism.ts"
 import { assumed, attempt, explore, Failure, withFacts } from "../symbolic/paths.ts"
 import type { Template } from "../symbolic/template.ts"
 import type { Cell } from "./layout.ts"
@@ -42,7 +43,7 @@ export interface Transition {
   readonly guard: Formula
   /** True statements about the uninterpreted arithmetic that the paths use. */
   readonly facts: ReadonlyArray<Formula>
-  /** Their conditions are exhaustive and exclude each other. */
+  /** Their conditions are exhaustive. Without a focus they exclude each other. */
   readonly paths: ReadonlyArray<Path>
   /** The step for some values of the parameters. */
   readonly occurrence: (parameters: Environment, load: Load) => Occurrence
@@ -64,9 +65,9 @@ export const pathsOf = (run: () => Outcome): Pick<Transition, "facts" | "paths">
   const [paths, facts] = withFacts(() =>
     explore<ReadonlyMap<string, Path>>(
       () => {
-        const result = attempt(run)
-        const outcome = result instanceof Failure ? { ...NO_EFFECT, failure: result } : result
-        return new Map([[signatureOf(outcome), { ...outcome, when: assumed() }]])
+        const outcomes = alternatives(() => attempt(run))
+          .map((result) => result instanceof Failure ? { ...NO_EFFECT, failure: result } : result)
+        return new Map(outcomes.map((outcome) => [signatureOf(outcome), { ...outcome, when: assumed() }]))
       },
       (condition, yes, no) =>
         new Map([...yes, ...no].map(([signature, path]) => [

@@ -50,8 +50,14 @@ const translateToFixpoint = (define: ProofDefinition, instance: ProofInstance): 
     refuse("a definition whose statements depend on an unknown")
   }
   const tags = [...new Set(instance.system.processes.flatMap(({ process }) => Object.keys(process.receive)))]
-  const space = new StateSpace(vocabulary, rolesOf(system))
+  const roles = rolesOf(system)
+  let sequences: ReadonlySet<string> = new Set()
+  let space = new StateSpace(vocabulary, roles, system.focus, sequences)
   for (;;) {
+    if (space.indexed.size > sequences.size) {
+      sequences = space.indexed
+      space = new StateSpace(vocabulary, roles, system.focus, sequences)
+    }
     // Only the last round counts: in earlier ones, lists and strings lack some of their values.
     const refusals = new Refusals()
     const handlers = new Handlers(space, system, refusals)

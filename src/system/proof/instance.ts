@@ -70,6 +70,25 @@ const checkedStatements = (statements: unknown): ProofInstance["statements"] => 
   return Object.fromEntries(all)
 }
 
+const validateFocus = ({ duplication, focus, processes }: ProofSystem): void => {
+  if (focus === undefined) return
+  const { assuming = [], fields, functions = [], messages } = withKnownKeys("the focus of a proof", focus, [
+    "fields",
+    "messages",
+    "functions",
+    "assuming",
+  ])
+  if (![assuming, fields, functions, messages].every(Array.isArray)) {
+    throw invalid("a focus needs fields and messages, and each of its options must be a list")
+  }
+  if (duplication === false) throw invalid("a proof with a focus covers duplication; remove duplication: false")
+  const unknown = messages.find((tag) => !processes.some(({ process }) => Object.hasOwn(process.receive, tag)))
+  if (unknown !== undefined) throw invalid(`the focus names the message ${unknown}, which no process handles`)
+  if (assuming.some(({ call, that }) => typeof call !== "function" || typeof that !== "string" || that === "")) {
+    throw invalid(`an assumption must be { that: "a sentence", call: aFunction, returns: itsResult }`)
+  }
+}
+
 /**
  * Evaluates a definition with these values.
  *
@@ -161,13 +180,14 @@ export const instantiate = (define: ProofDefinition, given: InstanceValues, defa
     },
     below: (limit) => range(0, limit - 1),
     system: (system) => {
-      const keys = ["processes", "ghosts", "duplication", "recovery", "clock", "unreachable"] as const
+      const keys = ["processes", "ghosts", "duplication", "recovery", "clock", "unreachable", "focus"] as const
       withKnownKeys("the system of a proof", system, keys)
       if (!Array.isArray(system.processes)) throw invalid("the processes of a proof must be a list of named(…)")
       for (const key of ["duplication", "recovery", "clock"] as const) {
         if (typeof (system[key] ?? true) === "boolean") continue
         throw invalid(`${key} must be true or false in a proof, but is ${show(system[key])}`)
       }
+      validateFocus(system)
       systems.push(system)
       return statementConstructors
     },

@@ -60,6 +60,23 @@ export interface Statement {
 }
 
 /**
+ * The parts of a system that the claims depend on. Every other field has an arbitrary value whenever it is read; every
+ * other message, and every timer, may arrive at any time. So the code that computes them may be outside the subset.
+ *
+ * @category Defining proofs
+ */
+export interface ProofFocus {
+  /** The names of the tracked fields of states, of the structs in them, and of messages. */
+  readonly fields: ReadonlyArray<string>
+  /** The tags of the tracked messages. */
+  readonly messages: ReadonlyArray<string>
+  /** Functions that are not executed: they are trusted to have no side effects, and their results are arbitrary. */
+  readonly functions?: ReadonlyArray<Function>
+  /** Functions that are assumed to always return one value. The scope states each assumption in the words of `that`. */
+  readonly assuming?: ReadonlyArray<{ readonly that: string; readonly call: Function; readonly returns: unknown }>
+}
+
+/**
  * The system that a proof is about.
  *
  * @category Defining proofs
@@ -77,6 +94,8 @@ export interface ProofSystem<L extends Processes = Processes, G extends Ghosts =
   readonly clock?: boolean
   /** The handlers that can never run by design, named as the report names them, each with the reason. */
   readonly unreachable?: { readonly [handler: string]: string }
+  /** The parts to track, if not all. It needs `duplication`. */
+  readonly focus?: ProofFocus
 }
 
 /**

@@ -35,7 +35,7 @@ export const summaryOf = (
   { fixed, statements, system, unknowns }: ProofInstance,
   needingMessages?: ReadonlyArray<string>,
 ): ProofSummary => {
-  const { clock = false, duplication = true, processes, recovery = true } = system
+  const { clock = false, duplication = true, focus, processes, recovery = true } = system
   const hasUnforced = processes.some(({ process }) => Object.keys(process.unforced).length > 0)
   const restricted = needingMessages ?? []
   const isRestricted = restricted.length > 0
@@ -56,11 +56,24 @@ export const summaryOf = (
     restricted.length === 1 ? "is" : "are"
   } proved only without ${omission}${hasOthers ? "; any other claim has no such restriction" : ""}. `
   const excepted = isRestricted ? listed(restricted) : "any claim that needs a message to exist"
+  const { assuming = [], functions = [] } = focus ?? {}
+  const approximation = focus === undefined
+    ? ""
+    : `Only the fields ${listed(focus.fields)} and the messages ${
+      listed(focus.messages) || "(none)"
+    } are tracked; all others are arbitrary. ` +
+      assuming.map(({ that }) => `It is assumed, and not proved, that ${that}. `).join("")
+  const purity = functions.length === 0
+    ? ""
+    : ` Also that these have no side effects: ${listed(functions.map(({ name }) => name))}.`
   return {
     statements: Object.entries(statements).map(([name, { description, kind }]) => ({ name, kind, description })),
-    scope: `Safety${parameters && ` for ${parameters},`} under ${faults}. ${isRestricted ? restriction : ""}` +
+    scope:
+      `Safety${parameters && ` for ${parameters},`} under ${faults}. ${
+        isRestricted ? restriction : ""
+      }${approximation}` +
       "While a process is down, claims see the state and the timers with which it crashed.",
-    trusted: "The translation of the handlers into formulas, the Z3 solver, and that no integer exceeds 2⁵³.",
+    trusted: `The translation of the handlers into formulas, the Z3 solver, and that no integer exceeds 2⁵³.${purity}`,
     notCovered: `${
       listed([
         "Liveness",
@@ -69,6 +82,7 @@ export const summaryOf = (
         recovery ? "wiped disks" : "restarts",
         clock && "clocks that go back",
         "closed connections",
+        focus !== undefined && "errors in code that handles untracked values",
         "errors from a value that fails its Schema",
       ])
     }.${needingMessages?.length === 0 ? "" : ` For ${excepted}: ${omission}.`}`,

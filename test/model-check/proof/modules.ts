@@ -49,6 +49,7 @@ export const IMPORTS = [
   })
     .map(([names, file]) => `import { ${names} } from "${ROOT.href}src/system/${file}.ts"`),
   `import { hasQuorum, majority } from "${ROOT.href}src/consensus/quorum-system.ts"`,
+  `import { isSameValue } from "${ROOT.href}src/model/values/encoding.ts"`,
   `import { range } from "${ROOT.href}src/model/variables/domain.ts"`,
 ].join("; ")
 
@@ -69,7 +70,7 @@ const hasCollections = (code: string): boolean => /\bs\.(?:r|g|es)\b|\b(?:r|g|es
  * of the text; `claim` is about the state `s` of the node `self`, and the view `v`. The fields `r`, `g` and `es` and the
  * message `N` have values only if one of the two mentions them, since they make a proof slower.
  */
-export const nodeProof = (name: string, handler: string, claim = "s.n !== 77"): string =>
+export const nodeProof = (name: string, handler: string, claim = "s.n !== 77", options = ""): string =>
   `const on${name} = ({ all, broadcast, cancelTimer, k, messages, next, self, send, setTimer }) => (s, m, { from, isDue }) => ${handler}
 export const ${name} = proof({ name: "${name}", module: import.meta.url }, (any) => {
   const all = any.names("p"), k = any.integer("k", 1)
@@ -77,7 +78,9 @@ export const ${name} = proof({ name: "${name}", module: import.meta.url }, (any)
   const messages = Schema.TaggedUnion({ M: { a: Schema.Int, c: Schema.Boolean, w: Schema.String }, N: { r: Counts, xs: Names } })
   const made = machine({
     durable: {
-      n: Schema.Int, b: Schema.Boolean, e: Schema.Literals(["x", "y", "z"]),
+      ${
+    handler.includes("opt") ? "opt: Schema.optionalKey(Schema.Int), " : ""
+  }n: Schema.Int, b: Schema.Boolean, e: Schema.Literals(["x", "y", "z"]),
       o: Schema.NullOr(Schema.String), xs: Names,
       r: Counts, g: Schema.Record(Schema.Int, Names), es: Schema.Array(Schema.Struct({ a: Schema.Int, w: Schema.String })),
     },
@@ -99,7 +102,7 @@ export const ${name} = proof({ name: "${name}", module: import.meta.url }, (any)
       ...${hasCollections(handler + claim)} && { N: (s, { r, xs }) => next({ ...s, r: { ...s.r, ...r }, xs }) } },
     timers: { t: (s) => next(s) },
   })
-  const { always } = any.system({ processes: all.map((name) => named(name, node(name))) })
+  const { always } = any.system({ processes: all.map((name) => named(name, node(name))), ${options} })
   return { claim: always("", (v) => all.every((self) => ((s) => Boolean(${claim}))(v.state(self)))) }
 })
 `

@@ -20,7 +20,7 @@ const LEAVES = {
 const templatesOf = (type: keyof Templates, isHandler: boolean): ReadonlyArray<string> =>
   Object.values(SUBSET).flatMap((row) => [...row[type] ?? [], ...isHandler ? row.handlers?.[type] ?? [] : []])
 
-/** Fills in a template, with expressions of at most this depth. */
+/** Fills in a template, with expressions of at most this depth. Selections are not nested, which would take minutes. */
 export const expand = (template: string, depth: number, pick: Chooser, isHandler = true): string =>
   template.replaceAll(/\b[XY]\b/g, (variable) => `${variable.toLowerCase()}${depth}`)
     .replaceAll(
@@ -28,7 +28,7 @@ export const expand = (template: string, depth: number, pick: Chooser, isHandler
       (_, type: keyof typeof LEAVES) =>
         type === "is" || depth === 0 || pick([true, false])
           ? pick(LEAVES[type])
-          : expand(pick(templatesOf(type, isHandler)), depth - 1, pick, isHandler),
+          : expand(pick(templatesOf(type, isHandler)), depth - 1, pick, false),
     )
 
 const FIELDS = { int: "n: ", bool: "b: ", name: "o: ", list: "xs: ", record: "r: ", update: "" }
@@ -50,6 +50,23 @@ export const code: fc.Arbitrary<{ readonly handler: string; readonly claim: stri
   return {
     handler: expand(`$bool || s.b ? ${reaction} : ignore`, 2, pick),
     claim: expand(`v.sent('M', { to: self }).every((m) => ${test})`, 2, pick, false),
+  }
+})
+
+/** A handler whose effect on tracked fields and messages depends on untracked ones, and the focus. */
+export const focusedCode: fc.Arbitrary<{ readonly handler: string; readonly options: string }> = choices.map((pick) => {
+  const [type, test] = pick(
+    [["bool", ""], ["int", " > 0"], ["name", " === from"], ["list", ".includes(from)"]] as const,
+  )
+  const reaction = pick([
+    "next({ ...s, b: !s.b, xs: $list }, setTimer('t'))",
+    "next(s, send(from, m), s.es.flatMap(({ w }) => [send(w, { _tag: 'N', r: s.r, xs: [] }), cancelTimer('t')]))",
+    "next(s.xs.reduce((t, X) => X === $name ? { ...t, e: 'z' } : { ...t, b: !t.b }, s))",
+    "(() => { let t = s; for (const X of s.xs) { if (X === $name) return next(t); t = { ...t, b: !t.b } } return ignore })()",
+  ])
+  return {
+    handler: expand(`${pick(templatesOf(type, true))}${test} ? ${reaction} : next({ ...s, e: 'y' })`, 1, pick),
+    options: `focus: { fields: ["b", "e", "o", "c", "w", ${pick(["\"n\", \"a\"", "\"n\"", ""])}], messages: ["M"] }`,
   }
 })
 

@@ -33,7 +33,8 @@ describe.each(proofs)("$name", (proof) => {
       .filter(([, { kind }]) => ["always", "step", "refines"].includes(kind))
       .map(([name]) => name.split(" ")[0]!)
     expect(proved).toEqual(new Set(claimsOf(proof)))
-    expect(unproved).toEqual(new Set(safety.filter((name) => !proved!.has(name))))
+    const others = row.endsWith("| all others |") ? [] : safety.filter((name) => !proved!.has(name))
+    expect(unproved).toEqual(new Set(others))
   })
 })
 
@@ -80,7 +81,6 @@ describe("a seeded bug that violates a proved claim", () => {
   it.each(proofs.filter(({ name }) => all || name === "lock/fenced-lease"))("is not proved: $name", async (proof) => {
     const verdicts: { [bug: string]: string } = {}
     for (const bug of await withSeededBugs(proof)) verdicts[bug.name] = (await resultOf(bug, { maxStates: 1 })).verdict
-    if (all) console.log(proof.name, verdicts)
     expect(Object.values(verdicts)).not.toContain("proved")
     // Some bugs are written outside the subset, and are refused. In the core protocols the solver must find one.
     const found = Object.values(verdicts).filter((verdict) => verdict === "not-inductive" || !CORE.test(proof.name))
@@ -148,11 +148,6 @@ describe.each(all ? ["a mutant for which the model checker violates a proved cla
       if (mutated === undefined || !isRejected(mutated)) continue
       verdicts.push([`${file}: ${name}`, (await resultOf(mutated, { maxStates: 1 })).verdict])
     }
-    const tally = Array.from(
-      Map.groupBy(verdicts, ([, verdict]) => verdict),
-      ([verdict, of]) => `${of.length} ${verdict}`,
-    )
-    console.log(`${count} of ${mutants.length} mutants; rejected by the model checker: ${tally.join(", ")}`)
     expect(verdicts.filter(([, verdict]) => verdict === "proved")).toEqual([])
     expect(verdicts.length).toBeGreaterThan(count / 50)
   })

@@ -42,6 +42,7 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
   "local variables": {
     int: [
       block("let X = $int; if ($bool) X = $int; X -= $int; return X++ + --X"),
+      block("const X = [1, 2]; X[Math.abs(s.n % 3)] = $int; return X[0] + X.at(-1)"),
       block("let X = $int; X ||= 3; X &&= X + 1; return X"),
       block("const X = { ...s }; X.n += $int; return X.n - s.n"),
     ],
@@ -61,6 +62,7 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
   },
   loops: {
     int: [
+      block("let X = 0, Y = $int; while (X < 3) { X++; if (Y > X) break; Y += 2 } return X + Y"),
       block("let X = 0; for (let i = 0; i < 2; i++) X += $int; return X"),
       block("let X = 0; for (const Y of [$int, $int]) { if (Y > 2) break; X += Y } return X"),
     ],
@@ -75,6 +77,7 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
       block("const X = []; for (const { w } of s.es) for (const Y of all) if (Y < w) X.push(Y); return X"),
     ],
     handlers: {
+      int: [block("let X = m.a; while (s.es.some(({ a }) => a === X)) X++; return X")],
       name: [
         block("for (const X of s.xs) if (X !== $name) return X; return self"),
         block("let X = self; for (const Y of all) if (Y > $name) { X = Y; break } return X"),
@@ -84,7 +87,11 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
   state: {
     update: [
       ...["n: $int", "b: $bool", "e: $bool ? 'z' : s.e", "o: $bool ? null : $name", "xs: $list", "r: $record"],
-      ...["g: { ...s.g, [$int]: $list }", "es: [...s.es, { a: $int, w: $name }]"],
+      ...[
+        "g: { ...s.g, [$int]: $list }",
+        "es: [...s.es, { a: $int, w: $name }]",
+        "...$bool && { opt: (s.opt ?? 0) + 1 }",
+      ],
     ],
   },
   messages: {
@@ -132,7 +139,11 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
       ...["$list.includes($name)", "$list.some((X) => X < $name || $bool)", "$list.every((X) => $list.includes(X))"],
       ...["$list.some((X) => $list.every((Y) => X <= Y))", "all.some((X, i) => X === $name && i < $int)"],
       ...["(all[$int] === $name)", "[$int, 0].some(Boolean)", "$list.map((X) => X === $name).includes(true)"],
-      ...["Array.isArray($list)", "new Set($list).has($name)"],
+      ...[
+        "Array.isArray($list)",
+        "new Set($list).has($name)",
+        "(Map.groupBy(s.es, ({ w }) => w).get($name)?.some(({ a }) => a > 0) ?? m.c)",
+      ],
     ],
     name: ["(all[$int] ?? $name)", "[$name, $name].at(-1)", "(all.at($int) ?? $name)"],
     list: [
@@ -146,6 +157,15 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
       ],
     ],
   },
+  logs: {
+    int: ["s.es.length", "(s.es[$int + s.n]?.a ?? 9)", "([...s.es, m].at(m.a)?.a ?? 9)"],
+    bool: ["s.es.some(({ a }, X) => a > X)", "(s.xs.length >= k)", "isSameValue(s.es[m.a], { a: $int, w: $name })"],
+    update: [
+      "es: [...s.es.slice(0, Math.abs(m.a)), { a: s.es.length, w: from }]",
+      "es: s.es.slice(k).map(({ w }, a) => ({ a, w }))",
+    ],
+    command: ["send(from, { _tag: 'N', r: {}, xs: s.xs.slice(k) })"],
+  },
   selection: {
     handlers: {
       int: [
@@ -154,7 +174,13 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
         "(s.es.find(({ w }) => w !== $name)?.a ?? 9)",
       ],
       name: [
-        ...["($list[0] ?? self)", "(s.xs[1] ?? self)", "($list.at(-1) ?? self)", "([...s.xs, $name].at(-2) ?? self)"],
+        ...[
+          "($list[0] ?? self)",
+          "(s.xs[1] ?? self)",
+          "(Object.keys(s.r).toSorted()[0] ?? self)",
+          "($list.at(-1) ?? self)",
+          "([...s.xs, $name].at(-2) ?? self)",
+        ],
         ...["($list.find((X) => X !== $name) ?? self)", "([$name, ...s.xs].findLast((X) => X !== $name) ?? self)"],
         ...["([...s.xs, $name].toSorted()[0])", "(s.es.toSorted((X, Y) => Y.a - X.a)[0]?.w ?? self)"],
         ...[
@@ -217,6 +243,7 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
     list: ["Object.keys($record)", "(s.g[$int] ?? [])", "Object.values(s.g).flat()"],
     record: [
       ...["({ ...$record, [$name]: $int })", "({ [$name]: $int, ...$record })"],
+      "Object.fromEntries([...new Set(s.es.map(({ w }) => w))].map((X) => [X, 1]))",
       "Object.fromEntries($list.map((X) => [X, Math.max(s.r[X] ?? 0, $int)]))",
       "Object.fromEntries(Object.entries($record).filter(([X, Y]) => X !== $name && Y > 0))",
       block("const X = $name, { [X]: _, ...Y } = $record; return Y"),

@@ -9,7 +9,7 @@ import { instantiate } from "../../../src/system/proof/instance.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
 import { models, replay } from "../../support/replay.ts"
 import { nodeProof, proofsOf, sourceOf, translationOf } from "./modules.ts"
-import { code, expand, handlersOf, snapshots } from "./random-code.ts"
+import { code, expand, focusedCode, handlersOf, snapshots } from "./random-code.ts"
 import { choices } from "./random-protocol.ts"
 import { SUBSET } from "./subset.ts"
 
@@ -34,7 +34,10 @@ const compare = async (
     const after = advance(instance, before, occurrence)
     const [, { failure }] = agreement.checkStep(before, occurrence, after)
     // These handlers never throw, so only a duplicate or an unknown order may end a path.
-    if (failure !== undefined && !/duplicate|same value|order/.test(failure.message)) throw failure
+    if (
+      failure !== undefined && translation.space.focus === undefined &&
+      !/duplicate|same value|order/.test(failure.message)
+    ) throw failure
     return failure === undefined ? [agreement.checkStatements(before, after).length === 0] : []
   })
 }
@@ -79,6 +82,20 @@ describe("the translation of random code", () => {
     expect(new Set(values)).toEqual(new Set([true, false]))
   })
 
+  it("with a focus allows every step of plain evaluation", async () => {
+    const cases = fc.sample(focusedCode, { seed: replay.seed, numRuns: models(60) })
+    const proofs = await proofsOf(
+      cases.map(({ handler, options }, index) => nodeProof(`r${index}`, handler, "s.b", options)).join(""),
+    )
+    let steps = 0
+    for (const proof of proofs) {
+      await compare(proof, proof, replay.seed + steps, 8).then(({ length }) => steps += length, (cause: unknown) => {
+        if (!(cause instanceof Refusals)) throw new Error(JSON.stringify(cases[Number(proof.name.slice(1))]), { cause })
+      })
+    }
+    expect(steps).toBeGreaterThan(cases.length * 4)
+  })
+
   it.each([
     ["a state", "next({ ...s, n: s.n % 2 })", "next({ ...s, n: Math.abs(s.n % 2) })", "s.b"],
     ["a message", "next(s, send(from, m))", "next(s, send(self, m))", "s.b"],
@@ -113,12 +130,13 @@ describe("code outside the subset", () => {
     "m.a / k > s.n": "comparing an unknown number with such a quotient",
     "m.a + 0.5 > 1": "0.5 in the place of an integer",
     "+m.a > 0": "converting an unknown number",
-    "s.xs[s.n] === from": "indexing on a list whose order is unknown",
+    "s.xs.toSorted()[s.n] === from": "indexing on a list whose order is unknown",
     "(([first]) => first === from)(s.xs)": "iterating over a list of unknown length",
-    "s.xs.length === 9": "this use of a list's length",
-    "s.xs.length >= k": "this use of a list's length",
+    "s.xs.toSorted().length === 9": "this use of a list's length",
+    "s.xs.toSorted().length >= k": "this use of a list's length",
     "3 * s.xs.length > 2 * all.length": "this use of a list's length",
     "new Set([m]).size > 0": "a Set of objects",
+    "(() => { let b; for (const x of all) { if (b && x === all[0]) throw 1; b = true } })()": "iterations depend",
     "s.xs.sort()": "sort on a list of unknown length",
     "(() => { const a = [], b = a; a.push(1); return b.length })()": "the call of push",
     "(() => { const a = [], b = a.sort(); a.push(1); return b.length })()": "the call of sort",
@@ -130,8 +148,8 @@ describe("code outside the subset", () => {
     "(() => { let n = 0; for (const x of s.xs) if (n < 1) n++; else n++; return n })()": "iterations depend",
     "(() => { let n = 0; for (const x of s.xs) { n++; if (x === from) break } return n })()": "iterations depend",
     "Match.value(m).pipe(Match.tagStartsWith('M', () => true), Match.exhaustive)": "the call of",
-    "s.xs.some((...args) => args[1] > 0)": "arithmetic on a position",
-    "s.xs.some((x, i = 0) => i)": "the truthiness of a position",
+    "s.xs.toSorted().some((...args) => args[1] > 0)": "arithmetic on a position",
+    "s.xs.toSorted().some((x, i = 0) => i)": "the truthiness of a position",
     "s.xs.includes(from, 1)": "includes with 2 arguments",
     "s.xs.reduce((x) => x)": "reduce on a list of unknown length",
     "s.xs === all": "comparing a list of unknown length",

@@ -66,7 +66,7 @@ describe("counting to a majority", () => {
 
   it("finds the vote that is counted twice", async () => {
     expect(await resultFor(election({ guard: "false" }))).toMatchObject({
-      counterexample: { handler: "c receives Vote", failure: { reason: "a list that is counted gets a duplicate" } },
+      counterexample: { handler: "c receives Vote", failure: { reason: expect.stringContaining("adds a duplicate") } },
     })
   })
 
@@ -200,6 +200,35 @@ it("reports the refusals of all handlers and statements, each with its line", as
     more: [{ within: "a input up", source: { line: 7 } }, { within: "claim", source: { line: 8 } }],
   })
   expect(proofText(result)).toMatch(/the call of now.*storing a quotient.*a product of unknown numbers/s)
+})
+
+describe("a focus", () => {
+  const focused = (handler: string, more = ""): string =>
+    `const digest = (xs) => xs.join().length\n` +
+    nodeProof("a", handler, "!s.b", `focus: { fields: ["b"], messages: [], ${more} }`)
+  it.each([
+    ["next({ ...s, n: digest(s.xs) ** 2 })", "functions: [digest]", /proved.*Only the fields b.*effects: digest/s],
+    [
+      "next({ ...s, b: digest(s.xs) < 0 })",
+      "assuming: [{ that: 'so', call: digest, returns: 0 }]",
+      /not proved, that so/,
+    ],
+    ["next({ ...s, b: m.a === 0 })", "", /not-inductive: claim is false after "p receives M"/],
+    ["next(s.xs.reduce((t) => ({ ...t, b: t.n === 1e6 }), s))", "", /unknown/],
+    ["next({ ...s, b: m.c })", "", /refused: this use of an untracked value/],
+    ["next(s, s.xs.map((x) => send(x, JSON.parse(x))))", "", /refused: this use of an untracked value/],
+    ["{ let b = false; s.xs.map(() => b = true); return next({ ...s, b }) }", "", /refused: an assignment/],
+    ["{ let b = false; [() => b = true][s.n](); return next({ ...s, b }) }", "", /refused/],
+    ["{ let b = false; s.o ?? (b = true); return next({ ...s, b }) }", "", /refused: an assignment/],
+  ])("does not hide the effects of %s", async (handler, more, report) => {
+    expect(proofText(await resultFor(focused(handler, more))).replaceAll(/\s+/g, " ")).toMatch(report)
+  })
+
+  it("must name messages that exist", async () => {
+    await expect(resultFor(focused("ignore", "messages: ['Typo']"))).rejects.toThrow(
+      "the message Typo, which no process handles",
+    )
+  })
 })
 
 describe("the solver", () => {

@@ -1,0 +1,82 @@
+/**
+ * The focus of a proof: the fields and the messages that it tracks. All others are over-approximated.
+ *
+ * @module
+ */
+import { Schema, type SchemaAST } from "effect"
+import type { ProofFocus } from "../../../src/system/proof/language.ts"
+import { INT } from "../logic/vocabulary.ts"
+import { TRUSTED_RESULT, UNTRACKED_COMMAND } from "../symbolic/approximation.ts"
+import type { Tracking } from "../symbolic/nondeterminism.ts"
+import { refuse } from "../symbolic/refusal.ts"
+import { HIDDEN, type Template } from "../symbolic/template.ts"
+import { isPlainObject } from "../symbolic/value.ts"
+
+/** A focus, for symbolic execution. */
+export const trackingOf = ({ assuming = [], fields, functions = [], messages }: ProofFocus): Tracking => ({
+  tracksField: (name) => fields.includes(name),
+  isUntrackedCommand: (command) => {
+    if (!isPlainObject(command)) return command === UNTRACKED_COMMAND
+    const { _tag } = command
+    if (_tag !== "Send") return _tag === "SetTimer" || _tag === "CancelTimer" || _tag === "SendReply"
+    const { message } = command
+    return isPlainObject(message) && typeof message["_tag"] === "string" && !messages.includes(message["_tag"])
+  },
+  results: new Map<unknown, unknown>([
+    ...functions.map((callee) => [callee, TRUSTED_RESULT] as const),
+    ...assuming.map(({ call, returns }) => [call, returns] as const),
+  ]),
+})
+
+/** Whether a proof tracks the fields of this name. */
+export const isTracked = (focus: ProofFocus | undefined, field: string): boolean =>
+  focus === undefined || field === "_tag" || focus.fields.includes(field)
+
+/** A message with `HIDDEN` for its untracked fields. */
+export const trackedPart = (focus: ProofFocus | undefined, message: object): object =>
+  Object.fromEntries(Object.entries(message).map(([name, value]) => [name, isTracked(focus, name) ? value : HIDDEN]))
+
+/** The members of a union, or a Schema itself. */
+export const alternativesOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> =>
+  ast._tag === "Union" ? ast.types.flatMap(alternativesOf) : [ast]
+
+/** The structs of a Schema that may have this tag. */
+const casesWithTag = (ast: SchemaAST.AST, tag: unknown): ReadonlyArray<SchemaAST.Objects> =>
+  alternativesOf(ast).filter((member) => member._tag === "Objects").filter(({ propertySignatures }) =>
+    propertySignatures.every(({ name, type }) => name !== "_tag" || type._tag !== "Literal" || type.literal === tag)
+  )
+
+/** The templates of an untracked message. Its tracked integers are holes, so that a handler may store them. */
+export const untrackedMessages = (focus: ProofFocus, ast: SchemaAST.AST, tag: string): ReadonlyArray<Template> => {
+  if (alternativesOf(ast).some((member) => member._tag !== "Objects" || member.indexSignatures.length > 0)) {
+    refuse("a focus with this Schema of messages", "use Schema.TaggedUnion")
+  }
+  return casesWithTag(ast, tag).map(({ propertySignatures }) => ({
+    kind: "struct",
+    fields: propertySignatures.map(({ name, type }): readonly [string, Template] => [
+      String(name),
+      type === Schema.Int.ast && isTracked(focus, String(name))
+        ? { kind: "hole", sort: INT }
+        : { kind: "constant", value: name === "_tag" ? tag : HIDDEN },
+    ]),
+  }))
+}
+
+/** A value with a simple example in the place of each `HIDDEN`, so that the real handlers can run on it. */
+export const withExamples = (ast: SchemaAST.AST, value: unknown): unknown => {
+  if (value !== HIDDEN && !isPlainObject(value)) return value
+  const [member] = value === HIDDEN ? alternativesOf(ast) : casesWithTag(ast, value["_tag"])
+  if (member?._tag === "Literal") return member.literal
+  if (member === undefined || (member._tag === "Objects" && member.indexSignatures.length > 0 && value !== HIDDEN)) {
+    return value
+  }
+  if (member._tag !== "Objects") {
+    return Reflect.get({ Number: 0, Boolean: false, String: "", Arrays: [] }, member._tag) ?? null
+  }
+  return Object.fromEntries(member.propertySignatures.flatMap(({ name, type }) => {
+    const field = value === HIDDEN ? HIDDEN : Reflect.get(value, name)
+    return type.context?.isOptional && (field === HIDDEN || field === undefined)
+      ? []
+      : [[name, withExamples(type, field)]]
+  }))
+}
