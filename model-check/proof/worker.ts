@@ -18,7 +18,7 @@ export interface Job {
   readonly loader: string | undefined
 }
 
-/** One for each proof, in order; nothing follows a failure. Refused code may be impure, so it is not sampled. */
+/** One for each proof, in order; nothing follows a failure. Rejected code may be impure, so it is not sampled. */
 export type Report =
   | { readonly result: ProofResult; readonly behaviour: string | undefined }
   | { readonly failure: string }

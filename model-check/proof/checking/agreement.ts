@@ -15,7 +15,7 @@ import { initialStep, PATH, type Step, stepAlong } from "../translation/step.ts"
 import type { Path, Transition } from "../translation/transition.ts"
 import type { Translation } from "../translation/translation.ts"
 import { decodeSnapshot, encodeSnapshot, Mismatch, structureAfter, structureOf } from "./interpretation.ts"
-import { judgeOf } from "./snapshot.ts"
+import { evaluatorOf } from "./snapshot.ts"
 import { abstracted, loaderOf, Tables } from "./tables.ts"
 
 /** The largest integer that `any.below` is evaluated for. Short walks through small instances stay below it. */
@@ -34,12 +34,12 @@ const covers = (decoded: unknown, real: unknown): boolean => {
 export class Agreement {
   readonly #translation: Translation
   readonly #instance: ProofInstance
-  readonly #judge: ReturnType<typeof judgeOf>
+  readonly #judge: ReturnType<typeof evaluatorOf>
 
   constructor(translation: Translation, instance: ProofInstance) {
     this.#translation = translation
     this.#instance = instance
-    this.#judge = judgeOf(instance)
+    this.#judge = evaluatorOf(instance)
   }
 
   /**

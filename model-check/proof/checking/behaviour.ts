@@ -8,7 +8,7 @@ import { createHash } from "node:crypto"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { instantiate } from "../../../src/system/proof/instance.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
-import { judgeOf } from "./snapshot.ts"
+import { evaluatorOf } from "./snapshot.ts"
 import { Walker } from "./walker.ts"
 
 const SIZE = 3
@@ -19,7 +19,7 @@ export const behaviourOf = (proof: Proof): string => {
   try {
     hash.update(encode(proof.summary()))
     const instance = instantiate(proof.define, SIZE)
-    const judge = judgeOf(instance)
+    const judge = evaluatorOf(instance)
     for (const { after, before } of new Walker(instance, false).steps()) {
       hash.update(encode([after, Object.keys(instance.statements).map((name) => judge(name, before, after))]))
     }

@@ -9,10 +9,10 @@ import { claimsNeedingMessages } from "../translation/polarity.ts"
 import type { Translation } from "../translation/translation.ts"
 import { Agreement } from "./agreement.ts"
 import { Mismatch } from "./interpretation.ts"
-import { judgeOf } from "./snapshot.ts"
+import { evaluatorOf } from "./snapshot.ts"
 import { Walker } from "./walker.ts"
 
-/** What the walks have confirmed. */
+/** The coverage of the walks. */
 export interface Comparison {
   steps: number
   /** The pairs of states on which every statement agreed with its formula. */
@@ -66,7 +66,7 @@ export const compareWithEngine = (translation: Translation, instance: ProofInsta
  * @throws Mismatch; a ModelError if a value fails its Schema.
  */
 export const walkWithAllFaults = (translation: Translation, instance: ProofInstance): void => {
-  const judge = judgeOf(instance)
+  const judge = evaluatorOf(instance)
   const restricted = claimsNeedingMessages(translation)
   const claims = translation.goals.filter(({ kind, name }) => kind === "always" && !restricted.includes(name))
   for (const { after } of new Walker(instance, true).steps()) {

@@ -100,7 +100,7 @@ export const advance = (instance: ProofInstance, snapshot: Snapshot, occurrence:
 }
 
 /** Evaluates the statements of an instance on snapshots, by running their predicates as they are. */
-export const judgeOf = (instance: ProofInstance): (name: string, before: Snapshot, after?: Snapshot) => boolean => {
+export const evaluatorOf = (instance: ProofInstance): (name: string, before: Snapshot, after?: Snapshot) => boolean => {
   const views = viewsOf(instance.system)
   const view = ({ clocks, ghosts, messages, state, timers }: Snapshot) =>
     views({

@@ -40,7 +40,7 @@ const isPossible = (prover: Prover, step: Step): boolean => {
   )
 }
 
-/** Refuses a statement whose formula is `true`. */
+/** Rejects a statement whose formula is `true`. */
 export const rejectTautologies = ({ goals }: Translation): void => {
   const name = goals.find(({ after }) => after.text === TRUE.text)?.name
   if (name === undefined) return
@@ -48,7 +48,7 @@ export const rejectTautologies = ({ goals }: Translation): void => {
 }
 
 /**
- * Refuses a proof whose axioms contradict each other, or that has a handler which can never take a step.
+ * Rejects a proof whose axioms contradict each other, or that has a handler which can never take a step.
  *
  * @param exercised - the handlers that are known to take steps.
  */

@@ -109,13 +109,13 @@ export class Walker {
 
   #step(state: CompiledState): Move | undefined {
     // Faults, timeouts and steps that change nothing are mostly left out, so that walks get deep into the protocol.
-    const isCalm = this.#random(6) > 0
-    const all = this.#model.enabled(state, (action) => !isOmission(action) || (this.#omitsMessages && !isCalm))
+    const avoidsFaults = this.#random(6) > 0
+    const all = this.#model.enabled(state, (action) => !isOmission(action) || (this.#omitsMessages && !avoidsFaults))
     const own = this.#model.fingerprint(state)
-    const calm = all.filter(({ action, state }) =>
+    const progressing = all.filter(({ action, state }) =>
       action !== "crash" && action !== "timeout" && this.#model.fingerprint(state) !== own
     )
-    const step = this.#choose(isCalm && calm.length > 0 ? calm : all)
+    const step = this.#choose(avoidsFaults && progressing.length > 0 ? progressing : all)
     if (step === undefined || step.action === "tick") return step && { state: step.state }
     if (isOmission(step.action)) {
       const [restart = step] = this.#model.enabled(step.state, (action) => action === "restart")

@@ -11,7 +11,7 @@ import { instantiate, type ProofInstance } from "../../../src/system/proof/insta
 import type { ProofDefinition } from "../../../src/system/proof/language.ts"
 import { Agreement } from "../checking/agreement.ts"
 import { decodeSnapshot } from "../checking/interpretation.ts"
-import { advance, initialSnapshot, judgeOf } from "../checking/snapshot.ts"
+import { advance, evaluatorOf, initialSnapshot } from "../checking/snapshot.ts"
 import { loaderOf } from "../checking/tables.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
 import { Failure } from "../symbolic/paths.ts"
@@ -51,7 +51,7 @@ const confirm = (
   occurrence: Occurrence | undefined,
 ): Refutation | undefined => {
   const { goal, paths: [path] } = obligation
-  const judge = judgeOf(instance)
+  const judge = evaluatorOf(instance)
   const found = { obligation, instance, before }
   if (!translation.goals.every(({ kind, name }) => kind === "step" || judge(name, before))) return undefined
   if (occurrence === undefined) return judge(goal!.name, before) ? undefined : { ...found, after: before }
@@ -147,7 +147,7 @@ const refuteWithin = (
   const instance = instantiate(define, values)
   if (condition.step.isInitial) {
     const after = initialSnapshot(instance)
-    return judgeOf(instance)(goal!.name, after) ? undefined : { obligation, instance, after }
+    return evaluatorOf(instance)(goal!.name, after) ? undefined : { obligation, instance, after }
   }
   const before = decodeSnapshot(translation, model.structure)
   const occurrence = transition?.occurrence(model.constants, loaderOf(model.structure))

@@ -7,7 +7,7 @@ import { init } from "z3-solver"
 
 export type Answer = "sat" | "unsat" | "unknown"
 
-/** The solver has reported an error. It would go on and answer for the rest of the query, so any error is fatal. */
+/** The solver has reported an error. It would continue and answer for the rest of the query, so any error is fatal. */
 export class SolverError extends Error {}
 
 export interface Query {
@@ -19,7 +19,7 @@ export interface Query {
   readonly wantsCore?: boolean
 }
 
-/** What can be asked after an answer. */
+/** The queries that are available after an answer. */
 export interface Session {
   /** After `unsat`: the names of the assertions that it needed. */
   readonly core: () => ReadonlyArray<string>

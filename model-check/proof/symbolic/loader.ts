@@ -18,7 +18,7 @@ const own = (path: string): string => `${ROOT}${path}${EXTENSION}`
 const MACHINES = [own("src/system/process/machine"), own("src/system/process/shipped-machine")]
 const STAND_IN = own("model-check/proof/symbolic/machine")
 
-/** The languages and the checker. Calling a function of theirs is refused, unless it is in one of `FOLLOWED`. */
+/** The languages and the checker. Calling a function of theirs is an error, unless it is in one of `FOLLOWED`. */
 const LIBRARY = /^(?:model-check\/(?!suites\/)|src\/(?:model|history|system|runtime)\/)/
 const FOLLOWED: ReadonlySet<string> = new Set([
   STAND_IN,
@@ -49,7 +49,7 @@ const resolve: ResolveHookSync = (specifier, context, next) => {
 const load: LoadHookSync = (url, context, next) => {
   if (!url.endsWith(SYMBOLIC)) return next(url, context)
   const loaded = next(withoutQuery(url), context)
-  // CommonJS stays as it is, so its functions are refused.
+  // CommonJS stays as it is, so its functions cannot be called.
   if (loaded.format?.startsWith("module") !== true) return loaded
   const text = typeof loaded.source === "string" ? loaded.source : new TextDecoder().decode(loaded.source)
   const source = loaded.format === "module" ? text : stripTypeScriptTypes(text)

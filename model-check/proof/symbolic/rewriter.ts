@@ -1,6 +1,6 @@
 /**
  * Rewrites a module so that its operators and calls go through the runtime. Control flow, closures and destructuring stay
- * Node's own. Syntax that is not on the allow-list still runs while the module loads, and is refused as soon as a
+ * Node's own. Syntax that is not on the allow-list still runs while the module loads, and is rejected as soon as a
  * symbolic run reaches it. Every token stays on its line, so a stack trace gives the line of the source.
  *
  * @module

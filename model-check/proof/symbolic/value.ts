@@ -1,6 +1,6 @@
 /**
- * Symbolic values. User code holds them as opaque proxies that refuse every operation, so whatever the rewriter does not
- * intercept is refused and never silently wrong. The operations that no proxy can trap (truthiness, `typeof`, `===`,
+ * Symbolic values. User code holds them as opaque proxies that reject every operation, so whatever the rewriter does not
+ * intercept is rejected and never silently wrong. The operations that no proxy can trap (truthiness, `typeof`, `===`,
  * `switch`, native functions) are all intercepted.
  *
  * @module
@@ -20,7 +20,7 @@ export interface Term {
   readonly least?: number | undefined
 }
 
-/** What `Part.pick` returns for variables that select no element. */
+/** The result of `Part.pick` for variables that select no element. */
 export const ABSENT = Symbol("absent")
 
 /** The positions of a part with one variable: their number, the position of a value of the variable, and the inverse. */

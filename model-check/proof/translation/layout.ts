@@ -50,7 +50,7 @@ export interface Union {
   readonly takesStrings: boolean
 }
 
-/** What a layout is built from. */
+/** The inputs of a layout. */
 export interface LayoutContext {
   readonly cell: (path: string, parameters: ReadonlyArray<Sort>, result: Sort) => Cell
   readonly heap: (path: string, kind: "record" | "sequence") => Heap
@@ -131,7 +131,7 @@ export const hasFields = (fields: ReadonlyArray<readonly [string, Layout]>, obje
 
 /**
  * The layout of a Schema. Its checks are ignored, which only adds states, and the report says that they are not proved.
- * Every number is an integer, because the translation refuses to compute or store any other.
+ * Every number is an integer, because the translation rejects any other.
  */
 export const layoutOf = (ast: SchemaAST.AST, path: string, context: LayoutContext): Layout => {
   const unsupported = (what: string): never =>

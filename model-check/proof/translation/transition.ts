@@ -13,7 +13,7 @@ import type { Template } from "../symbolic/template.ts"
 import type { Cell } from "./layout.ts"
 import type { Role } from "./role.ts"
 
-/** What one path does. All formulas speak of the state before the step. */
+/** The effect of one path. All formulas speak of the state before the step. */
 export interface Outcome {
   /** The new values of the stepping process's cells. */
   readonly writes: ReadonlyMap<Cell, Formula>

@@ -34,7 +34,7 @@ const factory = (bound: number, limit: number, isExportedFirst: boolean): Promis
 
 const OTHER = /^counter: this is not the proof that file:.* exports under that name/
 
-const WAYS: ReadonlyArray<readonly [string, (module: Factory, limit: number) => Proof, RegExp]> = [
+const CASES: ReadonlyArray<readonly [string, (module: Factory, limit: number) => Proof, RegExp]> = [
   [
     "an exported copy, after its factory has made another",
     ({ make, renamed }, limit) => make(limit) && renamed,
@@ -54,7 +54,7 @@ describe("prove reports on the object that it is given, or fails", () => {
   // No walk reaches these bounds, so the variants of the factory differ in nothing that a sample could show.
   const cases = fc.tuple(fc.integer({ min: 100, max: 999 }), fc.integer({ min: 1_000, max: 2_000 }), fc.boolean())
 
-  it.each(WAYS)("%s", async (name, choose, expected) => {
+  it.each(CASES)("%s", async (name, choose, expected) => {
     for (const [bound, limit, isFirst] of fc.sample(cases, { seed: replay.seed + name.length, numRuns: models(2) })) {
       const given = choose(await factory(bound, limit, isFirst), limit)
       const outcome = Effect.match(prove(given), {

@@ -82,7 +82,7 @@ describe("a seeded bug that violates a proved claim", () => {
     const verdicts: { [bug: string]: string } = {}
     for (const bug of await withSeededBugs(proof)) verdicts[bug.name] = (await resultOf(bug, { maxStates: 1 })).verdict
     expect(Object.values(verdicts)).not.toContain("proved")
-    // Some bugs are written outside the subset, and are refused. In the core protocols the solver must find one.
+    // Some bugs are written outside the subset, and are rejected. In the core protocols the solver must find one.
     const found = Object.values(verdicts).filter((verdict) => verdict === "not-inductive" || !CORE.test(proof.name))
     expect(found).not.toEqual([])
   })
