@@ -101,7 +101,7 @@ export const joined = (values: Values, widens = false, known: Values = []): Valu
       const both = join(group, value, widens)
       if (both !== APART) return Object.is(both, group) ? groups : groups.with(index, both)
     }
-    return [...groups, value]
+    return groups.concat([value])
   }, known)
 
 /** The values after any number of steps. A step returns `ABSENT` to end. */

@@ -11,7 +11,7 @@ import { alternatives, currentTracking, memoized, oneOf } from "./nondeterminism
 import { extreme } from "./order.ts"
 import { fail, isSymbolic } from "./paths.ts"
 import { refuse } from "./refusal.ts"
-import { ASSIGNMENT_MARK, FUNCTION_MARK } from "./rewriter.ts"
+import { ASSIGNMENT_MARK, DEFAULT_MARK, FUNCTION_MARK } from "./rewriter.ts"
 import { arbitrary, isArbitrary, requireKnown, resolved, UNTRACKED } from "./value.ts"
 
 type Args = ReadonlyArray<unknown>
@@ -86,6 +86,9 @@ export const call = (callee: unknown, args: Args, self?: unknown): unknown => {
   }
   if (replacements.has(callee)) return replacements.get(callee)!(...args)
   if (isRewritten(callee)) {
+    if (tracking !== undefined && sourceOf(callee).includes(DEFAULT_MARK)) {
+      refuse("with a focus, a default value that calls a function or assigns", "use ??")
+    }
     const run = (): unknown => Reflect.apply(callee, self, unspread(args))
     return tracking === undefined
       ? run()

@@ -25,6 +25,9 @@ export const FUNCTION_MARK = "/*touchstone:symbolic*/"
 /** Marks the source text of every function that assigns to a variable of a closure. */
 export const ASSIGNMENT_MARK = "/*touchstone:assigns*/"
 
+/** Marks a default value that may have side effects. An arbitrary value, which is never `undefined`, would skip it. */
+export const DEFAULT_MARK = "/*touchstone:default*/"
+
 const RUNTIME = "$touchstone"
 
 /** The syntax that means the same on symbolic values, once its children are rewritten. */
@@ -81,6 +84,13 @@ const isMovable = (code: AnyNode): boolean =>
     node.type === "AwaitExpression" || node.type === "YieldExpression" || ("label" in node && node.label !== null) ||
     (node.type === "ForOfStatement" && node.await) || (node.type === "VariableDeclaration" && !isConstant(node))
   )
+
+const mayHaveEffects = (code: AnyNode): boolean =>
+  descendantsOf(code).some((node) => {
+    if (node.type !== "CallExpression") return targetOf(node) !== undefined || /^(?:New|Tagged)/.test(node.type)
+    const [receiver] = childrenOf(node.callee)
+    return receiver?.type !== "Identifier" || receiver.name !== "Math"
+  })
 
 const isComputed = (node: AnyNode): boolean =>
   node.type === "Property" && node.computed && node.kind === "init" && !node.method
@@ -222,6 +232,7 @@ class Rewriter {
   }
 
   #node(node: AnyNode, isLabelled = false): void {
+    if (node.type === "AssignmentPattern" && mayHaveEffects(node.right)) this.#write(DEFAULT_MARK)
     if (this.#changed(node) || this.#jumped(node)) return
     if ((node.type === "ForOfStatement" || node.type === "WhileStatement") && !isLabelled && this.#looped(node)) return
     if (node.type === "VariableDeclarator" && this.#destructured(node)) return
@@ -397,6 +408,8 @@ class Rewriter {
     } else if (node.type === "LogicalExpression" && node.operator !== "??") {
       const branches = node.operator === "&&" ? [node.right, ` : ${held}`] : [`${held} : `, node.right]
       this.#replace(node, "pass", `${RUNTIME}.test(`, node.left, ") ? ", ...branches)
+    } else if (node.type === "LogicalExpression" && mayHaveEffects(node.right)) {
+      this.#replace(node, "pass", `${RUNTIME}.mayBeNullish(`, node.left, ") ? ", node.right, ` : ${held}`)
     } else if (node.type === "UnaryExpression" && node.operator === "-") {
       this.#replace(node, "negate", node.argument)
     } else if (node.type === "UnaryExpression" && node.operator === "typeof") {

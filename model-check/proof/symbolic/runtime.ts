@@ -109,6 +109,9 @@ export const runtime = {
     held = value
     return result
   },
+  /** The test of `??`, if its right side must run for an arbitrary value too. */
+  mayBeNullish: (value: unknown): boolean =>
+    isNullish(held = value) || (currentTracking() !== undefined && isArbitrary(value) && isTruthy(value)),
   isNullish: (value: unknown): boolean => isNullish(held = value),
   operate: (operator: string, one: unknown, other: unknown): unknown =>
     exactOr(() => operate(operator, one, other), (refusal) => operate(operator, arbitrary(refusal), other)),

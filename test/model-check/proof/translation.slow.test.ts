@@ -172,7 +172,7 @@ describe("code outside the subset", () => {
   })
 
   it.each(refused.map((entry, index) => [...entry, index] as const))(
-    "%s is refused, with its line and a rewrite",
+    "%s is rejected, with its line and a rewrite",
     async (_, construct, index) => {
       const length = nodeProof("c", "").split("\n").length - 1
       const [refusal] = await refusalsOf(proofs.find(({ name }) => name === `c${index}`)!)

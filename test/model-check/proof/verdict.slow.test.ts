@@ -174,7 +174,7 @@ describe("a mistake that would make a proof vacuous", () => {
     [single(counter, dead, "s.n !== 'typo'"), "claim is vacuous"],
     [single(counter, dead, "s.n === 0"), "these handlers never take a step: a input up"],
     [single(counter, dead, "s.n === 0", "unreachable: { 'a input up': '', x: '' }"), `unreachable lists "x"`],
-  ])("is refused: %#", async (text, reason) => {
+  ])("is rejected: %#", async (text, reason) => {
     expect(reasonOf(await resultFor(text))).toContain(reason)
   })
 
@@ -219,6 +219,7 @@ describe("a focus", () => {
     ["next(s, s.xs.map((x) => send(x, JSON.parse(x))))", "", /refused: this use of an untracked value/],
     ["{ let b = false; s.xs.map(() => b = true); return next({ ...s, b }) }", "", /refused: an assignment/],
     ["{ let b = false; [() => b = true][s.n](); return next({ ...s, b }) }", "", /refused/],
+    ["{ let b = false; const { opt = b = true } = s; return next({ ...s, b }) }", "", /refused: .*default value/],
     ["{ let b = false; s.o ?? (b = true); return next({ ...s, b }) }", "", /refused: an assignment/],
   ])("does not hide the effects of %s", async (handler, more, report) => {
     expect(proofText(await resultFor(focused(handler, more))).replaceAll(/\s+/g, " ")).toMatch(report)
