@@ -176,7 +176,15 @@ describe.concurrent("touchstone check", () => {
   })
 
   it("counts the walks that reach a witness after the first has", async () => {
-    const { stdout } = await touchstone("check", "commit/two-phase-commit/stabilizes-4", "--walks", "600", "--json")
+    const { stdout } = await touchstone(
+      "check",
+      "commit/two-phase-commit/stabilizes-4",
+      "--search",
+      "walk",
+      "--walks",
+      "600",
+      "--json",
+    )
     expect(results(stdout)[0]?.properties.find(({ name }) => name === "mayRecover")?.reachedBy).toBe(600)
   })
 
