@@ -41,9 +41,11 @@ export class Confirmation {
   }
 
   #replay(name: string, { instance, parameters, renaming, state }: Found): Trace | undefined {
-    const { names, paths } = this.#exploration
+    const { memory, memory: { limit }, names, paths } = this.#exploration
     const renamed = (trace: Trace): Trace =>
       renaming === undefined ? trace : permutedTrace(this.#model, names!, Int32Array.from(renaming), 0, trace)
+    // A report must not fail at the memory limit.
+    memory.lift()
     try {
       const reduced = paths.to(state, instance)
       const goal = this.#goal(name, parameters, reduced)
@@ -57,6 +59,8 @@ export class Confirmation {
       // The unreduced search reports the error, with its trace.
       if (isModelError(error)) return undefined
       throw error
+    } finally {
+      memory.limit = limit
     }
   }
 
@@ -79,7 +83,7 @@ export class Confirmation {
           decides(lastStates(trace(), 1), (s) => this.#model.goesOn?.(s) === true || property.mayEnd(s))
       case "behaviours": {
         const abstraction = abstractionOf(this.#model, property)
-        const forbidden = lastStates(reduced, 2).map(abstraction)
+        const forbidden = this.#concretization.lastStep(reduced).map(abstraction)
         return (trace) => isSameValue(lastStates(trace(), 2).map(abstraction), forbidden)
       }
       default:

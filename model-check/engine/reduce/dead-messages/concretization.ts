@@ -55,6 +55,14 @@ export class Concretization {
     return this.#search(reduced, goal, endsInStep, "late") ?? this.#search(reduced, goal, endsInStep, "early")
   }
 
+  /** The states of a reduced trace's last step as they were checked, which is before its removals; or its only state. */
+  lastStep({ steps }: Trace): ReadonlyArray<PlainState> {
+    const { action, parameters, state } = steps.at(-1)!
+    if (action === null) return [state]
+    const before = steps.at(-2)!.state
+    return [before, this.#compiled.plain(this.#compiled.step(this.#compiled.state(before), action, parameters)!)]
+  }
+
   /** Calls a property's predicate on one state, or on the two states of a step. */
   evaluate(name: string, states: ReadonlyArray<PlainState>, holds: (s: AnyState, after: AnyState) => boolean): boolean {
     const { questions, questions: { recorder } } = this.#compiled.transitions
