@@ -42,11 +42,13 @@ const traitsOf = (model: Model<any>, options: CheckOptions): Map<Trait, string> 
   addProperty("liveness", isLiveness)
   addProperty("graph", ({ about }) => about === "graph")
   if (model.numbers !== undefined) traits.set("view", "the model has a view")
-  if (search !== "bfs") traits.set(search, `search is "${search}", not "bfs"`)
+  if (search !== "bfs") traits.set(search, `search is "${search}"`)
   if (search === "dfs" && maxDepth !== undefined) traits.set("bounded dfs", "the depth-first search has a depth limit")
   if (exact === true) traits.set("exact", "the exact option stores whole states")
   if (profile === true) traits.set("profile", "worker threads cannot be profiled")
-  if (symmetricGroups(model, symmetry).length > 0) traits.set("symmetry", "symmetry reduction is on")
+  if (symmetricGroups(model, symmetry).length > 0) {
+    traits.set("symmetry", "symmetry reduction is on; the option reduce combines with it")
+  }
   if (reduce === true) traits.set("reduce", "dead messages are removed")
   if (model.obsolete !== undefined) traits.set("obsolete", "obsolete messages are dropped")
   if ((threads?.count ?? 1) > 1) traits.set("threads", "a runner is single-threaded; start one runner per core")

@@ -39,6 +39,9 @@ export const limitAdvice = (
   const own = Object.entries(settings).filter(([name]) => Object.hasOwn(constants, name))
   const words = [target, ...own.flatMap(([name, value]) => ["--set", `${name}=${value}`]), "--search", "walk"]
   return [
+    ...options.checkpoint === undefined || options.cluster !== undefined
+      ? []
+      : [`to continue, run: touchstone resume ${shellWord(options.checkpoint.folder)}`],
     ...couldReduce(model, options) ? [REDUCE_ADVICE] : [],
     `to look for deeper violations by fuzzing, run: touchstone check ${words.map(shellWord).join(" ")}`,
   ]

@@ -238,7 +238,7 @@ export class DeadMessageSearch implements Search {
     return [
       removed === 0
         ? "no dead message was found"
-        : `dead messages were removed (${removed} distinct), so the counts are those of the reduced state space`,
+        : `dead messages were removed (${removed} distinct)`,
       ...names.size > 0 ? [`messages are kept if these read them: ${[...names].toSorted().join(", ")}`] : [],
       ...(removed > 0 || this.#violations.size > 0) && properties.some(isCounterexample)
         ? ["the counterexample was replayed on the unreduced model, and may not be the shortest"]

@@ -34,7 +34,7 @@ describe("a plan", () => {
   it("explains unused threads, unless they are only the command's default", () => {
     const remarksWith = (isDefault: boolean) =>
       checked(ballots(1).model(), { search: "dfs", threads: { ...threads, isDefault } }).remarks
-    expect(remarksWith(false)).toEqual(["the search ran on a single thread: search is \"dfs\", not \"bfs\""])
+    expect(remarksWith(false)).toEqual(["the search ran on a single thread: search is \"dfs\""])
     expect(remarksWith(true)).toBeUndefined()
   })
 })

@@ -88,7 +88,7 @@ describe("rejects", () => {
   })
 
   it.each([
-    [{ search: "dfs" as const }, "search is \"dfs\", not \"bfs\""],
+    [{ search: "dfs" as const }, "search is \"dfs\""],
     [{ threads: { count: 2, module: "" } }, "a runner is single-threaded; start one runner per core"],
   ])("a check with %j", async (options, reason) => {
     const runners = await addresses(1)

@@ -340,8 +340,8 @@ slow("fails with its partial results if the disk is full, and can resume", async
 
 it.each<{ readonly options: CheckOptions; readonly properties?: Properties; readonly reason: string }>([
   { options: { exact: true }, reason: "the exact option stores whole states" },
-  { options: { search: "dfs" }, reason: `search is "dfs", not "bfs"` },
-  { options: { search: "walk" }, reason: `search is "walk", not "bfs"` },
+  { options: { search: "dfs" }, reason: `search is "dfs"` },
+  { options: { search: "walk" }, reason: `search is "walk"` },
   {
     options: {},
     properties: { ends: staysPossible((s) => s.n === 9) },

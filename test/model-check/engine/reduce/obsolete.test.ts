@@ -223,7 +223,7 @@ describe("the reduction is off, with the reason", () => {
     ["under unbounded duplication", repeating.model({ ends: repeating.deadlockFree(() => true) })],
     ["under eventual synchrony", eventuallySynchronous(plain)],
     ["a reads the clock", ballots(lookingAtClock, { clock: {} }).model()],
-    ["symmetry reduction is on", { ...plain, symmetric: [["x", "y"]] }],
+    ["symmetry reduction is on; the option reduce combines with it", { ...plain, symmetric: [["x", "y"]] }],
     ["search is \"symbolic\"", plain, { search: "symbolic" }],
     ["the depth-first search has a depth limit", plain, { search: "dfs", maxDepth: 3 }],
   ]

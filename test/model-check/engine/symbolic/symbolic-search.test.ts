@@ -65,7 +65,7 @@ describe("counts", () => {
     const { action, model } = variables({ on: record(keys, Schema.Boolean) })
     const actions = { set: action({ key: keys }, (_, { key }) => ({ on: { [key]: true } })) }
     expect(checked(model({ name: "alike", initial: { on: () => false }, actions })))
-      .toMatchObject({ distinct: 8, remarks: ["symmetry reduction is off: search is \"symbolic\", not \"bfs\""] })
+      .toMatchObject({ distinct: 8, remarks: ["symmetry reduction is off: search is \"symbolic\""] })
   })
 })
 
@@ -198,7 +198,7 @@ describe("errors", () => {
     expect(failure({ ...counting({}), numbers: { difference: ["n"] } }).message)
       .toContain("symbolic search does not support the view of the model counter")
     expect(failure(counting({}), { checkpoint: { folder: "unused" } }).message).toContain(
-      "search is \"symbolic\", not \"bfs\"",
+      "search is \"symbolic\"",
     )
   })
 

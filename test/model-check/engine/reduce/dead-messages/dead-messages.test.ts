@@ -53,7 +53,7 @@ it("removes the messages that their receiver ignores forever", () => {
   expect(reduced(model())).toMatchObject({
     distinct: 10,
     verdict: "holds",
-    remarks: ["dead messages were removed (3 distinct), so the counts are those of the reduced state space"],
+    remarks: ["dead messages were removed (3 distinct)"],
   })
 })
 
