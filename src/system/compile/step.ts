@@ -17,7 +17,7 @@ import { type InFlight, posted, queued, unqueued } from "../environment/in-fligh
 import { type Channel, channelName, type Envelope } from "../environment/network.ts"
 import { groupCounter } from "../faults/fault-group.ts"
 import { type PlannedFault, type Status, STATUS_AFTER } from "../faults/fault.ts"
-import { trackUnforcedWrites, type Unforced, writesUnforced } from "../faults/unforced.ts"
+import { rolledBack, trackUnforcedWrites, type Unforced, writesUnforced } from "../faults/unforced.ts"
 import { warnOfDiscarded, watching } from "../process/discarded-commands.ts"
 import type { ProcessGhost } from "../process/ghost.ts"
 import {
@@ -375,7 +375,8 @@ export class SystemSteps {
 
   /** Loses an unforced write of a crashed process, and all later ones. */
   loseWrite(s: AnyState, { before, process }: Unforced): Update {
-    return { ...this.#setState(s, process, { ...s.state[process], ...before }), ...this.#persisted(s, process) }
+    const state = rolledBack(this.#blueprint.processes.get(process) as AnyProcess, s.state[process], before)
+    return { ...this.#setState(s, process, state), ...this.#persisted(s, process) }
   }
 
   /** Updates the ghosts of a process for its step. */

@@ -42,14 +42,20 @@ const textOf = (fields: Fields): (state: any) => string => {
   const known = cache.get(fields)
   if (known !== undefined) return known
   const encoders = Object.entries(fields).map(([field, schema]) => [field, encoder(instancesOf(schema))] as const)
-  const text = (state: any) => encoders.map(([field, encode]) => encode(state[field])).join("")
+  const text = (state: any) => encoders.map(([field, encode]) => field in state ? encode(state[field]) : "-").join("")
   cache.set(fields, text)
   return text
 }
 
-/** The unforced fields of a state. */
+/** The unforced fields that a state has. */
 const pick = ({ unforced }: AnyProcess, state: any) =>
-  Object.fromEntries(Object.keys(unforced).map((field) => [field, state[field]]))
+  Object.fromEntries(Object.keys(unforced).filter((field) => field in state).map((field) => [field, state[field]]))
+
+/** The state after the loss of a write. An optional field that the write added is absent again. */
+export const rolledBack = ({ unforced }: AnyProcess, state: object, before: Unforced["before"]): object => ({
+  ...Object.fromEntries(Object.entries(state).filter(([field]) => field in before || !(field in unforced))),
+  ...before,
+})
 
 /**
  * Updates the set of writes that a crash may lose, for a new step of the process.

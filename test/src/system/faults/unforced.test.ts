@@ -52,6 +52,15 @@ const losses = (model: Model<any>): ReadonlyArray<string> => {
 }
 
 describe("an unforced write", () => {
+  it("leaves an optional field absent if the write that added it is lost", () => {
+    const { input, next, process } = machine({ unforced: { written: Schema.optionalKey(Schema.Int) }, messages: Note })
+    const p = process({ initial: {}, inputs: { write: input(() => next({ written: 1 })) } })
+    const model = system({ name: "a log", processes: [named("p", p)], network: unordered(), faults: crash }).model()
+    const { edges, states } = explore(model as Model<any>, 100)
+    const after = edges.filter(({ action }) => action === "loseUnforced").map(({ to }): any => states[to])
+    expect(after.map((s) => Object.keys(s.state.p))).toEqual([[]])
+  })
+
   it("may be lost in a crash, together with all later writes", () => {
     const model = logging({ durable: committed, unforced: written }, crash)
     expect(losses(model).filter((loss) => !loss.includes("committed"))).toEqual([
