@@ -6,6 +6,7 @@
  * @module
  */
 import { Record, Schema } from "effect"
+import { parseExact, stringifyExact } from "../model/values/exact-json.ts"
 import { range } from "../model/variables/domain.ts"
 import { untyped } from "../system/process/machine.ts"
 import type { AnyProcess, Command, MessageContext, Reaction, Tagged } from "../system/process/process.ts"
@@ -36,7 +37,7 @@ type Handler = (state: State, message: any, context: MessageContext) => Reaction
 const CHUNK_LENGTH = 2 ** 18
 
 const split = (message: Transfer, length: number): ReadonlyArray<Tagged> => {
-  const text = JSON.stringify(message)
+  const text = stringifyExact(message)
   if (text.length <= length) return [message]
   const view = typeof message.view === "number" ? message.view : message.view.number
   const header = { _tag: "Chunk", view, id: hash(text), count: Math.ceil(text.length / length) } as const
@@ -83,7 +84,7 @@ export const withChunkedTransfer = <P extends AnyProcess>(
     if (stored.length + 1 < chunk.count) return next({ ...rest, chunks: [...chunks, { from, chunk }] })
 
     const pieces = [...stored.map((one) => one.chunk), chunk].toSorted((one, other) => one.index - other.index)
-    const message: Tagged = JSON.parse(pieces.map(({ text }) => text).join(""))
+    const message: Tagged = parseExact(pieces.map(({ text }) => text).join(""))
     // The runtime has validated only the chunks.
     Schema.asserts(process.messages, message)
     const left = chunks.filter((one) => !stored.includes(one) && (one.from !== from || one.chunk.view >= chunk.view))

@@ -7,6 +7,7 @@ import { Effect, Schema } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
 import { atMost, type Budget } from "../system/faults/budget.ts"
 import { survivingDataLoss } from "../system/process/data-loss.ts"
+import { reportingLargeResults } from "../system/process/large-result.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { clientSession, clientSessionFields, type SessionStep } from "./client-session.ts"
@@ -149,5 +150,5 @@ export const serviceClient = (
       NewView: (state, { view }) => view.number <= state.view.number ? ignore : transmit({ ...state, view }),
     },
   })
-  return survivingDataLoss(rules, session.afterDataLoss)
+  return survivingDataLoss(reportingLargeResults(rules), session.afterDataLoss)
 }

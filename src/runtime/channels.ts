@@ -27,6 +27,8 @@ const MAX_UNACKNOWLEDGED = 100_000
 
 /** The bytes that an input's message must leave free, so that a receiver can forward it inside a message of its own. */
 const HEADROOM = 512
+/** The bytes by which the counters in a frame may grow before it is sent. */
+const COUNTER_GROWTH = 16
 
 const sent = Metric.counter("touchstone_messages_sent", { description: "Messages sent", incremental: true })
 
@@ -58,6 +60,7 @@ export class Channels {
   readonly #transport: Transport["Service"]
   readonly #isLossless: boolean
   readonly #codecs: ReadonlyMap<string, ReturnType<typeof messagesOf>>
+  readonly #substitutes: ReadonlyMap<string, AnyProcess["whenTooLarge"]>
   readonly #outboxes: ReadonlyMap<string, Outbox>
   /** The position of the last message accepted from each peer. */
   readonly #accepted: Map<string, Position>
@@ -79,13 +82,18 @@ export class Channels {
     this.#transport = transport
     this.#isLossless = network.loss === 0
     this.#codecs = new Map(processes.map(({ name, process }) => [name, messagesOf(process as AnyProcess)]))
+    this.#substitutes = new Map(processes.map(({ name, process }) => [name, (process as AnyProcess).whenTooLarge]))
     this.#outboxes = new Map(processes.map(({ name }) => [name, { last: 0, unacknowledged: [] }]))
     this.#accepted = new Map(taken.map(([from, position]) => [from, JSON.parse(position)]))
     this.#stamps = stamps
   }
 
   /** Sends a message once all preceding writes are durable, and returns its identifier in traces. */
-  send(instance: string, { message, to }: Envelope): string {
+  send(instance: string, envelope: Envelope): string {
+    const { to } = envelope
+    const substitute = this.#substitutes.get(to)
+    const reason = substitute && this.tooLarge(instance, envelope, COUNTER_GROWTH)
+    const message = substitute && reason !== undefined ? substitute(envelope.message, reason) : envelope.message
     const outbox = this.#outboxes.get(to) as Outbox
     // Encoding may throw, and must not leave a gap in the numbers then.
     const json = this.#codecs.get(to)?.write(message)
@@ -99,8 +107,8 @@ export class Channels {
     return this.#idOf(this.#name, to, { epoch: this.#journal.stamp.epoch, number: numbered.number })
   }
 
-  /** Why the transport cannot carry a message that an input would send, if it cannot. */
-  tooLarge(instance: string, { message, to }: Envelope): string | undefined {
+  /** Why the transport cannot carry a message with `headroom` bytes to spare, if it cannot. */
+  tooLarge(instance: string, { message, to }: Envelope, headroom: number = HEADROOM): string | undefined {
     const { messageBytes } = this.#transport
     if (messageBytes === undefined) return undefined
     const { stamp } = this.#journal
@@ -116,7 +124,7 @@ export class Channels {
       stamp,
     } as const
     const bytes = Buffer.byteLength(writeFrame(frame))
-    const limit = messageBytes - Math.min(HEADROOM, Math.floor(messageBytes / 8))
+    const limit = messageBytes - Math.min(headroom, Math.floor(messageBytes / 8))
     return bytes <= limit
       ? undefined
       : `its message ${message._tag} to ${to} has ${bytes} bytes, and the limit is ${limit}; send less, or raise messageBytes on all processes`

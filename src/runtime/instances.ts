@@ -455,7 +455,7 @@ export class Instances {
   ): void {
     const { state } = instance
     this.#world.record(name, () => {
-      const known = event._tag === "Message" ? { ...event, message: this.#message.write(event.message) } : event
+      const known = event._tag === "Message" ? { ...event, message: this.#message.toJson(event.message) } : event
       return {
         ...loggedAction(this.#definition.network, this.#name, known, from),
         // Only the model knows whether a missing instance is unopened or forgotten, so its state is omitted.

@@ -4,9 +4,9 @@
  *
  * @module
  */
-import { Data, Schema } from "effect"
+import { Data, Option, Schema } from "effect"
 import { type AnyProcess, type Fields, fieldsOf, isOptionalField, type Tagged } from "../system/process/process.ts"
-import { losslessCodec, STRICT } from "./codec.ts"
+import { losslessCodec, messagesOf, STRICT } from "./codec.ts"
 
 /**
  * A store belongs to another process or another version of it, or has lost data.
@@ -62,27 +62,29 @@ const has = (state: object | undefined, field: string): boolean => state !== und
 
 const elementKey = (field: string, index: number): string => `${field}/${String(index).padStart(12, "0")}`
 
+const Waiting = Schema.Array(Schema.Struct({ from: Schema.String, id: Schema.String, message: Schema.Unknown }))
+
 /** The codec for the instances of one process. */
 export const logOf = (process: AnyProcess) => {
-  const messages = Schema.toCodecJson(process.messages as Schema.Codec<Tagged>)
-  const waitingMessages = Schema.Array(Schema.Struct({ from: Schema.String, id: Schema.String, message: messages }))
-  const [writeWaiting, readWaiting] = [
-    Schema.encodeSync(waitingMessages),
-    Schema.decodeUnknownSync(waitingMessages, STRICT),
-  ]
+  const messages = messagesOf(process)
+  const readWaiting = (stored: unknown): ReadonlyArray<DeferredMessage> =>
+    Schema.decodeUnknownSync(Waiting, STRICT)(stored).map((one) => ({
+      ...one,
+      message: Option.getOrThrowWith(messages.read(one.message), () => new Error(`the message ${one.id} is invalid`)),
+    }))
   const fields = Object.entries<Schema.Top>({ ...process.durable, ...process.unforced }).map(([name, schema]) => ({
     name,
     place: encodeURIComponent(name),
     isList: elementOf(schema) !== undefined,
     isOptional: isOptionalField(schema),
-    ...losslessCodec(name, elementOf(schema) ?? schema),
+    ...losslessCodec(`the field ${name} cannot be stored`, elementOf(schema) ?? schema),
     /** Decodes a struct that may lack the field. It applies a decoding default, and rejects a missing required field. */
     readStruct: Schema.decodeUnknownSync(jsonOf({ [name]: schema }), STRICT),
   }))
   const optional = fields.filter(({ isOptional }) => isOptional).map(({ name }) => name)
   const headerOf = (state: object, waiting: ReadonlyArray<DeferredMessage>): string =>
     JSON.stringify({
-      waiting: waiting.length === 0 ? [] : writeWaiting(waiting),
+      waiting: waiting.map(({ from, id, message }) => ({ from, id, message: messages.write(message) })),
       present: Object.fromEntries(optional.map((name) => [name, has(state, name)])),
     })
 
@@ -97,7 +99,7 @@ export const logOf = (process: AnyProcess) => {
       const changes = new Map<string, string | null>([["", after === undefined ? null : headerOf(after, waiting)]])
       for (const { isList, name, place, write } of fields) {
         const [was, is] = [before?.[name], after?.[name]]
-        if (was === is && has(before, name) === has(after, name)) continue
+        if (Object.is(was, is) && has(before, name) === has(after, name)) continue
         if (!isList) {
           // An entry is also removed when the process drops an optional field.
           changes.set(place, has(after, name) ? write(is) : null)
@@ -106,7 +108,7 @@ export const logOf = (process: AnyProcess) => {
         const [old, list]: ReadonlyArray<ReadonlyArray<unknown>> = [was ?? [], is ?? []]
         for (let index = 0; index < list!.length; index++) {
           const element = list![index]
-          if (index < old!.length && old![index] === element) continue
+          if (index < old!.length && Object.is(old![index], element)) continue
           changes.set(elementKey(place, index), write(element))
         }
         for (let index = list!.length; index < old!.length; index++) changes.set(elementKey(place, index), null)

@@ -4,6 +4,7 @@
  * @module
  */
 import { isSameValue } from "../model/values/encoding.ts"
+import { marksOf } from "../model/values/exact-json.ts"
 import { isPlain } from "../model/values/plain.ts"
 import { effectsOf } from "../system/compile/effects.ts"
 import type { Envelope } from "../system/environment/network.ts"
@@ -28,7 +29,8 @@ const isSame = (one: unknown, other: unknown): boolean => {
   if (Array.isArray(one) && Array.isArray(other)) {
     return one.length === other.length && one.every((element, index) => isSame(element, other[index]))
   }
-  if (!isPlain(one) || !isPlain(other)) return isSameValue(one, other)
+  if (!isPlain(one) || !isPlain(other)) return isSameValue(one, other) && isSameValue(marksOf(one), marksOf(other))
+  if (Object.getPrototypeOf(one) !== Object.getPrototypeOf(other)) return false
   const keys = Object.keys(one)
   return keys.length === Object.keys(other).length &&
     keys.every((key) => Object.hasOwn(other, key) && isSame(one[key], other[key]))

@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { survivingDataLoss } from "../../system/process/data-loss.ts"
+import { reportingLargeResults } from "../../system/process/large-result.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { LogMessage } from "./message.ts"
@@ -94,5 +95,8 @@ export const multiPaxosClient = (definition: {
       }),
     },
   })
-  return survivingDataLoss(rules, (state, floor) => state.floor === floor ? state : { ...state, asked: null, floor })
+  return survivingDataLoss(
+    reportingLargeResults(rules),
+    (state, floor) => state.floor === floor ? state : { ...state, asked: null, floor },
+  )
 }

@@ -10,6 +10,7 @@ import { withCurrentNames } from "../../model/validation/renamed-options.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost } from "../../system/faults/budget.ts"
 import { survivingDataLoss } from "../../system/process/data-loss.ts"
+import { reportingLargeResults } from "../../system/process/large-result.ts"
 import { type AnyProcess, ignore } from "../../system/process/process.ts"
 import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
@@ -177,7 +178,7 @@ export const raftClient = (
     },
   })
   return withLegacy(
-    survivingDataLoss(rules, session.afterDataLoss),
+    survivingDataLoss(reportingLargeResults(rules), session.afterDataLoss),
     definition,
     (): AnyProcess => raftClient({ ...definition, profile: "legacy" }),
   )

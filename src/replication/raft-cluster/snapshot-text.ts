@@ -4,6 +4,7 @@
  * @module
  */
 import { keyingOf } from "../../history/keyed.ts"
+import { stringifyExact } from "../../model/values/exact-json.ts"
 import type { RaftSnapshot } from "./message.ts"
 import type { Settings } from "./options.ts"
 
@@ -31,7 +32,7 @@ const canonical = (snapshot: RaftSnapshot, isKeyValueStore: boolean): object => 
 
 /** The JSON text of a snapshot. */
 export const snapshotText = ({ object }: Settings, snapshot: RaftSnapshot): string => {
-  const text = texts.get(snapshot) ?? JSON.stringify(canonical(snapshot, keyingOf(object) !== undefined))
+  const text = texts.get(snapshot) ?? stringifyExact(canonical(snapshot, keyingOf(object) !== undefined))
   texts.set(snapshot, text)
   return text
 }

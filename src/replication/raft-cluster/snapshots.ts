@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { parseExact } from "../../model/values/exact-json.ts"
 import type { MachineRole } from "../../system/composition/role.ts"
 import { ignore } from "../../system/process/process.ts"
 import { sendAppend, withTransfer } from "./flow-control.ts"
@@ -103,7 +104,7 @@ export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
       if (offset !== received.length) return next(state, needs(received.length))
       const text = received + data
       return done
-        ? install({ ...state, role: withField(role, "incoming", undefined) }, JSON.parse(text), leader)
+        ? install({ ...state, role: withField(role, "incoming", undefined) }, parseExact(text), leader)
         : next({ ...state, role: { ...role, incoming: { lastIncludedIndex, data: text } } }, needs(text.length))
     },
     /** As the leader of this `term`, if `offset` is new for the current transfer, record it, and send that chunk. */

@@ -275,6 +275,8 @@ export interface Process<
    * @internal
    */
   readonly afterDataLoss?: (state: S, time: number) => S
+  /** The substitute that the runtime sends to this process for a message above `messageBytes`. Models ignore it. */
+  readonly whenTooLarge?: (message: Tagged, reason: string) => Tagged
   /** The process that each timer monitors, if any. By default, a timer monitors the process that it is named after. */
   readonly awaits?: { readonly [timer: string]: string }
   /** The timers that are plain timeouts in the subsystem they come from: its failure detector does not govern them. */

@@ -1,11 +1,13 @@
 import { Effect, Logger } from "effect"
+import { deepStrictEqual } from "node:assert"
 import { describe, expect, it } from "vitest"
 import { keyValueStore } from "../../../src/history/objects/key-value-store.ts"
 import { names, range, unordered } from "../../../src/index.ts"
 import { raftCluster } from "../../../src/replication/index.ts"
+import { environment, inMemoryNetwork, inMemoryStore, start, Transport } from "../../../src/runtime/index.ts"
 import { VirtualCluster } from "../../support/virtual-cluster.ts"
 import { pass, running, simulated } from "../runtime/simulated.ts"
-import { SERVERS, type Service, SERVICES, started, systemOf, timeoutOf } from "./replicated-services.ts"
+import { SERVERS, type Service, SERVICES, SPECIAL, started, systemOf, timeoutOf } from "./replicated-services.ts"
 
 const except = (service: Service) => SERVICES.filter((other) => other !== service)
 
@@ -18,6 +20,37 @@ describe.each(SERVICES)("%s", (service) => {
     const failure = { _tag: "OperationFailed", error: "RangeError: no value" }
     expect([ask("x=1"), ask("x"), ask("?"), ask("x=2", "c2"), ask("x=3")]).toEqual([1, failure, failure, 2, 3])
   })
+
+  it("fails an operation whose state or result is not JSON, and serves later ones", () => {
+    const { ask } = started(service)
+    expect([ask("store=missing"), ask("return=missing"), ask("x=1")]).toEqual([
+      { _tag: "OperationFailed", error: expect.stringContaining("the new state is not JSON") },
+      { _tag: "OperationFailed", error: expect.stringContaining("the result is not JSON") },
+      1,
+    ])
+  })
+
+  it("reports a result that exceeds messageBytes, and returns others unchanged", () =>
+    simulated(
+      Effect.gen(function*() {
+        const system = systemOf(service, { clients: 1 })
+        const { clock, processes } = system.definition
+        const nodes = yield* Effect.forEach(processes, ({ name, process }) => {
+          const timers = Object.keys(process.timers).map((timer) => [timer, timeoutOf(name, timer)])
+          const options = { name, milliseconds: clock ? 1 : Object.fromEntries(timers), trace: false }
+          return Effect.provide(start(system, options), inMemoryStore())
+        })
+        for (const node of nodes) yield* node.begin()
+        const client = nodes.find(({ name }) => name === "c1")!
+        const ask = (operation: string) => Effect.raceFirst(client.request("ask", { operation }), pass(30))
+        expect((yield* ask("return=large"))._tag).toBe("ResultTooLarge")
+        deepStrictEqual(yield* ask("return=bare"), SPECIAL["bare"])
+      }).pipe(
+        Effect.scoped,
+        Effect.updateService(Transport, (transport) => ({ ...transport, messageBytes: 4_000 })),
+        Effect.provide([inMemoryNetwork(), environment({}), Logger.layer([])]),
+      ),
+    ))
 
   it("applies the writes of a client whose disk was lost, or restored from a backup", () =>
     simulated(Effect.provide(
@@ -108,6 +141,24 @@ it.each(except("Multi-Paxos"))("%s serves new clients while idle sessions expire
   cluster.run(1_000)
   expect(cluster.replies.map(({ value }) => value)).toEqual(range(1, 60))
 })
+
+// The other services transfer operations, not states.
+it.each(["Raft", "primary-backup", "failover", "chain"] as const)(
+  "%s preserves -0 and null prototypes in a large state transfer",
+  (service) => {
+    const { ask, cluster, replica } = started(service)
+    // Raft sends a snapshot only to a follower that has missed many entries.
+    if (service === "Raft") cluster.crash("s3")
+    const filler = service === "Raft" ? range(1, 1_500).map(() => "x=1") : []
+    for (const write of ["store=bare", ...LARGE.slice(0, 6), ...filler]) ask(write)
+    for (const name of SERVERS) {
+      cluster.restart(name)
+      cluster.run(3_000)
+    }
+    const stored = SERVERS.map((name) => Reflect.get(replica(name).values, "store"))
+    expect(stored.map((value) => [value.zero, Object.getPrototypeOf(value)])).toEqual(SERVERS.map(() => [-0, null]))
+  },
+)
 
 describe.each(except("Raft"))("%s", (service) => {
   it("survives a rolling restart with more state than a message can carry, and keeps the order of keys", () => {

@@ -20,14 +20,22 @@ export const SERVERS = ["s1", "s2", "s3"]
 export const SERVICES = ["Raft", "Multi-Paxos", "Viewstamped", "primary-backup", "failover", "chain"] as const
 export type Service = typeof SERVICES[number]
 
+/** The values of the operations `store=name` and `return=name`. */
+export const SPECIAL: { readonly [name: string]: unknown } = {
+  missing: { note: undefined },
+  bare: Object.assign(Object.create(null), { zero: -0 }),
+  large: "x".repeat(5_000),
+}
+
 /** Stores `key=value`, and returns the number of writes so far. */
-const object: SequentialObject<{ writes: number; values: object }, string, number> = {
+const object: SequentialObject<{ writes: number; values: object }, string, unknown> = {
   initial: { writes: 0, values: {} },
   isQuery: (operation) => operation === "?",
   apply: ({ values, writes }, operation) => {
     const [key, value] = operation.split("=")
     if (value === undefined) throw new RangeError("no value")
-    return [{ writes: writes + 1, values: { ...values, [key!]: value } }, writes + 1]
+    if (key === "return") return [{ values, writes }, SPECIAL[value]]
+    return [{ writes: writes + 1, values: { ...values, [key!]: key === "store" ? SPECIAL[value] : value } }, writes + 1]
   },
 }
 

@@ -1,7 +1,10 @@
 import { Effect, Option, Schema } from "effect"
 import * as fc from "fast-check"
+import { deepStrictEqual } from "node:assert"
+import { serialize } from "node:v8"
 import { expect, it } from "vitest"
 import { machine, named, system, unordered } from "../../../src/index.ts"
+import { messagesOf } from "../../../src/runtime/codec.ts"
 import { inFull, models, replay } from "../../support/replay.ts"
 import { running, simulated } from "./simulated.ts"
 
@@ -15,17 +18,19 @@ const strings = fc.constantFrom("", "1", "NaN", "!", "1970-01-01T00:00:00.000Z",
 const few = <A>(values: fc.Arbitrary<A>) => fc.array(values, { maxLength: 3 })
 const entries = (values: fc.Arbitrary<unknown>) => few(fc.tuple(strings, values))
 
+const bare = (fields: object): object => Object.assign(Object.create(null), fields)
+
 const leaves = fc.constantFrom<Domain>(
   [Schema.String, strings],
   [Schema.Int, fc.nat(2)],
-  [Schema.Number, fc.constantFrom(0.5, NaN, -Infinity)],
+  [Schema.Number, fc.constantFrom(0.5, 0, -0, NaN, -Infinity)],
   [Schema.BigInt, fc.constantFrom(1n, 2n ** 70n)],
   [Schema.FiniteFromString, fc.nat(2)],
   [Schema.Null, fc.constant(null)],
   [Schema.Undefined, fc.constant(undefined)],
   [Schema.Date, fc.constant(new Date(0))],
-  [Schema.Json, fc.constantFrom(null, [], { z: 1, a: [null] })],
-  [Schema.Any, fc.constantFrom(null, { a: undefined }, new Set([1]))],
+  [Schema.Json, fc.constantFrom(null, [], { z: 1, a: [null] }, {}, bare({}), [bare({ ["__proto__"]: -0 })])],
+  [Schema.Any, fc.constantFrom(null, { a: undefined }, new Set([1, bare({ a: undefined })]))],
 )
 
 /** Random fields, each required or optional, and a generator of their structs. */
@@ -83,15 +88,38 @@ const readBack = (durable: Fields, states: ReadonlyArray<any>, kept = new Map<st
     })))
 }
 
-it("reads back the state that was written, for random Schemas", async () => {
-  const reached = { clones: 0, absentLists: 0, droppedFields: 0 }
+const codecOf = (fields: Fields) =>
+  messagesOf(machine({ messages: Schema.TaggedStruct("Note", fields) as Schema.Codec<any> }).process({ initial: {} }))
+
+it("sends a message as plain JSON if that preserves it", () => {
+  const message = { _tag: "Note", a: { b: [0] }, n: 1n }
+  expect(codecOf({ a: Schema.Json, n: Schema.BigInt }).write(message)).toEqual({ ...message, n: "1" })
+})
+
+it("rejects a circular or huge structured clone from a peer", () => {
+  const circular: Array<unknown> = []
+  circular.push(circular)
+  for (const a of [circular, Object.assign([], { length: 1e9 })]) {
+    const text = `!${serialize({ _tag: "Note", a }).toString("base64")}`
+    expect(() => codecOf({ a: Schema.Any }).read(text)).toThrow("too large, or nested too deeply")
+  }
+})
+
+it("reads back the state and the messages that were written, for random Schemas", async () => {
+  const reached = { clones: 0, marks: 0, absentLists: 0, droppedFields: 0 }
   const runs = structs(domains(2)).chain(([fields, values]) =>
     fc.tuple(fc.constant(fields), fc.array(values, { minLength: 3, maxLength: 3 }))
   )
   await fc.assert(
     fc.asyncProperty(runs, async ([fields, states]) => {
       const kept = new Map<string, string>()
-      expect(await readBack(fields, states, kept)).toStrictEqual(states)
+      // Unlike toStrictEqual, this compares prototypes.
+      deepStrictEqual(await readBack(fields, states, kept), states)
+      const { read, write } = codecOf(fields)
+      for (const message of states.map((state) => ({ _tag: "Note", ...state }))) {
+        deepStrictEqual(Option.getOrThrow(read(JSON.parse(JSON.stringify(write(message))))), message)
+      }
+      reached.marks += Number([...kept.values()].some((text) => text.startsWith("~")))
       const absent = Object.keys(fields).filter((field) => states.some((state) => !(field in state)))
       reached.clones += Number([...kept.values()].some((text) => text.startsWith("!")))
       reached.absentLists += Number(absent.some((field) => fields[field]!.ast._tag === "Arrays"))
