@@ -15,7 +15,7 @@ describe("the fuzzer finds the seeded bug", () => {
   it("in 19 of 20 configurations within 10,000 walks", { timeout: 1_800_000 }, () => {
     const variants = seededBugs()
     const missed = variants.filter(({ model }) => find(model, replay.seed, 10_000, false) === undefined)
-    expect(missed.length, missed.map(({ name }) => name).join(", ")).toBeLessThan(variants.length / 20)
+    expect(missed.length, `${missed.map(({ name }) => name)}`).toBeLessThan(variants.length / 20)
   })
 })
 
@@ -30,17 +30,17 @@ describe("with five replicas, guidedWalks finds", () => {
     ].includes(name)
   const variants = amongFive()
 
-  const bySteps = variants.filter((variant) => !takesBursts(variant))
-  it.each(bySteps.filter((_, index) => all || index % 24 === 1))("$name", { timeout: 300_000 }, ({ model }) => {
-    const found = STEPS_AMONG_FIVE.some((steps) => searchGuided(model, 50_000, steps, replay.seed) !== undefined)
-    expect(found).toBe(true)
-  })
-
-  // The hardest take some hundred thousand walks.
-  const inBursts = variants.filter(takesBursts).filter(({ name }) => all || /missed-view/.test(name))
-  it.each(inBursts)("$name, in bursts", { timeout: 3_600_000 }, ({ model }) => {
-    const { segments = [] } = searchGuided(model, 1_000_000, Math.max(...STEPS_AMONG_FIVE), replay.seed, true) ?? {}
-    expect(walks(model)(...segments).violation).toBeDefined()
+  // Not all: the faults that expose a bug among three replicas may be too few among five.
+  it("seven in ten seeded bugs within 3,000 walks, each of which can be replayed", { timeout: 1_800_000 }, () => {
+    const missed = variants.filter((bug) => {
+      const bursts = takesBursts(bug)
+      const found = searchGuided(bug.model, 3_000, STEPS_AMONG_FIVE[Number(bursts)]!, replay.seed, bursts)
+      expect(found === undefined || walks(bug.model)(...found.segments).violation !== undefined, `${bug.name}`).toBe(
+        true,
+      )
+      return found === undefined
+    })
+    expect(missed.length, `${missed.map(({ name }) => name)}`).toBeLessThan(0.3 * variants.length)
   })
 })
 
