@@ -10,7 +10,7 @@ export type Answer = "sat" | "unsat" | "unknown"
 /** The solver has reported an error. It would continue and answer for the rest of the query, so any error is fatal. */
 export class SolverError extends Error {}
 
-export interface Query {
+interface Query {
   /** Declarations and assertions in SMT-LIB. */
   readonly text: string
   /** Z3's `rlimit`. */

@@ -304,7 +304,7 @@ const requirePositions = (parts: Parts, operation: string): void => {
 }
 
 /** The element at a position that is known to exist. */
-export const elementIn = (parts: Parts, index: unknown): unknown => elementAt(parts, index, unreachable)
+const elementIn = (parts: Parts, index: unknown): unknown => elementAt(parts, index, unreachable)
 
 /** `list[index]`. */
 export const elementAt = (parts: Parts, index: unknown, otherwise = (): unknown => undefined): unknown => {

@@ -53,13 +53,13 @@ export interface Part {
 }
 
 /** An array of unknown length. */
-export interface List {
+interface List {
   readonly kind: "list"
   readonly parts: ReadonlyArray<Part>
 }
 
 /** A `Set`. No value occurs twice in its parts. */
-export interface SymbolicSet {
+interface SymbolicSet {
   readonly kind: "set"
   readonly parts: ReadonlyArray<Part>
 }
@@ -73,31 +73,31 @@ export interface Length extends Formula {
 }
 
 /** An integer whose term contains a {@link Length}. */
-export interface Count {
+interface Count {
   readonly kind: "count"
   readonly formula: Formula
 }
 
 /** An unknown integer as a string, as `Object.keys` returns it. */
-export interface Digits {
+interface Digits {
   readonly kind: "digits"
   readonly formula: Formula
 }
 
 /** A value of which nothing is known. */
-export interface Arbitrary {
+interface Arbitrary {
   readonly kind: "arbitrary"
   /** Thrown where the value is needed. */
   readonly refusal: () => Refusal
 }
 
 /** Any command that a proof with a focus does not track. Its fields are arbitrary. */
-export interface UntrackedCommand {
+interface UntrackedCommand {
   readonly kind: "command"
 }
 
 /** The result of `Map.groupBy`, with its entries if all keys are constants. */
-export interface Groups {
+interface Groups {
   readonly kind: "groups"
   readonly entries: ReadonlyArray<unknown> | undefined
 }
@@ -111,20 +111,20 @@ export interface Quotient {
 }
 
 /** An object with unknown keys. */
-export interface Dictionary {
+interface Dictionary {
   readonly kind: "dictionary"
   /** Pairs of key and value. A part has no variable, or its variable is the key. Later parts take precedence. */
   readonly parts: ReadonlyArray<Part>
 }
 
 /** The position of an element in a list whose order is unknown. */
-export interface Position {
+interface Position {
   readonly kind: "position"
   readonly within: ReadonlyArray<Part>
 }
 
 /** An integer or `unbounded`. The run forks where it is used, since a definition, which passes it on, must not fork. */
-export interface UnknownBudget {
+interface UnknownBudget {
   readonly kind: "budget"
   readonly resolve: () => unknown
 }

@@ -26,7 +26,7 @@ import { onEveryPath } from "./unknowns.ts"
 export const SELF = apply("self")
 
 /** An argument of an input: one value, or any name of a sort that its domain contains. */
-export type Choice = { readonly value: unknown } | { readonly sort: NameSort }
+type Choice = { readonly value: unknown } | { readonly sort: NameSort }
 
 /** The parts of a process that must not depend on the unknowns. */
 interface Outline {

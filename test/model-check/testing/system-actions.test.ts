@@ -15,7 +15,7 @@ it("types the parameters of a system's actions", async () => {
         system.add(envelope.message._tag)
       },
       timeout: (_, { timer }) => expectTypeOf(timer).not.toBeAny(),
-      "p1.vote": (system, _) => system.size,
+      "p1.vote": (system) => system.size,
     },
     observe: () => ({ cut: null }),
     walks: 30,
