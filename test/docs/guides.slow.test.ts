@@ -15,6 +15,7 @@ const GUIDES = globSync("docs/*.md", { cwd: root }).toSorted()
 const OTHER_NAMES = new Set(
   Object.values({
     javascript: "abs AsyncLocalStorage enum EventEmitter hasOwn if import isDeepStrictEqual null ServerResponse switch",
+    standard: "groupBy",
     effect: "HashMap isMaxLength ManagedRuntime Match Option Queue Schema Semaphore tags",
     vitest: "beforeAll expect globalSetup setupFiles",
     databases: "connectionPool max_prepared_transactions mod_revision multi pg pg_terminate_backend Pool",
