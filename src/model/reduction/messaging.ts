@@ -1,5 +1,5 @@
 /**
- * What a system tells the checker about its messages, so that the checker can remove the dead ones.
+ * Describes the messages of a system, so that the checker can remove the dead ones.
  *
  * @module
  */
