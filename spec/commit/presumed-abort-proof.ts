@@ -11,7 +11,7 @@ import { presumedAbortProcesses } from "../../src/commit/presumed-abort.ts"
 import type { ViewOf } from "../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 import { decisionGhosts } from "./presumed-abort.ts"
-import { replied } from "./replies-ghost.ts"
+import { repliesOf } from "./replies-ghost.ts"
 
 /**
  * The proof that presumed abort is safe for any number of participants.
@@ -21,13 +21,14 @@ import { replied } from "./replies-ghost.ts"
 export const presumedAbortProof: Proof = proof({ name: "commit/presumed-abort", module: import.meta.url }, (any) => {
   const participants = any.names("p", "participants")
   const { decision, vote } = decisionGhosts(participants)
+  const processes = presumedAbortProcesses(
+    participants,
+    any.budget("maxDecisionRequests"),
+    any.budget("maxAnnouncements"),
+  )
   const { always, lemma, step } = any.system({
-    processes: presumedAbortProcesses(
-      participants,
-      any.budget("maxDecisionRequests"),
-      any.budget("maxAnnouncements"),
-    ),
-    ghosts: { decision, replied, vote },
+    processes,
+    ghosts: { decision, replied: repliesOf(processes[0].process), vote },
   })
   type View = ViewOf<typeof always>
   type Participant = (typeof participants)[number]

@@ -9,7 +9,7 @@
 import { twoPhaseCommitProcesses } from "../../src/commit/two-phase-commit.ts"
 import type { ViewOf } from "../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
-import { replied } from "./replies-ghost.ts"
+import { repliesOf } from "./replies-ghost.ts"
 
 /**
  * The proof that two-phase commit is safe for any number of participants.
@@ -18,9 +18,10 @@ import { replied } from "./replies-ghost.ts"
  */
 export const twoPhaseCommitProof: Proof = proof({ name: "commit/two-phase-commit", module: import.meta.url }, (any) => {
   const participants = any.names("p", "participants")
+  const processes = twoPhaseCommitProcesses(participants, any.budget("maxDecisionRequests"))
   const { always, lemma, step } = any.system({
-    processes: twoPhaseCommitProcesses(participants, any.budget("maxDecisionRequests")),
-    ghosts: { replied },
+    processes,
+    ghosts: { replied: repliesOf(processes[0].process) },
   })
   type View = ViewOf<typeof always>
 

@@ -57,6 +57,7 @@ const withSeededBugs = (proof: Proof): Promise<ReadonlyArray<Proof>> => {
     relocated(path, sourceOf(path)).replaceAll(/(?<=^ {4,})broken\(/gm, "recorded(broken)(")
   const text = `${IMPORTS}
     import { changed } from "${ROOT.href}model-check/suites/sabotage.ts"
+    import { repliesOf } from "${ROOT.href}spec/commit/replies-ghost.ts"
     import * as shipped from "${proof.module}"
     import { bugs } from "./suite.ts"
     const [{ define }] = Object.values(shipped)
@@ -71,21 +72,31 @@ const withSeededBugs = (proof: Proof): Promise<ReadonlyArray<Proof>> => {
         const broken = (process, name) =>
           typeof change === "function" ? { ...process, ...change(process, name) } : changed(process, change)
         const sabotaged = ({ name, process }) => named(name, isMeant(who, name, process) ? broken(process, name) : process)
+        const rebuilt = (system) => {
+          const processes = system.processes.map(sabotaged)
+          if (system.ghosts?.replied === undefined) return { ...system, processes }
+          return { ...system, processes, ghosts: { ...system.ghosts, replied: repliesOf(processes[0].process) } }
+        }
         return proof({ name, module: import.meta.url }, (any) =>
-          define({ ...any, system: (system) => any.system({ ...system, processes: system.processes.map(sabotaged) }) }))
+          define({ ...any, system: (system) => any.system(rebuilt(system)) }))
       })`
   return proofsAt(new URL("proof.js", written({ "suite.ts": suite, "proof.js": text })))
 }
 
 describe("a seeded bug that violates a proved claim", () => {
-  it.each(proofs.filter(({ name }) => all || name === "lock/fenced-lease"))("is not proved: $name", async (proof) => {
-    const verdicts: { [bug: string]: string } = {}
-    for (const bug of await withSeededBugs(proof)) verdicts[bug.name] = (await resultOf(bug, { maxStates: 1 })).verdict
-    expect(Object.values(verdicts)).not.toContain("proved")
-    // Some bugs are written outside the subset, and are rejected. In the core protocols the solver must find one.
-    const found = Object.values(verdicts).filter((verdict) => verdict === "not-inductive" || !CORE.test(proof.name))
-    expect(found).not.toEqual([])
-  })
+  it.each(proofs.filter(({ name }) => all || /fenced-lease|two-phase/.test(name)))(
+    "is not proved: $name",
+    async (proof) => {
+      const verdicts: { [bug: string]: string } = {}
+      for (const bug of await withSeededBugs(proof)) {
+        verdicts[bug.name] = (await resultOf(bug, { maxStates: 1 })).verdict
+      }
+      expect(Object.values(verdicts)).not.toContain("proved")
+      // Some bugs are written outside the subset, and are rejected. In the core protocols the solver must find one.
+      const found = Object.values(verdicts).filter((verdict) => verdict === "not-inductive" || !CORE.test(proof.name))
+      expect(found).not.toEqual([])
+    },
+  )
 })
 
 /** A copy of a proof and its protocol, in which one file has another text. */
