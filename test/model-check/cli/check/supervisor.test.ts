@@ -4,9 +4,9 @@ import { stoppedBy } from "../../../../model-check/cli/check/check-worker.ts"
 
 it("reports a value thrown in a worker, even if cloning removed its prototype", async () => {
   const thrown: unknown = Object.assign(Object.create(null), { reason: "odd" })
-  expect(await stoppedBy(thrown)).toMatchObject({ why: "error", said: expect.stringContaining("reason: 'odd'") })
+  expect(await stoppedBy(thrown)).toMatchObject({ why: "error", reason: expect.stringContaining("reason: 'odd'") })
   expect(await stoppedBy(new Error("no"))).toMatchObject({
-    said: expect.stringMatching(/^uncaught exception: no/),
+    reason: expect.stringMatching(/^uncaught exception: no/),
   })
 })
 
