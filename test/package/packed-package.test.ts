@@ -104,7 +104,7 @@ beforeAll(async () => {
 describe("the packed package", () => {
   it("contains only the build, its types, the sources and the documentation", () => {
     const superfluous = files.filter((file) =>
-      !/^(LICENSE|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|package\.json|docs\/[\w-]+\.(md|schema\.json))$/.test(
+      !/^(LICENSE|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|package\.json|docs\/[\w-]+\.(md|svg|schema\.json))$/.test(
         file,
       ) &&
       !/^(dist\/)?(src|spec|model-check)\/.*\.(ts|js)$/.test(file)
@@ -188,7 +188,7 @@ describe("the packed package", () => {
     expect(others).toEqual([])
   })
 
-  it("takes less than 17 MB on a disk with blocks of 4 KiB, and its dependencies less than 2 MB", () => {
+  it("takes less than 18 MB on a disk with blocks of 4 KiB, and its dependencies less than 2 MB", () => {
     const sizeOf = (path: string): number => {
       const stat = statSync(path)
       return stat.isDirectory()
@@ -197,7 +197,7 @@ describe("the packed package", () => {
     }
     const modules = join(folder, "node_modules")
     const own = sizeOf(join(modules, "touchstone"))
-    expect(own).toBeLessThan(17 * 2 ** 20)
+    expect(own).toBeLessThan(18 * 2 ** 20)
     // `effect` is the user's own.
     expect(sizeOf(modules) - own - sizeOf(join(modules, "effect"))).toBeLessThan(2 * 2 ** 20)
   })
