@@ -26,6 +26,7 @@ export const unobservable: { readonly [configuration: string]: string } = {
   "replication/raft-cluster/sabotage-unbounded-messages": "a follower never catches up, which only costs availability",
   "replication/raft-cluster/sabotage-joined-never-campaigns": "no leader is elected, so requests go unanswered",
   "replication/raft-cluster/sabotage-match-index-kept": "a server never rejoins, which only costs availability",
+  "replication/raft-cluster/sabotage-hint-cycle": "the client gets no response, which no history can show to be wrong",
   "replication/raft-cluster/sabotage-gap-ignored": "a follower never catches up, which only costs availability",
   "replication/raft-cluster/sabotage-entries-resent": "duplicate entries only cost bandwidth",
   "replication/raft-cluster/sabotage-no-retention": "a follower never catches up, which only costs availability",
