@@ -1,8 +1,8 @@
 /**
  * The state of a direct walk (`direct-walker.ts`): one immutable value per slot, neither interned nor packed.
  *
- * Each slot has the time of its last change, and reads are logged. So a result stays valid until a slot of its read set
- * changes, as in an incremental build.
+ * Each slot lists the calls that have read it, and invalidates them when it changes. Until then their results can be
+ * reused, as in an incremental build.
  *
  * @module
  */
@@ -63,23 +63,52 @@ const collectionView = (elements: () => Elements): object => ({
   [VIEW]: true,
 })
 
-/** Removes one copy of an element, and returns it in a list, which is empty if there was none. */
-const remove = (elements: Array<unknown>, sought: unknown): Elements => {
-  let at = elements.indexOf(sought)
-  if (at < 0) at = elements.findIndex((element) => isEqual(element, sought))
-  return at < 0 ? [] : elements.splice(at, 1)
+const NO_ELEMENTS: Elements = []
+
+const indexOf = (elements: Elements, sought: unknown): number => {
+  const at = elements.indexOf(sought)
+  return at >= 0 ? at : elements.findIndex((element) => isEqual(element, sought))
+}
+
+/** Removes one copy of an element, and returns whether there was one. */
+const remove = (elements: Array<unknown>, sought: unknown): boolean => {
+  const at = indexOf(elements, sought)
+  if (at < 0) return false
+  for (let next = at + 1; next < elements.length; next++) elements[next - 1] = elements[next]
+  elements.pop()
+  return true
 }
 
 const isPermutation = (one: Elements, other: Elements): boolean => {
   if (one.length !== other.length) return false
-  const rest = [...other]
-  return one.every((element) => remove(rest, element).length > 0)
+  const rest = other.slice()
+  return one.every((element) => remove(rest, element))
 }
 
-/** The read set of a call, and the time at which it was made. */
-export interface ReadSet {
-  reads: Array<number>
-  time: number
+/** A call of a model's function whose result is cached. */
+export interface CachedCall {
+  /** Whether everything that it has read is unchanged. */
+  isCurrent: boolean
+}
+
+/** A change of one slot, with validated snapshots. */
+type Write =
+  | { readonly kind: "value"; readonly slot: number; readonly value: unknown }
+  | { readonly kind: "function"; readonly slot: number; readonly update: (before: unknown) => unknown }
+  /** Without `remove`, the elements replace all others. */
+  | { readonly kind: "elements"; readonly slot: number; readonly add: Elements; readonly remove: Elements | undefined }
+
+/** An update that can be applied repeatedly. */
+export type Writes = ReadonlyArray<Write>
+
+/** The values of all slots, and per slot the calls that have read it since its last change. */
+interface Version {
+  readonly values: Array<unknown>
+  readonly readers: ReadonlyArray<Array<CachedCall>>
+}
+
+const invalidate = (readers: Array<CachedCall>): void => {
+  while (readers.length > 0) readers.pop()!.isCurrent = false
 }
 
 /** A mutable state, with views of it before and after the last step. */
@@ -91,111 +120,141 @@ export class DirectState {
   readonly #slots: ReadonlyArray<Slot>
   readonly #shape: Shape
   /** A set or a bag is the list of its elements, in the order in which they were last added. */
-  readonly #values: Array<unknown> = []
-  readonly #previous: Array<unknown> = []
-  readonly #changedAt: Array<number>
-  #written: Array<number> = []
-  #reads: Array<number> = []
-  #time = 0
+  readonly #current: Version
+  readonly #previous: Version
+  /** The slots that the last update has written. */
+  readonly #written: Array<number> = []
+  #reader: CachedCall | undefined
 
   constructor(slots: ReadonlyArray<Slot>) {
     this.#slots = slots
-    this.#changedAt = slots.map(() => 0)
+    this.#current = { values: [], readers: slots.map(() => []) }
+    this.#previous = { values: [], readers: slots.map(() => []) }
     this.#shape = this.#shapeOf([...slots.keys()], 0)
-    this.view = this.#viewOf(this.#shape, [], this.#values)() as object
+    this.view = this.#viewOf(this.#shape, [], this.#current)() as object
     this.before = this.#viewOf(this.#shape, [], this.#previous)() as object
   }
 
-  /** Replaces the whole state. */
-  load(state: PlainState): void {
-    this.#time += 2
-    this.#written = []
-    this.#slots.forEach(({ instances, kind, path }, slot) => {
+  /** The slots of a state, for `load`. */
+  valuesOf(state: PlainState): Elements {
+    return this.#slots.map(({ instances, kind, path }) => {
       const value = snapshot(path.reduce((part: any, key) => part[key], state), instances)
-      this.#previous[slot] = this.#values[slot] = kind === "value" ? value : [...value]
-      this.#changedAt[slot] = this.#time
+      return kind === "value" ? value : [...value]
     })
+  }
+
+  /** Replaces the whole state, and invalidates every call that has read it. */
+  load(values: Elements): void {
+    this.#written.length = 0
+    for (const version of [this.#current, this.#previous]) {
+      Object.assign(version.values, values)
+      version.readers.forEach(invalidate)
+    }
   }
 
   /** Whether the state equals this one. */
   equals(state: PlainState): boolean {
     return this.#slots.every(({ kind, path }, slot) => {
       const value = path.reduce((part: any, key) => part[key], state)
-      return kind === "value" ? isEqual(value, this.#values[slot]) : isPermutation([...value], this.elements(slot))
+      return kind === "value"
+        ? isEqual(value, this.#current.values[slot])
+        : isPermutation([...value], this.elements(slot))
     })
   }
 
   /** The elements of a set or a bag, oldest first. This is not logged as a read. */
   elements(slot: number): Elements {
-    return this.#values[slot] as Elements
+    return this.#current.values[slot] as Elements
   }
 
-  /** Logs the following reads in a read set. */
-  track(call: ReadSet): void {
-    call.time = this.#time
-    this.#reads = call.reads = []
+  /** Attributes the following reads to a call, or to none. */
+  track(call: CachedCall | undefined): void {
+    this.#reader = call
   }
 
   /**
-   * Whether a call would read the same values again.
+   * Translates the result of an action.
    *
-   * @param lag - 1 if it also reads `before`, which changes one step later.
+   * @throws if it does not fit the variables.
    */
-  isCurrent({ reads, time }: ReadSet, lag = 0): boolean {
-    for (let at = 0; at < reads.length; at++) if (this.#changedAt[reads[at]!]! + lag > time) return false
-    return time >= 0
+  writesOf(update: unknown): Writes {
+    const writes: Array<Write> = []
+    this.#collect(this.#shape, update, writes)
+    return writes
   }
 
-  /** Applies the result of an action, and returns whether the state has changed. */
-  apply(update: unknown): boolean {
-    this.#write(this.#shape, update)
+  /** Applies an update, and returns whether the state has changed. */
+  apply(writes: Writes): boolean {
+    const { readers, values } = this.#current
+    for (const write of writes) this.#write(write)
     let hasChanged = false
     for (const slot of this.#written) {
-      const [before, after] = [this.#previous[slot], this.#values[slot]]
-      if (
-        this.#slots[slot]!.kind === "value"
-          ? before === after
-          : isPermutation(before as Elements, after as Elements)
-      ) {
-        continue
-      }
-      this.#changedAt[slot] = this.#time + 1
+      const before = this.#previous.values[slot]
+      if (this.#isSame(slot, before, values[slot])) continue
+      invalidate(readers[slot]!)
       hasChanged = true
     }
-    if (hasChanged) this.#time++
     return hasChanged
   }
 
   /** Ends a step: `before` now shows the current state. */
   commit(): void {
-    for (const slot of this.#written) this.#previous[slot] = this.#values[slot]
-    this.#written = []
+    const { readers, values } = this.#previous
+    while (this.#written.length > 0) {
+      const slot = this.#written.pop()!
+      if (values[slot] === this.#current.values[slot]) continue
+      values[slot] = this.#current.values[slot]
+      invalidate(readers[slot]!)
+    }
   }
 
-  #write(shape: Shape | undefined, update: any): void {
-    if (typeof shape === "number") return this.#writeSlot(shape, update)
+  #isSame(slot: number, before: unknown, after: unknown): boolean {
+    return before === after ||
+      (this.#slots[slot]!.kind !== "value" && isPermutation(before as Elements, after as Elements))
+  }
+
+  #collect(shape: Shape | undefined, update: any, writes: Array<Write>): void {
+    if (typeof shape === "number") return void writes.push(this.#writeOf(shape, update))
     if (shape === undefined || !isPlain(update)) throw new TypeError("the update does not match the variables")
-    if (isSequence(update)) { for (const part of update[SEQUENCE]) this.#write(shape, part) }
-    else for (const key in update) this.#write(shape.get(key), update[key])
+    if (isSequence(update)) { for (const part of update[SEQUENCE]) this.#collect(shape, part, writes) }
+    else for (const key in update) this.#collect(shape.get(key), update[key], writes)
   }
 
-  #writeSlot(slot: number, given: any): void {
-    const update = typeof given === "function" ? given(this.#viewOf(slot, [], this.#values)()) : given
-    const { kind } = this.#slots[slot]!
-    this.#written.push(slot)
-    if (kind === "value") {
-      const before = this.#previous[slot]
-      this.#values[slot] = isEqual(before, update) ? before : this.#stored(slot, update)
-      return
+  #writeOf(slot: number, update: any): Write {
+    if (typeof update === "function") return { kind: "function", slot, update }
+    if (this.#slots[slot]!.kind === "value") {
+      const before = this.#previous.values[slot]
+      return { kind: "value", slot, value: isEqual(before, update) ? before : this.#stored(slot, update) }
     }
     const isWhole = Symbol.iterator in update
-    const elements = isWhole ? [] : this.elements(slot).slice()
-    if (!isWhole) { for (const element of update.remove ?? []) remove(elements, element) }
-    for (const element of isWhole ? update : update.add ?? []) {
-      const known = kind === "set" ? remove(elements, element) : []
-      elements.push(known.length > 0 ? known[0] : this.#stored(slot, element))
+    const add: Array<unknown> = []
+    for (const element of isWhole ? update : update.add ?? NO_ELEMENTS) {
+      // An element that is added again, such as a timer, keeps its identity, and so the cached results of its steps.
+      const known = this.#slots[slot]!.kind === "set" ? indexOf(this.elements(slot), element) : -1
+      add.push(known < 0 ? this.#stored(slot, element) : this.elements(slot)[known])
     }
-    this.#values[slot] = elements
+    return { kind: "elements", slot, add, remove: isWhole ? undefined : [...update.remove ?? NO_ELEMENTS] }
+  }
+
+  #write(write: Write): void {
+    const { slot } = write
+    const { values } = this.#current
+    if (write.kind === "function") {
+      return this.#write(this.#writeOf(slot, write.update(this.#viewOf(slot, [], this.#current)())))
+    }
+    this.#written.push(slot)
+    if (write.kind === "value") {
+      const before = this.#previous.values[slot]
+      values[slot] = isEqual(before, write.value) ? before : write.value
+      return
+    }
+    const elements = write.remove === undefined ? [] : this.elements(slot).slice()
+    for (const element of write.remove ?? NO_ELEMENTS) remove(elements, element)
+    for (const element of write.add) {
+      if (this.#slots[slot]!.kind === "set") remove(elements, element)
+      elements.push(element)
+    }
+    values[slot] = elements
   }
 
   #stored(slot: number, value: unknown): unknown {
@@ -212,11 +271,13 @@ export class DirectState {
   }
 
   /** The getter of a part of the state. */
-  #viewOf(shape: Shape, path: Path, values: Elements): () => unknown {
+  #viewOf(shape: Shape, path: Path, version: Version): () => unknown {
     if (typeof shape === "number") {
+      const readers = version.readers[shape]!
       const read = (): unknown => {
-        this.#reads.push(shape)
-        return values[shape]
+        const reader = this.#reader
+        if (reader !== undefined && reader !== readers.at(-1)) readers.push(reader)
+        return version.values[shape]
       }
       if (this.#slots[shape]!.kind === "value") return read
       const collection = collectionView(read as () => Elements)
@@ -225,7 +286,7 @@ export class DirectState {
     // Only reads of undeclared keys reach the prototype, so others do not pay for a proxy.
     const record: object = Object.create(new Proxy({}, { get: (target, key) => declared(target, path, key) }))
     for (const [key, part] of shape) {
-      Object.defineProperty(record, key, { enumerable: true, get: this.#viewOf(part, [...path, key], values) })
+      Object.defineProperty(record, key, { enumerable: true, get: this.#viewOf(part, [...path, key], version) })
     }
     Object.freeze(record)
     return () => record

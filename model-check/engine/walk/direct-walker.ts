@@ -14,22 +14,24 @@ import { FAULT, MILESTONES, type Update } from "../../../src/model/actions/updat
 import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { StateProperty, StepProperty } from "../../../src/model/properties/property.ts"
-import type { PlainState } from "../../../src/model/trace.ts"
 import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
 import type { Layout } from "../state/layout.ts"
 import { bind, type Bound } from "../step/bindings.ts"
 import { compile } from "../step/transitions.ts"
-import { DirectState, isEqual, matches, type ReadSet } from "./direct-state.ts"
+import { type CachedCall, DirectState, isEqual, matches, type Writes } from "./direct-state.ts"
 
-/** An action with its arguments. Its read set is that of the last call that found it disabled. */
-export interface DirectStep extends ModelCall, ReadSet {
+/** An action with its arguments, and the result of its last call. */
+export interface DirectStep extends ModelCall, CachedCall {
   readonly action: Action<any>
+  /** Undefined if it was disabled. */
+  update: Update | undefined
+  /** The update's translation, once the step has been taken. */
+  writes: Writes | undefined
 }
 
 /** A property with its arguments. */
-interface Check extends ModelCall, ReadSet {
+interface Check extends ModelCall, CachedCall {
   readonly property: StateProperty | StepProperty
-  readonly lag: number
 }
 
 /** The steps of one action in the current state. Those over a set are listed oldest element first. */
@@ -68,7 +70,7 @@ export class DirectWalker {
   userCalls = 0
   readonly #model: Model<any>
   readonly #onCall: ((call: ModelCall) => void) | undefined
-  readonly #initial: ReadonlyArray<PlainState>
+  readonly #initial: ReadonlyArray<ReadonlyArray<unknown>>
   readonly #checks: Array<Check> = []
   /** The checks that this walk has not decided. */
   #open: ReadonlyArray<Check> = []
@@ -83,15 +85,15 @@ export class DirectWalker {
     const { layout } = transitions
     this.#model = model
     this.#onCall = onCall
-    this.#initial = model.initial.map((_, index) => layout.plain(transitions.initial(model, index), 0))
     this.state = new DirectState(layout.slots)
+    this.#initial = model.initial
+      .map((_, index) => this.state.valuesOf(layout.plain(transitions.initial(model, index), 0)))
     this.candidates = new Map(Object.keys(model.actions).map((name) => [name, this.#candidatesOf(layout, name)]))
     this.checksAll = true
     for (const [name, property] of Object.entries(model.properties)) {
       if ((property.about === "states" || property.about === "steps") && isStatic(property.parameters)) {
-        const lag = Number(property.about === "steps")
         for (const parameters of bindings(layout, `property ${name}`, property.parameters)) {
-          this.#checks.push({ kind: "property", name, parameters, property, lag, reads: [], time: -1 })
+          this.#checks.push({ kind: "property", name, parameters, property, isCurrent: false })
         }
       } else if (property.about !== "ends") this.checksAll = false
     }
@@ -104,9 +106,9 @@ export class DirectWalker {
     this.reached = new Set()
     this.violated = undefined
     this.#open = this.#checks
-    for (const check of this.#checks) check.time = -1
+    for (const check of this.#checks) check.isCurrent = false
     for (const steps of this.#steps) steps.clear()
-    this.#check(this.#checks.filter(({ lag }) => lag === 0))
+    this.#check(this.#checks.filter(({ property }) => property.about === "states"))
   }
 
   /**
@@ -116,22 +118,20 @@ export class DirectWalker {
    */
   attempt(step: DirectStep, isFault?: boolean): boolean {
     const { state } = this
-    if (state.isCurrent(step)) return false
+    if (step.isCurrent && step.update === undefined) return false
     this.path.push(step)
-    const update = this.#call(step, () => step.action.run(state.view, step.parameters)) as Update | false | undefined
-    let isTaken = false
-    if (update !== false && update !== undefined) {
-      step.time = -1
-      isTaken = isFault !== (step.action.fault === undefined && update[FAULT] !== true) && state.apply(update)
-      if (isTaken) {
-        for (const remark of this.#model.remarks ?? []) {
-          if (update[MILESTONES]?.includes(remark)) this.remarks.add(remark)
-        }
-        this.#check(this.#open)
-      }
-      state.commit()
+    if (!step.isCurrent) {
+      step.update = this.#call(step, this.#run) as Update | false || undefined
+      step.writes = undefined
     }
-    if (!isTaken) this.path.pop()
+    const { update } = step
+    const isTaken = update !== undefined && isFault !== (step.action.fault === undefined && update[FAULT] !== true) &&
+      state.apply(step.writes ??= state.writesOf(update))
+    if (isTaken) {
+      for (const remark of this.#model.remarks ?? []) if (update[MILESTONES]?.includes(remark)) this.remarks.add(remark)
+      this.#check(this.#open)
+    } else this.path.pop()
+    state.commit()
     return isTaken
   }
 
@@ -149,31 +149,37 @@ export class DirectWalker {
   checkTerminal(): void {
     for (const [name, property] of Object.entries(this.#model.properties)) {
       if (property.about !== "ends") continue
-      const call: ModelCall & ReadSet = { kind: "property", name, parameters: {}, reads: [], time: -1 }
+      const call = { kind: "property", name, parameters: {}, isCurrent: false } as const
       if (this.#call(call, () => property.mayEnd(this.state.view)) !== true) this.violated ??= name
     }
   }
 
-  #call(call: ModelCall & ReadSet, run: () => unknown): unknown {
+  readonly #run = ({ action, parameters }: DirectStep): unknown => action.run(this.state.view, parameters)
+
+  readonly #holds = ({ parameters, property }: Check): unknown =>
+    property.about === "states"
+      ? property.holds(this.state.view, parameters)
+      : property.holds(this.state.before, this.state.view, parameters)
+
+  #call<C extends ModelCall & CachedCall>(call: C, run: (call: C) => unknown): unknown {
     this.userCalls++
     this.state.track(call)
     const onReturn: unknown = this.#onCall?.(call)
     try {
-      return run()
+      const result = run(call)
+      call.isCurrent = true
+      return result
     } finally {
+      this.state.track(undefined)
       if (typeof onReturn === "function") onReturn()
     }
   }
 
   #check(checks: ReadonlyArray<Check>): void {
-    const { state } = this
     for (const check of checks) {
-      if (state.isCurrent(check, check.lag)) continue
-      const { name, parameters, property } = check
-      const holds = this.#call(check, () =>
-        property.about === "states"
-          ? property.holds(state.view, parameters)
-          : property.holds(state.before, state.view, parameters))
+      if (check.isCurrent) continue
+      const { name, property } = check
+      const holds = this.#call(check, this.#holds)
       if (holds === (property.sought === "counterexample")) continue
       if (holds !== true) this.violated ??= name
       else {
@@ -190,8 +196,9 @@ export class DirectWalker {
       name,
       parameters,
       action,
-      reads: [],
-      time: -1,
+      isCurrent: false,
+      update: undefined,
+      writes: undefined,
     })
     const parameters = Object.entries(action.parameters)
     // The parameters of a process's input may depend on each other, but never on the state.

@@ -125,7 +125,7 @@ export class ProfileScheduler {
       for (let offset = 0; offset < count; offset++) {
         const index = (start + offset) % count
         const step = deliveries.at(index)
-        if (step === undefined || walker.state.isCurrent(step)) continue
+        if (step === undefined || (step.isCurrent && step.update === undefined)) continue
         const held = heldUntil.get(step)
         if (held !== undefined && held > now) continue
         const link = linkOf(step)
