@@ -27,8 +27,8 @@ export const waits = <S>(
     // A paused process keeps its timers; a crashed one has none.
     const isAlive = s.status[name] === "up" || s.status[name] === "paused"
     const expected = isAlive ? timersOf(s.state[name] as S, name, s) : []
-    const set = s.timers.where({ _tag: "Timer", process: name }).map(({ timer }) => timer)
-    return set.toSorted().join() === expected.toSorted().join()
+    const set = s.timers.where({ _tag: "Timer", process: name })
+    return set.length === expected.length && expected.every((name) => set.some(({ timer }) => timer === name))
   })
 
 /**

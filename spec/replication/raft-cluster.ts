@@ -69,10 +69,12 @@ export const isMajorityOf = (server: Server, some: ReadonlyArray<string>): boole
   2 * membersOf(server).filter((name) => some.includes(name)).length > membersOf(server).length
 
 /** The state machine of a server. */
-const appliedBy = (server: Server) => ({ ...server.sessions, object: raftObject(server) })
+const appliedBy = (server: Server) =>
+  server.recentWrites === undefined ? server.sessions : { ...server.sessions, object: raftObject(server) }
 
 /** Whether two logs are equal up to an index. Entries in a snapshot cannot be compared, and are skipped. */
 export const isSameUpTo = (last: number, one: Server, other: Server): boolean =>
+  (one.log === other.log && one.snapshot === other.snapshot) ||
   range(1 + Math.max(one.snapshot.lastIncludedIndex, other.snapshot.lastIncludedIndex), last)
     .every((index) => isSameValue(entryAt(one, index), entryAt(other, index)))
 

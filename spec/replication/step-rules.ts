@@ -22,6 +22,7 @@ export const ruleViolations = <S>(of: ReadonlyArray<string>, rules: Rules<S>) =>
     schema: Broken,
     initial: [],
     next: (broken, step: GhostStep<S>) => {
+      if (Object.values(rules).every((holds) => holds(step))) return broken
       const after = Object.keys(rules).filter((rule) => broken.includes(rule) || !rules[rule]!(step))
       return after.length === broken.length ? broken : after
     },
@@ -45,8 +46,8 @@ export const receivedIn = <M>({ event }: GhostStep<unknown>): M | undefined =>
 
 /** The messages that are sent in a step. */
 export const sentIn = <M>({ reaction }: GhostStep<unknown>): ReadonlyArray<M> =>
-  reaction.commands.flatMap((command) => command._tag === "Send" ? [command.message as M] : [])
+  reaction.commands.filter((command) => command._tag === "Send").map(({ message }) => message as M)
 
 /** The timers that are set in a step. */
 export const timersSetIn = ({ reaction }: GhostStep<unknown>): ReadonlyArray<string> =>
-  reaction.commands.flatMap((command) => command._tag === "SetTimer" ? [command.timer] : [])
+  reaction.commands.filter((command) => command._tag === "SetTimer").map(({ timer }) => timer)

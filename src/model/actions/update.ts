@@ -21,6 +21,9 @@ export type Update = {
   readonly [FAULT]?: true
 }
 
+/** The update that changes nothing. Merging skips it. */
+export const NO_UPDATE: Update = Object.freeze({})
+
 /** The set and bag variables of a system, whose updates are additions and removals. */
 const COLLECTION_VARIABLES: ReadonlySet<string> = new Set([
   "network",
@@ -63,6 +66,7 @@ export const changes = (s: AnyState, update: Update): boolean =>
 export const merged = (...updates: ReadonlyArray<Update>): Update => {
   const all: { [variable: string]: unknown; [MILESTONES]?: ReadonlyArray<string>; [FAULT]?: true } = {}
   for (const update of updates) {
+    if (update === NO_UPDATE) continue
     for (const variable of Object.keys(update)) {
       const change: unknown = update[variable]
       const before = Object.hasOwn(all, variable) ? all[variable] : undefined

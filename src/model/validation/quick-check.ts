@@ -123,7 +123,11 @@ const isBare = (ast: SchemaAST.AST): boolean =>
   (!("encodingChecks" in ast) || ast.encodingChecks === undefined)
 
 const compiled = (ast: SchemaAST.AST): QuickCheck => {
-  if (!isBare(ast)) return decoded(ast)
+  if (!isBare(ast)) {
+    const check = decoded(ast)
+    // In a union, values of the other members come here too, and Effect builds an error for each.
+    return ast._tag === "Number" ? (value) => typeof value === "number" && check(value) : check
+  }
   switch (ast._tag) {
     case "Unknown":
     case "Any":

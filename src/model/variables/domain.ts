@@ -315,8 +315,8 @@ export const enumerate = (
  *
  * @category Domains
  */
-export const range = (from: number, to: number, limit: DomainLimit = {}): ReadonlyArray<number> => {
-  const reason = tooLarge(to - from + 1, limitOf(limit))
+export const range = (from: number, to: number, limit?: DomainLimit): ReadonlyArray<number> => {
+  const reason = tooLarge(to - from + 1, limit === undefined ? DEFAULT_MAX_SIZE : limitOf(limit))
   if (reason !== undefined) throw new DomainNotEnumerable({ of: `range(${from}, ${to})`, reason })
   // Properties call this in every state, and a loop is many times faster than `Array.from`.
   const numbers: Array<number> = []

@@ -7,7 +7,7 @@
  */
 import type { Observation } from "../../history/history.ts"
 import type { AnyState } from "../../model/actions/action.ts"
-import { FAULT, merged, MILESTONES, type Update } from "../../model/actions/update.ts"
+import { FAULT, merged, MILESTONES, NO_UPDATE, type Update } from "../../model/actions/update.ts"
 import { isSameValue } from "../../model/values/encoding.ts"
 import type { Blueprint } from "../blueprint.ts"
 import type { PlannedClock, Timer } from "../environment/clock.ts"
@@ -39,6 +39,15 @@ import { channelsOf } from "./variables.ts"
 /** A fault by which a process may crash in the middle of a step. */
 export type CrashInStep = "crashRecovery" | "crashStop"
 
+/** The handler that is running. Handlers are synchronous, so there is at most one. */
+interface Running {
+  readonly s: AnyState
+  readonly name: string
+  readonly event: Event
+  /** Replaces the process's clock. */
+  readonly now: (() => number) | undefined
+}
+
 /** Computes the steps of one system. */
 export class SystemSteps {
   readonly #blueprint: Blueprint
@@ -48,6 +57,9 @@ export class SystemSteps {
   /** The processes that can lose unforced writes in a crash. */
   readonly #mayLoseWrites: ReadonlySet<string>
   readonly #mayStop: ReadonlySet<string>
+  /** By sender. */
+  readonly #contexts = new Map<string | undefined, Context>()
+  #running: Running | undefined
   /** Tracks undelivered messages, if the model needs that. */
   readonly arrivals: DeliveryTracker | undefined
 
@@ -134,7 +146,7 @@ export class SystemSteps {
   isCut(s: AnyState, { from, to }: { readonly from: string; readonly to: string }): boolean {
     const { links, partitions } = this.#blueprint.definition.network
     if (partitions !== 0 && s.cut !== null && s.cut.includes(from) !== s.cut.includes(to)) return true
-    return links !== 0 && s.cutLinks.includes(channelName({ from, to }))
+    return links !== 0 && s.cutLinks.length > 0 && s.cutLinks.includes(channelName({ from, to }))
   }
 
   /** Whether a message is in flight from one process to another. */
@@ -224,37 +236,42 @@ export class SystemSteps {
   }
 
   react(s: AnyState, name: string, event: Event, from?: string, state = s.state[name]): Reaction<any> {
-    const { clock } = this.#blueprint
-    // Lazy, so that the clock enters the read set only if the handler reads it.
-    const now = () => clock?.horizon === undefined ? rejectClockRead(name, event, clock) : this.now(s, name)
-    return this.#react(s, name, event, from, state, now)
+    return this.#react({ s, name, event, now: undefined }, from, state)
   }
 
   /** The reaction of a process to an event, with `now` as its clock. */
   reactAt(s: AnyState, name: string, event: Event, from: string | undefined, now: () => number): Reaction<any> {
-    return this.#react(s, name, event, from, s.state[name], now)
+    return this.#react({ s, name, event, now }, from, s.state[name])
   }
 
-  #react(
-    s: AnyState,
-    name: string,
-    event: Event,
-    from: string | undefined,
-    state: any,
-    now: () => number,
-  ): Reaction<any> {
-    const context: Context = {
-      get now() {
-        return now()
-      },
-      isDue: (timer) => this.#isDue(s, name, timer),
-      ...(from !== undefined && { from }),
-    }
+  #react(running: Running, from: string | undefined, state: any): Reaction<any> {
+    const { event, name } = running
     const { processes, warnings } = this.#blueprint
+    const context = this.#contextOf(from)
     const discarded: Array<string> = []
+    this.#running = running
     const reaction = watching(() => react(name, processes.get(name) as AnyProcess, state, event, context), discarded)
     for (const command of discarded) warnings.add(warnOfDiscarded(name, event, command))
     return reaction
+  }
+
+  /** The context of the running handler. It is shared between steps, since an object with a getter is slow to create. */
+  #contextOf(from: string | undefined): Context {
+    const known = this.#contexts.get(from)
+    if (known !== undefined) return known
+    const { clock } = this.#blueprint
+    const readClock = ({ event, name, now, s }: Running = this.#running!): number =>
+      now?.() ?? (clock?.horizon === undefined ? rejectClockRead(name, event, clock) : this.now(s, name))
+    const context: Context = Object.freeze({
+      // Lazy, so that the clock enters the read set only if the handler reads it.
+      get now() {
+        return readClock()
+      },
+      isDue: (timer: string) => this.#isDue(this.#running!.s, this.#running!.name, timer),
+      ...(from !== undefined && { from }),
+    })
+    this.#contexts.set(from, context)
+    return context
   }
 
   /**
@@ -290,10 +307,11 @@ export class SystemSteps {
       )
     }
     const update = merged(
-      this.reacting(s, name, event, reaction, observations, baseUpdate),
-      { [MILESTONES]: [...reachedBy(name, event), ...this.#blueprint.definition.remarks ?? []] },
+      ...this.#reactionParts(s, name, reaction, observations, baseUpdate),
+      this.#ghosts(s, name, event, reaction),
+      { [MILESTONES]: reachedBy(name, event).concat(this.#blueprint.definition.remarks ?? []) },
     )
-    return merged(update, this.arrivals?.after(s, name, update) ?? {})
+    return this.arrivals === undefined ? update : merged(update, this.arrivals.after(s, name, update))
   }
 
   /** The update for a reaction without a crash, excluding the tracking of undelivered messages. */
@@ -306,7 +324,7 @@ export class SystemSteps {
     baseUpdate: Update,
   ): Update {
     return merged(
-      this.#applyReaction(s, name, reaction, observations, baseUpdate),
+      ...this.#reactionParts(s, name, reaction, observations, baseUpdate),
       this.#ghosts(s, name, event, reaction),
     )
   }
@@ -321,31 +339,30 @@ export class SystemSteps {
     return observations.some((observation) => observation._tag === "Replied" || this.#isRecorded(observation))
   }
 
-  /** The update that sets a process's next state and executes its commands. */
-  #applyReaction(
+  /** The updates that set a process's next state and execute its commands. */
+  #reactionParts(
     s: AnyState,
     name: string,
     { commands, state }: Next<any>,
     observations: ReadonlyArray<Observation>,
     baseUpdate: Update,
-  ): Update {
+  ): ReadonlyArray<Update> {
     const { sent, observations: emitted, timers, replies } = effectsOf(this.#blueprint.processes, name, commands)
-    return merged(
+    return [
       baseUpdate,
       this.#setState(s, name, state),
       this.#send(s, baseUpdate, sent),
       this.#setTimers(s, name, timers),
-      replies.length === 0 ? {} : { replies: { add: replies } },
-      this.#history(s, [...observations, ...emitted]),
-      { [MILESTONES]: sentBy(sent) },
-    )
+      replies.length === 0 ? NO_UPDATE : { replies: { add: replies } },
+      this.#history(s, observations.concat(emitted)),
+      sent.length === 0 ? NO_UPDATE : { [MILESTONES]: sentBy(sent) },
+    ]
   }
 
   /** Starts a blank process in place of a lost one. Starting is not a step, so ghosts do not observe it. */
   starts(s: AnyState, name: string): Update {
-    const update = this.#applyReaction(s, name, (this.#blueprint.processes.get(name) as AnyProcess).start, [], {
-      status: { [name]: "up" },
-    })
+    const { start } = this.#blueprint.processes.get(name) as AnyProcess
+    const update = merged(...this.#reactionParts(s, name, start, [], { status: { [name]: "up" } }))
     return merged(update, this.arrivals?.after(s, name, update) ?? {})
   }
 
@@ -354,6 +371,7 @@ export class SystemSteps {
     const before = s.state[name]
     const process = this.#blueprint.processes.get(name) as AnyProcess
     const observed = process.observed as ReadonlyArray<string>
+    if (observed.length === 0 && !this.#mayLoseWrites.has(name)) return { state: { [name]: state } }
     const changed = observed.filter((field) => !isSameValue(before[field], state[field]))
     return {
       state: { [name]: state },
@@ -382,11 +400,13 @@ export class SystemSteps {
   /** Updates the ghosts of a process for its step. */
   #ghosts(s: AnyState, process: string, event: Event, reaction: Next<any>): Update {
     const own = this.#blueprint.ghosts.get(process) as ReadonlyArray<ProcessGhost>
-    return Object.fromEntries(own.flatMap(({ name, next }) => {
+    let update = NO_UPDATE
+    for (const { name, next } of own) {
       const ghost = s[name][process]
       const after = next(ghost, { before: s.state[process], event, reaction })
-      return after === ghost ? [] : [[name, { [process]: after }]]
-    }))
+      if (after !== ghost) update = { ...update, [name]: { [process]: after } }
+    }
+    return update
   }
 
   /** Stops a process forever, and drops the messages in flight to it. */
@@ -441,7 +461,7 @@ export class SystemSteps {
     const { network } = this.#blueprint.definition
     // Drop messages to stopped processes. Connections handle this below, since the sender may notice the failure.
     const sent = this.#isConnected ? all : all.filter(({ to }) => !this.#mayStop.has(to) || s.status[to] !== "stopped")
-    if (sent.length === 0) return {}
+    if (sent.length === 0) return NO_UPDATE
     if (network.order === "unordered") return { network: { add: sent.map((envelope) => posted(network, envelope)) } }
     const { arriving, refused } = this.#isConnected
       ? routeOverConnections(s, sent, (name) => !this.isDown(s, name), baseUpdate)
@@ -456,7 +476,7 @@ export class SystemSteps {
   }
 
   #setTimers(s: AnyState, process: string, timers: Effects["timers"]): Update {
-    if (timers.size === 0) return {}
+    if (timers.size === 0) return NO_UPDATE
     const update = { add: [] as Array<Timer>, remove: [] as Array<Timer> }
     for (const [timer, after] of timers) {
       const timed = this.#blueprint.clock !== undefined
@@ -475,7 +495,7 @@ export class SystemSteps {
     // Read the history only if there is something to record.
     return recording !== undefined && observations.some((observation) => this.#isRecorded(observation))
       ? { history: extendHistory(recording, s.history, observations) }
-      : {}
+      : NO_UPDATE
   }
 
   #isRecorded(observation: Observation): boolean {

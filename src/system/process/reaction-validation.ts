@@ -20,9 +20,16 @@ export const lenientValidatorOf = (schema: Schema.Top): Validator => {
   return (value) => isValid(value) || is(value) ? undefined : validate(value)
 }
 
+interface FieldValidators {
+  readonly isOptional: boolean
+  readonly isValidChange: ValidChange
+  readonly validate: Validator
+}
+
 interface ProcessValidators {
-  readonly fields: ReadonlyMap<string, Validator>
-  readonly changes: ReadonlyMap<string, ValidChange>
+  readonly fields: ReadonlyMap<string, FieldValidators>
+  /** The number of fields that are not optional. */
+  readonly required: number
   readonly message: Validator
   readonly reply: Validator
 }
@@ -36,13 +43,29 @@ const validatorsOf = (process: AnyProcess): ProcessValidators => {
   const { messages, replies } = process
   const fields = Object.entries(fieldsOf(process))
   const declared = {
-    fields: new Map(fields.map(([field, schema]) => [field, lenientValidatorOf(schema)])),
-    changes: new Map(fields.map(([field, schema]) => [field, validChange(schema)])),
+    fields: new Map(fields.map(([field, schema]) => [field, {
+      isOptional: isOptionalField(schema),
+      isValidChange: validChange(schema),
+      validate: lenientValidatorOf(schema),
+    }])),
+    required: fields.filter(([, schema]) => !isOptionalField(schema)).length,
     message: lenientValidatorOf(messages as Schema.Top),
     reply: replies === undefined ? () => "it declares none" : lenientValidatorOf(replies as Schema.Top),
   }
   cache.set(process, declared)
   return declared
+}
+
+/** The common case of {@link checkState}, in one pass over the state. */
+const isEvidentlyValid = (fields: ProcessValidators["fields"], required: number, before: any, after: any): boolean => {
+  let missing = required
+  for (const name in after) {
+    const [field, value, earlier] = [fields.get(name), after[name], before?.[name]]
+    if (field === undefined || !Object.hasOwn(after, name)) return false
+    if (value !== earlier && !field.isValidChange(earlier, value) && field.validate(value) !== undefined) return false
+    if (!field.isOptional) missing--
+  }
+  return missing === 0
 }
 
 /**
@@ -60,7 +83,8 @@ export const checkState = (
   after: any,
 ): void => {
   if (after === before) return
-  const { changes, fields } = validatorsOf(process)
+  const { fields, required } = validatorsOf(process)
+  if (isEvidentlyValid(fields, required, before, after)) return
   const invalid = (reason: string) => new InvalidReaction({ process: name, event, reason })
   const undeclared = Object.keys(Object(after)).find((field) => !fields.has(field))
   if (undeclared !== undefined) {
@@ -68,12 +92,12 @@ export const checkState = (
       `returns the undeclared field ${undeclared}; expected one of: ${[...fields.keys()].join(", ")}`,
     )
   }
-  for (const [field, validate] of fields) {
+  for (const [field, { isOptional, validate }] of fields) {
     if (!Object.hasOwn(Object(after), field)) {
-      if (isOptionalField(fieldsOf(process)[field]!)) continue
+      if (isOptional) continue
       throw invalid(`returns a state without the field ${field}`)
     }
-    if (after[field] === before?.[field] || changes.get(field)!(before?.[field], after[field])) continue
+    if (after[field] === before?.[field]) continue
     const reason = validate(after[field])
     if (reason !== undefined) throw invalid(`sets the field ${field} to a value outside its Schema: ${reason}`)
   }
