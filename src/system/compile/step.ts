@@ -400,11 +400,12 @@ export class SystemSteps {
   /** Updates the ghosts of a process for its step. */
   #ghosts(s: AnyState, process: string, event: Event, reaction: Next<any>): Update {
     const own = this.#blueprint.ghosts.get(process) as ReadonlyArray<ProcessGhost>
-    let update = NO_UPDATE
+    if (own.length === 0) return NO_UPDATE
+    const update: Record<string, unknown> = {}
     for (const { name, next } of own) {
       const ghost = s[name][process]
       const after = next(ghost, { before: s.state[process], event, reaction })
-      if (after !== ghost) update = { ...update, [name]: { [process]: after } }
+      if (after !== ghost) update[name] = { [process]: after }
     }
     return update
   }

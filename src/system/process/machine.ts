@@ -368,19 +368,9 @@ const validateObserved = (declared: ReadonlyArray<string>, observed: ReadonlyArr
 
 const send = (to: string, message: Tagged): Send => ({ _tag: "Send", to, message })
 
-/** `flat()`, which takes V8 ten times as long. */
-const flattened = <A>(items: ReadonlyArray<A | ReadonlyArray<A>>): ReadonlyArray<A> => {
-  const all: Array<A> = []
-  for (const item of items) {
-    if (Array.isArray(item)) { for (const inner of item) all.push(inner) }
-    else all.push(item as A)
-  }
-  return all
-}
-
 /** The constructors of every machine, untyped, for code that wraps arbitrary processes. */
 export const untyped: Omit<Machine<any, any, any, any, any, any>, "process"> = {
-  next: (state, ...commands) => ({ _tag: "Next", state, commands: flattened(commands) }),
+  next: (state, ...commands) => ({ _tag: "Next", state, commands: commands.flat() }),
   send,
   broadcast: (to, message) => to.map((name) => send(name, message)),
   setTimer: (timer, after = 0) => ({ _tag: "SetTimer", timer, after }),
