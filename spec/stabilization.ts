@@ -35,6 +35,8 @@ export interface Stabilization {
   readonly duration?: (timer: Timer, s: AnyState) => number
   /** The inputs that still occur, such as `vote`. The goal must not depend on them: a timer may come first. */
   readonly inputs?: ReadonlyArray<string>
+  /** The maximum number of such inputs. Default: no limit. */
+  readonly maxInputs?: number
   /** One or two of these servers may stay cut off from the others. Clients still reach them. */
   readonly servers?: ReadonlyArray<string>
   /** Whether progress is guaranteed from this state despite an outage. Default: always. */
@@ -61,13 +63,23 @@ const keyOf = ({ process, timer }: Timer): string => `${process}.${timer}`
  */
 export const stabilizing = (
   model: Model<any>,
-  { duration = () => 1, goal, holdsFor = 0, inputs = [], servers = [], tolerates = () => true, within }: Stabilization,
+  {
+    duration = () => 1,
+    goal,
+    holdsFor = 0,
+    inputs = [],
+    maxInputs = Infinity,
+    servers = [],
+    tolerates = () => true,
+    within,
+  }: Stabilization,
 ): Model<any> => {
   const added = {
     /** Null until stabilization. */
     outage: Schema.NullOr(Outage),
     stableSteps: Schema.Int,
     stableTime: Schema.Int,
+    stableInputs: Schema.Int,
     /** The value of `goal` when the last timer fired, and the time since which it has had that value. */
     lastGoal: Schema.Union([Schema.Boolean, Schema.Int]),
     goalSince: Schema.Int,
@@ -105,8 +117,13 @@ export const stabilizing = (
         return { ...update, stableTime, ...lastGoal !== s.lastGoal && { lastGoal, goalSince: s.stableTime } }
       }
     }
-    const continues = fault === undefined && (!name.includes(".") || inputs.includes(name.split(".")[1]!))
-    return continues ? run : () => false
+    const [, input] = name.split(".")
+    if (fault !== undefined || (input !== undefined && !inputs.includes(input))) return () => false
+    if (input === undefined || maxInputs === Infinity) return run
+    return (s, args) => {
+      const update = s.stableInputs < maxInputs && run(s, args)
+      return update && { ...update, stableInputs: s.stableInputs + 1 }
+    }
   }
 
   const guarded = (name: string, usual: Action<any>): Action<any> => {
@@ -142,6 +159,7 @@ export const stabilizing = (
       outage: null,
       stableSteps: 0,
       stableTime: 0,
+      stableInputs: 0,
       lastGoal: false,
       goalSince: 0,
       setAt: {},

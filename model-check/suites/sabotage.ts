@@ -118,12 +118,36 @@ export const tryingOnce = {
   timers: (usual) => without(usual(), ({ _tag }) => _tag === "SetTimer"),
 } satisfies Change
 
-/** A seeded bug: the processes that break a rule, and the property that this violates. */
-export interface Sabotage {
+/** The processes that break a rule, and how. */
+export interface SeededChange {
   /** The name of a process, or a prefix: `s` selects `s1`, `s2`, …. Default: `everybody`, which selects all. */
   readonly who?: string
   /** The change. For more than a {@link Change} can express, give a function of the process, its name and all names. */
   readonly change?: Change | ((process: AnyProcess, name: string, all: ReadonlyArray<string>) => Partial<AnyProcess>)
+}
+
+/** The function that seeds a bug in the selected ones of these processes. */
+const seeding = (processes: Processes, { change = {}, who = "everybody" }: SeededChange) => {
+  const all = processes.map(({ name }) => name)
+  const isSelected = (name: string) => who === "everybody" || name === who || name.replace(/\d+$/, "") === who
+  if (!all.some(isSelected)) {
+    throw new InvalidDefinition({ reason: `there is no process ${who} to seed a bug in` })
+  }
+  return (process: AnyProcess, name: string): AnyProcess => {
+    if (!isSelected(name)) return process
+    return typeof change === "function" ? { ...process, ...change(process, name, all) } : changed(process, change)
+  }
+}
+
+/** The same processes with a seeded bug, if one is given. */
+export const withBug = <L extends Processes>(processes: L, bug: SeededChange | undefined): L => {
+  if (bug === undefined) return processes
+  const seed = seeding(processes, bug)
+  return processes.map(({ name, process }) => named(name, seed(process, name))) as Processes as L
+}
+
+/** A seeded bug, and the property that it violates. */
+export interface Sabotage extends SeededChange {
   /** The violated property, which is the only one that is checked. */
   readonly property: string
 }
@@ -143,19 +167,11 @@ export const sabotage = <
   G extends Ghosts,
 >(
   { definition }: Pick<System<L, N, C, R, G>, "definition">,
-  { change = {}, property, who = "everybody" }: Sabotage,
+  bug: Sabotage,
   claims: (system: System<L, N, C, R, G>) => Properties,
 ): Model<any> => {
-  const all = definition.processes.map(({ name }) => name)
-  const isSelected = (name: string) => who === "everybody" || name === who || name.replace(/\d+$/, "") === who
-  if (!all.some(isSelected)) {
-    throw new InvalidDefinition({ reason: `there is no process ${who} to seed a bug in` })
-  }
-  const broken = sabotaged({ definition }, "sabotaged", (process, name) => {
-    if (!isSelected(name)) return process
-    return typeof change === "function" ? { ...process, ...change(process, name, all) } : changed(process, change)
-  })
-  return showing(broken, claims(broken), property)
+  const broken = sabotaged({ definition }, "sabotaged", seeding(definition.processes, bug))
+  return showing(broken, claims(broken), bug.property)
 }
 
 /**

@@ -345,7 +345,7 @@ export const presumedAbortSuite: Suite = suite({
       "all-faults-4",
       { participants: 4 },
       allFaults,
-      { walks: 200, depth: 80 },
+      { walks: 200, depth: 300, scheduler: "profiles" },
       "readOnly + erasure",
       "readOnly + duplication",
       "abort + readOnly",

@@ -214,7 +214,7 @@ export const twoPhaseCommitSuite: Suite = suite({
       "all-faults-4",
       { participants: 4 },
       allFaults,
-      { walks: 200, depth: 70 },
+      { walks: 200, depth: 300, scheduler: "profiles" },
       "abort + crashStop + crashRecovery",
     ),
     // The coordinator crashes permanently, which blocks the participants.

@@ -177,7 +177,7 @@ export const multiPaxosSuite: Suite = suite({
     holds("outbid-loss", { ...withNacks, losses: 2 }, nacked, 7805, 67348, 16),
     // One server leads. Messages are lost without bound, and are retransmitted until they arrive.
     holds("answered-in-the-end", { ...base, servers: 2 }, lossy(), 3735, 31122, 18),
-    ...fuzzedServices,
+    ...fuzzedServices(),
     violated("outbid-forever", { ...base, servers: 2, leaders: 2 }, duellingLeaders, "everybodyIsAnswered", 12),
     // A client never retries.
     violated(

@@ -669,7 +669,7 @@ export const raftClusterSuite: Suite = suite({
       80,
       11,
     ),
-    ...fuzzedClusters,
+    ...fuzzedClusters(),
     broken(
       "sabotage-removed-never-campaigns",
       selfRemoval,

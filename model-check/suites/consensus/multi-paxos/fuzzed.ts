@@ -6,49 +6,88 @@
 import { convergedBallot } from "../../../../spec/consensus/multi-paxos.ts"
 import { withSlotVotes } from "../../../../spec/consensus/slot-votes.ts"
 import { voteLemmas } from "../../../../spec/consensus/vote-lemmas.ts"
+import { ruleInvariants, type Rules, ruleViolations, sentIn } from "../../../../spec/replication/step-rules.ts"
 import { stabilizing } from "../../../../spec/stabilization.ts"
-import { majority, multiPaxos } from "../../../../src/consensus/index.ts"
-import { type Model, names, unordered } from "../../../../src/index.ts"
+import { type LogMessage, majority, multiPaxos } from "../../../../src/consensus/index.ts"
+import { type Model, names, type SequentialObject, system, unordered } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { fuzzed } from "../../../suite-definition/suite.ts"
+import { account, hasFailure, withFailures } from "../../account.ts"
 import { omitting } from "../../configuration-rows.ts"
+import { acceptingDataLoss, isAfterDataLoss } from "../../data-loss.ts"
+import { somewhere } from "../../progress.ts"
+import { type SeededChange, withBug } from "../../sabotage.ts"
 import { always, consistentRetries, type constants, definitionOf, withNacks } from "./service.ts"
 
-type Options = Pick<Parameters<typeof multiPaxos>[0], "acknowledgedHeartbeats" | "batchBytes">
+type Options =
+  & Partial<Pick<Parameters<typeof multiPaxos>[0], "acknowledgedHeartbeats" | "batchBytes">>
+  & { readonly object?: SequentialObject<any, any, any>; readonly operations?: Array<any>; readonly lostDisks?: number }
+
+/** A message carries at most `batchBytes` of votes, or a single vote. A real transport would drop a larger one. */
+const sizeRules = (batchBytes = Infinity): Rules<unknown> => ({
+  messagesAreBounded: (step) =>
+    sentIn<typeof LogMessage.Type>(step)
+      .every((sent) =>
+        !("votes" in sent) || sent.votes.length <= 1 || JSON.stringify(sent.votes).length <= batchBytes + 1
+      ),
+})
 
 /** Duplication is bounded, since no state would record an unbounded fault for a witness. */
-const withOptions = (options: Options) => (given: ConstantsOf<typeof constants>): Model<any> => {
+const withOptions = ({ lostDisks = 0, ...options }: Options, bug?: SeededChange) =>
+(
+  given: ConstantsOf<typeof constants>,
+): Model<any> => {
+  const usual = definitionOf(given, majority)
+  const clients = names("c", given.clients)
   const definition = {
-    ...definitionOf(given, majority),
+    ...usual,
     ...options,
     profile: "full" as const,
     network: unordered({ loss: given.losses, duplication: 20 }),
+    faults: { ...usual.faults, replacement: { total: lostDisks, of: clients } },
   }
-  const service = withSlotVotes(multiPaxos(definition), definition)
+  const rules = sizeRules(options.batchBytes)
+  const { ghosts, processes, ...plain } = withSlotVotes(multiPaxos(definition), definition).definition
+  const service = system({
+    ...plain,
+    processes: withBug(processes, bug),
+    ghosts: { ...ghosts!, conduct: ruleViolations(definition.quorums.members, rules) },
+  })
   const servers = definition.quorums.members
   const live = (s: AnyState, cutOff: ReadonlyArray<string>) =>
     servers.filter((name) => s.status[name] !== "stopped" && !cutOff.includes(name))
   const safety = {
-    ...always(service, definition),
+    ...always(service, { ...definition, object: withFailures(definition.object) }),
+    ...ruleInvariants(service, rules),
     ...consistentRetries(service, definition),
     ...voteLemmas(service, definition.quorums),
   }
-  return stabilizing(service.model(safety), {
+  const { process: client } = service.definition.processes.at(-1)!
+  const model = service.model({
+    ...safety,
+    ...options.object === account &&
+      { mayThrow: service.reachable(somewhere(({ applied }) => applied && hasFailure(applied))) },
+    ...lostDisks > 0 &&
+      { mayWriteAfterDataLoss: service.reachable(somewhere(({ log }) => log?.some(isAfterDataLoss))) },
+  })
+  return stabilizing(lostDisks > 0 ? acceptingDataLoss(model, client) : model, {
     servers,
     within: 1_000,
     holdsFor: 40,
+    inputs: ["ask"],
+    maxInputs: clients.length,
     duration: ({ process, timer }) => timer === "election" ? 25 + 2 * servers.indexOf(process) : 20,
     // With plain heartbeats, a candidate that cannot receive preempts the others forever.
     tolerates: (s, { blocks, of }) =>
       (options.acknowledgedHeartbeats === true || blocks === "both") && 2 * live(s, of).length > servers.length,
-    goal: (s, cutOff) =>
-      names("c", given.clients).every((client) => !s.state[client].waiting) && convergedBallot(s, live(s, cutOff)),
+    goal: (s, cutOff) => clients.every((name) => !s.state[name].waiting) && convergedBallot(s, live(s, cutOff)),
   })
 }
 
 /** Clients have more requests than a walk completes. Gaps in the log are left to the configuration `gaps`. */
-const modelOf = (options: Options) => omitting(withOptions(options), "mayAnswerAll", "mayFillGap")
+const modelOf = (options: Options, bug?: SeededChange) =>
+  omitting(withOptions(options, bug), "mayAnswerAll", "mayFillGap")
 
 /** Any server may lead, and no walk is long enough to use up its candidacies. */
 const allFaults = {
@@ -68,27 +107,34 @@ const allFaults = {
 } as const
 const effort = { walks: 30, depth: 1_600, scheduler: "profiles" } as const
 
-/** The rows of the suite. */
-export const fuzzedServices = [
+/** The rows of the suite. A test passes a bug to show that they find it. */
+export const fuzzedServices = (bug?: SeededChange) => [
   fuzzed(
     "all-faults-5",
     allFaults,
-    modelOf({ acknowledgedHeartbeats: true, batchBytes: 1 }),
+    modelOf({ acknowledgedHeartbeats: true, batchBytes: 1 }, bug),
     effort,
     "leaderChange + crashStop + crashRecovery",
   ),
   fuzzed(
     "all-faults-3",
     { ...allFaults, servers: 3, stops: 0 },
-    modelOf({ acknowledgedHeartbeats: true, batchBytes: 250 }),
+    modelOf({ acknowledgedHeartbeats: true, batchBytes: 250, object: account, operations: [1, -1] }, bug),
     effort,
     "leaderChange + crashRecovery",
   ),
   fuzzed(
     "all-faults-client-crashes",
     { ...allFaults, servers: 3, requests: 3, crashing: 0 },
-    modelOf({ acknowledgedHeartbeats: false }),
+    modelOf({ acknowledgedHeartbeats: false }, bug),
     { ...effort, walks: 25 },
     "leaderChange + clientRestart + crashRecovery + crashStop + loss + duplication",
+  ),
+  fuzzed(
+    "all-faults-client-disks",
+    { ...allFaults, servers: 3, clients: 2, requests: 3, stops: 0 },
+    // `validity` finds an entry's operation by its sequence number, and these clients skip numbers.
+    omitting(modelOf({ acknowledgedHeartbeats: true, lostDisks: 4 }, bug), "validity"),
+    { ...effort, walks: 20 },
   ),
 ]

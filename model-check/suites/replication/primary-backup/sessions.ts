@@ -7,16 +7,9 @@
 import { andThen, defer, fifo, ignore, names } from "../../../../src/index.ts"
 import { primaryBackup } from "../../../../src/replication/index.ts"
 import { holds, violated } from "../../../suite-definition/suite.ts"
+import { account } from "../../account.ts"
 import { type Sabotage, sabotage } from "../../sabotage.ts"
 import { restricted } from "../workload.ts"
-
-const account = {
-  initial: 0,
-  apply: (balance: number, amount: number) => {
-    if (balance + amount < 0) throw new RangeError("overdraft")
-    return [balance + amount, balance + amount] as const
-  },
-}
 
 /** With one session, a client may be rejected only if two others overtake it. */
 const inTurn = restricted(

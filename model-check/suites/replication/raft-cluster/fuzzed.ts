@@ -4,16 +4,21 @@
  * @module
  */
 import { convergedTerm, hasMajorityWithout, membersOf } from "../../../../spec/replication/raft-cluster.ts"
+import { flowRules, sessionRules } from "../../../../spec/replication/raft-flow-rules.ts"
 import { extensionRules, raftRules, readLemmas } from "../../../../spec/replication/raft-lemmas.ts"
 import { replicatedService } from "../../../../spec/replication/replicated-service.ts"
 import { ruleInvariants } from "../../../../spec/replication/step-rules.ts"
 import { stabilizing } from "../../../../spec/stabilization.ts"
 import { keyValueStore } from "../../../../src/history/objects/key-value-store.ts"
-import { type Model, names, unordered, variables } from "../../../../src/index.ts"
+import { type Model, named, names, unordered, variables } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
+import { raftClient } from "../../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { fuzzed } from "../../../suite-definition/suite.ts"
+import { account, hasFailure, withFailures } from "../../account.ts"
 import { omitting } from "../../configuration-rows.ts"
+import { acceptingDataLoss, isAfterDataLoss } from "../../data-loss.ts"
+import { type SeededChange, withBug } from "../../sabotage.ts"
 import { extended } from "./scenarios.ts"
 import {
   bounded,
@@ -48,6 +53,8 @@ const withProgress = (model: Model<any>, { clients, terms }: Constants, { option
     servers,
     within: 1_000,
     holdsFor: 70,
+    inputs: ["ask"],
+    maxInputs: clients,
     // This stands for jitter: each term gives another server the shortest election timeout.
     duration: ({ process, timer }, { state }) =>
       timer === "election" ? 25 + 2 * ((servers.indexOf(process) + state[process].currentTerm) % servers.length) : 20,
@@ -63,26 +70,35 @@ const withProgress = (model: Model<any>, { clients, terms }: Constants, { option
 /** All features, with every kind of fault that Raft tolerates, except as `given`. */
 const allFeatures = (given: Scenario) => (constants: Constants): Scenario => {
   const { clients, crashes, terms: { length } } = constants
+  const { pipelining = false } = given.options ?? {}
+  const bounds = { ...limits, ...given.options?.limits } as typeof limits
+  const client = raftClient({ servers: [], operations: [], requests: 0, numbers: 2 })
+  const [{ process: blank }] = withBug([named("c1", client)] as const, given.bug?.who === "c" ? given.bug : undefined)
   return {
     members: names("s", given.changes === 0 ? length : Math.max(1, length - 1)),
     changes: 6,
     takesSnapshots: true,
     seeking: { numbers: 2, hints: true },
     isWatched: true,
-    rules: extensionRules(given.options ?? {}),
-    bounds: given.options?.limits ?? limits,
+    rules: { ...extensionRules(given.options ?? {}), ...flowRules({ ...bounds, pipelining }), ...sessionRules },
+    bounds,
     network: unordered({ loss: 100, duplication: 20, partitions: 2, links: 2 }),
     ...given,
     options: { reads: { isRead }, maxSessions: Math.max(1, clients - 1), limits, ...given.options },
-    faults: { crashRecovery: { total: crashes, each: CRASHES_EACH }, ...given.faults },
-    timers: (model) => withProgress(given.timers?.(model) ?? model, constants, given),
+    faults: {
+      crashRecovery: { total: crashes, each: CRASHES_EACH },
+      replacement: { total: 2, of: names("c", clients) },
+      ...given.faults,
+    },
+    timers: (model) => withProgress(acceptingDataLoss(given.timers?.(model) ?? model, blank), constants, given),
   }
 }
 
-const modelOf = (given: Scenario, witnesses: Witnesses, ...omitted: ReadonlyArray<string>) =>
+/** The model of a scenario, with a seeded bug if one is given. */
+const modelOf = (given: Scenario, witnesses: Witnesses, ...omitted: ReadonlyArray<string>) => (bug?: SeededChange) =>
   omitting(
     claiming(
-      allFeatures(given),
+      allFeatures({ ...given, ...bug && { bug } }),
       fuzzable,
       changes,
       bounded,
@@ -92,7 +108,10 @@ const modelOf = (given: Scenario, witnesses: Witnesses, ...omitted: ReadonlyArra
         ...ruleInvariants(system, { ...raftRules, ...rules }),
         ...readLemmas(system, { hasLeases: false, isRead, servers: names("s", terms.length) }),
         ...given.options?.object &&
-          { linearizable: replicatedService(system, { object: given.options.object, requests: 0 }).linearizable },
+          {
+            linearizable:
+              replicatedService(system, { object: withFailures(given.options.object), requests: 0 }).linearizable,
+          },
       }),
     ),
     // A leader counts only the changes after its own snapshot, and a client that restarts skips sequence numbers.
@@ -102,12 +121,11 @@ const modelOf = (given: Scenario, witnesses: Witnesses, ...omitted: ReadonlyArra
     ...omitted,
   )
 
-/** The operator replaces a server's disk once all others know of its removal, and its messages have drained. */
+/** The operator replaces a server's disk once all others know of its removal. Its messages may still be in flight. */
 const wipingRemoved = (model: Model<any>): Model<any> => {
   const { parameters, run } = model.actions["wipe"]!
   const servers = model.processes!.filter((name) => name.startsWith("s"))
   const isRemoved = (s: AnyState, server: string): boolean =>
-    !s.network.some({ from: server }) && !s.network.some({ to: server }) &&
     convergedTerm(s, servers.filter((name) => name !== server)) !== false &&
     servers.every((name) =>
       name === server || (!membersOf(s.state[name]).includes(server) && s.state[name].role.learner === undefined)
@@ -120,8 +138,7 @@ const wipingRemoved = (model: Model<any>): Model<any> => {
     run: (s: AnyState, args: AnyState) =>
       s.state[args.process].commitIndex > 0 && isRemoved(s, args.process) && !wasAlone(s, args.process) && run(s, args),
   }
-  const description =
-    "a server is wiped only if it was never the only member, all know of its removal, and its messages have drained"
+  const description = "a server is wiped only if it was never the only member and all servers know of its removal"
   return {
     ...model,
     actions: { ...model.actions, wipe },
@@ -134,18 +151,32 @@ const wipingRemoved = (model: Model<any>): Model<any> => {
 }
 
 const mayApplyWrite = ({ sessions }: AnyState): boolean => sessions?.object > 0
+const mayWriteAfterDataLoss = ({ sessions }: AnyState): boolean =>
+  Object.values<AnyState>(sessions?.answers ?? {}).some(isAfterDataLoss)
 const mayLearn = ({ role }: AnyState): boolean => role?.learner !== undefined
 const mayGetChunks = ({ role }: AnyState): boolean => role?.incoming !== undefined
 const mayPipeline = ({ role }: AnyState): boolean => role?.inFlight !== undefined
 const mayHaveFiveMembers = (local: AnyState): boolean => local.role?._tag === "Leader" && membersOf(local).length === 5
 
-const ofTwo = modelOf({ options: { ...extended, limits: longLogs } }, { mayApplyWrite, mayLearn, mayGetChunks })
+const ofTwo = modelOf({ options: { ...extended, limits: longLogs } }, {
+  mayApplyWrite,
+  mayLearn,
+  mayGetChunks,
+  mayWriteAfterDataLoss,
+})
 const ofFive = modelOf(
   { options: extended, isIdempotent: true },
   { mayApplyWrite, mayLearn, mayGetChunks, mayPipeline, mayHaveFiveMembers },
 )
-/** Without pre-vote and sticky leaders, elections are frequent and logs diverge. */
-const basic = modelOf({ changes: 0, options: { limits: longLogs } }, { mayApplyWrite })
+/** Without pre-vote and sticky leaders, elections are frequent and logs diverge. Sessions never expire, and some operations throw. */
+const basic = modelOf(
+  {
+    changes: 0,
+    operations: [2, 1, -2, "read"],
+    options: { object: account, limits: longLogs, maxSessions: undefined },
+  },
+  { mayApplyWrite, mayThrow: ({ sessions }) => sessions !== undefined && hasFailure(sessions) },
+)
 /** A key-value store that counts as large, with snapshots that fit into one message, and without check-quorum. */
 const store = modelOf({
   changes: 0,
@@ -189,33 +220,33 @@ const lightLoad = { clients: 1, requests: 4 }
 const effort = (walks: number) => ({ walks, depth: 1_600, scheduler: "profiles" } as const)
 const FAULTS = "clientRestart + crashRecovery + loss + duplication + partitions + links"
 
-/** The rows of the suite. */
-export const fuzzedClusters = [
+/** The rows of the suite. A test passes a bug to show that they find it. */
+export const fuzzedClusters = (bug?: SeededChange) => [
   fuzzed(
     "everything-2",
     sized(2),
-    ofTwo,
+    ofTwo(bug),
     effort(60),
     "leaderChange + membership + snapshots + reads + sessionExpiry",
     `leaderChange + membership + snapshots + ${FAULTS}`,
     `reads + sessionExpiry + ${FAULTS}`,
   ),
-  fuzzed("everything-5", sized(5), ofFive, effort(40), "snapshots + crashRecovery"),
-  fuzzed("basic-all-faults-3", sized(3), basic, effort(25), "leaderChange + crashRecovery + loss"),
-  fuzzed("store-all-faults-5", sized(5), store, effort(20), "leaderChange + crashRecovery + loss"),
+  fuzzed("everything-5", sized(5), ofFive(bug), effort(40), "snapshots + crashRecovery"),
+  fuzzed("basic-all-faults-3", sized(3), basic(bug), effort(25), "leaderChange + crashRecovery + loss"),
+  fuzzed("store-all-faults-5", sized(5), store(bug), effort(50), "leaderChange + crashRecovery + loss"),
   fuzzed(
     "churn-all-faults-2",
     { ...sized(2), ...lightLoad },
-    modelOf(churn, {}),
-    effort(60),
+    modelOf(churn, {})(bug),
+    effort(200),
     "leaderChange + membership + crashRecovery",
   ),
-  fuzzed("replaced-all-faults-3", { ...sized(3), ...lightLoad }, replaced, effort(40)),
+  fuzzed("replaced-all-faults-3", { ...sized(3), ...lightLoad }, replaced(bug), effort(150)),
   {
     ...fuzzed(
       "everything-5-long",
       sized(5),
-      ofFive,
+      ofFive(bug),
       effort(500),
       "leaderChange + membership + crashRecovery",
       "snapshots + reads + loss + duplication + partitions",

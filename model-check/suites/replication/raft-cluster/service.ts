@@ -51,6 +51,7 @@ import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { configurationRows, type PropertySource, type Timing } from "../../configuration-rows.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
+import { type SeededChange, withBug } from "../../sabotage.ts"
 import { type InitialDisks, withInitialDisks } from "./initial-disks.ts"
 import { withMembershipInputs } from "./membership-inputs.ts"
 import { stepsWhen } from "./steps-when.ts"
@@ -103,6 +104,8 @@ export interface Scenario extends Timing {
   readonly bounds?: RaftLimits
   /** Whether processes declare obsolete messages. */
   readonly obsolete?: boolean
+  /** A seeded bug. */
+  readonly bug?: SeededChange
 }
 
 /** The counter, with an operation that reads it. */
@@ -134,6 +137,7 @@ const clusters = (
     bounds,
     rules,
     obsolete = false,
+    bug,
   }: Scenario,
 ) => {
   const { clients, requests } = constants
@@ -164,7 +168,7 @@ const clusters = (
   }
   return system({
     ...definition,
-    processes: withInitialDisks(withMembershipInputs(definition.processes, isIdempotent), past ?? {}),
+    processes: withInitialDisks(withMembershipInputs(withBug(definition.processes, bug), isIdempotent), past ?? {}),
     ghosts: { simulated, ...watching },
   })
 }

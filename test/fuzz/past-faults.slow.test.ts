@@ -1,0 +1,34 @@
+/**
+ * The general fuzzed configurations were written for no fault in particular. Within their shipped number of walks, they
+ * must find each fault that a release had.
+ */
+import { describe, expect, it } from "vitest"
+import { ProfileFuzzer } from "../../model-check/engine/walk/profile-fuzzer.ts"
+import { draw } from "../../model-check/engine/walk/random.ts"
+import { RenewingWalker } from "../../model-check/engine/walk/renewing-walker.ts"
+import type { Row } from "../../model-check/suite-definition/suite.ts"
+import { fuzzedServices } from "../../model-check/suites/consensus/multi-paxos/fuzzed.ts"
+import { fuzzedClusters } from "../../model-check/suites/replication/raft-cluster/fuzzed.ts"
+import { orderIndependent } from "../../src/model/reduction/order-independent.ts"
+import { MULTI_PAXOS_FAULTS, RAFT_FAULTS } from "./past-faults.ts"
+
+/** The first violation in the walks of a configuration. Unlike a search, this does not shrink it, which takes long. */
+const violationOf = ({ constants, expected, model }: Row<any>): string | undefined => {
+  const { depth, seed = 0, walks } = Object(expected).fuzz
+  const built = orderIndependent(model(constants))
+  const fuzzer = new ProfileFuzzer(built, new RenewingWalker(built))
+  for (let walk = 0; walk < walks; walk++) {
+    const { violation } = fuzzer.walk(draw(seed, walk, 2 ** 32), depth, () => false)
+    if (violation !== undefined) return violation.property
+  }
+  return undefined
+}
+
+describe.each([
+  { protocol: "Raft", rows: fuzzedClusters, faults: RAFT_FAULTS },
+  { protocol: "Multi-Paxos", rows: fuzzedServices, faults: MULTI_PAXOS_FAULTS },
+])("fuzzing $protocol", ({ faults, rows }) => {
+  it.each(faults)("finds that $symptom", ({ bug, configuration, property }) => {
+    expect(violationOf(rows(bug).find(({ name }) => name === configuration)!)).toBe(property)
+  })
+})
