@@ -81,6 +81,26 @@ export const RUN_POSITION = 3
 /** The words per run. */
 export const RUN = 4
 
+/**
+ * Offsets in the footprint of an outcome: the process whose local state it writes, or -1; whether it is a fault; and the
+ * footprint's end in the pool. The carriers that it writes follow from `FOOTPRINT_HEADER`.
+ */
+export const FOOTPRINT_PROCESS = 0
+export const FOOTPRINT_FAULT = 1
+export const FOOTPRINT_END = 2
+export const FOOTPRINT_HEADER = 3
+/** Offsets in such a write: the field, the number written, the sender and the receiver. */
+export const CARRIED_FIELD = 0
+export const CARRIED_NUMBER = 1
+export const CARRIED_FROM = 2
+export const CARRIED_TO = 3
+/** The words per write. */
+export const CARRIED = 4
+/** The root of the trie of local states. */
+export const LOCALS_ROOT = 1
+/** The entry for a carrier whose messages are all live, whatever the state of their sender. */
+export const ALL_LIVE = 1
+
 /** The structs in the kernel's heap: their fields in memory order, each one 32-bit word, with AssemblyScript types. */
 export const STRUCTS = {
   /** The context that every kernel function receives. */
@@ -113,6 +133,8 @@ export const STRUCTS = {
     outside: "i32",
     /** When relisting: the number of words used for stuttering steps. */
     stutters: "i32",
+    /** When removing dead messages: the kinds of the processed steps from the state of the first unprocessed one. */
+    kinds: "i32",
   },
   /** `state/layout.ts`. */
   Layout: { word: "Words", shift: "Words", mask: "Words", keyBase: "Words", keyLo: "Words", keyHi: "Words" },
@@ -175,6 +197,31 @@ export const STRUCTS = {
    * table.
    */
   AbstractStep: { root: "i32", bit: "i32", runs: "List<i32>", cells: "i32" },
+  /** `reduce/dead-messages/message-removal.ts`. A *key* is the position of the fingerprint key of a field's number. */
+  Removal: {
+    /** Per process: the fields of its local state. */
+    processes: "List<List<i32>>",
+    footprints: "Footprints",
+    scan: "CarrierScan",
+    /** A trie from the keys of those fields to the ID of the local state, plus 1. */
+    ids: "Children",
+    /** From an outcome and a local state to the next local state, plus 1. */
+    edges: "Children",
+    /** From a receiver's local state plus 1, and the key of a carrier, to `ALL_LIVE` or a node of the next table. */
+    received: "Children",
+    /** From that node and the sender's local state to the carrier's number without its dead messages, plus 1. */
+    cleaned: "Children",
+    /** From an outcome and the key of a write to the outcome with that write. */
+    extended: "Children",
+    /** Scratch space for the local state of each process, and for the keys of the cleaned carriers. */
+    locals: "Words",
+    removals: "Words",
+    maxRemovals: "i32",
+  },
+  /** `reduce/dead-messages/footprints.ts`. `count` is the length of `offsets`. */
+  Footprints: { pool: "Words", offsets: "Words", count: "i32" },
+  /** `reduce/dead-messages/carrier-scan.ts`. */
+  CarrierScan: { masks: "Words", fields: "Words", ends: "Words", counts: "Words", found: "Words", capacity: "i32" },
 } as const
 
 /** The name of a struct. */

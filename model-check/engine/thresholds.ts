@@ -290,6 +290,8 @@ export const PAIR_BUDGET = 64
 export const SCOUT_SAMPLE = 4
 export const SCOUT_GROWTH = 16
 export const SCOUT_STATES = 2 ** 15
+/** The tables of dead messages are cleared at this many entries, after which every step counts as novel again. */
+export const REMOVAL_BUDGET = 2 ** 21
 /** A lasso is a shortest one, unless finding it takes more pairs of a state and the obligations met than this. */
 export const LASSO_BUDGET = 50_000
 /** Symbolic search leaves a property undecided after this many calls of its functions, or cases in one set. */

@@ -5,10 +5,14 @@
  * @module
  */
 import { CHANGE, HEADER, HI, LO } from "../abi.ts"
+import type { Accelerator } from "../kernel/accelerator.ts"
+import type { Reduced, RemovalTask } from "../kernel/kernel.ts"
 import type { MessageRemoval } from "../reduce/dead-messages/message-removal.ts"
 import type { VisitedSet } from "../state/visited-set.ts"
+import { Recent } from "../step/recent.ts"
 import { kindOf } from "../step/step-kind.ts"
-import { RECENT, SCOUT_SAMPLE } from "../thresholds.ts"
+import { SCOUT_SAMPLE } from "../thresholds.ts"
+import { BackOff } from "./back-off.ts"
 import type { Reducible, Reduction } from "./parts.ts"
 
 /** The settings of the reduction. */
@@ -32,13 +36,14 @@ export class DeadMessageReduction implements Reduction {
   readonly #removal: MessageRemoval
   readonly #settings: Settings
   /** Recent fingerprints, from before and after the removal. Most successors are duplicates, and need no removal. */
-  readonly #recent: Int32Array
+  readonly #recent: Recent
+  readonly #backOff = new BackOff()
 
   constructor(search: Reducible, removal: MessageRemoval, settings: Settings) {
     this.#search = search
     this.#removal = removal
     this.#settings = settings
-    this.#recent = search.transitions.layout.memory.words(2 * RECENT)
+    this.#recent = new Recent(search.transitions.layout.memory)
     search.transitions.reduced = (outcome, words) => {
       removal.load(words, 0)
       removal.step(outcome)
@@ -49,7 +54,7 @@ export class DeadMessageReduction implements Reduction {
   /** Forgets the states and removals of the last round. */
   startRound(): void {
     this.isScouting = false
-    this.#recent.fill(0)
+    this.#recent.clear()
     this.#removal.startRound()
   }
 
@@ -57,51 +62,57 @@ export class DeadMessageReduction implements Reduction {
     return set
   }
 
-  steps(): void {
-    const { checks, frontier: { current: { words }, stride }, successors, transitions } = this.#search
-    const { count, hi, instances, lo, outcomes, parents } = successors
+  steps(accelerator?: Accelerator): void {
+    const { checks, successors, transitions } = this.#search
     const { afterBatch, isExact, isSet } = this.#settings
-    const removal = this.#removal
     // A set may hold a removed message already, and then sending it again is no way out of a deadlock.
-    const seeksEnds = isSet && checks.predicates.ends.length > 0
-    let kept = 0
-    for (let index = 0; index < count;) {
-      const record = parents[index]!
-      const at = record * stride
-      let kinds = seeksEnds ? 0 : CHANGE
-      removal.load(words, at + HEADER)
-      for (; index < count && parents[index] === record; index++) {
-        const outcome = outcomes[index]!
-        const { novelty } = removal
-        const isLocal = removal.step(outcome)
-        const isDuplicate = !isExact && this.#isRecent(lo[index]!, hi[index]!)
-        const removes = (!isDuplicate || (!isLocal && (kinds & CHANGE) === 0)) && removal.remove()
-        const nextLo = removes ? lo[index]! ^ removal.lo : lo[index]!
-        const nextHi = removes ? hi[index]! ^ removal.hi : hi[index]!
-        const changes = nextLo !== words[at + LO] || nextHi !== words[at + HI]
-        if (seeksEnds) kinds |= kindOf(changes, transitions.faults[outcome]!)
-        if (isDuplicate || (removes && !isExact && (!changes || this.#isRecent(nextLo, nextHi)))) continue
-        if (this.isScouting && removal.novelty === novelty && nextHi % SCOUT_SAMPLE !== 0) continue
-        instances[kept] = instances[index]!
-        outcomes[kept] = removes ? removal.outcome() : outcome
-        lo[kept] = nextLo
-        hi[kept] = nextHi
-        parents[kept++] = record
-      }
-      if ((kinds & CHANGE) === 0) checks.endUninterrupted(record, kinds)
+    const assumed = isSet && checks.predicates.ends.length > 0 ? 0 : CHANGE
+    const task = { assumed, recent: this.#recent, removal: this.#removal, sample: this.isScouting ? SCOUT_SAMPLE : 1 }
+    let reduced: Reduced = { end: 0, kept: 0, kinds: assumed }
+    while (reduced.end < successors.count) {
+      if (accelerator !== undefined && !isExact) reduced = this.#reduceKnown(accelerator, task, reduced)
+      if (reduced.end < successors.count) reduced = this.#reduceRecord(task, reduced)
     }
-    successors.count = kept
+    successors.count = reduced.kept
     afterBatch()
     transitions.layout.settle()
   }
 
-  /** Looks a fingerprint up among the recent ones, and adds it. */
-  #isRecent(lo: number, hi: number): boolean {
-    const recent = this.#recent
-    const slot = (lo & (RECENT - 1)) << 1
-    if (recent[slot] === lo && recent[slot + 1] === hi) return true
-    recent[slot] = lo
-    recent[slot + 1] = hi
-    return false
+  /** Lets the kernel continue up to its first table miss. */
+  #reduceKnown(accelerator: Accelerator, task: RemovalTask, before: Reduced): Reduced {
+    if (this.#backOff.skips()) return before
+    const reduced = accelerator.run((kernel) => kernel.removeDead(task, before)) ?? before
+    this.#backOff.attempted(reduced.end > before.end)
+    return reduced
+  }
+
+  /** Continues up to the last successor of a state. */
+  #reduceRecord({ assumed, recent, removal, sample }: RemovalTask, { end: index, kept, kinds }: Reduced): Reduced {
+    const { checks, frontier: { current: { words }, stride }, successors, transitions } = this.#search
+    const { count, hi, instances, lo, outcomes, parents } = successors
+    const { isExact } = this.#settings
+    const record = parents[index]!
+    const at = record * stride
+    removal.load(words, at + HEADER)
+    for (; index < count && parents[index] === record; index++) {
+      const outcome = outcomes[index]!
+      const { novelty } = removal
+      const isLocal = removal.step(outcome)
+      const isDuplicate = !isExact && recent.add(lo[index]!, hi[index]!)
+      const removes = (!isDuplicate || (!isLocal && (kinds & CHANGE) === 0)) && removal.remove()
+      const nextLo = removes ? lo[index]! ^ removal.lo : lo[index]!
+      const nextHi = removes ? hi[index]! ^ removal.hi : hi[index]!
+      const changes = nextLo !== words[at + LO] || nextHi !== words[at + HI]
+      kinds |= kindOf(changes, transitions.faults[outcome]!)
+      if (isDuplicate || (removes && !isExact && (!changes || recent.add(nextLo, nextHi)))) continue
+      if (removal.novelty === novelty && nextHi % sample !== 0) continue
+      instances[kept] = instances[index]!
+      outcomes[kept] = removes ? removal.outcome() : outcome
+      lo[kept] = nextLo
+      hi[kept] = nextHi
+      parents[kept++] = record
+    }
+    if ((kinds & CHANGE) === 0) checks.endUninterrupted(record, kinds)
+    return { end: index, kept, kinds: assumed }
   }
 }

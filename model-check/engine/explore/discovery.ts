@@ -91,7 +91,7 @@ export class Discovery {
     const kernel = this.#kernel?.isOn === true ? this.#kernel : undefined
     if (this.#successor < 0) {
       checks.steps(kernel && accelerator)
-      this.#components.reduction?.steps()
+      this.#components.reduction?.steps(kernel && accelerator)
       if (recent !== undefined) batch.count = kernel?.drop(recent) ?? recent.drop(batch, frontier)
       representSuccessors(transitions, batch)
       // If the visited set pauses, it fills in the batch's results before this method is called again.

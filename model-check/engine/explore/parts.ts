@@ -6,6 +6,7 @@
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { Checks, Found } from "../check/checks.ts"
+import type { Accelerator } from "../kernel/accelerator.ts"
 import type { Memory } from "../memory.ts"
 import { type Frontier, PagedFrontier } from "../state/frontier.ts"
 import { type Interner, LocalInterner } from "../state/interner.ts"
@@ -50,8 +51,12 @@ export interface Reducible {
 
 /** An equivalence of states that must see every step to stay sound. */
 export interface Reduction {
-  /** Called once per batch, after its steps are checked and before any is dropped. It may remove steps, but not pause. */
-  steps(): void
+  /**
+   * Called once per batch, after its steps are checked and before any is dropped. It may remove steps, but not pause.
+   *
+   * @param accelerator - given while the kernel is running.
+   */
+  steps(accelerator?: Accelerator): void
   /** Wraps the visited set, so that it stores one state per class. */
   visited(set: VisitedSet): VisitedSet
 }

@@ -8,11 +8,10 @@ import { BINARY } from "./binary.ts"
 
 /** The functions of `assembly/index.ts`. They are described there. */
 export type Functions = {
-  readonly [name in "list" | "relist" | "firstUnknownStep" | "firstUnknownRefined" | "dropRecent" | "build"]: (
-    search: Address,
-    ...others: ReadonlyArray<number>
-  ) => number
+  readonly [name in FunctionName]: (search: Address, ...others: ReadonlyArray<number>) => number
 }
+
+type FunctionName = "list" | "relist" | "firstUnknownStep" | "firstUnknownRefined" | "removeDead" | "dropRecent" | "build"
 
 /** The subset of the WebAssembly API used here, which Node's types do not declare. */
 declare const WebAssembly: {

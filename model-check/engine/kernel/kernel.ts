@@ -13,6 +13,7 @@ import type { Refinement } from "../check/refinement.ts"
 import type { StepTable } from "../check/step-table.ts"
 import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
 import type { MemoizedCall } from "../memo/call-cache.ts"
+import type { MessageRemoval } from "../reduce/dead-messages/message-removal.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { Recent } from "../step/recent.ts"
 import type { Successors } from "../step/successors.ts"
@@ -62,6 +63,26 @@ export interface Built {
   readonly answers: Int32Array
 }
 
+/** How to remove dead messages from a batch. */
+export interface RemovalTask {
+  readonly removal: MessageRemoval
+  readonly recent: Recent
+  /** One in this many successors that are not novel is kept. */
+  readonly sample: number
+  /** The kinds of steps that every state is assumed to have: `CHANGE`, unless terminal states are sought. */
+  readonly assumed: number
+}
+
+/** The part of a batch from which dead messages have been removed. */
+export interface Reduced {
+  /** The batch index of the first unprocessed successor. */
+  readonly end: number
+  /** The number of successors that remain before it, at the start of the batch. */
+  readonly kept: number
+  /** The kinds of the processed steps from its state, and the assumed ones. */
+  readonly kinds: number
+}
+
 const RESULTS = offsetsOf("Results")
 const RESULT_WORDS = Object.keys(RESULTS).length
 
@@ -79,7 +100,7 @@ export class Kernel implements StepScanner {
   readonly #fair: Image
   readonly #labels: ReadonlyArray<MemoizedCall>
   readonly #byOutcome = new Map<OutcomeImageSource, OutcomeImages>()
-  readonly #images = new Map<StepTable | Refinement, Image>()
+  readonly #images = new Map<StepTable | Refinement | MessageRemoval, Image>()
   /** A copy of the current page, and the value of `layout.settled` when it was made; -1 after the page changes. */
   #page = new Int32Array(0)
   #copied = -1
@@ -189,6 +210,21 @@ export class Kernel implements StepScanner {
     return this.#firstUnknown(this.#functions.firstUnknownRefined, refinement, from)
   }
 
+  /** Removes dead messages from the batch, as far as the tables know them. */
+  removeDead({ assumed, recent, removal, sample }: RemovalTask, { end, kept }: Reduced): Reduced {
+    const { successors: { count }, transitions: { layout } } = this.#context
+    const results = this.#heap.words
+    const lanes = recent.address(this.#heap)
+    const tables = this.#imageOf(removal).at(layout.settled + layout.memory.released)
+    const search = this.#current()
+    results[RESULTS.count] = kept
+    return {
+      end: this.#functions.removeDead(search, tables, lanes, RECENT, sample, assumed, end, count),
+      kept: results[RESULTS.count]!,
+      kinds: results[RESULTS.kinds]!,
+    }
+  }
+
   /** As {@link Recent.drop}. */
   drop(recent: Recent): number {
     const { frontier: { current, stride }, labeller, successors } = this.#context
@@ -238,9 +274,7 @@ export class Kernel implements StepScanner {
   #firstUnknown(run: Functions["firstUnknownStep"], source: StepTable | Refinement, from: number): number {
     const { successors, transitions: { layout } } = this.#context
     const search = this.#current()
-    let image = this.#images.get(source)
-    if (image === undefined) this.#images.set(source, image = new Image(() => source.image(this.#heap)))
-    const address = image.at(source.version + layout.memory.released)
+    const address = this.#imageOf(source).at(source.version + layout.memory.released)
     const images = this.#imagesOf(source)
     let index = from
     do {
@@ -255,6 +289,12 @@ export class Kernel implements StepScanner {
     const wanted = this.#heap.words[RESULTS.wanted] as number
     if (wanted > 0) images.add(wanted)
     return wanted > 0
+  }
+
+  #imageOf(source: StepTable | Refinement | MessageRemoval): Image {
+    let image = this.#images.get(source)
+    if (image === undefined) this.#images.set(source, image = new Image(() => source.image(this.#heap)))
+    return image
   }
 
   #imagesOf(source: OutcomeImageSource): OutcomeImages {

@@ -32,6 +32,16 @@ export class Recent {
     this.#lanes[0] = 1
   }
 
+  /** Caches a fingerprint, and returns whether it was cached already. */
+  add(lo: number, hi: number): boolean {
+    const lanes = this.#lanes
+    const slot = (lo & (RECENT - 1)) << 1
+    if (lanes[slot] === lo && lanes[slot + 1] === hi) return true
+    lanes[slot] = lo
+    lanes[slot + 1] = hi
+    return false
+  }
+
   /** Moves the cache to the kernel's heap, and returns its address. */
   address(heap: Heap): Address {
     return (this.#lanes = heap.house(this.#lanes)).byteOffset

@@ -6,7 +6,13 @@
 import { List, Words } from "./arrays"
 
 export const ALLOWED = 0
+export const ALL_LIVE = 1
 export const ARITY = 1
+export const CARRIED = 4
+export const CARRIED_FIELD = 0
+export const CARRIED_FROM = 2
+export const CARRIED_NUMBER = 1
+export const CARRIED_TO = 3
 export const CHANGE = 2
 export const CHANGING = 2
 export const CHILDREN = 2
@@ -18,6 +24,10 @@ export const FAIR_STEP = 16
 export const FAULTY = 2
 export const FIELD = 0
 export const FIRST = 4
+export const FOOTPRINT_END = 2
+export const FOOTPRINT_FAULT = 1
+export const FOOTPRINT_HEADER = 3
+export const FOOTPRINT_PROCESS = 0
 export const FRESH = -1
 export const HEADER = 4
 export const HI = 1
@@ -33,6 +43,7 @@ export const LISTED_INSTANCE = 0
 export const LISTED_LO = 2
 export const LISTED_OUTCOME = 1
 export const LO = 0
+export const LOCALS_ROOT = 1
 export const NOTHING = 1
 export const NUMBER = 2
 export const RELISTED = 3
@@ -70,6 +81,7 @@ export class Results {
   stuttering: i32
   outside: i32
   stutters: i32
+  kinds: i32
 }
 
 @unmanaged
@@ -172,4 +184,36 @@ export class AbstractStep {
   bit: i32
   runs: List<i32>
   cells: i32
+}
+
+@unmanaged
+export class Removal {
+  processes: List<List<i32>>
+  footprints: Footprints
+  scan: CarrierScan
+  ids: Children
+  edges: Children
+  received: Children
+  cleaned: Children
+  extended: Children
+  locals: Words
+  removals: Words
+  maxRemovals: i32
+}
+
+@unmanaged
+export class Footprints {
+  pool: Words
+  offsets: Words
+  count: i32
+}
+
+@unmanaged
+export class CarrierScan {
+  masks: Words
+  fields: Words
+  ends: Words
+  counts: Words
+  found: Words
+  capacity: i32
 }

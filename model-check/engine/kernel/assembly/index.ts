@@ -3,6 +3,7 @@
  *
  * @module
  */
+export { removeDead } from "./removal"
 export { build } from "./states"
 export { dropRecent, firstUnknownRefined, firstUnknownStep } from "./steps"
 export { list, relist } from "./successors"

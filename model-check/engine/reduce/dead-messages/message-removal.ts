@@ -2,53 +2,67 @@
  * Extends the outcome of a step by the removal of the messages that are dead after it.
  *
  * A step changes the local state of at most one process. So only the messages from and to that process, and the
- * carriers that the step writes, are examined.
+ * carriers that the step writes, are examined. Every answer is stored in a table, from which
+ * `kernel/assembly/removal.ts` repeats the same look-ups in the same order.
+ *
+ * The tables identify a field together with its number by the position of their fingerprint key, which is never reused.
  *
  * @module
  */
+import { ChildTable } from "../../../../src/model/values/child-table.ts"
+import {
+  ALL_LIVE,
+  CARRIED,
+  CARRIED_FIELD,
+  CARRIED_FROM,
+  CARRIED_NUMBER,
+  CARRIED_TO,
+  FOOTPRINT_END,
+  FOOTPRINT_HEADER,
+  FOOTPRINT_PROCESS,
+  LOCALS_ROOT,
+} from "../../abi.ts"
+import type { Address, Heap } from "../../heap.ts"
 import type { Layout } from "../../state/layout.ts"
-import { after, ByOutcome, Writes } from "../../step/outcomes.ts"
+import { after, Writes } from "../../step/outcomes.ts"
 import type { Transitions } from "../../step/transitions.ts"
+import { REMOVAL_BUDGET } from "../../thresholds.ts"
 import { CarrierScan } from "./carrier-scan.ts"
+import { Footprints } from "./footprints.ts"
 import type { LocalGraphs } from "./local-graphs.ts"
-import type { Carrier, MessageIndex } from "./message-index.ts"
-import { TripleCache } from "./triple-cache.ts"
+import type { MessageIndex } from "./message-index.ts"
 
-/** The bytes of a {@link Footprint}. */
-const FOOTPRINT = 300
-
-/** The writes of an outcome to local states and carriers. */
-interface Footprint {
-  /** The process whose local state it writes, or -1; and per field of that, the number written, or -1. */
-  readonly process: number
-  readonly locals: ReadonlyArray<number>
-  readonly carriers: ReadonlyArray<Carrier>
-  readonly numbers: ReadonlyArray<number>
-}
+const isNever = (): boolean => false
 
 /** Removes dead messages from one successor at a time. Call `load`, `step`, `remove` and `outcome`, in this order. */
 export class MessageRemoval {
   /** The change that the removals make to the successor's fingerprint. */
   lo = 0
   hi = 0
+  /** Grows whenever a step takes an edge, or has messages between two local states, that are new in this round. */
+  novelty = 0
 
   readonly #transitions: Transitions
   readonly #layout: Layout
   readonly #index: MessageIndex
   readonly #graphs: LocalGraphs
-  readonly #footprints = new ByOutcome<Footprint>()
-  /** From an outcome and a local state to the next local state. */
-  readonly #edges: TripleCache
-  /** From the contents of a carrier and the local states at its ends to its number without the dead messages. */
-  readonly #cleaned: TripleCache
-  /** From an outcome and a write to the outcome with that write. */
-  readonly #extended: TripleCache
-  readonly #writes = new Writes()
-  readonly #numbers: Array<number> = []
+  readonly #footprints: Footprints
   readonly #scan: CarrierScan
-  /** The loaded state, and the IDs of its local states. */
+  /** The tables of `Removal` in `abi.ts`. */
+  readonly #ids: ChildTable
+  readonly #edges: ChildTable
+  readonly #received: ChildTable
+  readonly #cleaned: ChildTable
+  readonly #extended: ChildTable
+  /** The last number that was given to an inner node of `#ids`, or to an entry of `#received`. */
+  #node = Math.max(LOCALS_ROOT, ALL_LIVE)
+  /** The value of `novelty` when the tables of the round were last cleared. */
+  #clearedAt = 0
+  readonly #writes = new Writes()
+  /** The loaded state, whether its carriers are listed, and the IDs of its local states. */
   #words: Int32Array = new Int32Array(0)
   #base = 0
+  #isScanned = false
   readonly #locals: Int32Array
   /** The step, and the new local state of its process, or -1 if there is none. */
   #outcome = 0
@@ -56,81 +70,89 @@ export class MessageRemoval {
   /** The removals, as pairs of a field and a number; the first `#removed` items count. */
   readonly #removals: Array<number> = []
   #removed = 0
+  /** The kernel's scratch space for them. */
+  #scratch: Int32Array<ArrayBuffer>
 
   constructor(transitions: Transitions, index: MessageIndex, graphs: LocalGraphs) {
+    const { memory } = this.#layout = transitions.layout
     this.#transitions = transitions
-    this.#layout = transitions.layout
     this.#index = index
     this.#graphs = graphs
-    this.#edges = new TripleCache(this.#layout.memory)
-    this.#cleaned = new TripleCache(this.#layout.memory)
-    this.#extended = new TripleCache(this.#layout.memory)
+    this.#footprints = new Footprints(transitions, index, graphs.fields)
     this.#scan = new CarrierScan(this.#layout, index, graphs.fields.length)
+    this.#ids = new ChildTable(memory)
+    this.#edges = new ChildTable(memory)
+    this.#received = new ChildTable(memory)
+    this.#cleaned = new ChildTable(memory)
+    this.#extended = new ChildTable(memory)
     this.#locals = new Int32Array(graphs.fields.length)
-  }
-
-  /** Grows whenever a step takes an edge, or has a message between two local states, that is new in this round. */
-  get novelty(): number {
-    return this.#edges.stored + this.#cleaned.stored
+    this.#scratch = memory.words(0)
   }
 
   /** Forgets which messages were dead, for a new round. */
   startRound(): void {
     this.#graphs.startRound()
-    this.#edges.clear()
-    this.#cleaned.clear()
+    this.#clear()
   }
 
   /** Loads the state at `words[base]`. It is valid until the layout settles. */
   load(words: Int32Array, base: number): void {
+    if (this.novelty - this.#clearedAt > REMOVAL_BUDGET) this.#clear()
+    const layout = this.#layout
     this.#words = words
     this.#base = base
-    const { fields: all, locals } = this.#graphs
-    const numbers = this.#numbers
-    for (let process = 0; process < all.length; process++) {
-      const fields = all[process]!
-      // Neighbours in the frontier share most of their local states.
-      const previous = locals[this.#locals[process]!]
-      let isSame = previous?.process === process
+    this.#isScanned = false
+    for (let process = 0; process < this.#locals.length; process++) {
+      const fields = this.#graphs.fields[process]!
+      let node = LOCALS_ROOT
       for (let at = 0; at < fields.length; at++) {
-        numbers[at] = this.#layout.get(words, base, fields[at]!)
-        isSame &&= numbers[at] === previous!.numbers[at]
+        const key = layout.keyBase[fields[at]!]! + layout.get(words, base, fields[at]!)
+        node = this.#ids.get(node, key) || this.#addId(node, key, process, at)
       }
-      if (!isSame) this.#locals[process] = this.#graphs.local(process, numbers).id
+      this.#locals[process] = node - 1
     }
   }
 
   /** Records a step from the loaded state in the local graphs, and returns whether it changes a local state. */
   step(outcome: number): boolean {
-    const footprint = this.#footprints.get(outcome) ?? this.#footprintOf(outcome)
+    const footprint = this.#footprints.of(outcome)
+    const process = this.#footprints.pool[footprint + FOOTPRINT_PROCESS]!
     this.#outcome = outcome
     this.#next = -1
-    if (footprint.process < 0) return false
-    const before = this.#locals[footprint.process]!
-    let next = this.#edges.get(outcome, before, 0)
-    if (next < 0) next = this.#edges.set(outcome, before, 0, this.#addEdge(footprint, before))
+    if (process < 0) return false
+    const before = this.#locals[process]!
+    const next = (this.#edges.get(outcome, before) || this.#addEdge(outcome, before)) - 1
     if (next !== before) this.#next = next
     return next !== before
   }
 
   /** Finds the messages that are dead after that step, and returns whether there are any. */
   remove(): boolean {
-    const { carriers, numbers, process } = this.#footprints.get(this.#outcome)!
-    const layout = this.#layout
+    const footprint = this.#footprints.of(this.#outcome)
+    const { pool } = this.#footprints
+    const process = pool[footprint + FOOTPRINT_PROCESS]!
+    const first = footprint + FOOTPRINT_HEADER
+    const end = pool[footprint + FOOTPRINT_END]!
     const before = this.#next < 0 ? -1 : this.#locals[process]!
     this.lo = this.hi = this.#removed = 0
     if (before >= 0) {
       this.#locals[process] = this.#next
-      for (let at = this.#scan.scan(this.#words, this.#base, process, this.#locals) - 1; at >= 0; at--) {
-        const carrier = this.#scan.found[at]!
-        let written = carriers.length - 1
-        while (written >= 0 && carriers[written] !== carrier) written--
-        if (written < 0) this.#clean(carrier, layout.get(this.#words, this.#base, carrier.field))
+      if (!this.#isScanned) this.#scan.scan(this.#words, this.#base)
+      this.#isScanned = true
+      const { capacity, counts, found } = this.#scan
+      for (let at = 0; at < counts[process]!; at++) {
+        const field = found[process * capacity + at]!
+        let written = first
+        while (written < end && pool[written + CARRIED_FIELD] !== field) written += CARRIED
+        if (written < end) continue
+        const { from, to } = this.#index.carrier(field)!
+        this.#clean(field, this.#layout.get(this.#words, this.#base, field), from, to)
       }
     }
-    for (let at = 0; at < carriers.length; at++) {
-      const carrier = carriers[at]!
-      this.#clean(carrier, after(layout.get(this.#words, this.#base, carrier.field), numbers[at]!))
+    for (let at = first; at < end; at += CARRIED) {
+      const field = pool[at + CARRIED_FIELD]!
+      const number = after(this.#layout.get(this.#words, this.#base, field), pool[at + CARRIED_NUMBER]!)
+      if (number !== 0) this.#clean(field, number, pool[at + CARRIED_FROM]!, pool[at + CARRIED_TO]!)
     }
     if (before >= 0) this.#locals[process] = before
     return this.#removed > 0
@@ -142,33 +164,47 @@ export class MessageRemoval {
     for (let at = 0; at < this.#removed; at += 2) {
       const field = this.#removals[at]!
       const number = this.#removals[at + 1]!
-      const known = this.#extended.get(outcome, field, number)
-      outcome = known < 0 ? this.#extended.set(outcome, field, number, this.#extend(outcome, field, number)) : known
+      const key = this.#layout.keyBase[field]! + number
+      outcome = this.#extended.get(outcome, key) || this.#extend(outcome, key, field, number)
     }
     return outcome
   }
 
-  #extend(outcome: number, field: number, number: number): number {
-    const writes = this.#writes.clear()
-    const own = this.#transitions.outcomes[outcome]!
-    for (let at = 0; at < own.length; at += 2) writes.set(own[at]!, own[at + 1]!)
-    writes.set(field, number)
-    return this.#transitions.outcomeOf(writes, this.#transitions.faults[outcome]!)
+  /** The kernel's image of the tables. It is valid until the layout settles, or an array is replaced. */
+  image(heap: Heap): Address {
+    const { fields } = this.#graphs
+    const { fieldCount, memory } = this.#layout
+    this.#scratch = memory.grown(this.#scratch, fields.length + fieldCount)
+    const scratch = (this.#scratch = heap.house(this.#scratch)).byteOffset
+    const children = (table: ChildTable) => heap.struct("Children", table.moveTo(heap))
+    return heap.struct("Removal", {
+      processes: heap.once(fields, () => heap.list(fields.map((own) => heap.list(own)))),
+      footprints: this.#footprints.image(heap),
+      scan: this.#scan.image(heap),
+      ids: children(this.#ids),
+      edges: children(this.#edges),
+      received: children(this.#received),
+      cleaned: children(this.#cleaned),
+      extended: children(this.#extended),
+      locals: scratch,
+      removals: scratch + 4 * fields.length,
+      maxRemovals: this.#scratch.length - fields.length,
+    })
+  }
+
+  #clear(): void {
+    for (const table of [this.#edges, this.#received, this.#cleaned]) table.keep(isNever)
+    this.#clearedAt = this.novelty
   }
 
   /** Removes the dead messages from a carrier that has this number after the step. */
-  #clean(carrier: Carrier, number: number): void {
-    // The position of a fingerprint key is never reused, so it identifies a field together with its number.
-    const key = this.#layout.keyBase[carrier.field]! + number
-    const receiver = this.#locals[carrier.to]!
-    const sender = this.#locals[carrier.from]!
-    let cleaned = this.#cleaned.get(key, receiver, sender)
+  #clean(field: number, number: number, from: number, to: number): void {
+    const key = this.#layout.keyBase[field]! + number
+    const receiver = this.#locals[to]!
+    const entry = this.#received.get(receiver + 1, key) || this.#addReceived(field, number, receiver)
+    if (entry === ALL_LIVE) return
+    const cleaned = (this.#cleaned.get(entry, this.#locals[from]!) || this.#addCleaned(entry, field, number)) - 1
     if (cleaned === number) return
-    if (cleaned < 0) cleaned = this.#cleaned.set(key, receiver, sender, this.#withoutDead(carrier, number))
-    if (cleaned !== number) this.#replace(carrier.field, number, cleaned)
-  }
-
-  #replace(field: number, number: number, cleaned: number): void {
     this.#removals[this.#removed++] = field
     this.#removals[this.#removed++] = cleaned
     const { keyBase, keyHi, keyLo } = this.#layout
@@ -177,7 +213,41 @@ export class MessageRemoval {
     this.hi ^= keyHi[keys + number]! ^ keyHi[keys + cleaned]!
   }
 
-  #withoutDead(carrier: Carrier, number: number): number {
+  #addId(node: number, key: number, process: number, position: number): number {
+    const fields = this.#graphs.fields[process]!
+    const numbers = fields.map((field) => this.#layout.get(this.#words, this.#base, field))
+    const child = position < fields.length - 1 ? ++this.#node : this.#graphs.local(process, numbers).id + 1
+    this.#ids.set(node, key, child)
+    return child
+  }
+
+  #addEdge(outcome: number, from: number): number {
+    const before = this.#graphs.locals[from]!
+    const fields = this.#graphs.fields[before.process]!
+    const writes = this.#transitions.outcomes[outcome]!
+    const numbers = [...before.numbers]
+    for (let at = 0; at < writes.length; at += 2) {
+      const position = fields.indexOf(writes[at]!)
+      if (position >= 0) numbers[position] = writes[at + 1]!
+    }
+    const next = this.#graphs.local(before.process, numbers)
+    this.#graphs.addEdge(before, next)
+    this.novelty++
+    this.#edges.set(outcome, from, next.id + 1)
+    return next.id + 1
+  }
+
+  #addReceived(field: number, number: number, receiver: number): number {
+    const local = this.#graphs.locals[receiver]!
+    const { messages } = this.#index.contents(this.#index.carrier(field)!, number)
+    const entry = messages.every((message) => this.#graphs.isLive(message, local)) ? ALL_LIVE : ++this.#node
+    this.novelty++
+    this.#received.set(receiver + 1, this.#layout.keyBase[field]! + number, entry)
+    return entry
+  }
+
+  #addCleaned(entry: number, field: number, number: number): number {
+    const carrier = this.#index.carrier(field)!
     const { messages } = this.#index.contents(carrier, number)
     const receiver = this.#graphs.locals[this.#locals[carrier.to]!]!
     const sender = this.#graphs.locals[this.#locals[carrier.from]!]!
@@ -185,32 +255,18 @@ export class MessageRemoval {
     for (let at = messages.length - 1; at >= 0; at--) {
       if (this.#graphs.isDead(messages[at]!, receiver, sender)) cleaned = this.#index.without(carrier, cleaned, at)
     }
-    if (!carrier.isQueue && number > 0 && this.#graphs.isLive(messages[0]!, receiver)) {
-      this.#scan.skip(carrier, receiver.id)
-    }
-    return cleaned
+    this.novelty++
+    this.#cleaned.set(entry, sender.id, cleaned + 1)
+    return cleaned + 1
   }
 
-  #addEdge({ locals, process }: Footprint, from: number): number {
-    const before = this.#graphs.locals[from]!
-    for (let at = 0; at < locals.length; at++) this.#numbers[at] = locals[at]! < 0 ? before.numbers[at]! : locals[at]!
-    const next = this.#graphs.local(process, this.#numbers)
-    this.#graphs.addEdge(before, next)
-    return next.id
-  }
-
-  #footprintOf(outcome: number): Footprint {
-    this.#layout.memory.take(FOOTPRINT)
-    const writes = this.#transitions.outcomes[outcome]!
-    const written = new Map<number, number>()
-    for (let at = 0; at < writes.length; at += 2) written.set(writes[at]!, writes[at + 1]!)
-    const process = this.#graphs.fields.findIndex((fields) => fields.some((field) => written.has(field)))
-    const carriers = [...written.keys()].flatMap((field) => this.#index.carrier(field) ?? [])
-    return this.#footprints.set(outcome, {
-      process,
-      locals: process < 0 ? [] : this.#graphs.fields[process]!.map((field) => written.get(field) ?? -1),
-      carriers,
-      numbers: carriers.map(({ field }) => written.get(field)!),
-    })
+  #extend(outcome: number, key: number, field: number, number: number): number {
+    const writes = this.#writes.clear()
+    const own = this.#transitions.outcomes[outcome]!
+    for (let at = 0; at < own.length; at += 2) writes.set(own[at]!, own[at + 1]!)
+    writes.set(field, number)
+    const extended = this.#transitions.outcomeOf(writes, this.#transitions.faults[outcome]!)
+    this.#extended.set(outcome, key, extended)
+    return extended
   }
 }

@@ -1,0 +1,216 @@
+/**
+ * Removes dead messages from a batch, as `explore/dead-message-reduction.ts` does with the tables of
+ * `reduce/dead-messages/message-removal.ts`.
+ *
+ * @module
+ */
+import {
+  ALL_LIVE,
+  CARRIED,
+  CARRIED_FIELD,
+  CARRIED_FROM,
+  CARRIED_NUMBER,
+  CARRIED_TO,
+  CHANGE,
+  FAULTY,
+  FOOTPRINT_END,
+  FOOTPRINT_FAULT,
+  FOOTPRINT_HEADER,
+  FOOTPRINT_PROCESS,
+  HEADER,
+  HI,
+  Layout,
+  LO,
+  LOCALS_ROOT,
+  Removal,
+  Search,
+  STUTTER,
+} from "./abi"
+import { Words } from "./arrays"
+import { childOf, recordOf, results, valueOf } from "./images"
+
+/** The number of removals from the current successor, and their change to its fingerprint. */
+let removed: i32 = 0
+let removedLo: i32 = 0
+let removedHi: i32 = 0
+
+/** Looks up the local states of a vector; false if one is unknown. */
+function loadLocals(removal: Removal, layout: Layout, vector: Words): bool {
+  const processes = removal.processes
+  for (let process = 0; process < processes.length; process++) {
+    const fields = processes[process]
+    let node = LOCALS_ROOT
+    for (let at = 0; at < fields.length; at++) {
+      const field = fields[at]
+      node = childOf(removal.ids, node, layout.keyBase[field] + valueOf(layout, vector, field))
+      if (node == 0) return false
+    }
+    removal.locals[process] = node - 1
+  }
+  return true
+}
+
+/** As `scan` of `carrier-scan.ts`. */
+function listCarriers(removal: Removal, layout: Layout, vector: Words, stride: i32): void {
+  const scan = removal.scan
+  const counts = scan.counts
+  const found = scan.found
+  const capacity = scan.capacity
+  for (let process = 0; process < removal.processes.length; process++) counts[process] = 0
+  for (let word = 0; word < stride; word++) {
+    let bits = vector[word] & scan.masks[word]
+    while (bits != 0) {
+      const field = scan.fields[(word << 5) + 31 - clz(bits)]
+      bits &= ~(layout.mask[field] << layout.shift[field])
+      const from = scan.ends[2 * field]
+      const to = scan.ends[2 * field + 1]
+      found[to * capacity + counts[to]] = field
+      counts[to] = counts[to] + 1
+      if (from == to) continue
+      found[from * capacity + counts[from]] = field
+      counts[from] = counts[from] + 1
+    }
+  }
+}
+
+/** Notes the removal of a carrier's dead messages; false if they are unknown. */
+@inline
+function clean(removal: Removal, layout: Layout, field: i32, number: i32, from: i32, to: i32): bool {
+  const keys = layout.keyBase[field]
+  const entry = childOf(removal.received, removal.locals[to] + 1, keys + number)
+  if (entry == ALL_LIVE) return true
+  if (entry == 0) return false
+  const cleaned = childOf(removal.cleaned, entry, removal.locals[from]) - 1
+  if (cleaned == number) return true
+  if (cleaned < 0 || removed == removal.maxRemovals) return false
+  removal.removals[removed++] = keys + cleaned
+  removedLo ^= layout.keyLo[keys + number] ^ layout.keyLo[keys + cleaned]
+  removedHi ^= layout.keyHi[keys + number] ^ layout.keyHi[keys + cleaned]
+  return true
+}
+
+/** Cleans the carriers from and to a process, except those that the step writes. */
+function cleanOwn(removal: Removal, layout: Layout, vector: Words, footprint: i32, process: i32): bool {
+  const pool = removal.footprints.pool
+  const scan = removal.scan
+  const found = scan.found.from(process * scan.capacity)
+  const end = pool[footprint + FOOTPRINT_END]
+  for (let at = 0, count = scan.counts[process]; at < count; at++) {
+    const field = found[at]
+    let isWritten = 0
+    for (let written = footprint + FOOTPRINT_HEADER; written < end; written += CARRIED) {
+      isWritten |= i32(pool[written + CARRIED_FIELD] == field)
+    }
+    if (isWritten != 0) continue
+    const number = valueOf(layout, vector, field)
+    if (!clean(removal, layout, field, number, scan.ends[2 * field], scan.ends[2 * field + 1])) return false
+  }
+  return true
+}
+
+/** Cleans the carriers that the step writes. */
+function cleanWritten(removal: Removal, layout: Layout, vector: Words, footprint: i32): bool {
+  const pool = removal.footprints.pool
+  for (let at = footprint + FOOTPRINT_HEADER, end = pool[footprint + FOOTPRINT_END]; at < end; at += CARRIED) {
+    const field = pool[at + CARRIED_FIELD]
+    const written = pool[at + CARRIED_NUMBER]
+    if (written == 0) continue
+    const number = written < 0 ? valueOf(layout, vector, field) - written : written
+    if (!clean(removal, layout, field, number, pool[at + CARRIED_FROM], pool[at + CARRIED_TO])) return false
+  }
+  return true
+}
+
+/**
+ * Rewrites the successors from index `from` on, which must be the first of its state. Those that remain move to index
+ * `results.count` and after. It stops at a table miss, and before the last step of a state that may be terminal.
+ *
+ * @param recent - the cache of recent fingerprints, which has `slots` slots.
+ * @param sample - one in this many successors is kept. All are known to the tables, so none is novel.
+ * @param assumed - the kinds of steps that every state is assumed to have.
+ * @returns the index of the first unprocessed successor.
+ */
+export function removeDead(
+  search: Search,
+  removal: Removal,
+  recent: Words,
+  slots: i32,
+  sample: i32,
+  assumed: i32,
+  from: i32,
+  count: i32,
+): i32 {
+  const layout = search.layout
+  const footprints = removal.footprints
+  const locals = removal.locals
+  const parents = search.parents
+  let record = -1
+  let scanned = -1
+  for (let index = from; index < count; index++) {
+    const parent = recordOf(search, parents[index])
+    const vector = parent.from(HEADER)
+    if (parents[index] != record) {
+      record = parents[index]
+      results.kinds = assumed
+      if (!loadLocals(removal, layout, vector)) return index
+    }
+
+    let outcome = search.outcomes[index]
+    const footprint = outcome < footprints.count ? footprints.offsets[outcome] : 0
+    if (footprint == 0) return index
+    // The edge of a duplicate may be new too.
+    const process = footprints.pool[footprint + FOOTPRINT_PROCESS]
+    const before = process < 0 ? 0 : locals[process]
+    const next = process < 0 ? 0 : childOf(removal.edges, outcome, before) - 1
+    if (next < 0) return index
+
+    const lo = search.lo[index]
+    const hi = search.hi[index]
+    const slot = recent.from((lo & (slots - 1)) << 1)
+    const isDuplicate = slot[0] == lo && slot[1] == hi
+    let kinds = results.kinds
+    if (isDuplicate && (kinds & CHANGE) != 0) continue
+
+    removed = removedLo = removedHi = 0
+    if (next == before) {
+      if (!cleanWritten(removal, layout, vector, footprint)) return index
+    } else if (!isDuplicate) {
+      if (scanned != record) listCarriers(removal, layout, vector, search.stride - HEADER)
+      scanned = record
+      locals[process] = next
+      if (!cleanOwn(removal, layout, vector, footprint, process)) return index
+      if (!cleanWritten(removal, layout, vector, footprint)) return index
+      locals[process] = before
+    }
+
+    const nextLo = lo ^ removedLo
+    const nextHi = hi ^ removedHi
+    const isStutter = removed > 0 && nextLo == parent[LO] && nextHi == parent[HI]
+    kinds |= (isStutter ? STUTTER : CHANGE) << (FAULTY * footprints.pool[footprint + FOOTPRINT_FAULT])
+    if ((kinds & CHANGE) == 0 && (index + 1 == count || parents[index + 1] != record)) return index
+    const nextSlot = recent.from((nextLo & (slots - 1)) << 1)
+    const isRecent = nextSlot != slot && nextSlot[0] == nextLo && nextSlot[1] == nextHi
+    const isKept = !isDuplicate && !isStutter && !isRecent && (sample == 1 || nextHi % sample == 0)
+    for (let at = 0; isKept && at < removed; at++) {
+      outcome = childOf(removal.extended, outcome, removal.removals[at])
+      if (outcome == 0) return index
+    }
+
+    // Nothing is changed before this point, so that JavaScript can repeat the step.
+    results.kinds = kinds
+    if (isDuplicate) continue
+    slot[0] = lo
+    slot[1] = hi
+    if (isStutter) continue
+    nextSlot[0] = nextLo
+    nextSlot[1] = nextHi
+    if (!isKept) continue
+    const kept = results.count++
+    search.instances[kept] = search.instances[index]
+    search.outcomes[kept] = outcome
+    search.lo[kept] = nextLo
+    search.hi[kept] = nextHi
+    parents[kept] = record
+  }
+  return count
+}

@@ -1,0 +1,70 @@
+/**
+ * Footprints: the writes of outcomes to local states and carriers, packed for the kernel. `abi.ts` has their layout.
+ *
+ * @module
+ */
+import { FOOTPRINT_END, FOOTPRINT_FAULT, FOOTPRINT_HEADER, FOOTPRINT_PROCESS } from "../../abi.ts"
+import type { Address, Heap } from "../../heap.ts"
+import type { Transitions } from "../../step/transitions.ts"
+import type { MessageIndex } from "./message-index.ts"
+
+/** The footprints of one model's outcomes, computed on demand. */
+export class Footprints {
+  pool: Int32Array<ArrayBuffer>
+
+  readonly #transitions: Transitions
+  readonly #index: MessageIndex
+  /** By the fields of the local states. */
+  readonly #processes: ReadonlyMap<number, number>
+  /** Per outcome: the offset of its footprint in the pool, or 0. */
+  #offsets: Int32Array<ArrayBuffer>
+  #used = 1
+
+  /** @param fields - per process: the fields of its local state. */
+  constructor(transitions: Transitions, index: MessageIndex, fields: ReadonlyArray<ReadonlyArray<number>>) {
+    this.#transitions = transitions
+    this.#index = index
+    this.#processes = new Map(fields.flatMap((own, process) => own.map((field) => [field, process])))
+    this.pool = transitions.layout.memory.words(64)
+    this.#offsets = transitions.layout.memory.words(64)
+  }
+
+  /** The offset of an outcome's footprint. It may replace the pool. */
+  of(outcome: number): number {
+    return (outcome < this.#offsets.length && this.#offsets[outcome]!) || this.#add(outcome)
+  }
+
+  /** The kernel's image of the footprints. */
+  image(heap: Heap): Address {
+    return heap.struct("Footprints", {
+      pool: (this.pool = heap.house(this.pool)).byteOffset,
+      offsets: (this.#offsets = heap.house(this.#offsets)).byteOffset,
+      count: this.#offsets.length,
+    })
+  }
+
+  #add(outcome: number): number {
+    const { faults, layout: { memory }, outcomes } = this.#transitions
+    const writes = outcomes[outcome]!
+    const offset = this.#used
+    this.#offsets = memory.grown(this.#offsets, outcome + 1)
+    const pool = this.pool = memory.grown(this.pool, offset + FOOTPRINT_HEADER + 2 * writes.length)
+    let end = offset + FOOTPRINT_HEADER
+    let process = -1
+    for (let at = 0; at < writes.length; at += 2) {
+      const field = writes[at]!
+      const carrier = this.#index.carrier(field)
+      if (carrier === undefined) process = this.#processes.get(field) ?? process
+      else {
+        pool[end++] = field
+        pool[end++] = writes[at + 1]!
+        pool[end++] = carrier.from
+        pool[end++] = carrier.to
+      }
+    }
+    pool[offset + FOOTPRINT_PROCESS] = process
+    pool[offset + FOOTPRINT_FAULT] = Number(faults[outcome])
+    pool[offset + FOOTPRINT_END] = this.#used = end
+    return this.#offsets[outcome] = offset
+  }
+}
