@@ -57,6 +57,9 @@ export const REFINEMENT_BYTES = 2 ** 26
 export const LONG_PATH_SHARE = 2 / 3
 export const LEARN_EVERY = 8
 
+/** The memo of handler results is cleared at this many entries, or at `MEMOISED_SHARE` of the memory limit. */
+export const MEMOISED_HANDLERS = 2 ** 16
+
 /** Instances of actions are looked up together if they depend on no more bits than this between them … */
 export const CLUSTER_BITS = 12
 /** … and, if they share no field, on no more than this. */

@@ -56,9 +56,9 @@ export const deadMessageMutants = [
   },
   {
     name: "dead messages: a handler may read the clock",
-    file: "../../src/system/compile/messaging.ts",
-    from: "readsTime || discarded",
-    to: "discarded",
+    file: "../../src/system/compile/probe.ts",
+    from: "readsTime ? undefined : reaction",
+    to: "reaction",
   },
   {
     name: "dead messages: guards may wait for messages that cannot drain",

@@ -11,6 +11,7 @@ import { isModelError, type ModelCall } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Dependence, Messaging } from "../../../src/model/reduction/messaging.ts"
 import { isOrderIndependent, orderIndependent } from "../../../src/model/reduction/order-independent.ts"
+import { HandlerCache } from "../memo/handler-cache.ts"
 import { LocalGraphs } from "../reduce/dead-messages/local-graphs.ts"
 import { MessageIndex } from "../reduce/dead-messages/message-index.ts"
 import { MessageReaders } from "../reduce/dead-messages/message-readers.ts"
@@ -140,6 +141,7 @@ export class DeadMessageSearch implements Search {
 
   #reductionOf(reducible: Reducible, isExact: boolean): Reduction {
     const { transitions, transitions: { layout, questions } } = reducible
+    questions.handlers = new HandlerCache(layout.memory)
     const index = new MessageIndex(layout, this.#messaging)
     this.#readers = new MessageReaders(questions, this.#messaging, index, (reader) => this.#propertyOf(reader))
     this.#graphs = new LocalGraphs(questions, this.#messaging, index, this.#readers.fields)

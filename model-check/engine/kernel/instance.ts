@@ -11,7 +11,14 @@ export type Functions = {
   readonly [name in FunctionName]: (search: Address, ...others: ReadonlyArray<number>) => number
 }
 
-type FunctionName = "list" | "relist" | "firstUnknownStep" | "firstUnknownRefined" | "removeDead" | "dropRecent" | "build"
+type FunctionName =
+  | "list"
+  | "relist"
+  | "firstUnknownStep"
+  | "firstUnknownRefined"
+  | "removeDead"
+  | "dropRecent"
+  | "build"
 
 /** The subset of the WebAssembly API used here, which Node's types do not declare. */
 declare const WebAssembly: {

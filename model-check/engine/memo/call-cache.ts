@@ -26,6 +26,7 @@ import {
   ValueOutsideDomain,
 } from "../../../src/model/errors.ts"
 import { Unowned, ViewMismatch } from "../../../src/model/reduction/counter-scope.ts"
+import { type HandlerMemo, lendHandlerMemo } from "../../../src/model/reduction/handler-memo.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { userLocationOf } from "../../../src/model/user-code.ts"
 import { LimitReached } from "../memory.ts"
@@ -176,6 +177,8 @@ export class CallCache {
   prover: Prover | undefined
   /** Receives the reads of every call, including direct ones. The soundness of `obsolete-readers.ts` depends on that. */
   onReads: ((asked: ModelCall, log: ReadonlyArray<number>) => void) | undefined
+  /** If set, it is lent to all calls except those that audit purity or insertion order. */
+  handlers: HandlerMemo | undefined
   /** Calls of the user's functions. */
   userCalls = 0
   /** The function that was called last. */
@@ -333,7 +336,7 @@ export class CallCache {
     const known = this.trees.walk(memoized.tree, words, base)
     if (known < 0) return
     this.recorder.load(0, words, base)
-    const answer = this.#run(memoized)
+    const answer = this.#unmemoized(() => this.#run(memoized))
     if (answer !== known) throw this.#impure(memoized, known, answer)
   }
 
@@ -343,11 +346,13 @@ export class CallCache {
     if (this.isTrial) return call()
     this.userCalls++
     const onReturn: unknown = this.#context.onCall?.(asked, this)
+    const outer = lendHandlerMemo(this.handlers)
     try {
       return call()
     } catch (cause) {
       throw this.error(asked, cause)
     } finally {
+      lendHandlerMemo(outer)
       if (typeof onReturn === "function") onReturn()
     }
   }
@@ -421,7 +426,7 @@ export class CallCache {
       return this.#cacheResult(memoized, this.layout.orders.isWatching ? this.#audited(memoized, answer) : answer)
     }
     const { calls } = memoized
-    const checked = calls.askedTwice < PURITY_CHECKS ? this.#checkPurity(memoized) : undefined
+    const checked = calls.askedTwice < PURITY_CHECKS ? this.#unmemoized(() => this.#checkPurity(memoized)) : undefined
     if (checked !== undefined && memoized.isPartial?.(checked) !== true) calls.askedTwice++
     const answer = this.#audited(memoized, this.prover?.answer(memoized) ?? checked ?? this.#run(memoized))
     if (this.recorder.log.length > 0) calls.hasRead = true
@@ -499,6 +504,17 @@ export class CallCache {
       throw new NeverEqual({ asked: memoized.asked, variable: partsOf(replaced), reason, trace: this.trace() })
     } finally {
       this.recorder.given = undefined
+    }
+  }
+
+  /** Runs an audit, in which every handler must really be called. */
+  #unmemoized(audit: () => number): number {
+    const { handlers } = this
+    this.handlers = undefined
+    try {
+      return audit()
+    } finally {
+      this.handlers = handlers
     }
   }
 

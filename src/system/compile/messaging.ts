@@ -13,12 +13,11 @@ import type { Blueprint } from "../blueprint.ts"
 import { retainsDelivered, UNDELIVERED } from "../environment/delivery-tracking.ts"
 import { posted, queued, unqueued } from "../environment/in-flight.ts"
 import { channelName, type Envelope } from "../environment/network.ts"
-import { watching } from "../process/discarded-commands.ts"
 import type { Tagged } from "../process/process.ts"
-import { react } from "../process/reaction.ts"
 import { reachedBy, sentBy } from "./coverage-goals.ts"
 import { effectsOf } from "./effects.ts"
 import { MonotonicityAudit } from "./monotonicity-audit.ts"
+import { probe } from "./probe.ts"
 import { channelsOf } from "./variables.ts"
 
 const CONSUMER = /^((re)?deliver(AndCrash|AndStop)?|lose|loseUnsent)$/
@@ -70,30 +69,19 @@ const obstacleIn = (compiled: Compiled, model: Model<any>): string | undefined =
 
 /** @param echoes - whether a handler that returns `next` can be inert. */
 const inertDelivery = (
-  { clock, definition: { network, recording }, ghosts, processes }: Blueprint,
+  blueprint: Blueprint,
   echoes: boolean,
   [state, ...ghostValues]: ReadonlyArray<unknown>,
   { from, item, to }: StoredMessage,
 ): InertDelivery | undefined => {
+  const { definition: { network, recording }, ghosts, processes } = blueprint
   const isOrdered = network.order !== "unordered"
   const { message } = isOrdered ? unqueued(network, { _tag: "Channel", from, to }, item as Tagged) : item as Envelope
   const event = { _tag: "Message", message } as const
-  let readsTime = false
-  const context = {
-    from,
-    get now() {
-      readsTime = true
-      return 0
-    },
-    isDue: () => {
-      readsTime ||= clock !== undefined
-      return false
-    },
-  }
   // A real delivery must warn of a discarded command.
   const discarded: Array<string> = []
-  const reaction = watching(() => react(to, processes.get(to)!, state, event, context), discarded)
-  if (readsTime || discarded.length > 0 || reaction._tag === "Deferred") return undefined
+  const reaction = probe(blueprint, state, { from, to, message }, discarded)
+  if (reaction === undefined || discarded.length > 0 || reaction._tag === "Deferred") return undefined
   if (reaction._tag === "Ignored") return IGNORED
   const onlyReplies = reaction.commands.every((command) => command._tag === "Send" && command.to === from)
   if (!echoes || !onlyReplies || !isSameValue(state, reaction.state)) return undefined

@@ -8,7 +8,7 @@ import type { Obsolescence, Receiver, Reception } from "../../model/reduction/ob
 import type { Blueprint } from "../blueprint.ts"
 import type { Envelope } from "../environment/network.ts"
 import type { AnyProcess } from "../process/process.ts"
-import { react } from "../process/reaction.ts"
+import { probe } from "./probe.ts"
 
 /** The actions that deliver or lose one message, and those that drop all messages to a process that stops. */
 const OBLIVIOUS = /^((re)?deliver(AndCrash)?|lose|loseUnsent|stop|.*AndStop)$/
@@ -28,26 +28,14 @@ const obstacleIn = ({ definition, detector, isPatient, remembersArrivals }: Blue
     : undefined
 }
 
-const receiver = (name: string, process: AnyProcess, hasClock: boolean): Receiver => ({
+const receiver = (blueprint: Blueprint, name: string, process: AnyProcess): Receiver => ({
   name,
   path: ["state", name],
   receives: ({ to }: Envelope) => to === name,
   isObsolete: (state, { from, message }: Envelope) => process.obsolete?.(state, message, { from }),
   reception: (state, { from, message }: Envelope): Reception => {
-    let readsTime = false
-    const context = {
-      from,
-      get now() {
-        readsTime = true
-        return 0
-      },
-      isDue: () => {
-        readsTime ||= hasClock
-        return false
-      },
-    }
-    const { _tag } = react(name, process, state, { _tag: "Message", message }, context)
-    return readsTime ? "unknown" : RECEPTIONS[_tag]
+    const reaction = probe(blueprint, state, { from, to: name, message })
+    return reaction === undefined ? "unknown" : RECEPTIONS[reaction._tag]
   },
 })
 
@@ -55,7 +43,7 @@ const receiver = (name: string, process: AnyProcess, hasClock: boolean): Receive
 export const obsolescenceOf = (blueprint: Blueprint, actions: Actions<any>): Obsolescence | undefined => {
   const receivers = [...blueprint.processes]
     .filter(([, { obsolete }]) => obsolete !== undefined)
-    .map(([name, process]) => receiver(name, process, blueprint.clock !== undefined))
+    .map(([name, process]) => receiver(blueprint, name, process))
   if (receivers.length === 0) return undefined
   const oblivious = Object.fromEntries(Object.entries(actions).filter(([name]) => OBLIVIOUS.test(name)))
   return { variable: "network", receivers, oblivious, obstacle: obstacleIn(blueprint) }

@@ -18,7 +18,7 @@ import { type Channel, channelName, type Envelope } from "../environment/network
 import { groupCounter } from "../faults/fault-group.ts"
 import { type PlannedFault, type Status, STATUS_AFTER } from "../faults/fault.ts"
 import { rolledBack, trackUnforcedWrites, type Unforced, writesUnforced } from "../faults/unforced.ts"
-import { warnOfDiscarded, watching } from "../process/discarded-commands.ts"
+import { warnOfDiscarded } from "../process/discarded-commands.ts"
 import type { ProcessGhost } from "../process/ghost.ts"
 import {
   type AnyProcess,
@@ -31,9 +31,9 @@ import {
   recovered,
 } from "../process/process.ts"
 import { rejectClockRead } from "../process/reaction-validation.ts"
-import { react } from "../process/reaction.ts"
 import { reachedBy, sentBy } from "./coverage-goals.ts"
 import { type Effects, effectsOf, extendHistory } from "./effects.ts"
+import { memoizedReaction } from "./memoized-reaction.ts"
 import { channelsOf } from "./variables.ts"
 
 /** A fault by which a process may crash in the middle of a step. */
@@ -250,7 +250,7 @@ export class SystemSteps {
     const context = this.#contextOf(from)
     const discarded: Array<string> = []
     this.#running = running
-    const reaction = watching(() => react(name, processes.get(name) as AnyProcess, state, event, context), discarded)
+    const reaction = memoizedReaction(name, processes.get(name) as AnyProcess, state, event, context, discarded)
     for (const command of discarded) warnings.add(warnOfDiscarded(name, event, command))
     return reaction
   }

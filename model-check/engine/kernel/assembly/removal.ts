@@ -74,7 +74,7 @@ function listCarriers(removal: Removal, layout: Layout, vector: Words, stride: i
 }
 
 /** Notes the removal of a carrier's dead messages; false if they are unknown. */
-@inline
+
 function clean(removal: Removal, layout: Layout, field: i32, number: i32, from: i32, to: i32): bool {
   const keys = layout.keyBase[field]
   const entry = childOf(removal.received, removal.locals[to] + 1, keys + number)

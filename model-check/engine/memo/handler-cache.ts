@@ -1,0 +1,67 @@
+/**
+ * The store behind a {@link HandlerMemo}. It is cleared when it is full.
+ *
+ * @module
+ */
+import type { HandlerCall, HandlerMemo } from "../../../src/model/reduction/handler-memo.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import type { Memory } from "../memory.ts"
+import { holdsInstance, snapshot } from "../state/snapshot.ts"
+import { MEMOISED_HANDLERS, MEMOISED_SHARE } from "../thresholds.ts"
+
+/** The estimated bytes of an entry. Its result shares most parts with interned values. */
+const ENTRY_BYTES = 800
+
+/** The calls with the same state and event form a linked list. */
+interface Entry extends Pick<HandlerCall, "process" | "from"> {
+  readonly result: object
+  readonly next: Entry | undefined
+}
+
+/** The handler results of one search. */
+export class HandlerCache implements HandlerMemo {
+  readonly #memory: Memory
+  readonly #entries = new Map<HandlerCall["state"], Map<HandlerCall["event"], Entry>>()
+  #size = 0
+
+  constructor(memory: Memory) {
+    this.#memory = memory
+  }
+
+  get({ event, from, process, state }: HandlerCall): object | undefined {
+    let entry = this.#entries.get(state)?.get(event)
+    while (entry !== undefined && (entry.process !== process || entry.from !== from)) entry = entry.next
+    return entry?.result
+  }
+
+  set({ event, from, process, state }: HandlerCall, returned: object): void {
+    const result = immutableCopy(returned)
+    if (result === undefined) return
+    if (this.#size >= Math.min(MEMOISED_HANDLERS, MEMOISED_SHARE * this.#memory.limit / ENTRY_BYTES)) this.#clear()
+    if (!this.#memory.fits(ENTRY_BYTES)) return
+    this.#memory.take(ENTRY_BYTES)
+    this.#size++
+    const events = this.#entries.get(state) ?? new Map<HandlerCall["event"], Entry>()
+    this.#entries.set(state, events.set(event, { process, from, result, next: events.get(event) }))
+  }
+
+  #clear(): void {
+    this.#memory.give(ENTRY_BYTES * this.#size)
+    this.#entries.clear()
+    this.#size = 0
+  }
+}
+
+/**
+ * A copy, since a handler may reuse the objects that it has returned. There is none of a class instance, which cannot be
+ * frozen, nor of a value that is not data: the copy would hide that error.
+ */
+const immutableCopy = (result: object): object | undefined => {
+  try {
+    encode(result)
+    const copy = snapshot(result)
+    return holdsInstance(copy) ? undefined : copy
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,38 @@
+/**
+ * Runs a handler on a message outside any step, for the reductions that ask what a delivery would do.
+ *
+ * @module
+ */
+import type { Blueprint } from "../blueprint.ts"
+import type { Envelope } from "../environment/network.ts"
+import type { Reaction } from "../process/process.ts"
+import { memoizedReaction } from "./memoized-reaction.ts"
+
+/**
+ * The receiver's reaction in a local state, or undefined if it may depend on the time.
+ *
+ * @param discarded - receives the commands that the handler creates and does not return.
+ * @throws what the handler throws.
+ */
+export const probe = (
+  { clock, processes }: Blueprint,
+  state: unknown,
+  { from, message, to }: Omit<Envelope, "_tag">,
+  discarded: Array<string> = [],
+): Reaction<any> | undefined => {
+  let readsTime = false
+  const context = {
+    from,
+    get now() {
+      readsTime = true
+      return 0
+    },
+    isDue: () => {
+      // Without a clock, no timer is ever due.
+      readsTime ||= clock !== undefined
+      return false
+    },
+  }
+  const reaction = memoizedReaction(to, processes.get(to)!, state, { _tag: "Message", message }, context, discarded)
+  return readsTime ? undefined : reaction
+}
