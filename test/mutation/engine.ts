@@ -38,7 +38,8 @@ const SYMBOLIC = ["symbolic/symbolic-search", "symbolic/small-thresholds.slow", 
 /** The tests of the reduction of obsolete messages. */
 const OBSOLETE = ["reduce/random-obsolete.slow", "reduce/obsolete"]
 /** The tests of the removal of dead messages. */
-const DEAD_MESSAGES = ["reduce/dead-messages/dead-messages", "reduce/dead-messages/random-systems.slow"]
+const DEAD_MESSAGES = ["dead-messages", "reaction-memo", "random-systems.slow", "removal-kernel.slow"]
+  .map((name) => `reduce/dead-messages/${name}`)
 /** The tests for all other mutants, mostly on random models. Those that kill the most come first. */
 const TESTS = [
   "small-thresholds.slow",

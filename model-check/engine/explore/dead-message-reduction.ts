@@ -74,6 +74,7 @@ export class DeadMessageReduction implements Reduction {
       if (reduced.end < successors.count) reduced = this.#reduceRecord(task, reduced)
     }
     successors.count = reduced.kept
+    this.#removal.trim()
     afterBatch()
     transitions.layout.settle()
   }

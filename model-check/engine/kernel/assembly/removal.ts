@@ -191,7 +191,7 @@ export function removeDead(
     const nextSlot = recent.from((nextLo & (slots - 1)) << 1)
     const isRecent = nextSlot != slot && nextSlot[0] == nextLo && nextSlot[1] == nextHi
     const isKept = !isDuplicate && !isStutter && !isRecent && (sample == 1 || nextHi % sample == 0)
-    for (let at = 0; isKept && at < removed; at++) {
+    for (let at = 0, end = isKept ? removed : 0; at < end; at++) {
       outcome = childOf(removal.extended, outcome, removal.removals[at])
       if (outcome == 0) return index
     }

@@ -95,9 +95,13 @@ export class MessageRemoval {
     this.#clear()
   }
 
+  /** Clears the tables of the round if they exceed their budget. The local graphs still have their answers. */
+  trim(): void {
+    if (this.novelty - this.#clearedAt > REMOVAL_BUDGET) this.#clear()
+  }
+
   /** Loads the state at `words[base]`. It is valid until the layout settles. */
   load(words: Int32Array, base: number): void {
-    if (this.novelty - this.#clearedAt > REMOVAL_BUDGET) this.#clear()
     const layout = this.#layout
     this.#words = words
     this.#base = base

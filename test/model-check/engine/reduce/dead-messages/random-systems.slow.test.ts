@@ -58,7 +58,7 @@ it("finds the verdicts, local states, steps and deadlocks of the unreduced searc
         exact: !hasTwins && pick(false, true),
         search: pick("bfs", "bfs", "dfs"),
       }
-      const [parts, slice] = [pick({}, {}, {}, { batch: 1 }, { kernel: 0 }), pick(0, Infinity)]
+      const [parts, slice] = [pick({}, {}, { kernel: 0 }, { batch: 1 }, { kernel: 0 }), pick(0, Infinity)]
       const report = reduced(model, (supported) => {
         seen = new Set()
         const search = new DeadMessageSearch(supported, options, parts)
