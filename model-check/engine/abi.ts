@@ -202,7 +202,7 @@ export const STRUCTS = {
     /** Per process: the fields of its local state. */
     processes: "List<List<i32>>",
     footprints: "Footprints",
-    scan: "CarrierScan",
+    carriers: "CarrierMasks",
     /** A trie from the keys of those fields to the ID of the local state, plus 1. */
     ids: "Children",
     /** From an outcome and a local state to the next local state, plus 1. */
@@ -220,8 +220,8 @@ export const STRUCTS = {
   },
   /** `reduce/dead-messages/footprints.ts`. `count` is the length of `offsets`. */
   Footprints: { pool: "Words", offsets: "Words", count: "i32" },
-  /** `reduce/dead-messages/carrier-scan.ts`. */
-  CarrierScan: { masks: "Words", fields: "Words", ends: "Words", counts: "Words", found: "Words", capacity: "i32" },
+  /** `reduce/dead-messages/carrier-masks.ts`. */
+  CarrierMasks: { masks: "Words", fields: "Words", ends: "Words" },
 } as const
 
 /** The name of a struct. */

@@ -190,7 +190,7 @@ export class AbstractStep {
 export class Removal {
   processes: List<List<i32>>
   footprints: Footprints
-  scan: CarrierScan
+  carriers: CarrierMasks
   ids: Children
   edges: Children
   received: Children
@@ -209,11 +209,8 @@ export class Footprints {
 }
 
 @unmanaged
-export class CarrierScan {
+export class CarrierMasks {
   masks: Words
   fields: Words
   ends: Words
-  counts: Words
-  found: Words
-  capacity: i32
 }

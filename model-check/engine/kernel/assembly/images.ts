@@ -40,7 +40,6 @@ export function valueOf(layout: Layout, vector: Words, field: i32): i32 {
 }
 
 /** The child of a node for a value, as in `src/model/values/child-table.ts`; 0 if there is none. */
-
 export function childOf(children: Children, node: i32, value: i32): i32 {
   const mixed = (node ^ (value * 0x9e3779b1)) * 0x85ebca6b
   let slot = (mixed ^ (mixed >>> 15)) & children.mask

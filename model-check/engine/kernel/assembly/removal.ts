@@ -50,31 +50,7 @@ function loadLocals(removal: Removal, layout: Layout, vector: Words): bool {
   return true
 }
 
-/** As `scan` of `carrier-scan.ts`. */
-function listCarriers(removal: Removal, layout: Layout, vector: Words, stride: i32): void {
-  const scan = removal.scan
-  const counts = scan.counts
-  const found = scan.found
-  const capacity = scan.capacity
-  for (let process = 0; process < removal.processes.length; process++) counts[process] = 0
-  for (let word = 0; word < stride; word++) {
-    let bits = vector[word] & scan.masks[word]
-    while (bits != 0) {
-      const field = scan.fields[(word << 5) + 31 - clz(bits)]
-      bits &= ~(layout.mask[field] << layout.shift[field])
-      const from = scan.ends[2 * field]
-      const to = scan.ends[2 * field + 1]
-      found[to * capacity + counts[to]] = field
-      counts[to] = counts[to] + 1
-      if (from == to) continue
-      found[from * capacity + counts[from]] = field
-      counts[from] = counts[from] + 1
-    }
-  }
-}
-
 /** Notes the removal of a carrier's dead messages; false if they are unknown. */
-
 function clean(removal: Removal, layout: Layout, field: i32, number: i32, from: i32, to: i32): bool {
   const keys = layout.keyBase[field]
   const entry = childOf(removal.received, removal.locals[to] + 1, keys + number)
@@ -90,20 +66,25 @@ function clean(removal: Removal, layout: Layout, field: i32, number: i32, from: 
 }
 
 /** Cleans the carriers from and to a process, except those that the step writes. */
-function cleanOwn(removal: Removal, layout: Layout, vector: Words, footprint: i32, process: i32): bool {
+function cleanOwn(removal: Removal, layout: Layout, vector: Words, stride: i32, footprint: i32, process: i32): bool {
   const pool = removal.footprints.pool
-  const scan = removal.scan
-  const found = scan.found.from(process * scan.capacity)
+  const carriers = removal.carriers
+  const own = carriers.masks.from(process * stride)
   const end = pool[footprint + FOOTPRINT_END]
-  for (let at = 0, count = scan.counts[process]; at < count; at++) {
-    const field = found[at]
-    let isWritten = 0
-    for (let written = footprint + FOOTPRINT_HEADER; written < end; written += CARRIED) {
-      isWritten |= i32(pool[written + CARRIED_FIELD] == field)
+  for (let word = 0; word < stride; word++) {
+    let bits = vector[word] & own[word]
+    while (bits != 0) {
+      const field = carriers.fields[(word << 5) + 31 - clz(bits)]
+      bits &= ~(layout.mask[field] << layout.shift[field])
+      let isWritten = 0
+      for (let written = footprint + FOOTPRINT_HEADER; written < end; written += CARRIED) {
+        isWritten |= i32(pool[written + CARRIED_FIELD] == field)
+      }
+      if (isWritten != 0) continue
+      const number = valueOf(layout, vector, field)
+      const ends = carriers.ends.from(2 * field)
+      if (!clean(removal, layout, field, number, ends[0], ends[1])) return false
     }
-    if (isWritten != 0) continue
-    const number = valueOf(layout, vector, field)
-    if (!clean(removal, layout, field, number, scan.ends[2 * field], scan.ends[2 * field + 1])) return false
   }
   return true
 }
@@ -144,8 +125,8 @@ export function removeDead(
   const footprints = removal.footprints
   const locals = removal.locals
   const parents = search.parents
+  const stride = search.stride - HEADER
   let record = -1
-  let scanned = -1
   for (let index = from; index < count; index++) {
     const parent = recordOf(search, parents[index])
     const vector = parent.from(HEADER)
@@ -175,10 +156,8 @@ export function removeDead(
     if (next == before) {
       if (!cleanWritten(removal, layout, vector, footprint)) return index
     } else if (!isDuplicate) {
-      if (scanned != record) listCarriers(removal, layout, vector, search.stride - HEADER)
-      scanned = record
       locals[process] = next
-      if (!cleanOwn(removal, layout, vector, footprint, process)) return index
+      if (!cleanOwn(removal, layout, vector, stride, footprint, process)) return index
       if (!cleanWritten(removal, layout, vector, footprint)) return index
       locals[process] = before
     }

@@ -27,7 +27,7 @@ import type { Layout } from "../../state/layout.ts"
 import { after, Writes } from "../../step/outcomes.ts"
 import type { Transitions } from "../../step/transitions.ts"
 import { REMOVAL_BUDGET } from "../../thresholds.ts"
-import { CarrierScan } from "./carrier-scan.ts"
+import { CarrierMasks } from "./carrier-masks.ts"
 import { Footprints } from "./footprints.ts"
 import type { LocalGraphs } from "./local-graphs.ts"
 import type { MessageIndex } from "./message-index.ts"
@@ -47,7 +47,7 @@ export class MessageRemoval {
   readonly #index: MessageIndex
   readonly #graphs: LocalGraphs
   readonly #footprints: Footprints
-  readonly #scan: CarrierScan
+  readonly #carriers: CarrierMasks
   /** The tables of `Removal` in `abi.ts`. */
   readonly #ids: ChildTable
   readonly #edges: ChildTable
@@ -59,10 +59,9 @@ export class MessageRemoval {
   /** The value of `novelty` when the tables of the round were last cleared. */
   #clearedAt = 0
   readonly #writes = new Writes()
-  /** The loaded state, whether its carriers are listed, and the IDs of its local states. */
+  /** The loaded state, and the IDs of its local states. */
   #words: Int32Array = new Int32Array(0)
   #base = 0
-  #isScanned = false
   readonly #locals: Int32Array
   /** The step, and the new local state of its process, or -1 if there is none. */
   #outcome = 0
@@ -79,7 +78,7 @@ export class MessageRemoval {
     this.#index = index
     this.#graphs = graphs
     this.#footprints = new Footprints(transitions, index, graphs.fields)
-    this.#scan = new CarrierScan(this.#layout, index, graphs.fields.length)
+    this.#carriers = new CarrierMasks(this.#layout, index, graphs.fields.length)
     this.#ids = new ChildTable(memory)
     this.#edges = new ChildTable(memory)
     this.#received = new ChildTable(memory)
@@ -105,7 +104,6 @@ export class MessageRemoval {
     const layout = this.#layout
     this.#words = words
     this.#base = base
-    this.#isScanned = false
     for (let process = 0; process < this.#locals.length; process++) {
       const fields = this.#graphs.fields[process]!
       let node = LOCALS_ROOT
@@ -141,17 +139,7 @@ export class MessageRemoval {
     this.lo = this.hi = this.#removed = 0
     if (before >= 0) {
       this.#locals[process] = this.#next
-      if (!this.#isScanned) this.#scan.scan(this.#words, this.#base)
-      this.#isScanned = true
-      const { capacity, counts, found } = this.#scan
-      for (let at = 0; at < counts[process]!; at++) {
-        const field = found[process * capacity + at]!
-        let written = first
-        while (written < end && pool[written + CARRIED_FIELD] !== field) written += CARRIED
-        if (written < end) continue
-        const { from, to } = this.#index.carrier(field)!
-        this.#clean(field, this.#layout.get(this.#words, this.#base, field), from, to)
-      }
+      this.#cleanOwn(process, first, end)
     }
     for (let at = first; at < end; at += CARRIED) {
       const field = pool[at + CARRIED_FIELD]!
@@ -184,7 +172,7 @@ export class MessageRemoval {
     return heap.struct("Removal", {
       processes: heap.once(fields, () => heap.list(fields.map((own) => heap.list(own)))),
       footprints: this.#footprints.image(heap),
-      scan: this.#scan.image(heap),
+      carriers: this.#carriers.image(heap),
       ids: children(this.#ids),
       edges: children(this.#edges),
       received: children(this.#received),
@@ -199,6 +187,25 @@ export class MessageRemoval {
   #clear(): void {
     for (const table of [this.#edges, this.#received, this.#cleaned]) table.keep(isNever)
     this.#clearedAt = this.novelty
+  }
+
+  /** Cleans the carriers from and to a process, except those that the footprint writes between two offsets. */
+  #cleanOwn(process: number, first: number, end: number): void {
+    this.#carriers.update()
+    const { ends, fields, masks } = this.#carriers
+    const { pool } = this.#footprints
+    const layout = this.#layout
+    const { stride } = layout
+    for (let word = 0; word < stride; word++) {
+      for (let bits = this.#words[this.#base + word]! & masks[process * stride + word]!; bits !== 0;) {
+        const field = fields[(word << 5) + 31 - Math.clz32(bits)]!
+        bits &= ~(layout.mask[field]! << layout.shift[field]!)
+        let written = first
+        while (written < end && pool[written + CARRIED_FIELD] !== field) written += CARRIED
+        if (written < end) continue
+        this.#clean(field, layout.get(this.#words, this.#base, field), ends[2 * field]!, ends[2 * field + 1]!)
+      }
+    }
   }
 
   /** Removes the dead messages from a carrier that has this number after the step. */

@@ -1,0 +1,66 @@
+/**
+ * Bit masks over the state vector that select the carriers from and to each process. A carrier is empty if its field is
+ * 0, so the bits that remain belong to those that hold messages.
+ *
+ * @module
+ */
+import type { Address, Heap } from "../../heap.ts"
+import type { Layout } from "../../state/layout.ts"
+import type { MessageIndex } from "./message-index.ts"
+
+/** The masks of one layout. They are valid from {@link update} until the layout settles. */
+export class CarrierMasks {
+  /** Per process and word: the bits of its carriers. */
+  masks: Int32Array<ArrayBuffer>
+  /** Per bit of a carrier: its field. */
+  fields: Int32Array<ArrayBuffer>
+  /** Per field of a carrier: its sender, followed by its receiver. */
+  ends: Int32Array<ArrayBuffer>
+
+  readonly #layout: Layout
+  readonly #index: MessageIndex
+  readonly #processes: number
+  #settled = -1
+
+  constructor(layout: Layout, index: MessageIndex, processes: number) {
+    const { memory } = this.#layout = layout
+    this.#index = index
+    this.#processes = processes
+    this.masks = memory.words(0)
+    this.fields = memory.words(0)
+    this.ends = memory.words(0)
+    // No state has been packed yet, so the empty queue gets the number 0.
+    for (const { field } of index.queues) layout.number(field, [])
+  }
+
+  /** Recomputes the masks if the layout has settled since the last call. It may replace the arrays. */
+  update(): void {
+    if (this.#settled === this.#layout.settled) return
+    const { fieldCount, mask, memory, settled, shift, stride, word } = this.#layout
+    this.masks = memory.grown(this.masks, this.#processes * stride).fill(0)
+    this.fields = memory.grown(this.fields, 32 * stride)
+    this.ends = memory.grown(this.ends, 2 * fieldCount)
+    for (let field = 0; field < fieldCount; field++) {
+      const carrier = this.#index.carrier(field)
+      // A property may look for an envelope of an unknown process.
+      if (carrier === undefined || carrier.from < 0 || carrier.to < 0) continue
+      this.ends[2 * field] = carrier.from
+      this.ends[2 * field + 1] = carrier.to
+      this.masks[carrier.from * stride + word[field]!]! |= mask[field]! << shift[field]!
+      this.masks[carrier.to * stride + word[field]!]! |= mask[field]! << shift[field]!
+      const first = (word[field]! << 5) + shift[field]!
+      this.fields.fill(field, first, first + 32 - Math.clz32(mask[field]!))
+    }
+    this.#settled = settled
+  }
+
+  /** The kernel's image of the masks. It is valid until the layout settles. */
+  image(heap: Heap): Address {
+    this.update()
+    return heap.struct("CarrierMasks", {
+      masks: (this.masks = heap.house(this.masks)).byteOffset,
+      fields: (this.fields = heap.house(this.fields)).byteOffset,
+      ends: (this.ends = heap.house(this.ends)).byteOffset,
+    })
+  }
+}
