@@ -80,7 +80,7 @@
  *
  * **Assumptions.** Term, vote and log survive a crash. Messages are not forged. A server that loses its disk rejoins
  * under a new name. With the profile `full`, it may keep its name after all members have committed its removal
- * (`disk-replaced`), if it never was the only member.
+ * (`disk-replaced`), if it never was the only member and other removed servers stay stopped.
  * A client has one request outstanding. `maxSessions` never changes during the life of a cluster.
  * Safety needs no clocks, except with a lease.
  *

@@ -156,6 +156,6 @@ export const MULTI_PAXOS_FAULTS: ReadonlyArray<PastFault> = [
     symptom: "a client that has lost its disk reuses its numbers",
     bug: blankClient,
     configuration: "all-faults-client-disks",
-    property: "recoversInTime",
+    property: "linearizable",
   },
 ]

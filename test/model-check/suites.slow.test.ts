@@ -8,10 +8,8 @@ import { LARGE, MAX_QUICK_STATES, outcome } from "./suite-tiers.ts"
 
 const large: Array<string> = []
 
-/** The witnesses that fewer than 5 % of the walks reach. The configurations `stabilizes-…` commit more often. */
+/** The witnesses that fewer than 5 % of the walks reach. */
 const RARE_WITNESSES: { readonly [configuration: string]: ReadonlyArray<string> } = {
-  "commit/two-phase-commit/all-faults-4": ["mayCommit"],
-  "commit/presumed-abort/all-faults-4": ["mayCommit", "readOnly + duplication"],
   "lock/redlock/all-faults-5": ["crashStop + crashRecovery"],
 }
 

@@ -44,6 +44,8 @@ export class Fuzzer {
   readonly #prefixes = new NoveltyArchive<Prefix>()
   /** The share of walks that end in a fair suffix. */
   readonly #fairSuffixShare: number
+  /** The fewest steps before the fair suffix. A walk without steps can only show that liveness fails by stuttering. */
+  readonly #minSteps: number
 
   constructor(model: Model<any>, walkers: RenewingWalker) {
     this.#walkers = walkers
@@ -51,6 +53,7 @@ export class Fuzzer {
     this.#bursts = new BurstWalker(walkers)
     const isAboutProgress = Object.values(model.properties).some(({ about }) => about === "ends" || about === "cycles")
     this.#fairSuffixShare = isAboutProgress ? 0.5 : 0.25
+    this.#minSteps = Object.values(model.properties).some(({ about }) => about === "cycles") ? 0 : 1
   }
 
   /**
@@ -86,7 +89,7 @@ export class Fuzzer {
     // Short walks are cheap, and most bugs are near a new state. A fair suffix needs room.
     const room = Math.max(0, depth - replayed)
     const own = endsFairly
-      ? random.below(1 + Math.floor(room / random.oneOf([2, 4, 8])))
+      ? Math.max(this.#minSteps - replayed, random.below(1 + Math.floor(room / random.oneOf([2, 4, 8]))))
       : Math.ceil(room / random.oneOf(prefix === undefined ? [1, 1, 2] : [1, 2, 4, 8]))
     const phases = swarm(traits, random)
     const ending: Scheduler = endsFairly ? fairSuffix(traits, random) : () => NO_STEP

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Stabilization, stabilizing } from "../../../spec/stabilization.ts"
-import { type Model, unordered } from "../../../src/index.ts"
+import { type Model, unordered, variant } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { Fuzzing } from "../../suite-definition/expected.ts"
 
@@ -19,5 +19,19 @@ export const recoveringTo = (goal: Stabilization["goal"]) => ({
   timers: (model: Model<any>) => stabilizing(model, { goal, inputs: ["vote"], within: 400 }),
 })
 
-/** The settings of these configurations. */
+/** No fault occurs and no timer fires until all have voted. Otherwise almost every walk of a large system aborts. */
+export const withLateFaults = <K>(modelOf: (constants: K) => Model<any>) => (constants: K): Model<any> => {
+  const model = modelOf(constants)
+  const hasAllVotes = ({ vote }: AnyState): boolean => !Object.values(vote).includes("none")
+  const late = Object.entries(model.actions).filter(([name, { fault }]) => fault !== undefined || name === "timeout")
+  return variant(model, `${model.name}, late faults`, () => ({
+    assumption: "faults occur and timers fire only after all participants have voted",
+    actions: Object.fromEntries(late.map(([name, action]) => [
+      name,
+      { ...action, run: (s: AnyState, args: AnyState) => hasAllVotes(s) && action.run(s, args) },
+    ])),
+  }))
+}
+
+/** The settings of the configurations that check progress. */
 export const RECOVERY_WALKS: Fuzzing = { walks: 300, depth: 660, scheduler: "profiles" }

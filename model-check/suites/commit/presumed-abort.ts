@@ -46,13 +46,13 @@ import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { configurationRows, type Timing } from "../configuration-rows.ts"
+import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { allDecided, recoveringTo, RECOVERY_WALKS } from "./fuzzing.ts"
+import { allDecided, recoveringTo, RECOVERY_WALKS, withLateFaults } from "./fuzzing.ts"
 import { presumedAbortPage } from "./presumed-abort/page.ts"
 
 const constants = { participants: atLeast(1, "participants") }
@@ -238,6 +238,10 @@ const allFaults = erased.claiming(
   },
   atomicCommitment,
 )
+const erasesUnderDuplication = erased.claiming(
+  { asks: 0, announces: 0, network: unordered({ duplication: 1 }), timers: failStop },
+  atomicCommitment,
+)
 const FAULTS = "loss + duplication + crashStop + crashRecovery"
 
 /** After the faults end, all decide and forget. */
@@ -344,12 +348,13 @@ export const presumedAbortSuite: Suite = suite({
     fuzzed(
       "all-faults-4",
       { participants: 4 },
-      allFaults,
-      { walks: 200, depth: 300, scheduler: "profiles" },
+      omitting(allFaults, "mayCommit"),
+      { walks: 200, depth: 80 },
       "readOnly + erasure",
-      "readOnly + duplication",
       "abort + readOnly",
     ),
+    fuzzed("late-faults-4", { participants: 4 }, withLateFaults(allFaults), { walks: 400, depth: 80 }),
+    covering(holds("erases-duplicates-2", two, erasesUnderDuplication, 6374, 20086, 18), "readOnly + duplication"),
     // The coordinator crashes permanently, which blocks the participants.
     violated("blocked-2", two, claiming(stopping("coordinator"), { nonBlocking }), "nonBlocking", 7),
     violated("blocked-forever-2", two, undecided({ crashStop: { total: 1, of: ["coordinator"] } }), "terminates", 4),

@@ -220,7 +220,7 @@ export const threePhaseCommitSuite: Suite = suite({
       "all-faults-4",
       { participants: 4 },
       allFaults,
-      { walks: 200, depth: 300, scheduler: "profiles" },
+      { walks: 200, depth: 70 },
       "abort + crashStop + crashRecovery",
     ),
     // The detector reports only which processes are down, so a process that waits for a quickly recovered one blocks.

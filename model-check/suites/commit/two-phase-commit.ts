@@ -17,7 +17,7 @@ import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { allDecided, recoveringTo, RECOVERY_WALKS } from "./fuzzing.ts"
+import { allDecided, recoveringTo, RECOVERY_WALKS, withLateFaults } from "./fuzzing.ts"
 import { twoPhaseCommitPage } from "./two-phase-commit/page.ts"
 
 const constants = { participants: atLeast(1, "participants") }
@@ -213,10 +213,11 @@ export const twoPhaseCommitSuite: Suite = suite({
     fuzzed(
       "all-faults-4",
       { participants: 4 },
-      allFaults,
-      { walks: 200, depth: 300, scheduler: "profiles" },
+      omitting(allFaults, "mayCommit"),
+      { walks: 200, depth: 70 },
       "abort + crashStop + crashRecovery",
     ),
+    fuzzed("late-faults-4", { participants: 4 }, withLateFaults(allFaults), { walks: 200, depth: 70 }),
     // The coordinator crashes permanently, which blocks the participants.
     violated("blocked-2", two, blocking, "nonBlocking", 9),
     violated("blocked-3", three, blocking, "nonBlocking", 16),

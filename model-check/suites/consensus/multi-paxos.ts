@@ -124,7 +124,18 @@ export const multiPaxosSuite: Suite = suite({
     holds("stop", { ...base, leaders: 2, stops: 1 }, answered, 16616, 123343, 20),
     // Two of the five servers crash permanently.
     holds("five-servers", fiveServers, answered, 49720, 529826, 23),
-    // If the leaders also reach each other, there are more than 16 million states.
+    {
+      ...holds(
+        "five-servers-leader-change",
+        { ...base, servers: 5, leaders: 2 },
+        unannounced(agreed),
+        698154,
+        8951819,
+        30,
+      ),
+      long: true,
+    },
+    // Two entries compete. If the leaders also reach each other, there are more than 16 million states.
     holds(
       "five-servers-two-leaders",
       { ...rivals, servers: 5 },

@@ -7,8 +7,11 @@
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { lastIndex, membersOf } from "../../../../spec/replication/raft-cluster.ts"
 import { fifo, isQuiet, type Model, unordered } from "../../../../src/index.ts"
+import { raftClient } from "../../../../src/replication/index.ts"
 import { holds } from "../../../suite-definition/suite.ts"
+import type { PropertySource } from "../../configuration-rows.ts"
 import { withTiming } from "../../consensus/timers.ts"
+import { acceptingDataLoss } from "../../data-loss.ts"
 import { raftSabotage } from "./sabotage.ts"
 import { extended, longTimeouts, tinyMessages } from "./scenarios.ts"
 import {
@@ -22,7 +25,9 @@ import {
   lemmas,
   makesProgress,
   reaching,
+  retrying,
   safe,
+  safeIfSkipped,
   type Scenario,
   sendsOnce,
   usesAll,
@@ -126,6 +131,55 @@ const replacing = (server: string, timers = stableLeaders): Scenario => ({
       },
     )
   },
+})
+
+/** A learner is dropped, wiped and added again, while its acknowledgements are still in flight. */
+const wipedLearner: Scenario = {
+  ...defaults,
+  members: ["s1", "s2"],
+  changes: 1,
+  isIdempotent: true,
+  network: unordered(),
+  faults: { replacement: { total: 1, of: ["s3"] } },
+  timers: (model) => {
+    const isLearning = ({ state }: any) => state.s1.role.learner !== undefined
+    const isBeforeWipe = ({ left }: any) => left.replacement > 0
+    const hasEntries = ({ state }: any) => lastIndex(state.s3) > 0
+    return stepsWhen(
+      withTiming(
+        model,
+        "two elections",
+        "s1 starts one election, s2 starts one once s3 is a member, and no other timer fires",
+        ({ state: { s1, s2 } }, { process, timer }) =>
+          timer === "election" &&
+          (process === "s1" ? s1.currentTerm === 0 && s1.role._tag === "Follower" : process === "s2" &&
+            membersOf(s1).includes("s3") && s2.role._tag !== "PreCandidate" && s2.currentTerm < 2),
+      ),
+      "s3 is wiped as a learner",
+      "s1 adds s3, drops it once it has an entry, and adds it again after it is wiped",
+      {
+        "s1.addServer": (s, { server }) => server === "s3" && !isLearning(s) && !hasEntries(s),
+        "s1.removeServer": (s, { server }) => server === "s3" && isLearning(s) && isBeforeWipe(s) && hasEntries(s),
+        "s2.addServer": () => false,
+        "s2.removeServer": () => false,
+        wipe: (s) => hasEntries(s) && !isLearning(s) && !membersOf(s.state.s1).includes("s3"),
+      },
+    )
+  },
+}
+
+const countsLostEntries: PropertySource<any, unknown, unknown> = ({ reachable }) => ({
+  mayCountLostEntries: reachable(({ left, state: { s1, s3 } }: any) =>
+    left.replacement === 0 && membersOf(s1).includes("s3") && s1.role.matchIndex?.s3 > lastIndex(s3)
+  ),
+})
+
+/** A client loses its disk. With `afterDataLoss`, it starts as the runtime starts it. */
+const losingClientDisk = (client: Parameters<typeof acceptingDataLoss>[1]): Scenario => ({
+  ...defaults,
+  seeking: { numbers: 2 },
+  faults: { replacement: { total: 1, of: ["c1"] } },
+  timers: (model) => acceptingDataLoss(stableLeaders(retrying(model)), client),
 })
 
 const hasCommittedTwoChanges = ({ commitIndex, log = [] }: any) =>
@@ -264,6 +318,27 @@ export const withDefaultOptions = [
     34313,
     53,
   ),
+  holds(
+    "learner-wiped",
+    { ...idle, terms: [1, 2, 0] },
+    claiming(wipedLearner, safe, countsLostEntries),
+    14345,
+    62387,
+    37,
+  ),
+  holds(
+    "client-disk-replaced",
+    base,
+    claiming(
+      losingClientDisk(raftClient({ servers: [], operations: [], requests: 0, numbers: 2 })),
+      safeIfSkipped,
+      reaching({ mayWriteAgain: ({ sessions }) => sessions?.object === 2 }),
+    ),
+    261,
+    458,
+    23,
+  ),
+  violating("sabotage-client-disk-blank", base, "linearizable", 17, losingClientDisk({})),
   broken(
     "sabotage-joined-never-campaigns",
     twoCrashes,
