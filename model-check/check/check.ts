@@ -10,6 +10,7 @@ import { isThrownByUser, originalError } from "../../src/model/user-code.ts"
 import { requireSupportedRuntime, UnsupportedRuntime } from "../../src/model/validation/runtime-support.ts"
 import { show } from "../../src/model/values/show.ts"
 import { CheckpointFailed } from "../engine/checkpoint/checkpoint-failed.ts"
+import { legacyModel } from "../engine/checkpoint/stored-rules.ts"
 import { ClusterFailed } from "../engine/cluster/runners.ts"
 import { GraphSearch, TooLarge } from "../engine/explore/graph.ts"
 import type { Search } from "../engine/explore/search.ts"
@@ -19,6 +20,7 @@ import type { Report, StateGraph, Stopped } from "../engine/report.ts"
 import { growingIn } from "../report/diagnosis/growth.ts"
 import { ExitStatus } from "../report/outcome/exit-status.ts"
 import { Budget } from "./budget.ts"
+import { rulesOf, withRules } from "./checkpoint-rules.ts"
 import { withFewestFaults } from "./fewest-faults.ts"
 import { withObligations } from "./obligations.ts"
 import { type CheckOptions, validateOptions } from "./options.ts"
@@ -240,23 +242,23 @@ const followUpSearch = (options: CheckOptions, budget: Budget) => {
  * @param shared - for a follow-up search, the budget of its check. Such a search has no follow-ups of its own.
  * @internal
  */
-export const startCheck = Effect.fnUntraced(function*(model: Model<any>, options: CheckOptions, shared?: Budget) {
-  yield* attempt(model, requireSupportedRuntime, () => emptyReport(model))
-  yield* attempt(model, () => validateOptions(options), () => emptyReport(model))
+export const startCheck = Effect.fnUntraced(function*(requested: Model<any>, options: CheckOptions, shared?: Budget) {
+  const setUp = <A>(engine: () => A) => attempt(requested, engine, () => emptyReport(requested))
+  yield* setUp(requireSupportedRuntime)
+  yield* setUp(() => validateOptions(options))
   const budget = shared ?? new Budget(options)
   const [{ memory }, used] = [budget, usedMemory()]
   if (memory < used + MIN_MEMORY) {
     const reason = new MemoryTooSmall({ memory, needed: used + MIN_MEMORY, isGuessed: options.memory === undefined })
-    return yield* new CheckFailed({ reason, report: emptyReport(model) })
+    return yield* new CheckFailed({ reason, report: emptyReport(requested) })
   }
-  const slice = yield* attempt(model, () => sliceOf(options), () => emptyReport(model))
+  const slice = yield* setUp(() => sliceOf(options))
   // With checkpoints every run must make progress, so the time to set up the search does not count.
   if (options.checkpoint === undefined) budget.resume()
-  const search = yield* attempt(
-    model,
-    () => profiledSearch(model, { ...options, memory: memory - used }, runPlan),
-    () => emptyReport(model),
-  )
+  const limited = { ...options, memory: memory - used }
+  const rules = yield* setUp(() => rulesOf(requested, limited))
+  const model = rules === "legacy" ? yield* setUp(() => legacyModel(requested)) : requested
+  const search = yield* setUp(() => profiledSearch(requested, withRules(limited, rules), runPlan))
   const next = Effect.gen(function*() {
     if (!(yield* runSlice(model, search, budget, slice))) {
       // A cluster keeps searching between slices.

@@ -3,8 +3,9 @@
  *
  * @module
  */
-import { LIVENESS_FORMAT, openFolder, safetyFolderIn } from "../engine/checkpoint/checkpoint-folder.ts"
+import { LIVENESS_FORMAT, type OpenFolder, openFolder, safetyFolderIn } from "../engine/checkpoint/checkpoint-folder.ts"
 import { ResumableSearch } from "../engine/checkpoint/resumable-search.ts"
+import { legacyModel, RULES, withoutAliases } from "../engine/checkpoint/stored-rules.ts"
 import { ClusterSearch } from "../engine/cluster/cluster-search.ts"
 import { DeadMessageSearch } from "../engine/explore/dead-message-search.ts"
 import { DeepeningSearch } from "../engine/explore/deepening-search.ts"
@@ -21,14 +22,21 @@ import { WalkSearch } from "../engine/walk/walk-search.ts"
 import { type CheckOptions, engineOptions, type ThreadOptions } from "./options.ts"
 import type { Phase } from "./plan.ts"
 
-const SINGLE_THREAD: ThreadOptions = { count: 1, module: "" }
+/** The thread options of a search without workers. */
+export const SINGLE_THREAD: ThreadOptions = { count: 1, module: "" }
 
 /**
  * Creates the search of a phase.
  *
+ * @param onAudited - called once its checkpoint has passed the audit, instead of upgrading the folder. Not in a cluster.
  * @throws a ModelError; CheckpointFailed.
  */
-export const searchOf = ({ model, name, off, on, strategy }: Phase, requested: CheckOptions): Search => {
+export const searchOf = (phase: Phase, requested: CheckOptions, onAudited?: () => void): Search => {
+  const { name, off, on, strategy } = phase
+  const isLegacy = requested.checkpoint?.given?.[RULES] === "legacy"
+  const model = isLegacy ? legacyModel(phase.model) : phase.model
+  // The legacy model wraps the user's actions, whose source text is part of the identity.
+  const identified = isLegacy ? withoutAliases(phase.model) : model
   const resolved = { ...engineOptions(requested), ...(off.has("symmetry") && { symmetry: false }) }
   if (strategy === "walk") return new WalkSearch(model, requested)
   if (strategy === "symbolic") return new SymbolicSearch(model, resolved)
@@ -41,18 +49,22 @@ export const searchOf = ({ model, name, off, on, strategy }: Phase, requested: C
   const checkpoint = requested.checkpoint && {
     folder: name === "safety" ? safetyFolderIn(requested.checkpoint.folder) : requested.checkpoint.folder,
     // `touchstone resume` plans again from the stored options, so these are the requested ones.
-    identity: storedIdentityOf(model, engineOptions(requested), requested.checkpoint.given),
+    identity: storedIdentityOf(identified, engineOptions(requested), requested.checkpoint.given),
   }
   if (on.has("cluster")) return new ClusterSearch(model, options, { runners: requested.cluster!, checkpoint })
   if (checkpoint === undefined && !on.has("threads")) return new ExplicitSearch(model, options)
+  const open = ({ folder, identity }: NonNullable<typeof checkpoint>, format?: number): OpenFolder => {
+    const opened = openFolder(folder, identity, format)
+    return { ...opened, upgrade: onAudited ?? opened.upgrade }
+  }
   if (checkpoint !== undefined && hasLiveness(model)) {
-    return new ResumableSearch(model, options, openFolder(checkpoint.folder, checkpoint.identity, LIVENESS_FORMAT))
+    return new ResumableSearch(model, options, open(checkpoint, LIVENESS_FORMAT))
   }
   const { available, count, entry, given, module } = on.has("threads") ? requested.threads! : SINGLE_THREAD
   return new ParallelSearch(model, options, {
     threads: new Threads(count - 1, undefined, entry),
     available,
-    source: { module: String(module), model: model.name, given },
-    ...(checkpoint && { folder: openFolder(checkpoint.folder, checkpoint.identity) }),
+    source: { module: String(module), model: model.name, given, isLegacy },
+    ...(checkpoint && { folder: open(checkpoint) }),
   })
 }

@@ -16,6 +16,7 @@ import type { LivenessSearch, Search } from "../engine/explore/search.ts"
 import { withRemarks } from "../engine/remarks.ts"
 import type { Progress, Report, Stopped } from "../engine/report.ts"
 import { LIVENESS_LAG, PHASE_SIZES } from "../engine/thresholds.ts"
+import { rulesRemarks } from "./checkpoint-rules.ts"
 import type { CheckOptions } from "./options.ts"
 import { searchOf } from "./phase-search.ts"
 import { mergedReport, planRemarks } from "./plan-report.ts"
@@ -161,12 +162,16 @@ export const runPlan = (model: Model<any>, options: CheckOptions, create = searc
     // A checkpoint may hold the results of a safety phase, even if this plan has none.
     const results = other ?? liveness?.safety
     const { memoryBytes, phase, seconds, userCalls } = progress()
-    return withRemarks({
-      ...results === undefined ? own : mergedReport(model, own, results, (countedSafety() && other) ?? own),
-      ...{ memoryBytes, seconds, userCalls },
-      ...(phase !== undefined && { phase }),
-      ...(stopped === "error" && { stopped }),
-    }, ...planRemarks(phases, options, results?.distinct))
+    return withRemarks(
+      {
+        ...results === undefined ? own : mergedReport(model, own, results, (countedSafety() && other) ?? own),
+        ...{ memoryBytes, seconds, userCalls },
+        ...(phase !== undefined && { phase }),
+        ...(stopped === "error" && { stopped }),
+      },
+      ...rulesRemarks(model, options),
+      ...planRemarks(phases, options, results?.distinct),
+    )
   }
 
   return {

@@ -70,10 +70,13 @@ const stepDetails = ({ changes, says, sentence, violates }: StepDescription, vio
 /** A notice above the panels, its CSS class, and a line of detail. */
 type Notice = readonly [text: string, look?: string, detail?: string | undefined]
 
-const noticesOf = ({ again, claims, isOutside, lost }: Scene, forever?: string): ReadonlyArray<Notice> => {
+const noticesOf = ({ again, claims, isOutside, lost, profile }: Scene, forever?: string): ReadonlyArray<Notice> => {
   const notices: Array<Notice> = []
   if (lost !== undefined) {
     notices.push([`${lost.step === 0 ? "" : `Step ${lost.step}: `}${lost.reason}. The path ends here.`, "bad"])
+  }
+  if (profile === "legacy") {
+    notices.push([`Only the rules of Touchstone 0.5.0 take this path, so it is shown with profile: "legacy".`])
   }
   for (const { meaning, name, reason, verdict } of claims) {
     if (verdict === "false") notices.push([`Violated: ${name}${meaning ? ` (${meaning})` : ""}`, "bad", reason])

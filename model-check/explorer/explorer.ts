@@ -80,6 +80,8 @@ export interface Scene {
   readonly trace: string
   /** The reason why the rest of the path could not be replayed. */
   readonly lost?: FollowedPath["lost"]
+  /** Present if only the earlier rules of a shipped service take the path. The scene is then about those rules. */
+  readonly profile?: "legacy"
   /** The state, a line for each variable. */
   readonly state: ReadonlyArray<string>
   /** The state, a table for each process. */
@@ -176,6 +178,7 @@ export class Explorer {
   readonly #narrated: Narrated | undefined
   /** The cached enabled steps, by state fingerprint. */
   readonly #steps = new Map<string, ReadonlyMap<string, CompiledStep>>()
+  #legacy: Explorer | undefined
 
   /**
    * @param show - functions of the state that expressions may use.
@@ -204,6 +207,8 @@ export class Explorer {
   /** Describes the state at the end of a path. A model error is returned in the scene's `error`. */
   sceneAt(given: ExplorerPath): Scene {
     const way = normalisePath(given)
+    const legacy = this.#legacyFor(way)
+    if (legacy !== undefined) return { ...legacy.sceneAt(way), profile: "legacy" }
     const { initial, lost, state, taken } = this.#follow(way)
     const here = this.#compiled.fingerprint(state)
     const again = taken.findIndex(({ before }) => this.#compiled.fingerprint(before) === here)
@@ -258,6 +263,8 @@ export class Explorer {
    * @param signal - cancels the search.
    */
   find(way: ExplorerPath, goal: SearchGoal, signal?: AbortSignal): Effect.Effect<PathSearchResult> {
+    const legacy = this.#legacyFor(way)
+    if (legacy !== undefined) return legacy.find(way, goal, signal)
     return Effect.try({
       try: () => this.#searchModel(way, goal),
       catch: (error) => error instanceof Error ? error : new Error(String(error)),
@@ -339,6 +346,16 @@ export class Explorer {
     const goal = this.#compiled.fingerprint(this.#compiled.state(state))
     const isIt = (index: number) => this.#compiled.fingerprint(this.#compiled.initial(index)) === goal
     return Math.max(0, [...this.#model.initial.keys()].findIndex(isIt))
+  }
+
+  /** The explorer of the legacy rules, if only they take a path: an earlier release may have written it. */
+  #legacyFor(way: ExplorerPath): Explorer | undefined {
+    const model = this.#model
+    if (model.withLegacyRules === undefined || this.#lookAhead(() => this.#follow(way))?.lost === undefined) {
+      return undefined
+    }
+    const legacy = this.#legacy ??= new Explorer(model.withLegacyRules(model), this.#show, this.#source, this.#narrated)
+    return this.#lookAhead(() => legacy.#follow(way).lost === undefined) === true ? legacy : undefined
   }
 
   #follow(way: ExplorerPath): FollowedPath {

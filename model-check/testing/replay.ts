@@ -32,6 +32,8 @@ export interface Replay {
    * The first step that the model no longer takes (0 is the initial state), and why. Undefined if it takes them all.
    */
   readonly difference: { readonly step: number; readonly reason: string } | undefined
+  /** Present if only the earlier rules of a shipped service take all steps. The result is then about those rules. */
+  readonly profile?: "legacy"
 }
 
 type Values = { readonly [name: string]: unknown }
@@ -73,7 +75,7 @@ const replayPath = (given: Model<any>, path: string): Replay => {
   const model = withoutView(given)
   const compiled = new CompiledModel(model)
   const { initial, lost, taken } = follow(compiled, parsePath(path))
-  const replayed = replay(model, compiled.trace(compiled.initial(initial), taken.map(({ step }) => step)))
+  const replayed = replayExactly(model, compiled.trace(compiled.initial(initial), taken.map(({ step }) => step)))
   if (lost === undefined || replayed.violation !== undefined) return replayed
   return { ...replayed, difference: { step: lost.step, reason: lost.reason } }
 }
@@ -119,6 +121,13 @@ const replayPath = (given: Model<any>, path: string): Replay => {
  * @category Replay
  */
 export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Replay => {
+  const current = replayExactly(model, trace)
+  if (current.difference === undefined || model.withLegacyRules === undefined) return current
+  const legacy = replayExactly(model.withLegacyRules(model), trace)
+  return legacy.difference === undefined ? { ...legacy, profile: "legacy" } : current
+}
+
+const replayExactly = (model: Model<any>, trace: Trace | TraceJson | string): Replay => {
   if (typeof trace === "string") return replayPath(model, trace)
   const given = decode(trace)
   if (Result.isFailure(given)) {

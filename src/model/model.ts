@@ -5,6 +5,7 @@
  * @module
  */
 import type { Action, AnyState } from "./actions/action.ts"
+import type { ActionAlias } from "./actions/alias.ts"
 import type { LoggedClocks } from "./logged-clocks.ts"
 import type { FairGroups } from "./properties/fair-group.ts"
 import type { FairnessRules } from "./properties/fairness-rules.ts"
@@ -215,10 +216,23 @@ export interface Model<V extends Variables, A = any> {
   readonly withLoggedClocks?: (actions: Model<any>["actions"]) => Model<any> | undefined
   readonly clocks?: LoggedClocks
   /**
-   * Returns this system with the earlier rules of its shipped processes, for validating traces. Returns undefined if
-   * there are none, or if `actions` are no longer the system's own.
+   * Returns this system with the earlier rules of its shipped processes. Returns undefined if there are none, or if
+   * `actions` are no longer the system's own.
    */
   readonly legacy?: (actions: Model<any>["actions"]) => Model<any> | undefined
+  /**
+   * Gives these earlier rules to the model as it is checked, for stored traces, paths and checkpoints. Absent if there
+   * are none.
+   *
+   * @internal
+   */
+  readonly withLegacyRules?: (model: Model<any>) => Model<any>
+  /**
+   * The actions that a default profile has added, and that make the same changes as an older action.
+   *
+   * @internal
+   */
+  readonly aliases?: ReadonlyArray<ActionAlias>
   /** Rebuilds the model for other properties, if the properties determine what its states record. */
   readonly withProperties?: (properties: Properties) => Model<any>
 }

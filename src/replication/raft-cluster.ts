@@ -130,6 +130,7 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import { withAliases } from "../system/process/input-alias.ts"
 import { profileOf } from "../system/process/profile.ts"
 import { withTimerRules } from "../system/process/timer-rule.ts"
 import { system } from "../system/system.ts"
@@ -137,6 +138,7 @@ import { serviceClient, type ServiceRequests } from "./client.ts"
 import type { HeartbeatClock } from "./heartbeat.ts"
 import { declaringObsolete, obsoleteAtClient } from "./obsolete.ts"
 import { raftClient, type RaftClientOptions } from "./raft-cluster/client.ts"
+import { CHANGE_ALIASES } from "./raft-cluster/membership.ts"
 import { obsoleteAtRaftServer } from "./raft-cluster/obsolete.ts"
 import {
   NESTED_RAFT_KEYS,
@@ -246,7 +248,8 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
   const view = { number: 0, members: [], complete: [] }
   const processes = [
     ...servers.map((self) => {
-      const server = raftServer({ ...options, ...routing, profile, self, terms: terms[self] })
+      const rules = raftServer({ ...options, ...routing, profile, self, terms: terms[self] })
+      const server = withAliases(rules, options, "change", CHANGE_ALIASES)
       return named(self, allowUnsafeTiming ? withTimerRules(server, []) : server)
     }),
     ...clientNames.map((name, index) =>

@@ -58,6 +58,7 @@
 import type { Schema } from "effect"
 import type { History, Recording } from "../history/history.ts"
 import type { AnyState } from "../model/actions/action.ts"
+import { omissionOf } from "../model/actions/alias.ts"
 import { type Language, variables as languageOf } from "../model/language.ts"
 import type { Model, Properties } from "../model/model.ts"
 import { isLiveness } from "../model/properties/liveness.ts"
@@ -81,8 +82,10 @@ import type { Aged, AgedEnvelope, AnyNetwork, Channel, Envelope } from "./enviro
 import type { Budget } from "./faults/budget.ts"
 import type { BudgetName, Fault, Status } from "./faults/fault.ts"
 import type { Unforced } from "./faults/unforced.ts"
+import { Redirection } from "./legacy-rules.ts"
 import { warnOfDiscarded } from "./process/discarded-commands.ts"
 import type { Ghosts } from "./process/ghost.ts"
+import { aliasActions, withoutBypasses } from "./process/input-alias.ts"
 import type {
   AnyProcess,
   FieldValues,
@@ -94,7 +97,7 @@ import type {
   TimerOf,
   UnforcedOf,
 } from "./process/process.ts"
-import { legacyOf } from "./process/profile.ts"
+import { hasLegacy, legacyOf } from "./process/profile.ts"
 import { withAlike } from "./symmetric-alias.ts"
 
 type ProcessNames<L extends Processes> = L[number]["name"]
@@ -285,7 +288,12 @@ const compile = <V extends Variables>(plan: Blueprint) => {
   const variables = variablesOf(plan)
   const steps = new SystemSteps(plan)
   const system = new SystemActions(plan, steps)
-  const actions = system.all(languageOf<any>(variables))
+  const { processes } = plan.definition
+  const redirection = processes.some(({ process }) => hasLegacy(process)) ? new Redirection() : undefined
+  const own = system.all(languageOf<any>(variables))
+  const actions = redirection?.actions(own) ?? own
+  const aliases = processes.flatMap(({ name, process }) => aliasActions(name, process, actions))
+  const canDeliver = (s: AnyState) => !absenceTest("undeliverable", s, () => !steps.canDeliver(s))
   const obsolete = obsolescenceOf(plan, actions)
   const initial = initialOf(plan, variables) as Initial<V>
   return {
@@ -293,15 +301,17 @@ const compile = <V extends Variables>(plan: Blueprint) => {
     language: languageOf(variables as V),
     initial,
     actions,
+    redirection,
     assumed: {
       assumptions: boundsOf(plan),
+      ...(aliases.length > 0 && { aliases }),
       ...(obsolete !== undefined && { obsolete }),
       messaging: (model: Model<any>) => messagingOf({ blueprint: plan, actions, initial }, model),
       fairnessRules: (model: Model<any>) => fairnessRules(plan, steps, actions, model),
       timing: {
         timers: [...new Set([...plan.processes.values()].flatMap(({ timers }) => Object.keys(timers)))],
         ...(plan.clock === undefined && !retainsDelivered(plan.definition.network) &&
-          { canDeliver: (s: AnyState) => !absenceTest("undeliverable", s, () => !steps.canDeliver(s)) }),
+          { canDeliver: redirection?.canDeliver(canDeliver) ?? canDeliver }),
       },
     },
     bounds: {
@@ -353,7 +363,9 @@ export const system = <
   R extends Recording | undefined = undefined,
   G extends Ghosts<AllStates<L>> = {},
 >(definition: SystemDefinition<L, N, C, R, G>): System<L, N, C, R, G> => {
-  const plan = blueprint(definition)
+  const { omitted, processes: modelled } = withoutBypasses(definition.processes)
+  // A deployment reads the original definition, which keeps all inputs.
+  const plan = blueprint(omitted.length === 0 ? definition : { ...definition, processes: modelled })
   type Of = SystemVariables<L, N, C, R, G>
   const compiled = compile<Of>(plan)
   const milestones = milestonesOf(plan)
@@ -376,15 +388,17 @@ export const system = <
   }
   const processes = definition.processes.map(({ name }) => name)
   const handlers = handlersOf(plan.definition)
-  const legacyModel = (properties: Properties): Model<any> | undefined => {
+  let legacySystem: System<L, N, C, R, G> | undefined
+  const legacyModel = (properties: Properties, isPatient: boolean): Model<any> => {
     const earlier = definition.processes.map((one) => ({ ...one, process: legacyOf(one.process) })) as Processes as L
-    const isSame = earlier.every(({ process }, at) => process === definition.processes[at]!.process)
-    return isSame ? undefined : system<L, N, C, R, G>({ ...definition, processes: earlier }).model(properties)
+    legacySystem ??= system<L, N, C, R, G>({ ...definition, processes: earlier })
+    const model = legacySystem.model(properties)
+    return isPatient ? model.patient!() : model
   }
   let clocked: Model<Of> | undefined
   const clockedModel = (): Model<Of> => {
     const loggedPlan = withLoggedClocks(plan)
-    const { assumed: _, language, ...compiled } = compile<Of>(loggedPlan)
+    const { assumed: _, language, redirection: __, ...compiled } = compile<Of>(loggedPlan)
     const { clocks, ...parts } = logged(plan, loggedPlan, language, compiled)
     return { ...language.model({ name: definition.name, ...parts, milestones, remarks }), processes, clocks }
   }
@@ -395,12 +409,12 @@ export const system = <
   ): Model<Of> => {
     const remembersArrivals = retainsDelivered(definition.network) && dependsOnProgress(properties)
     const remembersIgnored = remembersArrivals && isPatient && Object.values(properties).some(isLiveness)
-    const { actions, assumed, bounds, initial, language } = compiledFor({
+    const { actions, assumed, bounds, initial, language, redirection } = compiledFor({
       isPatient,
       remembersArrivals,
       remembersIgnored,
     })
-    return {
+    const own: Model<Of> = {
       ...language.model({
         name: definition.name,
         initial,
@@ -418,13 +432,18 @@ export const system = <
       ...(definition.obligations?.length && { obligations: definition.obligations }),
       ...bounds,
       ...assumed,
-      legacy: (current) => current === actions ? legacyModel(properties) : undefined,
+      ...(omitted.length > 0 && { assumptions: [omissionOf(omitted), ...assumed.assumptions] }),
+      legacy: (current) => current === actions ? own.withLegacyRules?.(own) : undefined,
+      ...(redirection !== undefined && {
+        withLegacyRules: (derived) => redirection.rebase(derived, own, legacyModel(properties, isPatient)),
+      }),
       withProperties: (properties) => modelOf(properties, constraint, isPatient),
       ...(plan.clock !== undefined && {
         withLoggedClocks: (current) => current === actions ? clocked ??= clockedModel() : undefined,
       }),
       ...(plan.clock === undefined && { patient: () => modelOf(properties, constraint, true) }),
     }
+    return own
   }
   return {
     definition: withAlike(definition),

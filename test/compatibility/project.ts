@@ -14,6 +14,7 @@ import { root } from "../model-check/touchstone.ts"
 
 const ENTRY_POINTS = {
   index: "src/index.ts",
+  commit: "src/commit/index.ts",
   consensus: "src/consensus/index.ts",
   oracle: "model-check/oracle/index.ts",
   replication: "src/replication/index.ts",

@@ -19,14 +19,19 @@ import { asJson } from "../../report/reporters/json.ts"
 import { textRenderer } from "../../report/reporters/outcome-text.ts"
 import type { Expressions } from "../../report/trace/expression.ts"
 import { type Expected, withoutCounts } from "../../suite-definition/expected.ts"
-import { withoutProperties } from "../../suite-definition/witness.ts"
+import { withoutProperties, witnessesOf } from "../../suite-definition/witness.ts"
 import { filesIn, nothingIn, withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedFiles, loadedTexts } from "../load/module-loader.ts"
 import { built, plan, type Selected } from "../load/selection.ts"
 import { implementationNotes } from "../load/suite-names.ts"
 import { write } from "../output-file.ts"
-import { commandIdentity, identityForCheckpoint, witnessesAddedSince } from "../resume/stored-command.ts"
+import {
+  commandIdentity,
+  hasLegacyCounts,
+  identityForCheckpoint,
+  propertiesAddedSince,
+} from "../resume/stored-command.ts"
 import { UsageError } from "../usage-error.ts"
 import type { CheckFlags } from "./check-flags.ts"
 import { expressionsOf } from "./expressions.ts"
@@ -91,10 +96,12 @@ const outcomeOf = Effect.fnUntraced(function*(
     ? yield* (yield* drawings).drawGraph(selected, flags, given)
     : given
   const lackedMemory = watchMemory(given.memory, () => shareOf("workers"))
-  const outcome = yield* check(selected.model, { ...checkOptions, ...publisher.options }).pipe(
+  const found = yield* check(selected.model, { ...checkOptions, ...publisher.options }).pipe(
     Effect.map((report): Outcome => ({ ...about, report })),
     Effect.catch(({ reason, report }) => Effect.succeed<Outcome>({ ...about, report, error: reason })),
   )
+  const isLegacy = given.checkpoint !== undefined && hasLegacyCounts(given.checkpoint.folder)
+  const outcome = isLegacy ? { ...found, expected: withoutCounts(expected) } : found
   publisher.checked(outcome, lackedMemory(outcome), limitAdvice(selected, flags.set, given, outcome.report))
   outcomes.publish(outcome)
   return outcome
@@ -282,9 +289,10 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     // Search threads look the configuration up in the whole selection.
     const position = planned.indexOf(next)
     const current = selected[position] ?? (yield* built(next))
-    const omitted = Option.isSome(flags.checkpoint) ? witnessesAddedSince(flags.checkpoint.value, current) : []
+    const omitted = Option.isSome(flags.checkpoint) ? propertiesAddedSince(flags.checkpoint.value, current) : []
     for (const name of omitted) {
-      yield* Console.error(`touchstone: the witness "${name}" is newer than the checkpoint, and is not checked`)
+      const kind = witnessesOf(current.model).includes(name) ? "witness" : "property"
+      yield* Console.error(`touchstone: the ${kind} "${name}" is newer than the checkpoint, and is not checked`)
     }
     const configuration = { ...current, model: withoutProperties(current.model, omitted) }
     const given: Position = {

@@ -8,9 +8,9 @@ import { readFileSync, statSync } from "node:fs"
 import { basename, dirname, relative, resolve } from "node:path"
 import { pathToFileURL } from "node:url"
 import { readIdentity } from "../../engine/checkpoint/checkpoint-folder.ts"
+import { RULES } from "../../engine/checkpoint/stored-rules.ts"
 import { RUNNER } from "../../engine/cluster/cluster-search.ts"
 import { digest, optionsIn, PROPERTY, type SearchIdentity } from "../../engine/transfer/identity.ts"
-import { witnessesOf } from "../../suite-definition/witness.ts"
 import type { CheckFlags } from "../check/check-flags.ts"
 import { plainCheck } from "../check/plain-check.ts"
 import { fileIn } from "../load/argument.ts"
@@ -71,14 +71,18 @@ export const identityForCheckpoint = (folder: string, given: SearchIdentity): Se
 }
 
 /**
- * The witnesses that a shipped configuration has gained since a checkpoint was written. The search resumes without them:
- * they do not change the state space, but may be true only in steps that are already explored.
+ * The properties that a shipped configuration has gained since a checkpoint was written. The search resumes without
+ * them, because they may be decided only by steps that are already explored.
  */
-export const witnessesAddedSince = (folder: string, { model }: Selected): ReadonlyArray<string> => {
+export const propertiesAddedSince = (folder: string, { model }: Selected): ReadonlyArray<string> => {
   const stored = storedIn(folder)
   if (stored === undefined || ownFiles().length > 0) return []
-  return witnessesOf(model).filter((name) => !(PROPERTY + name in stored))
+  return Object.keys(model.properties).filter((name) => !(PROPERTY + name in stored))
 }
+
+/** Whether a shipped configuration has resumed with the legacy rules, to which its pinned counts do not apply. */
+export const hasLegacyCounts = (folder: string): boolean =>
+  ownFiles().length === 0 && storedIn(folder)?.[RULES] === "legacy"
 
 /** A folder and its ancestors. */
 const upwards = (folder: string): ReadonlyArray<string> =>

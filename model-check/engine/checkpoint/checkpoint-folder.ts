@@ -13,6 +13,7 @@ import {
   latestCheckpoint,
   node,
   type Part,
+  type PartHeader,
   PRIVATE_FILE,
   PRIVATE_FOLDER,
   removeOtherRuns,
@@ -22,6 +23,7 @@ import {
   syncFolder,
   withFileErrors,
 } from "./checkpoint.ts"
+import { RULES } from "./stored-rules.ts"
 
 /**
  * Format 3 can hold a half-expanded level, and identifies the search without Touchstone's own source text. Format 2 is
@@ -126,8 +128,11 @@ const writeDescription = (folder: string, search: SearchIdentity, format: number
  */
 export const takeFolder = (folder: string, search: SearchIdentity, format = FORMAT): () => void => {
   const stored = descriptionIn(folder)
-  let isOld = stored?.format === OLDEST_FORMAT
-  const different = stored && difference(isOld ? fromFormat2(stored.search, search) : stored.search, search)
+  const migrated = stored?.format === OLDEST_FORMAT ? fromFormat2(stored.search, search) : stored?.search
+  const rules = search[RULES]
+  const lacksRules = migrated !== undefined && rules !== undefined && !(RULES in migrated)
+  let isOld = stored?.format === OLDEST_FORMAT || lacksRules
+  const different = migrated && difference(lacksRules ? { ...migrated, [RULES]: rules } : migrated, search)
   if (different !== undefined) {
     throw new CheckpointFailed(
       folder,
@@ -177,13 +182,23 @@ export const createRunFolder = (folder: string, from: Part | undefined): RunFold
     return place
   })
 
-/** Locks a folder and opens its latest checkpoint; see {@link takeFolder}. */
-export const openFolder = (folder: string, search: SearchIdentity, format = FORMAT): OpenFolder => {
-  const upgrade = takeFolder(folder, search, format)
-  const parts = withFileErrors(
+const latestIn = (folder: string): ReadonlyArray<Part> | undefined =>
+  withFileErrors(
     { folder },
     () => runsIn(folder).values().map((run) => latestCheckpoint({ folder, run })).find(Boolean),
   )
+
+/** The headers of the latest checkpoint in a folder, one per thread; none if it has no checkpoint. */
+export const latestHeaders = (folder: string): ReadonlyArray<PartHeader> => {
+  const parts = descriptionIn(folder) === undefined ? [] : latestIn(folder) ?? []
+  for (const part of parts) part.close()
+  return parts.map(({ header }) => header)
+}
+
+/** Locks a folder and opens its latest checkpoint; see {@link takeFolder}. */
+export const openFolder = (folder: string, search: SearchIdentity, format = FORMAT): OpenFolder => {
+  const upgrade = takeFolder(folder, search, format)
+  const parts = latestIn(folder)
   if (parts === undefined && hadAnyCheckpoint(folder)) {
     release(folder)
     throw damaged(folder)

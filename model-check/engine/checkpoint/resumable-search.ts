@@ -170,6 +170,7 @@ export class ResumableSearch implements LivenessSearch {
       this.#hasStarted = true
       const { parts = [] } = this.#folder
       for (const part of parts) this.#load(part)
+      this.#folder.upgrade()
     }
     this.#replayFound()
     frontier.turnIfDone()

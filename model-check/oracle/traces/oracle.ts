@@ -97,9 +97,7 @@ export class Oracle {
     this.#symmetry = new TraceSymmetry(this.#compiled)
     this.#search = this.#searchOf(new LoggedEvents([[]]))
     this.#readings = readingsOf(model)
-    const { actions, constraint, initial } = model
-    const legacy = model.legacy?.(actions)
-    this.#legacyModel = legacy && { ...legacy, initial, ...constraint && { constraint } }
+    this.#legacyModel = model.withLegacyRules?.(model)
     this.#resetFallback()
   }
 

@@ -69,7 +69,8 @@ export interface RaftOptions extends SessionLimit, Profiled {
   readonly members?: ReadonlyArray<string>
   /**
    * The maximum number of membership changes in a log. It enables the input `change`, which toggles a server's
-   * membership, and with the profile `full`, the idempotent `addServer` and `removeServer`. Default: 0.
+   * membership, and with the profile `full`, the idempotent `addServer` and `removeServer`. Unless the profile is
+   * explicit, a model that replaces only `change` omits these two. Default: 0.
    */
   readonly changes?: Budget
   /** Whether a new server catches up as a non-voting learner before it is added (4.2.1). Default: true. */

@@ -6,13 +6,14 @@
 import { knownOptions } from "../../model/validation/options.ts"
 import { roles } from "../../system/composition/role.ts"
 import type { Budget } from "../../system/faults/budget.ts"
+import { withAliases } from "../../system/process/input-alias.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
 import { withLegacy } from "../../system/process/profile.ts"
 import { withTimerRules } from "../../system/process/timer-rule.ts"
 import { noSessions } from "../sessions.ts"
 import { activity } from "./check-quorum.ts"
 import { election } from "./election.ts"
-import { membership } from "./membership.ts"
+import { CHANGE_ALIASES, membership } from "./membership.ts"
 import { NESTED_RAFT_KEYS, RAFT_KEYS, type RaftOptions, settingsOf, validateLimits } from "./options.ts"
 import { reads } from "./reads.ts"
 import { replication } from "./replication.ts"
@@ -79,7 +80,7 @@ export const raftServer = (
     exhausted: ({ currentTerm, role }) => role._tag !== "Leader" && lastTerm > 0 && currentTerm >= lastTerm,
   })
   return withLegacy(
-    withTimerRules(process, timerRulesOf(lease)),
+    withAliases(withTimerRules(process, timerRulesOf(lease)), definition, "change", CHANGE_ALIASES),
     definition,
     (): AnyProcess => raftServer({ ...definition, profile: "legacy" }),
   )

@@ -20,7 +20,8 @@ import { type AnyProcess, ignore } from "./process.ts"
  *   retention, `addServer`, `removeServer` and catch-up of a replaced disk; and in the other services, the replacement
  *   of a leader that cannot receive.
  * - `legacy`: the rules of version 0.5.0. Also omits chunked transfers outside Raft, and the rules that protect a
- *   client from cyclic hints and from the expiry of its first request. Trace validation always accepts it.
+ *   client from cyclic hints and from the expiry of its first request. Stored traces, paths and checkpoints fall
+ *   back to it.
  *
  * @category Sessions
  */
@@ -52,14 +53,25 @@ export const withLegacy = <P extends AnyProcess>(current: P, { profile }: Profil
   return current
 }
 
+const registrationOf = (process: AnyProcess) => {
+  const entry = registered.get(process.receive)
+  if (entry === undefined) return undefined
+  const { inputs, restart, timers } = entry.current
+  // Inputs may have been removed.
+  const hasOwnInputs = Object.entries(process.inputs).every(([name, { on }]) => on === inputs[name]?.on)
+  return hasOwnInputs && process.timers === timers && process.restart === restart ? entry : undefined
+}
+
+/** Whether {@link legacyOf} returns another process. */
+export const hasLegacy = (process: AnyProcess): boolean => registrationOf(process) !== undefined
+
 /** A process with the profile `legacy`; or the process itself, if it has no profiles or its handlers were changed. */
 export const legacyOf = (process: AnyProcess): AnyProcess => {
-  const entry = registered.get(process.receive)
-  const parts = ["timers", "inputs", "restart"] as const
-  if (entry === undefined || parts.some((part) => process[part] !== entry.current[part])) return process
+  const entry = registrationOf(process)
+  if (entry === undefined) return process
   const { inputs, receive, restart, timers } = entry.legacy()
   // Newer events stay declared, so that both models have the same actions and coverage goals.
   const messages = Record.map(process.receive, (_, tag) => receive[tag] ?? (() => ignore))
-  const choices = Record.map(process.inputs, (input, name) => inputs[name] ?? { ...input, on: () => ignore })
+  const choices = Record.map(process.inputs, (input, name) => ({ ...input, on: inputs[name]?.on ?? (() => ignore) }))
   return { ...process, inputs: choices, receive: messages, restart, timers }
 }

@@ -1,0 +1,68 @@
+/**
+ * Derives a model with the profile `legacy` from any model of a system: see `process/profile.ts`.
+ *
+ * A derived model, such as a variant, has functions that close over the system's own actions. They cannot be rebuilt,
+ * so the system's actions are redirected to their legacy counterparts while one of these functions runs.
+ *
+ * @module
+ */
+import { Record } from "effect"
+import type { Action, Actions, AnyState } from "../model/actions/action.ts"
+import type { Model } from "../model/model.ts"
+
+/** The parts of a model, besides its actions, that call the handlers of its processes. */
+const RULE_DEPENDENT = [
+  ...["boundOf", "goesOn", "fairnessRules", "timing"],
+  ...["messaging", "obsolete", "warnings", "withLoggedClocks"],
+] as const
+
+/** Redirects the functions of one compiled system. */
+export class Redirection {
+  /** The legacy model, during a call of one of its derived actions. */
+  #target: Model<any> | undefined
+
+  /** Wraps the system's actions. */
+  actions(own: Actions<any>): Actions<any> {
+    return Record.map(own, (action, name): Action<any> => ({
+      ...action,
+      run: (s, args) => (this.#target?.actions[name] ?? action).run(s, args),
+    }))
+  }
+
+  /** Wraps the test on which timing assumptions depend. */
+  canDeliver(own: (s: AnyState) => boolean): (s: AnyState) => boolean {
+    return (s) => (this.#target?.timing?.canDeliver ?? own)(s)
+  }
+
+  /**
+   * Applies the changes that lead from `own` to `derived` to `legacy`.
+   *
+   * @param own - the system's model.
+   * @param legacy - the same model with legacy processes.
+   */
+  rebase(derived: Model<any>, own: Model<any>, legacy: Model<any>): Model<any> {
+    // These would lead back to the current rules.
+    const { legacy: _, patient: __, withLegacyRules: ___, withProperties: ____, ...kept } = derived
+    const unchanged = RULE_DEPENDENT.filter((part) => part in legacy && derived[part] === own[part])
+    const actions = derived.actions === own.actions ? legacy.actions : Record.map(
+      derived.actions as Actions<any>,
+      (action, name) => action === own.actions[name] ? legacy.actions[name] : this.#within(legacy, action),
+    )
+    return { ...kept, ...Object.fromEntries(unchanged.map((part) => [part, legacy[part]])), actions }
+  }
+
+  #within(legacy: Model<any>, action: Action<any>): Action<any> {
+    return {
+      ...action,
+      run: (s, args) => {
+        const outer = this.#target
+        this.#target = legacy
+        try {
+          return action.run(s, args)
+        } finally {
+          this.#target = outer
+        }
+      },
+    }
+  }
+}
