@@ -363,9 +363,10 @@ export const system = <
   R extends Recording | undefined = undefined,
   G extends Ghosts<AllStates<L>> = {},
 >(definition: SystemDefinition<L, N, C, R, G>): System<L, N, C, R, G> => {
+  const validated = blueprint(definition)
   const { omitted, processes: modelled } = withoutBypasses(definition.processes)
   // A deployment reads the original definition, which keeps all inputs.
-  const plan = blueprint(omitted.length === 0 ? definition : { ...definition, processes: modelled })
+  const plan = omitted.length === 0 ? validated : blueprint({ ...definition, processes: modelled })
   type Of = SystemVariables<L, N, C, R, G>
   const compiled = compile<Of>(plan)
   const milestones = milestonesOf(plan)
