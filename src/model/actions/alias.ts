@@ -23,8 +23,8 @@ export const bypassingActions = (
   replacements: Actions<any>,
 ): ReadonlyArray<string> => {
   const isReplaced = (name: string) => name in replacements && replacements[name] !== before[name]
-  const known = aliases.filter(({ action }) => isReplaced(action)).map(({ of }) => of)
-  return aliases.filter(({ action, of }) => action in before && isReplaced(of) && !known.includes(of))
+  const known = new Set(aliases.filter(({ action }) => isReplaced(action)).map(({ of }) => of))
+  return aliases.filter(({ action, of }) => action in before && isReplaced(of) && !known.has(of))
     .map(({ action }) => action)
 }
 
