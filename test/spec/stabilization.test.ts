@@ -1,6 +1,7 @@
 import { Effect, Schema } from "effect"
 import { expect, it } from "vitest"
 import { check } from "../../model-check/check/check.ts"
+import { walks } from "../../model-check/engine/walk/walk.ts"
 import { type Stabilization, stabilizing } from "../../spec/stabilization.ts"
 import { machine, named, system, unordered } from "../../src/index.ts"
 
@@ -58,4 +59,21 @@ it("finds a goal that never keeps its value, like the term of an unstable leader
   expect(verdicts(true, { goal: ({ state }) => state.p.attempts, holdsFor: 3 })).toMatchObject({
     recoversInTime: "violated",
   })
+})
+
+it("limits the inputs after stabilization", () => {
+  const { process, next, input } = machine({
+    volatile: { asked: Schema.Int },
+    messages: Schema.TaggedStruct("Ping", {}),
+  })
+  const client = process({
+    initial: { asked: 0 },
+    receive: { Ping: (state) => next(state) },
+    inputs: { ask: input({}, ({ asked }) => next({ asked: asked + 1 })) },
+  })
+  const base = system({ name: "asking", processes: [named("c", client)], network: unordered() }).model()
+  const model = stabilizing(base, { goal: () => false, within: 20, inputs: ["ask"], maxInputs: 2 })
+  const { steps } = walks({ ...model, properties: {} })(Array.from({ length: 200 }, (_, index) => index)).trace
+  const actions = steps.map(({ action }) => action)
+  expect(actions.slice(actions.indexOf("stabilize"))).toEqual(["stabilize", "c.ask", "c.ask"])
 })

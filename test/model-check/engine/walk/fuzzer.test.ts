@@ -52,6 +52,11 @@ describe("the walks that reach a property", () => {
     }
   })
 
+  it("include every walk if the first step reaches the property", () => {
+    const started = { ...counter, properties: { started: reachable((s) => s.n > 0) } }
+    expect(fuzzed(started, { walks: 2_000, depth: 10 }).properties[0]!.reachedBy).toBe(2_000)
+  })
+
   it("are printed, with a warning if there are none", () => {
     const text = outcomeText(outcome, (_, text) => text)
     expect(text).toContain("zero (reachable, 0 steps, reached by 7 of 7 walks)")
