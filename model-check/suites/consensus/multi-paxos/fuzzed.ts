@@ -132,9 +132,11 @@ export const fuzzedServices = (bug?: SeededChange) => [
   ),
   fuzzed(
     "all-faults-client-disks",
-    { ...allFaults, servers: 3, clients: 2, requests: 3, stops: 0 },
+    { ...allFaults, servers: 3, clients: 2, requests: 3, crashing: 0 },
     // `validity` finds an entry's operation by its sequence number, and these clients skip numbers.
     omitting(modelOf({ acknowledgedHeartbeats: true, lostDisks: 4 }, bug), "validity"),
     { ...effort, walks: 20 },
+    "leaderChange + clientRestart + crashRecovery + replacement",
+    "crashStop + loss + duplication + replacement",
   ),
 ]
