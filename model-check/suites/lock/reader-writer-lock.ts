@@ -151,7 +151,7 @@ export const readerWriterLockSuite: Suite = suite({
       "all-faults-5",
       { readers: 3, writers: 2, requests: 2 },
       allFaults,
-      { walks: 50, depth: 120 },
+      { walks: 100, depth: 120 },
       "queue + sharing + crashStop + crashRecovery",
     ),
     // A client is paused, and still believes that it holds the lock when it resumes.

@@ -124,6 +124,8 @@ export const presumedAbortPage: ProtocolPage = {
     "stabilizes-2": { fails: "Crashes, loss and duplication, until the faults end" },
     "erases-stabilizes-2": { fails: "Crashes, loss and duplication, until the faults end; records are erased" },
     "all-faults-4": { fails: "Four participants under every kind of fault" },
+    "late-faults-4": { fails: "Four participants; every kind of fault after all have voted" },
+    "erases-duplicates-2": { fails: "Records are erased, and a message is duplicated" },
     "nothing-fails-2": { fails: "No faults" },
     "nothing-fails-3": { fails: "No faults" },
     "impatient-2": { fails: "Premature timeouts" },

@@ -100,6 +100,7 @@ export const twoPhaseCommitPage: ProtocolPage = {
     "all-faults-1": { fails: "One participant under every kind of fault" },
     "stabilizes-4": { fails: "Crashes, loss and duplication, until the faults end" },
     "all-faults-4": { fails: "Four participants under every kind of fault" },
+    "late-faults-4": { fails: "Four participants; every kind of fault after all have voted" },
     "nothing-fails-2": { fails: "No faults" },
     "nothing-fails-3": { fails: "No faults" },
     "impatient-2": { fails: "Premature timeouts" },

@@ -126,6 +126,7 @@ export const multiPaxosPage: ProtocolPage = {
   },
   configurations: {
     "all-faults-client-crashes": { fails: "Clients restart, under every kind of fault" },
+    "all-faults-client-disks": { fails: "Clients lose their disks, under every kind of fault" },
     "all-faults-3": { fails: "Three servers restart, with loss and duplication" },
     "all-faults-5": { fails: "Five servers under every kind of fault" },
     "one-leader": { fails: "One leader; delayed and duplicated messages" },
@@ -142,6 +143,7 @@ export const multiPaxosPage: ProtocolPage = {
     "two-entries-crash": { fails: "Two requests compete for one slot, and a server crashes" },
     stop: { fails: "A server crashes permanently" },
     "five-servers": { fails: "Two of five servers crash permanently" },
+    "five-servers-leader-change": { fails: "Two of five servers lead in turn" },
     "five-servers-two-leaders": { fails: "Two of five servers lead, and cannot reach each other" },
     "leader-stops": { fails: "The leader crashes permanently" },
     "leads-again": { fails: "The leader crashes, and leads again" },
