@@ -126,7 +126,7 @@ export const multiPaxosPage: ProtocolPage = {
   },
   configurations: {
     "all-faults-client-crashes": { fails: "Clients restart, under every kind of fault" },
-    "all-faults-client-disks": { fails: "Clients lose their disks, under every kind of fault" },
+    "all-faults-client-disks": { fails: "Clients restart and lose their disks; a server crashes permanently" },
     "all-faults-3": { fails: "Three servers restart, with loss and duplication" },
     "all-faults-5": { fails: "Five servers under every kind of fault" },
     "one-leader": { fails: "One leader; delayed and duplicated messages" },
