@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { bypassWarning } from "../../src/model/actions/alias.ts"
 import type { Model } from "../../src/model/model.ts"
 import { latestHeaders, readIdentity, safetyFolderIn } from "../engine/checkpoint/checkpoint-folder.ts"
 import { RULES, type Rules } from "../engine/checkpoint/stored-rules.ts"
@@ -84,8 +83,7 @@ const TEXTS: { readonly [rules in Rules]?: string } = {
 }
 
 /** The remarks on results that may not be those of the rules that the program expects. */
-export const rulesRemarks = ({ actions, aliases = [] }: Model<any>, options: CheckOptions): ReadonlyArray<Remark> => {
-  const rules = (options.checkpoint?.given?.[RULES] ?? "current") as Rules
-  const texts = [TEXTS[rules], rules === "legacy" ? undefined : bypassWarning(aliases, actions)]
-  return texts.flatMap((text) => text === undefined ? [] : [{ kind: "model", text }])
+export const rulesRemarks = (options: CheckOptions): ReadonlyArray<Remark> => {
+  const text = TEXTS[(options.checkpoint?.given?.[RULES] ?? "current") as Rules]
+  return text === undefined ? [] : [{ kind: "model", text }]
 }

@@ -5,7 +5,7 @@
  */
 import { LIVENESS_FORMAT, type OpenFolder, openFolder, safetyFolderIn } from "../engine/checkpoint/checkpoint-folder.ts"
 import { ResumableSearch } from "../engine/checkpoint/resumable-search.ts"
-import { legacyModel, RULES, withoutAliases } from "../engine/checkpoint/stored-rules.ts"
+import { legacyModel, RULES } from "../engine/checkpoint/stored-rules.ts"
 import { ClusterSearch } from "../engine/cluster/cluster-search.ts"
 import { DeadMessageSearch } from "../engine/explore/dead-message-search.ts"
 import { DeepeningSearch } from "../engine/explore/deepening-search.ts"
@@ -35,8 +35,6 @@ export const searchOf = (phase: Phase, requested: CheckOptions, onAudited?: () =
   const { name, off, on, strategy } = phase
   const isLegacy = requested.checkpoint?.given?.[RULES] === "legacy"
   const model = isLegacy ? legacyModel(phase.model) : phase.model
-  // The legacy model wraps the user's actions, whose source text is part of the identity.
-  const identified = isLegacy ? withoutAliases(phase.model) : model
   const resolved = { ...engineOptions(requested), ...(off.has("symmetry") && { symmetry: false }) }
   if (strategy === "walk") return new WalkSearch(model, requested)
   if (strategy === "symbolic") return new SymbolicSearch(model, resolved)
@@ -48,8 +46,9 @@ export const searchOf = (phase: Phase, requested: CheckOptions, onAudited?: () =
 
   const checkpoint = requested.checkpoint && {
     folder: name === "safety" ? safetyFolderIn(requested.checkpoint.folder) : requested.checkpoint.folder,
-    // `touchstone resume` plans again from the stored options, so these are the requested ones.
-    identity: storedIdentityOf(identified, engineOptions(requested), requested.checkpoint.given),
+    // `touchstone resume` plans again from the stored options, so these are the requested ones. The model is too:
+    // the legacy one wraps the user's actions, whose source text is part of the identity.
+    identity: storedIdentityOf(phase.model, engineOptions(requested), requested.checkpoint.given),
   }
   if (on.has("cluster")) return new ClusterSearch(model, options, { runners: requested.cluster!, checkpoint })
   if (checkpoint === undefined && !on.has("threads")) return new ExplicitSearch(model, options)

@@ -169,7 +169,7 @@ export const runPlan = (model: Model<any>, options: CheckOptions, create = searc
         ...(phase !== undefined && { phase }),
         ...(stopped === "error" && { stopped }),
       },
-      ...rulesRemarks(model, options),
+      ...rulesRemarks(options),
       ...planRemarks(phases, options, results?.distinct),
     )
   }

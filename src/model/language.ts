@@ -14,7 +14,6 @@ import type {
   Each,
   ParametersOf,
 } from "./actions/action.ts"
-import { bypassingActions, omissionOf } from "./actions/alias.ts"
 import type { Exact, Returnable, Returned } from "./actions/returned.ts"
 import { type Sequence, sequenceOf } from "./actions/sequence.ts"
 import { InvalidDefinition } from "./errors.ts"
@@ -581,12 +580,10 @@ export const variant = <V extends Variables>(
     const how = base.actions[of]?.fault
     return [of, how === undefined ? action : { fault: how, ...action }] as const
   })
-  const omitted = bypassingActions(base.aliases ?? [], model.actions, actions ?? {})
-  const all = Object.entries({ ...base.actions, ...Object.fromEntries(replaced) })
   const changed = variables(base.variables).model({
     name,
     initial: initial === model.initial ? base.initial : initial,
-    actions: Object.fromEntries(all.filter(([of]) => !omitted.includes(of))),
+    actions: { ...base.actions, ...Object.fromEntries(replaced) },
     properties,
     milestones: base.milestones ?? [],
     remarks: base.remarks ?? [],
@@ -602,7 +599,6 @@ export const variant = <V extends Variables>(
   const assumptions = [
     ...base.assumptions ?? [],
     ...guard === null ? [] : [{ kind: "guard", description: guard } as const],
-    ...omitted.length === 0 ? [] : [omissionOf(omitted)],
   ]
   return {
     ...changed,
@@ -622,6 +618,5 @@ export const variant = <V extends Variables>(
     ...(base.obsolete !== undefined && { obsolete: base.obsolete }),
     ...(base.nameEncoding !== undefined && { nameEncoding: base.nameEncoding }),
     ...(base.withLegacyRules !== undefined && { withLegacyRules: base.withLegacyRules }),
-    ...(base.aliases !== undefined && { aliases: base.aliases }),
   }
 }

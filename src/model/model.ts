@@ -5,7 +5,6 @@
  * @module
  */
 import type { Action, AnyState } from "./actions/action.ts"
-import type { ActionAlias } from "./actions/alias.ts"
 import type { LoggedClocks } from "./logged-clocks.ts"
 import type { FairGroups } from "./properties/fair-group.ts"
 import type { FairnessRules } from "./properties/fairness-rules.ts"
@@ -228,11 +227,12 @@ export interface Model<V extends Variables, A = any> {
    */
   readonly withLegacyRules?: (model: Model<any>) => Model<any>
   /**
-   * The actions that a default profile has added, and that make the same changes as an older action.
+   * Adds the inputs that a default profile gives only to deployments, for validating their traces. Returns undefined if
+   * the model's actions are no longer the system's own, since these inputs could bypass a guard.
    *
    * @internal
    */
-  readonly aliases?: ReadonlyArray<ActionAlias>
+  readonly withAliases?: (model: Model<any>) => Model<any> | undefined
   /** Rebuilds the model for other properties, if the properties determine what its states record. */
   readonly withProperties?: (properties: Properties) => Model<any>
 }

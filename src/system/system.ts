@@ -58,7 +58,6 @@
 import type { Schema } from "effect"
 import type { History, Recording } from "../history/history.ts"
 import type { AnyState } from "../model/actions/action.ts"
-import { omissionOf } from "../model/actions/alias.ts"
 import { type Language, variables as languageOf } from "../model/language.ts"
 import type { Model, Properties } from "../model/model.ts"
 import { isLiveness } from "../model/properties/liveness.ts"
@@ -85,7 +84,7 @@ import type { Unforced } from "./faults/unforced.ts"
 import { Redirection } from "./legacy-rules.ts"
 import { warnOfDiscarded } from "./process/discarded-commands.ts"
 import type { Ghosts } from "./process/ghost.ts"
-import { aliasActions, withoutBypasses } from "./process/input-alias.ts"
+import { withoutAliases } from "./process/input-alias.ts"
 import type {
   AnyProcess,
   FieldValues,
@@ -292,7 +291,6 @@ const compile = <V extends Variables>(plan: Blueprint) => {
   const redirection = processes.some(({ process }) => hasLegacy(process)) ? new Redirection() : undefined
   const own = system.all(languageOf<any>(variables))
   const actions = redirection?.actions(own) ?? own
-  const aliases = processes.flatMap(({ name, process }) => aliasActions(name, process, actions))
   const canDeliver = (s: AnyState) => !absenceTest("undeliverable", s, () => !steps.canDeliver(s))
   const obsolete = obsolescenceOf(plan, actions)
   const initial = initialOf(plan, variables) as Initial<V>
@@ -304,7 +302,6 @@ const compile = <V extends Variables>(plan: Blueprint) => {
     redirection,
     assumed: {
       assumptions: boundsOf(plan),
-      ...(aliases.length > 0 && { aliases }),
       ...(obsolete !== undefined && { obsolete }),
       messaging: (model: Model<any>) => messagingOf({ blueprint: plan, actions, initial }, model),
       fairnessRules: (model: Model<any>) => fairnessRules(plan, steps, actions, model),
@@ -362,11 +359,20 @@ export const system = <
   C extends Clock | undefined = undefined,
   R extends Recording | undefined = undefined,
   G extends Ghosts<AllStates<L>> = {},
->(definition: SystemDefinition<L, N, C, R, G>): System<L, N, C, R, G> => {
+>(definition: SystemDefinition<L, N, C, R, G>): System<L, N, C, R, G> => systemOf(definition, false)
+
+/** See {@link system}. Only a system for trace validation has the aliases of its inputs in its model. */
+const systemOf = <
+  const L extends Processes,
+  N extends AnyNetwork,
+  C extends Clock | undefined,
+  R extends Recording | undefined,
+  G extends Ghosts<AllStates<L>>,
+>(definition: SystemDefinition<L, N, C, R, G>, hasAliases: boolean): System<L, N, C, R, G> => {
   const validated = blueprint(definition)
-  const { omitted, processes: modelled } = withoutBypasses(definition.processes)
+  const omission = hasAliases ? undefined : withoutAliases(definition.processes)
   // A deployment reads the original definition, which keeps all inputs.
-  const plan = omitted.length === 0 ? validated : blueprint({ ...definition, processes: modelled })
+  const plan = omission === undefined ? validated : blueprint({ ...definition, processes: omission.processes })
   type Of = SystemVariables<L, N, C, R, G>
   const compiled = compile<Of>(plan)
   const milestones = milestonesOf(plan)
@@ -392,9 +398,14 @@ export const system = <
   let legacySystem: System<L, N, C, R, G> | undefined
   const legacyModel = (properties: Properties, isPatient: boolean): Model<any> => {
     const earlier = definition.processes.map((one) => ({ ...one, process: legacyOf(one.process) })) as Processes as L
-    legacySystem ??= system<L, N, C, R, G>({ ...definition, processes: earlier })
+    legacySystem ??= systemOf<L, N, C, R, G>({ ...definition, processes: earlier }, hasAliases)
     const model = legacySystem.model(properties)
     return isPatient ? model.patient!() : model
+  }
+  let aliasedSystem: System<L, N, C, R, G> | undefined
+  const aliasedModel = ({ constraint, initial, name, properties }: Model<any>, isPatient: boolean): Model<any> => {
+    const model = (aliasedSystem ??= systemOf(definition, true)).model(properties, constraint)
+    return { ...isPatient ? model.patient!() : model, name, initial }
   }
   let clocked: Model<Of> | undefined
   const clockedModel = (): Model<Of> => {
@@ -433,7 +444,10 @@ export const system = <
       ...(definition.obligations?.length && { obligations: definition.obligations }),
       ...bounds,
       ...assumed,
-      ...(omitted.length > 0 && { assumptions: [omissionOf(omitted), ...assumed.assumptions] }),
+      ...(omission !== undefined && { assumptions: [omission.assumption, ...assumed.assumptions] }),
+      ...(omission?.isRestricted === false && {
+        withAliases: (derived) => derived.actions === actions ? aliasedModel(derived, isPatient) : undefined,
+      }),
       legacy: (current) => current === actions ? own.withLegacyRules?.(own) : undefined,
       ...(redirection !== undefined && {
         withLegacyRules: (derived) => redirection.rebase(derived, own, legacyModel(properties, isPatient)),

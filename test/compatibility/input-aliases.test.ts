@@ -1,7 +1,10 @@
 /** Programs that restrict Raft's `change`, and were written before `addServer` and `removeServer` existed. */
-import { Effect } from "effect"
+import { Effect, Record } from "effect"
 import { expect, it } from "vitest"
+import { Oracle } from "../../model-check/oracle/traces/oracle.ts"
+import { TraceReader } from "../../model-check/oracle/traces/trace-reader.ts"
 import { changed, sabotaged } from "../../model-check/suites/sabotage.ts"
+import { judgeTrace } from "../../model-check/testing/trace-assertion.ts"
 import { check } from "../../model-check/touchstone.ts"
 import { fifo, ignore, type Model, register, variant } from "../../src/index.ts"
 import { raftCluster, type ServiceProfile } from "../../src/replication/index.ts"
@@ -38,14 +41,35 @@ const overridden = sabotaged(
   (process) => changed(process, { inputs: { change: (usual, state) => isFirstChange(state) ? usual() : ignore } }),
 )
 
-it.each([
+const withoutChange = sabotaged(
+  clusterWith(),
+  "fixed",
+  (process) => ({ ...process, inputs: Record.remove(process.inputs, "change") }),
+)
+
+const wrapped = Record.map(plain.actions, (action) => ({ ...action, run: (s: any, args: any) => action.run(s, args) }))
+
+const RESTRICTED = [
   ["a variant", guarded(plain, "s1.change")],
+  [
+    "a variant of every action",
+    variant(plain, "all", () => ({ actions: { ...wrapped, ...guards(plain, "s1.change") } })),
+  ],
+  ["a copy of the model", { ...plain, actions: { ...plain.actions, ...guards(plain, "s1.change") } }],
+  ["a model without the action", { ...plain, actions: Record.remove(plain.actions, "s1.change") }],
   ["a process", modelOf(overridden)],
-])("the aliases do not bypass a guard in %s, and the report says so", async (_, model) => {
+  ["a process without the input", modelOf(withoutChange)],
+] as const
+
+it("an unrestricted model makes a second change", async () => {
+  expect(await checked(plain)).toMatchObject({ verdict: "violated" })
+})
+
+it.each(RESTRICTED)("the aliases do not bypass a restriction in %s, and the report says so", async (_, model) => {
   const { assumptions, remarks, verdict } = await checked(model)
   expect(verdict).not.toBe("violated")
   expect(remarks).toBeUndefined()
-  const description = expect.stringMatching(/^s1.addServer, s1.removeServer.* never occur.*pass profile: "full"/)
+  const description = `addServer, removeServer never occur, only change; pass profile: "full" to explore them`
   expect(assumptions).toContainEqual({ kind: "guard", description })
 })
 
@@ -59,15 +83,28 @@ it("the aliases stay if the profile is explicit", async () => {
   expect(report.remarks).toBeUndefined()
 })
 
-it.each([
-  ["one of them is guarded too", guarded(plain, "s1.change", "s1.addServer")],
-  ["the actions were replaced without a variant", {
-    ...plain,
-    actions: { ...plain.actions, ...guards(plain, "s1.change") },
-  }],
-])("the report warns of the aliases if %s", async (_, model) => {
-  expect(await checked(model)).toMatchObject({
-    verdict: "violated",
-    remarks: [expect.stringContaining("a guard on s1.change does not apply to s1.addServer, s1.removeServer")],
+const elected = { action: "timeout", state: { state: { s1: { role: { _tag: "Leader" } } } } }
+
+const added = (learner: string) => ({
+  action: "s1.addServer",
+  parameters: { server: "s2" },
+  state: { state: { s1: { role: { learner: { server: learner } } } } },
+})
+
+it("the trace of a deployment may have the aliases", () => {
+  const reader = new TraceReader(plain)
+  const events = [elected, added("s2")].flatMap((event) => reader.read(JSON.stringify(event)))
+  expect(judgeTrace(plain, events).verdict.verdict).toBe("consistent")
+  expect(judgeTrace(plain, [elected, added("s2"), added("s1")])).toMatchObject({
+    verdict: { verdict: "inconsistent" },
+    message: expect.stringContaining("s1.addServer"),
   })
+})
+
+it("traces need not cover the aliases", () => {
+  expect(new Oracle(plain).unseen.actions).toEqual(Object.keys(plain.actions))
+})
+
+it.each(RESTRICTED)("a trace does not bypass a restriction in %s", (_, model) => {
+  expect(() => new Oracle(model).judge([elected, added("s2")])).toThrow(/unknown action/)
 })

@@ -224,12 +224,17 @@ export interface Reading {
   readonly path: ReadonlyArray<string>
 }
 
+/** A model with every input that a deployment of it has. */
+export const deployedModel = (model: Model<any>): Model<any> => model.withAliases?.(model) ?? model
+
 /** The variant of a model that validates traces with clock readings, if it has one. */
 export const clockedModel = (model: Model<any>): Model<any> | undefined => model.withLoggedClocks?.(model.actions)
 
 /** The model against which an event is validated. */
-export const modelOf = (model: Model<any>, event: TraceEvent | undefined): Model<any> =>
-  event?.ticks === undefined ? model : clockedModel(model) ?? model
+export const modelOf = (given: Model<any>, event: TraceEvent | undefined): Model<any> => {
+  const model = deployedModel(given)
+  return event?.ticks === undefined ? model : clockedModel(model) ?? model
+}
 
 /** Drops an event's clock reading. The start of a process then is not a step. */
 export const withoutReading = ({ actions }: Model<any>, { ticks, ...event }: TraceEvent): TraceEvent =>

@@ -17,7 +17,7 @@ import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts
 import { show } from "../../../src/model/values/show.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
 import { ClockReadings } from "./clock-readings.ts"
-import { clockedModel, Expected, withoutReading } from "./expected-event.ts"
+import { clockedModel, deployedModel, Expected, withoutReading } from "./expected-event.ts"
 import { LegacyFallback } from "./legacy-fallback.ts"
 import { logOrder } from "./log-order.ts"
 import { LoggedEvents } from "./logged-events.ts"
@@ -65,6 +65,8 @@ const readingsOf = ({ clocks }: Model<any>): ClockReadings | undefined => clocks
  */
 export class Oracle {
   readonly #model: Model<any>
+  /** The actions of the given model, which the traces are expected to cover. */
+  readonly #actions: Model<any>["actions"]
   readonly #options: OracleOptions
   readonly #coverage: TraceCoverage
   #compiled: CompiledModel
@@ -87,6 +89,8 @@ export class Oracle {
    */
   constructor(model: Model<any>, options: OracleOptions = {}) {
     validate(options)
+    this.#actions = model.actions
+    model = deployedModel(model)
     // A log has the actual numbers, not their representatives under a view.
     if (model.numbers !== undefined) model = withoutView(model)
     options.unloggedActions?.forEach((action) => new Expected(model, { action }))
@@ -210,7 +214,9 @@ export class Oracle {
     this.#coverage.state = state
     const others = [this.#clocked, this.#legacy].flatMap((other) => other?.unseen ?? [])
     return {
-      actions: unseen.actions.filter((action) => others.every(({ actions }) => actions.includes(action))),
+      actions: unseen.actions.filter((action) =>
+        action in this.#actions && others.every(({ actions }) => actions.includes(action))
+      ),
       milestones: unseen.milestones.filter((name) => others.every(({ milestones }) => milestones.includes(name))),
     }
   }

@@ -10,7 +10,7 @@ import { isPlain } from "../../../src/model/values/plain.ts"
 import { JsonText, validator } from "../formats/json-text.ts"
 import { TextValues, type WrittenValue } from "../formats/text-values.ts"
 import { UnreadableHistory } from "../formats/unreadable-history.ts"
-import { Expected, InvalidEvent, modelOf, withoutReading } from "./expected-event.ts"
+import { deployedModel, Expected, InvalidEvent, modelOf, withoutReading } from "./expected-event.ts"
 import { itfEvents } from "./itf.ts"
 import type { TraceEvent } from "./trace-event.ts"
 
@@ -120,7 +120,7 @@ export class TraceReader {
 
   /** @param model - the model whose actions and variables the trace refers to. */
   constructor(model: Model<any>, format: TraceFormat = "json-lines") {
-    this.#model = model
+    this.#model = deployedModel(model)
     this.#format = format
     const isClocked = model.withLoggedClocks !== undefined || model.clocks !== undefined
     this.#fields = isClocked ? FIELDS : FIELDS.filter((name) => !CLOCKED.has(name))

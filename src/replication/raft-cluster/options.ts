@@ -70,7 +70,7 @@ export interface RaftOptions extends SessionLimit, Profiled {
   /**
    * The maximum number of membership changes in a log. It enables the input `change`, which toggles a server's
    * membership, and with the profile `full`, the idempotent `addServer` and `removeServer`. Unless the profile is
-   * explicit, a model that replaces only `change` omits these two. Default: 0.
+   * explicit, only deployments and their traces have these two, and models omit them. Default: 0.
    */
   readonly changes?: Budget
   /** Whether a new server catches up as a non-voting learner before it is added (4.2.1). Default: true. */

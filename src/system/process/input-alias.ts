@@ -1,20 +1,18 @@
 /**
  * Input aliases: inputs that a default profile adds, and that make the same changes as an older input. A program that
- * predates them restricts only the older input, and the aliases must not bypass that restriction.
+ * predates them restricts only the older input. So a model omits them, or they would bypass that restriction.
+ * Deployments keep them, and their traces may have them.
  *
  * @module
  */
 import { Record } from "effect"
-import type { Actions } from "../../model/actions/action.ts"
-import type { ActionAlias } from "../../model/actions/alias.ts"
+import type { Assumption } from "../../model/model.ts"
 import type { Processes } from "../blueprint.ts"
 import type { AnyProcess } from "./process.ts"
 import type { Profiled } from "./profile.ts"
 
-type AnyInput = AnyProcess["inputs"][string]
-
 /** Keyed by an alias's parameters, which a copy of the input shares even if it has another handler. */
-const declared = new WeakMap<object, { readonly of: string; readonly original: AnyInput; readonly own: AnyInput }>()
+const declared = new WeakMap<object, { readonly of: string; readonly original: AnyProcess["inputs"][string] }>()
 
 /** Declares aliases of the input `of`, unless the profile is explicit: then the program knows all inputs. */
 export const withAliases = <P extends AnyProcess>(
@@ -24,48 +22,40 @@ export const withAliases = <P extends AnyProcess>(
   aliases: ReadonlyArray<string>,
 ): P => {
   const { inputs } = process
-  for (const own of profile === undefined ? aliases.flatMap((name) => inputs[name] ?? []) : []) {
-    declared.set(own.parameters, { of, original: inputs[of]!, own })
+  for (const alias of profile === undefined ? aliases.flatMap((name) => inputs[name] ?? []) : []) {
+    declared.set(alias.parameters, { of, original: inputs[of]! })
   }
   return process
 }
 
-const isSame = (one: AnyInput | undefined, other: AnyInput): boolean =>
-  one?.on === other.on && one.parameters === other.parameters
-
-const aliasesIn = ({ inputs }: AnyProcess) =>
-  Object.entries(inputs).flatMap(([name, input]) => {
-    const entry = declared.get(input.parameters)
-    if (entry === undefined) return []
-    const { of, original, own } = entry
-    return [{ name, of, isOwn: isSame(input, own), isOfOriginal: isSame(inputs[of], original) }]
-  })
-
-/** The aliases of a replaced input. If an alias is replaced too, the program knows about them, and there are none. */
-const bypassingInputs = (process: AnyProcess): ReadonlyArray<string> => {
-  const aliases = aliasesIn(process)
-  const bypassing = aliases.filter(({ isOfOriginal, of }) => !isOfOriginal && of in process.inputs)
-  return aliases.every(({ isOwn }) => isOwn) ? bypassing.map(({ name }) => name) : []
+/** The processes that a model explores, and what they lack. */
+export interface AliasOmission<L extends Processes> {
+  readonly processes: L
+  readonly assumption: Assumption
+  /** Whether an older input was replaced or removed, so that its aliases allow more than it does. */
+  readonly isRestricted: boolean
 }
 
-/** Leaves out the aliases that would bypass a replaced input, and lists them as actions. */
-export const withoutBypasses = <L extends Processes>(given: L) => {
-  const omitted: Array<string> = []
+/** Omits the aliases of some processes; `undefined` if they have none. */
+export const withoutAliases = <L extends Processes>(given: L): AliasOmission<L> | undefined => {
+  const aliases = given.flatMap(({ process: { inputs } }) =>
+    Object.entries(inputs).flatMap(([name, { parameters }]) => {
+      const entry = declared.get(parameters)
+      return entry === undefined ? [] : [{ name, ...entry, current: inputs[entry.of] }]
+    })
+  )
+  if (aliases.length === 0) return undefined
   const processes: Processes = given.map((one) => {
-    const bypassing = bypassingInputs(one.process)
-    if (bypassing.length === 0) return one
-    omitted.push(...bypassing.map((input) => `${one.name}.${input}`))
-    const inputs = Record.filter(one.process.inputs, (_, input) => !bypassing.includes(input))
+    const inputs = Record.filter(one.process.inputs, ({ parameters }) => !declared.has(parameters))
     return { ...one, process: { ...one.process, inputs } }
   })
-  return { omitted, processes: processes as L }
+  const list = (part: "name" | "of") => [...new Set(aliases.map((alias) => alias[part]))].join(", ")
+  const description = `${list("name")} never occur, only ${list("of")}; pass profile: "full" to explore them`
+  return {
+    processes: processes as L,
+    assumption: { kind: "guard", description },
+    isRestricted: aliases.some(({ current, original }) =>
+      current?.on !== original.on || current.parameters !== original.parameters
+    ),
+  }
 }
-
-/** The actions of a system by which the aliases of a process occur. */
-export const aliasActions = (name: string, process: AnyProcess, actions: Actions<any>): ReadonlyArray<ActionAlias> =>
-  aliasesIn(process).flatMap((alias) =>
-    ["", "AndCrash", "AndStop"].map((suffix) => {
-      const [action, of] = [`${name}.${alias.name}${suffix}`, `${name}.${alias.of}${suffix}`]
-      return { action, of, original: alias.isOfOriginal ? actions[of] : undefined }
-    })
-  ).filter(({ action }) => action in actions)
