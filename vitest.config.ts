@@ -55,6 +55,9 @@ const NATIVE = { experimental: { viteModuleRunner: false, nodeLoader: false } }
  */
 const loadsTools = (name: string): boolean => /\b(docs|proof|report|mutation|package|spec|suites)\b/.test(name)
 
+/** `suites.slow.test.ts` makes the same checks on every configuration. */
+const QUICK_ONLY = "test/model-check/suites.test.ts"
+
 /** The two projects of a tier: `NAME` and `NAME-vite`. */
 const tier = (name: string, include: Array<string>, env = {}): Array<TestProjectInlineConfiguration> => [
   { extends: true, test: { name, env, include: include.filter((file) => !needsVite(file)), ...NATIVE } },
@@ -66,7 +69,7 @@ export default defineConfig({
     projects: [
       ...tier("quick", files.filter((name) => !isSlow(name)), { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" }),
       ...tier("slow", files.filter((name) => !loadsTools(name))),
-      ...tier("slow-tools", files.filter(loadsTools)),
+      ...tier("slow-tools", files.filter((name) => loadsTools(name) && name !== QUICK_ONLY)),
       { extends: true, test: { name: "package", include: PACKAGE } },
       { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },
     ],
