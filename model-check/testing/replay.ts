@@ -135,7 +135,7 @@ const replayExactly = (model: Model<any>, trace: Trace | TraceJson | string): Re
   }
   const [first, ...steps] = migratedSteps(model, given.success.steps)
   if (first === undefined) throw new InvalidDefinition({ reason: "cannot replay a trace without an initial state" })
-  const walker = new Walker(model, { stutters: true })
+  const walker = new Walker(model, { passesDeadlocks: true, stutters: true })
   /** The candidate at whose end the walker stands. */
   let at: Candidate | undefined
   const candidateOf = (start: number, last: Taken | undefined, walk: Walk): Candidate => {

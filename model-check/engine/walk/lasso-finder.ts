@@ -143,6 +143,16 @@ export class LassoFinder {
     return undefined
   }
 
+  /**
+   * The first lasso of each property that a walk violates.
+   *
+   * @throws a ModelError.
+   */
+  findEach(given: WalkPath): ReadonlyArray<FoundLasso> {
+    return [...new Set(this.#goals.map(({ property }) => property))]
+      .flatMap((property) => this.find(given, (name) => name === property) ?? [])
+  }
+
   /** Whether no fair step is enabled. */
   #isIdle({ changes, isFault, open }: ChoicePoint): boolean {
     const { instances } = this.#walker.transitions

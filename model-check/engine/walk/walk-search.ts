@@ -38,7 +38,10 @@ export interface WalkOptions {
    * `profiles` is for long runs of large systems: it is faster there, and injects faults in patterns.
    */
   readonly scheduler?: "swarm" | "profiles" | "uniform"
-  /** Makes only the walk with these numbers: the `replay` of a {@link PropertyResult}. */
+  /**
+   * Makes only the walk with these numbers: the `replay` of a {@link PropertyResult}. Every liveness property that it
+   * violates is reported, also without `keepGoing`.
+   */
   readonly replay?: ReadonlyArray<number>
   /** The memory limit, in bytes. */
   readonly memory?: number
@@ -211,8 +214,10 @@ export class WalkSearch implements Search {
     const decided = [...walk.reached, ...(walk.violation === undefined ? [] : [walk.violation.property])]
     this.#shortenings = decided.filter(isOpen).map((property) => this.#shorten(property, course))
     const lassos = this.#lassosOf?.(walker)
-    const lasso = lassos?.find(course, isOpen)
-    if (lassos !== undefined && lasso !== undefined) this.#shortenings.push(this.#shortenLasso(lassos, lasso))
+    if (lassos === undefined) return
+    // Replay numbers do not name their property, and one walk may violate several. So a replay looks for each.
+    const found = replay === undefined ? [lassos.find(course, isOpen)] : lassos.findEach(course)
+    for (const lasso of found) if (lasso !== undefined) this.#shortenings.push(this.#shortenLasso(lassos, lasso))
   }
 
   /** Shortens a walk that decides a property, one trial at a time, and then records the result. */

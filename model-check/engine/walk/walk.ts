@@ -131,6 +131,8 @@ export interface WalkerOptions {
   readonly onCall?: ((asked: ModelCall) => void) | undefined
   /** Whether walks take stuttering steps. */
   readonly stutters?: boolean
+  /** Whether a given path may leave a deadlock by a fault, as the trace of an exhaustive search may. */
+  readonly passesDeadlocks?: boolean
   /** An observer of the walks. The states of each are numbered from 0. */
   readonly observe?: (transitions: Transitions) => Observer
 }
@@ -143,6 +145,7 @@ export class Walker {
   readonly #search: ExplicitSearch
   readonly #properties: ReadonlyArray<readonly [name: string, property: Property]>
   readonly #stutters: boolean
+  readonly #passesDeadlocks: boolean
   /** Whether the model has a deadlock property. */
   readonly #checksDeadlock: boolean
   readonly #initial: InitialStates
@@ -163,8 +166,12 @@ export class Walker {
   #taken: Array<number> = []
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, { memory, most, observe, onCall, stutters = false }: WalkerOptions = {}) {
+  constructor(
+    model: Model<any>,
+    { memory, most, observe, onCall, passesDeadlocks = false, stutters = false }: WalkerOptions = {},
+  ) {
     this.#stutters = stutters
+    this.#passesDeadlocks = passesDeadlocks
     this.#properties = Object.entries(model.properties).filter(([, property]) => isDecidedByWalks(property))
     this.#checksDeadlock = this.#properties.some(([, { about }]) => about === "ends")
     const stores: Stores = {
@@ -340,7 +347,9 @@ export class Walker {
         const outcome = this.#transitions.outcome(instance, words, base)
         if (outcome === DISABLED || !(this.#stutters || this.#changes(outcome, words, base))) continue
         next++
-        return { instance, kinds: CHANGE }
+        // A path ends where the walk of its numbers does. Otherwise a shrunk path could pass a deadlock that ends its
+        // replay.
+        return this.#passesDeadlocks ? { instance, kinds: CHANGE } : this.#chosen(instance, open, count, words, base)
       }
       return { instance: -1, kinds: this.#kinds(open, count, words, base) }
     }

@@ -1,0 +1,75 @@
+import { Effect } from "effect"
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
+import { fair, fault, type Model, range, system, variables } from "../../../../src/index.ts"
+import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../support/random-live-system.ts"
+import { inFull, models, replay } from "../../../support/replay.ts"
+
+const fuzzed = (model: Model<any>, options: CheckOptions) =>
+  Effect.runSync(check(model, { search: "walk", ...options })).properties
+
+/** Expects the numbers of each decided property to reproduce its verdict without other options, and returns the names. */
+const expectReplays = (model: Model<any>, options: CheckOptions): ReadonlyArray<string> =>
+  fuzzed(model, { walks: 30, depth: 30, keepGoing: true, ...options }).flatMap(({ name, replay, verdict }, index) => {
+    if (replay === undefined) return []
+    expect(fuzzed(model, { replay })[index]).toMatchObject({ name, verdict })
+    return [name]
+  })
+
+describe("the replay numbers of a report", () => {
+  const { action, always, deadlockFree, eventually, model, reachable } = variables({
+    n: range(0, 3),
+    on: [false, true],
+  })
+  const initial = { n: 0, on: false }
+
+  it.each(["swarm", "uniform"] as const)("reproduce each liveness violation of one lasso, with %s", (scheduler) => {
+    const stuck = model({
+      name: "stuck",
+      initial,
+      actions: { go: action((s) => s.n === 0 && { n: 1 }) },
+      properties: { two: eventually((s) => s.n === 2), three: eventually((s) => s.n === 3) },
+    })
+    expect(expectReplays(stuck, { scheduler })).toEqual(["two", "three"])
+  })
+
+  // Without `start`, the first state is a deadlock that only the fault leaves. Shrinking must not remove that step.
+  const faulty = (properties: Parameters<typeof model>[0]["properties"]) =>
+    model({
+      name: "faulty",
+      initial: { n: 0, on: false },
+      actions: {
+        start: fair(action((s) => !s.on && s.n === 0 && { on: true }), "weak"),
+        work: fair(action((s) => s.on && s.n === 1 && { n: 0 }), "weak"),
+        slip: fault(action((s) => s.n < 3 && { n: s.n + 1 })),
+      },
+      properties: { ...properties, live: deadlockFree((s) => s.n !== 1) },
+    })
+
+  it.each([
+    ["an invariant", always((s) => s.n < 2)],
+    ["a witness", reachable((s) => s.n === 2)],
+    ["a liveness property", variables({ n: range(0, 3) }).eventuallyAlways((s) => s.n < 2)],
+  ])("reproduce %s, although a shorter path to it leads through a deadlock", (_, property) => {
+    expect(expectReplays(faulty({ property }), {})).toEqual(["property", "live"])
+  })
+
+  it("reproduce every verdict on random systems, with each scheduler", () => {
+    let replayed = 0
+    fc.assert(
+      fc.property(liveSystem, (described) => {
+        const made = system<any, any, any, any, any>(definitionOf(described))
+        const { always, refines: _, ...others } = propertiesOf(described, made)
+        for (const properties of [others, { ...others, always }]) {
+          const { constraint: _, ...unbounded } = modelOf(described, made, properties)
+          for (const scheduler of ["swarm", "profiles"] as const) {
+            replayed += expectReplays(unbounded, { scheduler, walks: 10 }).length
+          }
+        }
+      }),
+      { numRuns: models(20), ...replay },
+    )
+    expect(replayed).toBeGreaterThan(inFull(40))
+  })
+})
