@@ -14,7 +14,6 @@
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
-import type { LivenessKind } from "../../../src/model/properties/liveness.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { maximum } from "../../../src/model/values/extremes.ts"
 import { DISABLED } from "../abi.ts"
@@ -22,6 +21,7 @@ import { memoizePredicate } from "../check/predicates.ts"
 import { type Fulfilment, NO_ROLE, Obligations } from "../liveness/obligations.ts"
 import type { FairnessWitness } from "../report.ts"
 import { bind } from "../step/bindings.ts"
+import type { Goal, GoalCoverage, Predicate } from "./goal-coverage.ts"
 import { validateLasso } from "./lasso-validation.ts"
 import { perWalker } from "./renewing-walker.ts"
 import type { ChoicePoint, Violation, Walker, WalkPath } from "./walk.ts"
@@ -35,16 +35,6 @@ export interface FoundLasso {
   readonly trace: Trace
   /** How the cycle meets the obligations that it has. Absent under a view, which may rename them. */
   readonly fairness?: ReadonlyArray<FairnessWitness>
-}
-
-type Predicate = (point: ChoicePoint) => boolean
-
-/** A liveness property with its arguments bound. */
-interface Goal {
-  readonly property: string
-  readonly kind: LivenessKind
-  readonly holds: Predicate
-  readonly after: Predicate | undefined
 }
 
 /** A state of the walk in which a lasso could end. Any lasso that ends there and starts at `from` or later is a violation. */
@@ -106,15 +96,22 @@ export class LassoFinder {
   /**
    * The first lasso in a walk that violates one of the wanted properties. Steps that are not enabled are skipped.
    *
+   * @param coverage - records the goals that the walk meets.
    * @throws a ModelError.
    */
-  find(given: WalkPath, isWanted: (property: string) => boolean = () => true): FoundLasso | undefined {
+  find(
+    given: WalkPath,
+    isWanted: (property: string) => boolean = () => true,
+    coverage?: GoalCoverage,
+  ): FoundLasso | undefined {
     const goals = this.#goals.filter(({ property }) => isWanted(property))
+    const observe = coverage?.observer(goals)
     const fingerprints: Array<number> = []
     const firstVisit = new Map<number, number>()
     /** Per goal: the repeated and idle states in which it does not hold. */
     const ends = new Map<Goal, Array<number>>()
     this.#walker.follow(given, (point, at) => {
+      observe?.(point)
       const fingerprint = fingerprints[at] = point.fingerprint
       const isRepeated = firstVisit.has(fingerprint)
       if (!isRepeated) firstVisit.set(fingerprint, at)

@@ -17,6 +17,7 @@ import type { Search } from "../explore/search.ts"
 import { LimitReached } from "../memory.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
 import { Fuzzer } from "./fuzzer.ts"
+import { GoalCoverage } from "./goal-coverage.ts"
 import { GuidedWalker, numbersOf } from "./guided-walk.ts"
 import { type FoundLasso, type LassoFinder, lassoFinders } from "./lasso-finder.ts"
 import { ProfileFuzzer, type ProfileWalk } from "./profile-fuzzer.ts"
@@ -84,6 +85,7 @@ export class WalkSearch implements Search {
   readonly #lassosOf: ((walker: Walker) => LassoFinder) | undefined
   /** Per `reachable` property: the number of walks that reached it. */
   readonly #reachedBy = new Map<string, number>()
+  readonly #goals = new GoalCoverage()
   readonly #results = new Map<string, PropertyResult>()
   #shortenings: Array<Iterator<void>> = []
   #made = 0
@@ -170,6 +172,8 @@ export class WalkSearch implements Search {
       ...this.#results.get(name) ?? { name, kind, verdict: "incomplete" },
       ...(sought === "example" && { reachedBy: this.#reachedBy.get(name) ?? 0 }),
     }))
+    // A violation cuts walks short, so an unmet goal then says nothing.
+    const unmet = this.#isDecided() ? [] : this.#goals.remarks()
     return {
       model: this.#model.name,
       verdict: properties.some(({ verdict }) => verdict === "violated") ? "violated" : "incomplete",
@@ -177,7 +181,7 @@ export class WalkSearch implements Search {
       coverage: [],
       stuttering: 0,
       ...this.progress(),
-      ...remarksOn(this.#model, this.#walkers.milestones.union(this.#profiles?.direct.remarks ?? new Set())),
+      ...remarksOn(this.#model, this.#walkers.milestones.union(this.#profiles?.direct.remarks ?? new Set()), unmet),
       peakMemoryBytes: this.#walkers.memory.peak,
       collisionProbability: 0,
       ...(this.#stopped !== undefined && { stopped: this.#stopped }),
@@ -216,7 +220,7 @@ export class WalkSearch implements Search {
     const lassos = this.#lassosOf?.(walker)
     if (lassos === undefined) return
     // Replay numbers do not name their property, and one walk may violate several. So a replay looks for each.
-    const found = replay === undefined ? [lassos.find(course, isOpen)] : lassos.findEach(course)
+    const found = replay === undefined ? [lassos.find(course, isOpen, this.#goals)] : lassos.findEach(course)
     for (const lasso of found) if (lasso !== undefined) this.#shortenings.push(this.#shortenLasso(lassos, lasso))
   }
 

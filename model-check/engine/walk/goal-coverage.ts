@@ -1,0 +1,48 @@
+/**
+ * Tracks the liveness goals that walks have met. A livelock with a growing counter repeats no state, so it has no
+ * lasso; a goal that is never met is its only symptom.
+ *
+ * @module
+ */
+import type { LivenessKind } from "../../../src/model/properties/liveness.ts"
+import type { Remark } from "../report.ts"
+import type { ChoicePoint } from "./walk.ts"
+
+/** A memoised predicate on the states of a walk. */
+export type Predicate = (point: ChoicePoint) => boolean
+
+/** A liveness property with its arguments bound. */
+export interface Goal {
+  readonly property: string
+  readonly kind: LivenessKind
+  readonly holds: Predicate
+  readonly after: Predicate | undefined
+}
+
+/** The goal coverage of one fuzzing run. A property is met once its goal holds while it is due, for any arguments. */
+export class GoalCoverage {
+  /** The properties whose goal was due: from the start, or since their trigger held. */
+  readonly #due = new Set<string>()
+  readonly #met = new Set<string>()
+
+  /** An observer for the states of one walk. It skips met properties, so most walks evaluate nothing. */
+  observer(goals: ReadonlyArray<Goal>): (point: ChoicePoint) => void {
+    const open = goals.filter(({ property }) => !this.#met.has(property)).map((goal) => ({ goal, isDue: false }))
+    return (point) => {
+      for (const one of open) {
+        const { after, holds, property } = one.goal
+        if (this.#met.has(property)) continue
+        one.isDue ||= after?.(point) ?? true
+        if (one.isDue) (holds(point) ? this.#met : this.#due).add(property)
+      }
+    }
+  }
+
+  /** A remark for each property that was due and never met. */
+  remarks(): ReadonlyArray<Remark> {
+    return Array.from(this.#due.difference(this.#met), (property) => ({
+      kind: "search",
+      text: `no walk met the goal of ${property}; look for a livelock that repeats no state, or try a larger depth`,
+    }))
+  }
+}
