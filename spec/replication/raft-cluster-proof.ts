@@ -8,10 +8,11 @@
  * @module
  */
 import { Schema } from "effect"
-import { tryApply } from "../../src/history/failed-operation.ts"
+import { isServedAsRead, tryQuery } from "../../src/history/failed-operation.ts"
 import { keyingOf } from "../../src/history/keyed.ts"
 import { register } from "../../src/history/sequential-object.ts"
 import { parseExact } from "../../src/model/values/exact-json.ts"
+import { isDeeperThan } from "../../src/model/values/nesting.ts"
 import { hash } from "../../src/replication/raft-cluster/hash.ts"
 import { membersOf } from "../../src/replication/raft-cluster/members.ts"
 import { raftServer } from "../../src/replication/raft-cluster/server.ts"
@@ -54,7 +55,19 @@ export const raftClusterProof: Proof = proof({ name: "replication/raft-cluster",
     focus: {
       fields: ["currentTerm", "votedFor", "role", "votes", "term", "voteGranted"],
       messages: ["RequestVote", "Vote", "RequestPreVote", "PreVote"],
-      functions: [applyOnce, fitting, hash, keyingOf, parseExact, raftObject, snapshotText, tryApply, withDerivedField],
+      functions: [
+        applyOnce,
+        fitting,
+        hash,
+        isDeeperThan,
+        isServedAsRead,
+        keyingOf,
+        parseExact,
+        raftObject,
+        snapshotText,
+        tryQuery,
+        withDerivedField,
+      ],
       assuming: [{
         that: "every configuration in a log or a snapshot lists all servers",
         call: membersOf,

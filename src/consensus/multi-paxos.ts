@@ -123,6 +123,7 @@ export { multiPaxosServer } from "./multi-paxos/server.ts"
  */
 export const multiPaxos = <R extends Recording | undefined = undefined>(
   definition: Profiled & {
+    /** A restart replays the log from `initial`, so it and `apply` must be the same on every server and every start. */
     readonly object: SequentialObject<any, any, any>
     readonly operations: ReadonlyArray<Schema.Json>
     readonly quorums: QuorumSystem

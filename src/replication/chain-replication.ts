@@ -68,6 +68,7 @@
  *
  * @module
  */
+import { isServedAsRead } from "../history/failed-operation.ts"
 import type { Recording } from "../history/history.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { knownOptions } from "../model/validation/options.ts"
@@ -194,8 +195,8 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
     ...clientNames.map((name, index) => {
       const { readsAt = Infinity, ...requests } = clients[index]!
       const serverFor = (members: ReadonlyArray<string>, operation: unknown) =>
-        isQuery?.(operation) === true ? members[Math.min(readsAt, members.length - 1)] : members[0]
-      const needsSession = (operation: unknown) => isQuery?.(operation) !== true
+        isServedAsRead(isQuery, operation) ? members[Math.min(readsAt, members.length - 1)] : members[0]
+      const needsSession = (operation: unknown) => !isServedAsRead(isQuery, operation)
       return named(name, serviceClient({ ...requests, view, serverFor, maxSessions, needsSession }))
     }),
   ] as const

@@ -7,6 +7,7 @@
  */
 import { Record, Schema } from "effect"
 import { parseExact, stringifyExact } from "../model/values/exact-json.ts"
+import { isDeeperThan, MAX_MESSAGE_DEPTH } from "../model/values/nesting.ts"
 import { range } from "../model/variables/domain.ts"
 import { untyped } from "../system/process/machine.ts"
 import type { AnyProcess, Command, MessageContext, Reaction, Tagged } from "../system/process/process.ts"
@@ -38,7 +39,8 @@ const CHUNK_LENGTH = 2 ** 18
 
 const split = (message: Transfer, length: number): ReadonlyArray<Tagged> => {
   const text = stringifyExact(message)
-  if (text.length <= length) return [message]
+  // A chunk is flat, however deeply the state is nested.
+  if (text.length <= length && !isDeeperThan(MAX_MESSAGE_DEPTH, message)) return [message]
   const view = typeof message.view === "number" ? message.view : message.view.number
   const header = { _tag: "Chunk", view, id: hash(text), count: Math.ceil(text.length / length) } as const
   return range(0, header.count - 1)
@@ -97,6 +99,7 @@ export const withChunkedTransfer = <P extends AnyProcess>(
     ...process,
     receive: { ...handlers, Chunk: reassemble },
     restart: keepingChunks(process.restart),
+    batchSize: { bytes: 3 * length },
     wrapped: { roles: { unchunked: process } },
     ...process.shipped && { shipped: { ...process.shipped, receive: [...process.shipped.receive, "Chunk"] } },
   }

@@ -122,6 +122,7 @@
  *
  * @module
  */
+import { isServedAsRead } from "../history/failed-operation.ts"
 import type { Recording } from "../history/history.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { withCurrentNames } from "../model/validation/renamed-options.ts"
@@ -240,7 +241,7 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
   // With check-quorum, a deposed leader steps down, which ends a cycle of hints without the client's help.
   const clientProfile = profile === "core" && options.checkQuorum === false ? "full" : profile
   const clientNames = names("c", clients.length)
-  const sessions = { maxSessions, needsSession: (operation: unknown) => reads?.isRead(operation) !== true }
+  const sessions = { maxSessions, needsSession: (operation: unknown) => !isServedAsRead(reads?.isRead, operation) }
   const routing = seeking === undefined
     ? { clients: clientNames }
     : { clients: [], leaderHints: seeking.hints ?? true }

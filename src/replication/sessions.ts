@@ -108,6 +108,9 @@ export const noSessions = ({ initial }: SequentialObject<any, any, any>, maxSess
   return { object: initial, answers: {}, expiry: { maxSessions, clients: [], upTo: 0 } }
 }
 
+/** A deeper state could overflow the stack whenever a server stores or transfers it, which would stop the service. */
+const MAX_STATE_DEPTH = 2_000
+
 type RequestId = Pick<ClientRequest, "client" | "sequence">
 
 /** Whether a request must not be executed: it was applied, is superseded, or may belong to an expired session. */
@@ -116,7 +119,8 @@ export const isApplied = ({ answers, expiry }: Sessions, { client, sequence }: R
 
 /**
  * Applies a request, unless it is a duplicate or may belong to an expired session. An operation that throws leaves the
- * object unchanged, and its result is `{ _tag: "OperationFailed", error }`.
+ * object unchanged, and its result is `{ _tag: "OperationFailed", error }`. So does one that returns anything but JSON,
+ * or nests its result more than 998 levels deep, or the state more than 2,000. `apply` receives a copy of the operation.
  *
  * @example
  * ```ts
@@ -135,10 +139,18 @@ export const applyOnce = (
   replicated: SequentialObject<any, any, any>,
   sessions: Sessions,
   request: ClientRequest,
+): Sessions => applyOnceWithin(MAX_STATE_DEPTH, replicated, sessions, request)
+
+/** {@link applyOnce} with another nesting limit for the object's state. */
+export const applyOnceWithin = (
+  maxStateDepth: number,
+  replicated: SequentialObject<any, any, any>,
+  sessions: Sessions,
+  request: ClientRequest,
 ): Sessions => {
   if (isApplied(sessions, request)) return sessions
   const { client, operation, sequence } = request
-  const [object, result] = tryApply(replicated, sessions.object, operation)
+  const [object, result] = tryApply(replicated, sessions.object, operation, maxStateDepth)
   const answers = { ...sessions.answers, [client]: { sequence, result } }
   const { expiry } = sessions
   if (expiry === undefined) return { object, answers }

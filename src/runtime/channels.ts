@@ -9,6 +9,7 @@
  * @module
  */
 import { Effect, Metric, Schedule } from "effect"
+import { isDeeperThan, MAX_MESSAGE_DEPTH } from "../model/values/nesting.ts"
 import type { Envelope } from "../system/environment/network.ts"
 import type { AnyProcess } from "../system/process/process.ts"
 import { messagesOf } from "./codec.ts"
@@ -25,10 +26,16 @@ const WINDOW = 1_000
 /** The maximum number of unacknowledged messages per peer. */
 const MAX_UNACKNOWLEDGED = 100_000
 
-/** The bytes that an input's message must leave free, so that a receiver can forward it inside a message of its own. */
-const HEADROOM = 512
-/** The bytes by which the counters in a frame may grow before it is sent. */
-const COUNTER_GROWTH = 16
+/** The bytes and nesting levels that a message must leave free. */
+interface Headroom {
+  readonly bytes: number
+  readonly levels: number
+}
+
+/** A receiver must be able to forward an input's message inside a message of its own. */
+const FORWARDING: Headroom = { bytes: 512, levels: 9 }
+/** The counters in a frame may grow before it is sent. */
+const COUNTER_GROWTH: Headroom = { bytes: 16, levels: 0 }
 
 const sent = Metric.counter("touchstone_messages_sent", { description: "Messages sent", incremental: true })
 
@@ -51,6 +58,23 @@ interface Outbox {
   last: number
   /** The unacknowledged messages, in order. */
   readonly unacknowledged: Array<Numbered>
+}
+
+/** The bytes that a frame and a message take besides a batch. */
+const BATCH_OVERHEAD = 1_024
+
+/**
+ * A warning if the batches of a process can exceed the transport's limit. It is no error, since a service with little
+ * data never fills a batch.
+ */
+export const batchWarning = (name: string, { batchSize }: AnyProcess, messageBytes = Infinity): string | undefined => {
+  const { bytes = Infinity, option } = batchSize ?? {}
+  // Without batching, no limit is known to suffice.
+  if (bytes === Infinity || bytes + BATCH_OVERHEAD <= messageBytes) return undefined
+  const room = messageBytes - BATCH_OVERHEAD
+  return `${name} sends batches of up to ${bytes} bytes and messageBytes is ${messageBytes}, so a lagging server may ` +
+    `never catch up; raise messageBytes to ${bytes + BATCH_OVERHEAD} on all processes` +
+    (option === undefined || room <= 0 ? "" : `, or lower ${option} to ${room}`)
 }
 
 /** All channels from and to one process. */
@@ -107,8 +131,14 @@ export class Channels {
     return this.#idOf(this.#name, to, { epoch: this.#journal.stamp.epoch, number: numbered.number })
   }
 
-  /** Why the transport cannot carry a message with `headroom` bytes to spare, if it cannot. */
-  tooLarge(instance: string, { message, to }: Envelope, headroom: number = HEADROOM): string | undefined {
+  /** Why the transport cannot carry a message with `headroom` to spare, if it cannot. */
+  tooLarge(instance: string, { message, to }: Envelope, headroom: Headroom = FORWARDING): string | undefined {
+    const subject = `its message ${message._tag}${to === this.#name ? "" : ` to ${to}`}`
+    // This comes first, since encoding recurses.
+    const levels = MAX_MESSAGE_DEPTH - headroom.levels
+    if (isDeeperThan(levels, message)) {
+      return `${subject} is nested more than ${levels} levels deep; send a flatter value`
+    }
     const { messageBytes } = this.#transport
     if (messageBytes === undefined) return undefined
     const { stamp } = this.#journal
@@ -124,10 +154,10 @@ export class Channels {
       stamp,
     } as const
     const bytes = Buffer.byteLength(writeFrame(frame))
-    const limit = messageBytes - Math.min(headroom, Math.floor(messageBytes / 8))
+    const limit = messageBytes - Math.min(headroom.bytes, Math.floor(messageBytes / 8))
     return bytes <= limit
       ? undefined
-      : `its message ${message._tag} to ${to} has ${bytes} bytes, and the limit is ${limit}; send less, or raise messageBytes on all processes`
+      : `${subject} has ${bytes} bytes, and the limit is ${limit}; send less, or raise messageBytes on all processes`
   }
 
   /** Checks and records the stamp of a frame. Returns whether the frame is accepted. */

@@ -9,9 +9,9 @@ import { quickCheck } from "../model/validation/quick-check.ts"
 import { encoder } from "../model/values/encoding.ts"
 import { marksOf, parseExact, stringifyExact } from "../model/values/exact-json.ts"
 import { instancesOf } from "../model/values/instance.ts"
+import { MAX_DEPTH } from "../model/values/nesting.ts"
 import { show } from "../model/values/show.ts"
 import type { AnyProcess, Tagged } from "../system/process/process.ts"
-import { MAX_DEPTH } from "./frame.ts"
 
 /** Decoding options that reject undeclared properties. */
 export const STRICT = { onExcessProperty: "error" } as const

@@ -5,6 +5,7 @@
  */
 import { Effect, Layer, Predicate } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
+import { deepCopy } from "../model/values/copy.ts"
 import { Environment } from "./ports.ts"
 
 /**
@@ -26,7 +27,7 @@ export interface Application<S = any, R = any> {
   readonly reply?: (instance: string, value: R) => unknown
   /**
    * Receives each new state of an instance, in order, once it is durable. After a restart it receives the latest state
-   * again, so its effects must be idempotent.
+   * again, so its effects must be idempotent. The states are copies, which share their unchanged parts with each other.
    */
   readonly changed?: (instance: string, state: S) => unknown
 }
@@ -55,10 +56,12 @@ const toEffect = (call: () => unknown): Effect.Effect<any, unknown> =>
  */
 export const environment = (options: Application): Layer.Layer<Environment> => {
   const { changed, inputs = {}, reply } = knownOptions("environment", options, ["inputs", "reply", "changed"])
+  // Reusing earlier copies keeps the cost of a step independent of the parts that it leaves unchanged.
+  const copies = new WeakMap<object, object>()
   return Layer.succeed(Environment)({
     inputs: Object.keys(inputs),
     choose: (input, instance, state) => toEffect(() => inputs[input]?.(instance, state)),
     reply: (instance, value) => !reply ? Effect.void : toEffect(() => reply(instance, value)),
-    changed: (instance, state) => !changed ? Effect.void : toEffect(() => changed(instance, state)),
+    changed: (instance, state) => !changed ? Effect.void : toEffect(() => changed(instance, deepCopy(state, copies))),
   })
 }

@@ -7,13 +7,12 @@
  */
 import { Option, Schema } from "effect"
 import * as SchemaJITCompiler from "effect/schema/SchemaJITCompiler"
+import { MAX_DEPTH } from "../model/values/nesting.ts"
 import { show } from "../model/values/show.ts"
 import { Count, Objection, Stamp } from "./incarnation.ts"
 
 /** The maximum length of an instance name, in UTF-16 code units. */
 const MAX_NAME_LENGTH = 200
-/** Schemas, comparisons and `JSON.stringify` recurse, and must not overflow the stack after a frame was accepted. */
-export const MAX_DEPTH = 1_000
 
 /** Why a value cannot be the name of an instance, if it cannot. */
 export const invalidName = (name: unknown): string | undefined => {

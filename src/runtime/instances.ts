@@ -12,6 +12,7 @@
 import { Schema, Struct } from "effect"
 import type { Parameters } from "../model/actions/action.ts"
 import { InvalidDefinition } from "../model/errors.ts"
+import { deepCopy } from "../model/values/copy.ts"
 import { encode } from "../model/values/encoding.ts"
 import { isPlain } from "../model/values/plain.ts"
 import { show } from "../model/values/show.ts"
@@ -131,7 +132,8 @@ const knownArguments = (name: string, input: string, parameters: Parameters): Kn
       if (!open.every(([parameter, is]) => is(given[parameter])) || !all.has(encode({ ...given, ...sample }))) {
         return undefined
       }
-      return given
+      // The caller may reuse its object while the process still holds it, for example to retry a request.
+      return deepCopy(given)
     },
   }
 }
@@ -422,11 +424,7 @@ export class Instances {
     const reaction = this.#reaction(instance, event, from, now)
     if (reaction._tag === "Deferred") return reaction._tag
     const step = reaction._tag === "Next" ? realStep(this.#processes, this.#name, before, reaction) : undefined
-    // The receiver would hang up on every retry, and the caller would wait forever.
-    for (const envelope of event._tag === "Input" ? step?.sent ?? [] : []) {
-      const reason = this.#world.tooLarge(name, envelope)
-      if (reason !== undefined) throw new MessageTooLarge(reason)
-    }
+    if (event._tag === "Input" && step !== undefined) this.#validateSizes(name, event, step)
     // Encoding may throw, so it comes first: a step that cannot be written must not be taken or send anything.
     if (step?.isWritten) this.#persist(name, instance, step.isForced, step.state)
     const sends = step === undefined ? [] : this.#applyStep(name, instance, step, now)
@@ -443,6 +441,17 @@ export class Instances {
     if (instance.state !== before) this.#deliverDeferred(name, instance)
     this.#requestDueInputs(name, instance)
     return reaction._tag
+  }
+
+  /** Rejects an input whose message is too large: the receiver would hang up on every retry. */
+  #validateSizes(name: string, { args, input }: Extract<Event, { readonly _tag: "Input" }>, { sent }: RealStep): void {
+    const postponed = sent.length === 0 ? this.#process.postponedMessage?.(input, args) : undefined
+    // Its receiver is not known yet, so the sender's own codec measures it.
+    const toSelf = postponed && { _tag: "Envelope" as const, from: this.#name, to: this.#name, message: postponed }
+    for (const envelope of toSelf === undefined ? sent : [toSelf]) {
+      const reason = this.#world.tooLarge(name, envelope)
+      if (reason !== undefined) throw new MessageTooLarge(reason)
+    }
   }
 
   /** Records an event and the resulting state in the trace. */

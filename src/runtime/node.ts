@@ -9,12 +9,13 @@
  */
 import { Cause, Clock, Data, Deferred, Effect, FiberMap, Queue, type Scope } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
-import { show } from "../model/values/show.ts"
+import { deepCopy } from "../model/values/copy.ts"
+import { show, showThrown } from "../model/values/show.ts"
 import type { Processes } from "../system/blueprint.ts"
 import type { ReplyOf, SendReply, StateOf, Tagged } from "../system/process/process.ts"
 import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
 import { callbacksOf } from "./callbacks.ts"
-import { Channels } from "./channels.ts"
+import { batchWarning, Channels } from "./channels.ts"
 import { invalidName, readFrame } from "./frame.ts"
 import { describeObjection, REMEDY, type Stamp } from "./incarnation.ts"
 import { Instances, MessageTooLarge, type RecordedEvent, type World } from "./instances.ts"
@@ -84,7 +85,10 @@ export interface ProcessNode<S = any, R = any> {
     args?: Values,
     instance?: string,
   ) => Effect.Effect<R, NodeStopped | InvalidDefinition | InputIgnored>
-  /** The state of an instance after its last logged step, or `undefined` if there is no such instance. */
+  /**
+   * A copy of the state of an instance after its last logged step, or `undefined` if there is no such instance. Its cost
+   * grows with the state; to follow a large one, use the callback `changed`.
+   */
   readonly state: (instance?: string) => Effect.Effect<S | undefined>
   /** The steps of an instance, across all restarts, for validation against the system's model. */
   readonly trace: (instance?: string) => Effect.Effect<ReadonlyArray<RecordedEvent>, StoreFailed | InvalidDefinition>
@@ -146,9 +150,8 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   Transport | Store | Environment | Scope.Scope
 > {
   const { instances: maxInstances = 100_000, name, trace: isTraced = process.env["NODE_ENV"] === "test" } = options
-  const timing = yield* attempt<InvalidDefinition>()(() =>
-    timingOf(definition, runnableProcess(definition, options), options)
-  )
+  const runnable = yield* attempt<InvalidDefinition>()(() => runnableProcess(definition, options))
+  const timing = yield* attempt<InvalidDefinition>()(() => timingOf(definition, runnable, options))
   const tolerance = toleranceOf(definition, options)
   const store = yield* Store
   const transport = yield* Transport
@@ -165,6 +168,8 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
       question === TIMING_QUESTION ? JSON.stringify(timing.published ?? {}) : answerPeers(stamps)(from, question),
   )
   yield* verifyTiming(definition, name, timing, transport)
+  const oversizedBatches = batchWarning(name, runnable, transport.messageBytes)
+  if (oversizedBatches !== undefined) yield* Effect.logWarning(oversizedBatches)
   const journal = yield* openJournal(header, tolerance, askPeers(definition, name, transport))
   if (tolerance.acceptsLoss && !definition.processes.some((one) => one.name === name && one.process.afterDataLoss)) {
     yield* Effect.logWarning(`${name} starts with acceptDataLoss; remove it, or the next loss goes unnoticed`)
@@ -190,7 +195,9 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   const routeReply = (instance: string, { request, value }: SendReply) =>
     Effect.suspend(() => {
       const waiter = waiters.answered(instance, request)
-      return waiter === undefined ? notify(environment.reply(instance, value)) : Deferred.succeed(waiter.done, value)
+      // The value may be part of the state.
+      const copy = deepCopy(value)
+      return waiter === undefined ? notify(environment.reply(instance, copy)) : Deferred.succeed(waiter.done, copy)
     })
 
   const world: World = {
@@ -226,7 +233,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     changed: (instance, state) => journal.afterwards(notify(environment.changed(instance, state))),
     requestInput: (instance, input, state) =>
       journal.afterwards(ask(Effect.gen(function*() {
-        const chosen = yield* environment.choose(input, instance, state)
+        const chosen = yield* environment.choose(input, instance, deepCopy(state))
         const args = yield* attempt()(() => instances.argumentsOf(input, chosen))
         yield* Queue.offer(inbox, () => instances.choose(instance, input, args))
       }))),
@@ -305,7 +312,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   /** Runs the node until any part of it fails. Then all of it stops, and the reason is logged. */
   const live = Effect.catchCause(Effect.raceFirst(work, channels.retransmit), (failure) => {
     const cause = Cause.squash(failure)
-    const error = new NodeStopped({ node: name, reason: String(cause), cause })
+    const error = new NodeStopped({ node: name, reason: showThrown(cause), cause })
     return Effect.andThen(Effect.logError(error.message), stop(error))
   })
 
@@ -347,7 +354,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     } catch (cause) {
       const reason = cause instanceof MessageTooLarge
         ? `${name} rejects the input ${input}: ${cause.message}`
-        : `${name} threw on the input ${input} with ${show(args)}: ${String(cause)}`
+        : `${name} threw on the input ${input} with ${show(args)}: ${showThrown(cause)}`
       journal.afterwards(Deferred.fail(done, new InvalidDefinition({ reason })))
       return undefined
     }
@@ -396,7 +403,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
           }),
       ),
     state: (instance = MAIN) =>
-      Effect.sync(() => instances.stateOf(instance) as StateOf<ProcessNamed<L, N>> | undefined),
+      Effect.sync(() => deepCopy(instances.stateOf(instance)) as StateOf<ProcessNamed<L, N>> | undefined),
     trace: (instance = MAIN) =>
       isTraced
         ? Effect.provideService(recordedTrace(instance), Store, store)

@@ -124,7 +124,7 @@ export class Environment extends Context.Service<Environment, {
   readonly reply: (instance: string, value: unknown) => Effect.Effect<void, unknown>
   /**
    * Receives the state of an instance after each step that changes it, and after a restart: in order, once it is
-   * durable.
+   * durable. It must not mutate the state; the layer `environment` passes a copy to its callback.
    */
   readonly changed: (instance: string, state: unknown) => Effect.Effect<void, unknown>
 }>()("touchstone/runtime/Environment") {}

@@ -14,6 +14,7 @@ import { names, range } from "../../../src/model/variables/domain.ts"
 import { named } from "../../../src/system/blueprint.ts"
 import { ghost } from "../../../src/system/process/ghost.ts"
 import { withAliases } from "../../../src/system/process/input-alias.ts"
+import { withBatchSize } from "../../../src/system/process/message-size.ts"
 import { profileOf, withLegacy } from "../../../src/system/process/profile.ts"
 import { withTimerRules } from "../../../src/system/process/timer-rule.ts"
 import { round } from "./arithmetic.ts"
@@ -172,6 +173,7 @@ const BUILTINS: ReadonlyMap<unknown, Builtin> = new Map<unknown, Builtin>([
   ],
   [isSameValue, (_, [one, other]) => isSameData(one, other) ?? refuse("isSameValue of collections", "use every")],
   [withAliases, (_, [process]) => process],
+  [withBatchSize, (_, [process]) => process],
   [withLegacy, (_, [process]) => process],
   [withTimerRules, (_, [process]) => process],
   [profileOf, (_, [options, budgets]) => profileOf(options, budgets?.map(resolved))],

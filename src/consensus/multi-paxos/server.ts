@@ -10,6 +10,7 @@ import { withCurrentNames } from "../../model/validation/renamed-options.ts"
 import { show } from "../../model/values/show.ts"
 import { roles } from "../../system/composition/role.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
+import { withBatchSize } from "../../system/process/message-size.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
 import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { HEARTBEAT_RULE, withTimerRules } from "../../system/process/timer-rule.ts"
@@ -47,6 +48,7 @@ export const multiPaxosServer = (
   definition: Profiled & {
     readonly self: string
     readonly quorums: QuorumSystem
+    /** A restart replays the log from `initial`, so it and `apply` must be the same on every server and every start. */
     readonly object: SequentialObject<any, any, any>
     readonly rounds?: Budget
     readonly sendsNacks?: boolean
@@ -91,7 +93,7 @@ export const multiPaxosServer = (
     observed: ["log", "promised"],
   })
   return withLegacy(
-    withTimerRules(process, [HEARTBEAT_RULE]),
+    withTimerRules(withBatchSize(process, { bytes: batchBytes, option: "batchBytes" }), [HEARTBEAT_RULE]),
     definition,
     (): AnyProcess => multiPaxosServer({ ...definition, profile: "legacy" }),
   )

@@ -18,3 +18,12 @@ export const show = (value: unknown): string => {
     return `a value that cannot be shown (${typeof value})`
   }
 }
+
+/** The text of an exception. It never throws, although `String` does for some values, such as `Object.create(null)`. */
+export const showThrown = (thrown: unknown): string => {
+  try {
+    return String(thrown)
+  } catch {
+    return show(thrown)
+  }
+}

@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { tryApply } from "../../history/failed-operation.ts"
+import { isServedAsRead, tryQuery } from "../../history/failed-operation.ts"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { andThen, type AnyProcess, defer, ignore, type Next, type Reaction } from "../../system/process/process.ts"
@@ -158,8 +158,13 @@ export const chainServer = (
     return acknowledged(state, sessions, count, history, missed)
   }
 
+  const isQuery = object.isQuery?.bind(object)
   const read = (sessions: Sessions, { client, operation, sequence }: ClientRequest) =>
-    send(client, { _tag: "Response", sequence, result: tryApply(object, sessions.object, operation)[1] })
+    send(client, {
+      _tag: "Response",
+      sequence,
+      result: tryQuery(object, sessions.object, operation, "isQuery", isQuery),
+    })
 
   /** Defers a message of a later view until the server enters that view, and drops one of an earlier view. */
   const inView = (state: State, view: number, react: (sessions: Sessions) => Reaction<State>): Reaction<State> => {
@@ -184,7 +189,7 @@ export const chainServer = (
         const { sent, sessions } = state
         if (sessions === null) return ignore
         const request = { client, sequence, operation }
-        if (object.isQuery?.(operation) !== true) {
+        if (!isServedAsRead(isQuery, operation)) {
           return predecessor(state.view) === undefined ? append(state, sessions, request) : ignore
         }
         // With an empty sent list the server is clean: its state equals the tail's.

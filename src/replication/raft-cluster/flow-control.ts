@@ -10,6 +10,7 @@
  *
  * @module
  */
+import { isDeeperThan, MAX_MESSAGE_DEPTH } from "../../model/values/nesting.ts"
 import { fitting } from "../../system/process/message-size.ts"
 import { andThen } from "../../system/process/process.ts"
 import { followersOf } from "./members.ts"
@@ -87,7 +88,10 @@ const snapshotFor = (settings: Settings, state: State, role: Leader, follower: s
   const { lastIncludedIndex, lastIncludedTerm } = snapshot
   // A UTF-16 unit of the text takes up to three bytes in a message.
   const [text, size] = [snapshotText(settings, snapshot), Math.floor(settings.batchBytes / 3)]
-  if (text.length <= size) return { _tag: "InstallSnapshot", term, snapshot } as const
+  // A chunk is flat, however deeply the object is nested.
+  if (text.length <= size && !isDeeperThan(MAX_MESSAGE_DEPTH - 1, snapshot)) {
+    return { _tag: "InstallSnapshot", term, snapshot } as const
+  }
   // If the leader no longer retains the snapshot of a transfer, it starts again with a newer one.
   const transfer = role.transfers?.[follower] ?? { lastIncludedIndex, offset: 0 }
   const offset = transfer.lastIncludedIndex === lastIncludedIndex ? transfer.offset : 0

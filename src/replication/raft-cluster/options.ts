@@ -19,11 +19,12 @@ import type { RaftTiming } from "./timing.ts"
  * @category Raft
  */
 export interface RaftReads {
-  /** Whether an operation is read-only. */
+  /** Whether an operation is read-only. If it throws, or accepts a write, the result is `OperationFailed`. */
   readonly isRead: (operation: any) => boolean
   /**
    * For how many ticks of the leader's clock a majority's confirmation stays valid; at most {@link longestLease}. By
-   * default there is no lease, and each read is confirmed.
+   * default there is no lease, and each read is confirmed. In a system without a clock, any positive value turns leases
+   * on, and the runtime's `milliseconds.lease` is their duration.
    */
   readonly lease?: number
 }

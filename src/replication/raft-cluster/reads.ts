@@ -10,6 +10,7 @@
  *
  * @module
  */
+import { isServedAsRead } from "../../history/failed-operation.ts"
 import type { MachineRole } from "../../system/composition/role.ts"
 import { andThen, defer, ignore } from "../../system/process/process.ts"
 import type { ClientRequest } from "../sessions.ts"
@@ -84,7 +85,7 @@ export const reads = (settings: Settings): MachineRole<typeof server> => ({
     Request: (state, { operation, sequence }, { from: client, isDue = () => false }) => {
       const { isRead, lease, self } = settings
       const { role } = state
-      if (role._tag !== "Leader" || isRead?.(operation) !== true) return ignore
+      if (role._tag !== "Leader" || !isServedAsRead(isRead, operation)) return ignore
       // A new leader has all committed entries, but may not have applied them yet.
       if (!hasCommittedInTerm(state)) return defer
       const request = { client, sequence, operation }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isServedAsRead } from "../../history/failed-operation.ts"
 import { range } from "../../model/variables/domain.ts"
 import type { MachineRole } from "../../system/composition/role.ts"
 import { andThen, ignore } from "../../system/process/process.ts"
@@ -138,7 +139,7 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
       if (role._tag === "Follower" && role.leader !== undefined) {
         return next(state, send(client, { _tag: "NotLeader", sequence, leader: role.leader }))
       }
-      if (role._tag !== "Leader" || settings.isRead?.(operation) === true) return ignore
+      if (role._tag !== "Leader" || isServedAsRead(settings.isRead, operation)) return ignore
       const request = { client, sequence, operation }
       // The response was lost, so the session repeats it.
       if (isApplied(sessions, request)) {

@@ -7,6 +7,7 @@ import { knownOptions } from "../../model/validation/options.ts"
 import { roles } from "../../system/composition/role.ts"
 import type { Budget } from "../../system/faults/budget.ts"
 import { withAliases } from "../../system/process/input-alias.ts"
+import { withBatchSize } from "../../system/process/message-size.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
 import { withLegacy } from "../../system/process/profile.ts"
 import { withTimerRules } from "../../system/process/timer-rule.ts"
@@ -79,8 +80,9 @@ export const raftServer = (
     ),
     exhausted: ({ currentTerm, role }) => role._tag !== "Leader" && lastTerm > 0 && currentTerm >= lastTerm,
   })
+  const batching = withBatchSize(process, { bytes: settings.batchBytes, option: "limits.batchBytes" })
   return withLegacy(
-    withAliases(withTimerRules(process, timerRulesOf(lease)), definition, "change", CHANGE_ALIASES),
+    withAliases(withTimerRules(batching, timerRulesOf(lease)), definition, "change", CHANGE_ALIASES),
     definition,
     (): AnyProcess => raftServer({ ...definition, profile: "legacy" }),
   )

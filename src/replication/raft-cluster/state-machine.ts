@@ -8,7 +8,7 @@
  * @module
  */
 import type { Schema } from "effect"
-import { tryApply } from "../../history/failed-operation.ts"
+import { tryQuery } from "../../history/failed-operation.ts"
 import { keyingOf } from "../../history/keyed.ts"
 import { withDerivedField } from "../../system/process/valid-change.ts"
 import { applyOnce, type ClientRequest, type Sessions } from "../sessions.ts"
@@ -20,10 +20,6 @@ import type { State } from "./state.ts"
 const BUCKETS = 64
 
 type Store = { readonly [key: string]: Schema.Json }
-
-/** The key of an operation on a keyed object. `null` has none, and must fail in `apply`, where that is a result. */
-const keyOf = (object: Settings["object"], operation: Schema.Json): string | undefined =>
-  operation === null ? undefined : keyingOf(object)?.(operation)
 
 const bucketOf = (key: string): string => String(hash(key) % BUCKETS)
 
@@ -43,7 +39,7 @@ const partOf = ({ recentWrites, sessions }: State, key: string): Store => {
 export const applyRequest = ({ object, snapshotEntries }: Settings, state: State, request: ClientRequest): State => {
   const { recentWrites } = state
   const sessions = baseOf(state.sessions)
-  const key = keyOf(object, request.operation)
+  const key = keyingOf(object)?.(request.operation)
   // Without automatic snapshots, the table would grow as large as the store.
   const isLarge = () => snapshotEntries < Infinity && Object.keys(sessions.object as Store).length >= snapshotEntries
   if (key === undefined || (recentWrites === undefined && !isLarge())) {
@@ -61,9 +57,9 @@ export const applyRequest = ({ object, snapshotEntries }: Settings, state: State
 }
 
 /** The result of a read-only operation. */
-export const query = ({ object }: Settings, state: State, operation: Schema.Json): Schema.Json => {
-  const key = state.recentWrites && keyOf(object, operation)
-  return tryApply(object, key === undefined ? state.sessions.object : partOf(state, key), operation)[1]
+export const query = ({ isRead, object }: Settings, state: State, operation: Schema.Json): Schema.Json => {
+  const key = state.recentWrites && keyingOf(object)?.(operation)
+  return tryQuery(object, key === undefined ? state.sessions.object : partOf(state, key), operation, "isRead", isRead)
 }
 
 /**

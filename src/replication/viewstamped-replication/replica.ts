@@ -13,7 +13,7 @@ import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
 import { replicaSet } from "../replica-set.ts"
 import {
-  applyOnce,
+  applyOnceWithin,
   ClientRequest,
   isApplied,
   latestResponse,
@@ -179,7 +179,8 @@ export const viewstampedReplica = (
   /** Executes the newly committed requests. The primary also responds to their clients. */
   const execute = (state: State, committed: number, ...commands: ReadonlyArray<Commands | Commands[number]>): Step => {
     const due = state.log.slice(state.committed, committed)
-    const sessions = due.reduce((before, request) => applyOnce(object, before, request), state.sessions)
+    // Replicas transfer operations and never serialize the object, so its depth is unlimited.
+    const sessions = due.reduce((before, request) => applyOnceWithin(Infinity, object, before, request), state.sessions)
     const answered = self === primaryOf(state.view) ? [...new Set(due.map(({ client }) => client))] : []
     return next(
       { ...state, committed: state.committed + due.length, sessions },

@@ -392,6 +392,7 @@ export const composedProcess = <const R extends ProcessRoles>(
     timerRules: all.flatMap(([role, { timerRules = [] }]) =>
       timerRules.map((rule) => ({ ...rule, shorter: `${role}.${rule.shorter}`, longer: `${role}.${rule.longer}` }))
     ),
+    batchSize: all.flatMap(([, { batchSize }]) => batchSize ?? []).toSorted((one, other) => other.bytes - one.bytes)[0],
     discardedOnStart: all.flatMap(([, { discardedOnStart = [] }]) => discardedOnStart),
     ...all.some(([, { shipped }]) => shipped !== undefined) && {
       shipped: {

@@ -13,3 +13,16 @@ export const fitting = <A>(items: ReadonlyArray<A>, bytes: number): ReadonlyArra
   const over = items.findIndex((item) => (total += utf8.encode(JSON.stringify(item)).length + 1) > bytes)
   return over < 0 ? items : items.slice(0, Math.max(over, 1))
 }
+
+/** The size up to which a process fills a message with batched entries or with a chunk. */
+export interface BatchSize {
+  readonly bytes: number
+  /** The option that sets it, if there is one. */
+  readonly option?: string
+}
+
+/** Declares the batch size of a process, which the runtime compares with its transport's limit. */
+export const withBatchSize = <P extends { readonly batchSize?: BatchSize | undefined }>(
+  process: P,
+  batchSize: BatchSize,
+): P => ({ ...process, batchSize })

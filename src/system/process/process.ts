@@ -13,6 +13,7 @@
  */
 import { Schema, SchemaAST } from "effect"
 import type { Parameters } from "../../model/actions/action.ts"
+import type { BatchSize } from "./message-size.ts"
 import type { TimerRule } from "./timer-rule.ts"
 
 /** A message: plain data with a tag. */
@@ -277,6 +278,18 @@ export interface Process<
   readonly afterDataLoss?: (state: S, time: number) => S
   /** The substitute that the runtime sends to this process for a message above `messageBytes`. Models ignore it. */
   readonly whenTooLarge?: (message: Tagged, reason: string) => Tagged
+  /**
+   * The message that an input causes later, if its step sends nothing. The runtime checks that it can be sent.
+   *
+   * @internal
+   */
+  readonly postponedMessage?: (input: string, args: any) => Tagged | undefined
+  /**
+   * The size of its batches, which the runtime compares with `messageBytes`.
+   *
+   * @internal
+   */
+  readonly batchSize?: BatchSize | undefined
   /** The process that each timer monitors, if any. By default, a timer monitors the process that it is named after. */
   readonly awaits?: { readonly [timer: string]: string }
   /** The timers that are plain timeouts in the subsystem they come from: its failure detector does not govern them. */

@@ -28,7 +28,7 @@ export const SPECIAL: { readonly [name: string]: unknown } = {
 }
 
 /** Stores `key=value`, and returns the number of writes so far. */
-const object: SequentialObject<{ writes: number; values: object }, string, unknown> = {
+const writeCounter: SequentialObject<{ writes: number; values: object }, string, unknown> = {
   initial: { writes: 0, values: {} },
   isQuery: (operation) => operation === "?",
   apply: ({ values, writes }, operation) => {
@@ -40,14 +40,17 @@ const object: SequentialObject<{ writes: number; values: object }, string, unkno
 }
 
 interface Options {
+  readonly object?: SequentialObject<any, any, any>
+  readonly operations?: ReadonlyArray<Schema.Json>
   readonly clients?: number
   readonly maxSessions?: number
   readonly latency?: (packet: Packet) => number
 }
 
 /** The system of a service. A tick is a millisecond. */
-export const systemOf = (service: Service, { clients: count = 2, maxSessions }: Options = {}): RunnableSystem => {
-  const operations = sampled(Schema.String, ["x=1"])
+export const systemOf = (service: Service, options: Options = {}): RunnableSystem => {
+  const { clients: count = 2, maxSessions, object = writeCounter, operations = sampled(Schema.String, ["x=1"]) } =
+    options
   const clients = range(1, count).map(() => ({ operations, requests: "unbounded" as const }))
   const [shared, servers] = [{ object, clients, maxSessions }, SERVERS]
   const [heartbeats, delay] = [{ period: 100, timeout: 400, clock: {} }, { min: 0, max: 60 }]
@@ -93,16 +96,16 @@ export const started = (service: Service, options: Options = {}) => {
   return {
     cluster,
     /** The result of an operation, or `undefined` after ten seconds. */
-    ask: (operation: string, client = "c1"): unknown => {
+    ask: (operation: unknown, client = "c1"): unknown => {
       const { length } = cluster.replies
       cluster.input(client, "ask", { operation })
       cluster.run(10_000, () => cluster.replies.length > length)
       return cluster.replies[length]?.value
     },
     /** A server's copy of the object. */
-    replica: (name: string): typeof object.initial => {
+    replica: (name: string): typeof writeCounter.initial => {
       const { applied, sessions = applied } = cluster.state(name)
-      return sessions?.object ?? object.initial
+      return sessions?.object ?? writeCounter.initial
     },
   }
 }
