@@ -3,7 +3,7 @@
  * and Cowling, *Viewstamped Replication Revisited* (2012), section 4.5, states the problem. Here the client reserves
  * numbers in blocks, with one forced write per block.
  *
- * A client that has lost its disk continues from the time in microseconds, which is above all its earlier numbers
+ * A client that may have lost its disk continues from the time in microseconds, which is above all its earlier numbers
  * unless it reserved a million per second. With `maxSessions`, clients adopt each other's numbers, so their clocks must
  * differ by less than the time that a restart takes.
  *

@@ -18,13 +18,16 @@ const isObjection = Schema.is(Objection)
 export const toleranceOf = (
   { faults = {}, processes }: RunnableSystem["definition"],
   { acceptDataLoss, name }: NodeOptions,
+  isTraced: boolean,
 ): Tolerance => {
-  const { durable, unforced } = processes.find((one) => one.name === name)!.process as AnyProcess
+  const { afterDataLoss, durable, unforced } = processes.find((one) => one.name === name)!.process as AnyProcess
   const planned = plan(faults, processes.map(({ name }) => name))
   return {
     mayBeReplaced: planned.some(({ kind, of }) => kind === "replacement" && of.includes(name)),
     isStateless: Object.keys({ ...durable, ...unforced }).length === 0,
     acceptsLoss: acceptDataLoss === true,
+    // A trace must start in the initial state of the model.
+    assumesLoss: afterDataLoss !== undefined && !isTraced,
   }
 }
 

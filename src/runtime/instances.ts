@@ -70,7 +70,7 @@ export interface RecordedEvent {
 export interface World {
   /** The time, in ticks. */
   readonly now: () => number
-  /** If the log replaces a lost one: since when, in microseconds. */
+  /** If the log replaces a lost one, or is assumed to: since when, in microseconds. */
   readonly replacedAt: number | undefined
   /** Persists the changed entries of an instance: see {@link StoredEntries}. */
   readonly persist: (instance: string, changes: ReadonlyMap<string, string | null>, isForced: boolean) => void

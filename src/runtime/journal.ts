@@ -28,6 +28,9 @@ type Kind = Note | "state" | "trace"
 
 const IDENTITY = "identity"
 
+/** The record that marks a log whose process has assumed a loss from its first start: see {@link Tolerance}. */
+const ASSUMES_LOSS = "assumes-loss"
+
 /** The identity record of a store. Stores of releases up to 0.3.0 have no such record, and get one. */
 interface Identity extends Pick<Stamp, "log" | "replaces" | "writes"> {
   /** Why a peer has rejected this log. It is remembered, since that peer may be down at the next start. */
@@ -68,6 +71,8 @@ export const recordedTrace = (
 
 /** Buffers the changes of steps, and the effects that wait until they are durable. */
 export class Journal {
+  /** If the log replaces a lost one, or is assumed to: since when, in microseconds. */
+  readonly replacedAt: number | undefined
   readonly #process: string
   readonly #store: Store["Service"]
   #stamp: Stamp
@@ -79,7 +84,8 @@ export class Journal {
   #recorded = 0
   #afterwards: Array<Effect.Effect<unknown>> = []
 
-  constructor(process: string, stamp: Stamp, store: Store["Service"]) {
+  constructor(process: string, stamp: Stamp, store: Store["Service"], assumesLoss: boolean) {
+    this.replacedAt = stamp.replaces || assumesLoss ? stamp.log : undefined
     this.#process = process
     this.#stamp = stamp
     this.#store = store
@@ -198,6 +204,8 @@ export interface Tolerance {
   readonly isStateless: boolean
   /** The operator has accepted whatever was lost. */
   readonly acceptsLoss: boolean
+  /** A new log counts as the replacement of a lost one, since the peers that would know may be down. */
+  readonly assumesLoss: boolean
 }
 
 /** All records of a kind, by name. */
@@ -235,7 +243,7 @@ export const readHeader = Effect.fnUntraced(function*(system: string, process: s
  */
 export const openJournal = Effect.fnUntraced(function*(
   { epoch, process, system }: Header,
-  { acceptsLoss, isStateless, mayBeReplaced }: Tolerance,
+  { acceptsLoss, assumesLoss, isStateless, mayBeReplaced }: Tolerance,
   objection: (stamp: Stamp) => Effect.Effect<string | undefined>,
 ) {
   const store = yield* Store
@@ -251,6 +259,8 @@ export const openJournal = Effect.fnUntraced(function*(
   else if (loss !== undefined) return yield* new StoreMismatch({ reason: `of ${process} ${loss}; ${REMEDY}` })
 
   const node = JSON.stringify({ format: FORMAT, system, process, epoch: stamp.epoch })
-  yield* store.write(new Map([["node", node], [IDENTITY, identityOf(stamp)]]), true)
-  return new Journal(process, stamp, store)
+  const records = new Map([["node", node], [IDENTITY, identityOf(stamp)]])
+  const isMarked = epoch === 0 ? assumesLoss : (yield* store.read(ASSUMES_LOSS)).length > 0
+  yield* store.write(isMarked ? records.set(ASSUMES_LOSS, "true") : records, true)
+  return new Journal(process, stamp, store, isMarked)
 })

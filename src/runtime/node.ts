@@ -152,7 +152,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   const { instances: maxInstances = 100_000, name, trace: isTraced = process.env["NODE_ENV"] === "test" } = options
   const runnable = yield* attempt<InvalidDefinition>()(() => runnableProcess(definition, options))
   const timing = yield* attempt<InvalidDefinition>()(() => timingOf(definition, runnable, options))
-  const tolerance = toleranceOf(definition, options)
+  const tolerance = toleranceOf(definition, options, isTraced)
   const store = yield* Store
   const transport = yield* Transport
   const environment = yield* Environment
@@ -202,7 +202,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
 
   const world: World = {
     now: () => timing.ticks(clock.currentTimeMillisUnsafe()),
-    replacedAt: journal.stamp.replaces ? journal.stamp.log : undefined,
+    replacedAt: journal.replacedAt,
     persist: (instance, changes, isForced) => journal.putEntries(instance, changes, isForced),
     record: (instance, event) => {
       journal.count()

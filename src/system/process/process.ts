@@ -270,7 +270,7 @@ export interface Process<
   /** Whether it ignores a message in this state and in all later ones. By default, no message is obsolete. */
   readonly obsolete?: ((state: S, message: any, context: { readonly from: string }) => boolean) | undefined
   /**
-   * Repairs the state on each start from a log that replaces a lost one. `time` is that of the replacement, in
+   * Repairs the state on each start from a log that may replace a lost one. `time` is that of the replacement, in
    * microseconds since 1970; peers reject a time that goes back. Only the runtime calls it.
    *
    * @internal

@@ -83,6 +83,35 @@ describe.each(SERVICES)("%s", (service) => {
     )))
 })
 
+it("Raft applies the writes of a client in a new folder, while the only server that knows its earlier one is down", () =>
+  simulated(Effect.provide(
+    Effect.gen(function*() {
+      const system = systemOf("Raft", { clients: 1 })
+      const { kept, run } = running(system)
+      const { clock, processes } = system.definition
+      const begin = (name: string) => {
+        const timers = Object.keys(processes.find((one) => one.name === name)!.process.timers)
+        const milliseconds = clock ? 1 : Object.fromEntries(timers.map((timer) => [timer, timeoutOf(name, timer)]))
+        return Effect.tap(run(name, {}, { milliseconds, trace: false }), (node) => node.begin())
+      }
+      const write = Effect.gen(function*() {
+        // The runtime dates a log by the wall clock.
+        yield* Effect.promise(() => new Promise((resolve) => setTimeout(resolve, 5)))
+        const client = yield* begin("c1")
+        const result = yield* Effect.raceFirst(client.request("ask", { operation: "x=1" }), pass(100))
+        return yield* Effect.as(client.crash, result)
+      })
+      const [first] = yield* Effect.forEach(SERVERS, begin)
+      yield* pass(30)
+      expect(yield* first!.state()).toMatchObject({ role: { _tag: "Leader" } })
+      expect(yield* write).toBe(1)
+      yield* first!.crash
+      kept.set("c1", new Map())
+      expect([yield* write, yield* write]).toEqual([2, 3])
+    }),
+    Logger.layer([]),
+  )))
+
 describe.each(["primary-backup", "failover", "chain"] as const)("%s", (service) => {
   it.each(SERVERS)(
     "readmits %s with an empty disk, after a view has excluded it",
