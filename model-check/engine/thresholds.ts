@@ -293,6 +293,11 @@ export const PAIR_BUDGET = 64
 export const SCOUT_SAMPLE = 4
 export const SCOUT_GROWTH = 16
 export const SCOUT_STATES = 2 ** 15
+/**
+ * It keeps all states while its queue is shorter than this share of the states of all earlier rounds. A sample alone can
+ * die out within a few levels, and then each round gets only a little further than the last.
+ */
+export const SCOUT_BEAM = 1 / 128
 /** The tables of dead messages are cleared at this many entries, after which every step counts as novel again. */
 export const REMOVAL_BUDGET = 2 ** 21
 /** A lasso is a shortest one, unless finding it takes more pairs of a state and the obligations met than this. */

@@ -26,11 +26,8 @@ interface Settings {
 
 /** Removes the dead messages from all successors. */
 export class DeadMessageReduction implements Reduction {
-  /**
-   * Set once the round is refuted. It can then only extend the local graphs, which a novelty search does at a fraction of
-   * the cost.
-   */
-  isScouting = false
+  /** Whether to keep only the novel states and a sample of the others: a cheap way to extend the local graphs. */
+  isSampling = false
 
   readonly #search: Reducible
   readonly #removal: MessageRemoval
@@ -53,7 +50,7 @@ export class DeadMessageReduction implements Reduction {
 
   /** Forgets the states and removals of the last round. */
   startRound(): void {
-    this.isScouting = false
+    this.isSampling = false
     this.#recent.clear()
     this.#removal.startRound()
   }
@@ -67,7 +64,7 @@ export class DeadMessageReduction implements Reduction {
     const { afterBatch, isExact, isSet } = this.#settings
     // A set may hold a removed message already, and then sending it again is no way out of a deadlock.
     const assumed = isSet && checks.predicates.ends.length > 0 ? 0 : CHANGE
-    const task = { assumed, recent: this.#recent, removal: this.#removal, sample: this.isScouting ? SCOUT_SAMPLE : 1 }
+    const task = { assumed, recent: this.#recent, removal: this.#removal, sample: this.isSampling ? SCOUT_SAMPLE : 1 }
     let reduced: Reduced = { end: 0, kept: 0, kinds: assumed }
     while (reduced.end < successors.count) {
       if (accelerator !== undefined && !isExact) reduced = this.#reduceKnown(accelerator, task, reduced)

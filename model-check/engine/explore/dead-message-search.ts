@@ -21,7 +21,7 @@ import { withRemarks } from "../remarks.ts"
 import type { Progress, PropertyResult, Report, Stopped, Vacuous } from "../report.ts"
 import { ChunkedTraceStore } from "../state/trace-store.ts"
 import { ExactSet, FingerprintSet } from "../state/visited-set.ts"
-import { SCOUT_GROWTH, SCOUT_STATES } from "../thresholds.ts"
+import { SCOUT_BEAM, SCOUT_GROWTH, SCOUT_STATES } from "../thresholds.ts"
 import { Confirmation } from "./confirmation.ts"
 import { DeadMessageReduction } from "./dead-message-reduction.ts"
 import type { Sample } from "./depth-samples.ts"
@@ -67,6 +67,10 @@ export class DeadMessageSearch implements Search {
   readonly #violations = new Map<string, PropertyResult>()
   /** The number of states at which the round is next checked for a refutation; after one, at which it ends. */
   #reviewAt = 0
+  /** Set once the round is refuted. It can then only extend the local graphs. */
+  #isScouting = false
+  /** The number of states of all earlier rounds. */
+  #spent = 0
   #isStopped = false
   #isOver = false
 
@@ -177,10 +181,12 @@ export class DeadMessageSearch implements Search {
     const { counts } = this.#search.exploration
     // A confirmed witness stands whatever its property reads, so that can wait until the end.
     assertNone(this.#dependences.filter(({ property }) => this.#model.properties[property!]?.sought !== "example"))
-    if (counts.distinct < this.#reviewAt) return
-    if (this.#reduction.isScouting) counts.stopped ??= "max-states"
-    const isRefuted = this.#reduction.isScouting ||= this.#graphs.isRefuted()
-    this.#reviewAt = isRefuted ? SCOUT_GROWTH * counts.distinct + SCOUT_STATES : REVIEW_GROWTH * counts.distinct
+    if (counts.distinct >= this.#reviewAt) {
+      if (this.#isScouting) counts.stopped ??= "max-states"
+      const isRefuted = this.#isScouting ||= this.#graphs.isRefuted()
+      this.#reviewAt = isRefuted ? SCOUT_GROWTH * counts.distinct + SCOUT_STATES : REVIEW_GROWTH * counts.distinct
+    }
+    this.#reduction.isSampling = this.#isScouting && this.progress().queue > SCOUT_BEAM * this.#spent
   }
 
   /**
@@ -218,6 +224,8 @@ export class DeadMessageSearch implements Search {
       for (const result of this.report().properties.filter(isCounterexample)) this.#violations.set(result.name, result)
     }
     this.#reviewAt = 0
+    this.#isScouting = false
+    this.#spent += this.#search.exploration.counts.distinct
     this.#reduction.startRound()
     for (const store of this.#stores) store.clear()
     this.#search.exploration.reset()
