@@ -195,6 +195,17 @@ export const withDefaultOptions = [
     95220,
     44,
   ),
+  {
+    ...holds(
+      "defaults-three-candidates",
+      { ...base, terms: [2, 2, 2], crashes: 1 },
+      claiming(crashing({ ...defaults, timers: longTimeouts }), safe, lemmas, usesAll),
+      420598,
+      1376739,
+      61,
+    ),
+    long: true,
+  },
   holds(
     "pipeline",
     burst,

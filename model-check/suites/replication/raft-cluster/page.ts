@@ -201,6 +201,7 @@ export const raftClusterPage: ProtocolPage = {
     "chunks-repeated": { fails: "Snapshot chunks are delayed or duplicated" },
     "chunks-crash": { fails: "A follower crashes during a snapshot transfer" },
     "defaults-crash": { fails: "A server crashes, with the default options" },
+    "defaults-three-candidates": { fails: "Three candidates and a crash, with the default options" },
     pipeline: { fails: "Concurrent writes fill the pipeline" },
     "pipeline-reordered": { fails: "Pipelined batches are reordered" },
     "pipeline-lost": { fails: "Pipelined batches are lost" },
