@@ -101,11 +101,14 @@ it("Raft applies the writes of a client in a new folder, while the only server t
         const result = yield* Effect.raceFirst(client.request("ask", { operation: "x=1" }), pass(100))
         return yield* Effect.as(client.crash, result)
       })
-      const [first] = yield* Effect.forEach(SERVERS, begin)
+      // The client starts with s1, so no other server sees it if s1 leads.
+      const first = yield* begin("s1")
       yield* pass(30)
-      expect(yield* first!.state()).toMatchObject({ role: { _tag: "Leader" } })
+      yield* Effect.forEach(["s2", "s3"], begin)
+      yield* pass(30)
+      expect(yield* first.state()).toMatchObject({ role: { _tag: "Leader" } })
       expect(yield* write).toBe(1)
-      yield* first!.crash
+      yield* first.crash
       kept.set("c1", new Map())
       expect([yield* write, yield* write]).toEqual([2, 3])
     }),
