@@ -160,3 +160,61 @@ describe("a function that can observe a dead message", () => {
     })
   })
 })
+
+it("keeps a message that only causes a dead reply, if its delivery is the only way to crash", () => {
+  const p = process({
+    initial: { n: 0 },
+    start: (state) => next(state, setTimer("t", 1)),
+    timers: { t: () => next({ n: 1 }, send("a", Ballot.make({ n: 1 }))) },
+    receive: { Ballot: () => ignore },
+  })
+  const a = process({
+    initial: { n: 0 },
+    timers: { t: () => ignore },
+    receive: { Ballot: (own, ballot) => next(own, send("p", ballot)) },
+  })
+  const { always, model } = system({
+    name: "echo",
+    processes: [named("p", p), named("a", a)],
+    network: unordered(),
+    faults: { crashRecovery: { total: 1, of: ["a"] } },
+  })
+  const plain: Model<any> = model({ isUp: always((s) => s.status.a === "up") })
+  const guarded = variant(
+    plain,
+    "busy",
+    () => ({ actions: { crash: { ...plain.actions["crash"]!, run: () => false } } }),
+  )
+  expect(actionsOf(guarded)).toEqual(["timeout", "deliverAndCrash"])
+})
+
+it("keeps a message that only a symmetric process was seen to accept", () => {
+  const receivers = ["a1", "a2"]
+  const { input, next, process, send } = machine({
+    durable: { n: Schema.Int, skipped: Schema.NullOr(Schema.String) },
+    messages: Ballot,
+  })
+  const [initial, done] = [{ n: 0, skipped: null }, { n: 1, skipped: null }]
+  const ballotsTo = (to: string, ...sent: Array<number>) => sent.map((n) => send(to, Ballot.make({ n })))
+  // Without its second ballot, the state after `both` is symmetric to that after `one`, which has another receiver.
+  const p = process({
+    initial,
+    inputs: {
+      one: input({ to: receivers }, ({ n }, { to }) => n === 0 ? next(done, ballotsTo(to, 1)) : ignore),
+      skip: input({ skipped: receivers }, ({ n }, { skipped }) => n === 0 ? next({ n: 1, skipped }) : ignore),
+      both: input(
+        { to: receivers },
+        ({ skipped }, { to }) => skipped === null || skipped === to ? ignore : next(done, ballotsTo(to, 1, 2)),
+      ),
+    },
+  })
+  const a = process({ initial, receive: { Ballot: (own, { n }) => n === own.n + 1 ? next({ ...own, n }) : ignore } })
+  const { always, model } = system({
+    name: "symmetric ballots",
+    processes: [named("p", p), ...receivers.map((name) => named(name, a))],
+    network: unordered(),
+    symmetric: [receivers],
+  })
+  const low = model({ low: always((s: any) => receivers.every((name) => s.state[name].n < 2)) })
+  expect(actionsOf(low)).toEqual(["p.skip", "p.both", "deliver", "deliver"])
+})
