@@ -247,7 +247,7 @@ export class DeadMessageSearch implements Search {
     const { names } = this.#readers
     return [
       removed === 0
-        ? "no dead message was found"
+        ? names.size > 0 ? "no message was removed" : "no dead message was found"
         : `dead messages were removed (${removed} distinct)`,
       ...names.size > 0 ? [`messages are kept if these read them: ${[...names].toSorted().join(", ")}`] : [],
       ...(removed > 0 || this.#violations.size > 0) && properties.some(isCounterexample)

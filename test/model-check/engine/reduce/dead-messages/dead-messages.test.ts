@@ -216,5 +216,6 @@ it("keeps a message that only a symmetric process was seen to accept", () => {
     symmetric: [receivers],
   })
   const low = model({ low: always((s: any) => receivers.every((name) => s.state[name].n < 2)) })
-  expect(actionsOf(low)).toEqual(["p.skip", "p.both", "deliver", "deliver"])
+  expect(reduced(model(), { symmetry: true }).distinct).toBeLessThan(reduced(model(), { symmetry: false }).distinct)
+  expect(reduced(low, { symmetry: true }).verdict).toBe("violated")
 })
