@@ -46,8 +46,8 @@ export const searchOf = (phase: Phase, requested: CheckOptions, onAudited?: () =
 
   const checkpoint = requested.checkpoint && {
     folder: name === "safety" ? safetyFolderIn(requested.checkpoint.folder) : requested.checkpoint.folder,
-    // `touchstone resume` plans again from the stored options, so these are the requested ones. The model is too:
-    // the legacy one wraps the user's actions, whose source text is part of the identity.
+    // `touchstone resume` plans again from the stored options, so these are the requested ones.
+    // The identity has the source text of the user's actions, which the legacy model would hide in wrappers.
     identity: storedIdentityOf(phase.model, engineOptions(requested), requested.checkpoint.given),
   }
   if (on.has("cluster")) return new ClusterSearch(model, options, { runners: requested.cluster!, checkpoint })
