@@ -18,6 +18,11 @@ export interface Packet {
 interface Environment {
   /** The delay of a message; `Infinity` loses it. Called once for each message. Default: 1. */
   readonly latency?: (packet: Packet) => number
+  /**
+   * The bytes that a link transmits per unit of time. Messages queue for their link, and `latency` starts when the last
+   * byte has left; a lost message occupies the link too. Each direction is a link of its own. Default: unlimited.
+   */
+  readonly bandwidth?: (from: string, to: string) => number
   /** The duration of a timer. Default: the ticks that the process gives. */
   readonly timeout?: (name: string, timer: string, ticks: number) => number
   /** A larger message throws. Default: 1 MiB, as in the runtime. */
@@ -39,16 +44,29 @@ export class VirtualCluster {
   readonly replies: Array<{ readonly from: string; readonly value: any }> = []
   readonly #environment: Required<Environment>
   readonly #nodes = new Map<string, Node>()
+  /** Per link, the time at which its queue is empty. */
+  readonly #idleAt = new Map<string, number>()
   /** Sorted by time, and by insertion among equal times, so a link with constant latency is FIFO. */
   readonly #agenda: Array<{ readonly at: number; readonly task: () => void }> = []
 
   constructor(system: { readonly definition: { readonly processes: Processes } }, environment: Environment = {}) {
-    this.#environment = { latency: () => 1, timeout: (_, __, ticks) => ticks, messageBytes: 2 ** 20, ...environment }
+    this.#environment = {
+      latency: () => 1,
+      bandwidth: () => Infinity,
+      timeout: (_, __, ticks) => ticks,
+      messageBytes: 2 ** 20,
+      ...environment,
+    }
     for (const { name, process } of system.definition.processes) this.#start(name, process)
   }
 
   state(name: string): any {
     return this.#nodes.get(name)!.state
+  }
+
+  /** The time that a link needs to transmit the messages in its queue. */
+  backlog(from: string, to: string): number {
+    return Math.max((this.#idleAt.get(`${from} ${to}`) ?? 0) - this.now, 0)
   }
 
   /** Supplies an input, and returns whether the process takes a step. */
@@ -130,10 +148,12 @@ export class VirtualCluster {
   }
 
   #send(from: string, to: string, message: Packet["message"]): void {
-    const { latency, messageBytes } = this.#environment
+    const { bandwidth, latency, messageBytes } = this.#environment
     const bytes = Buffer.byteLength(JSON.stringify(message))
     if (bytes > messageBytes) throw new Error(`${message._tag} from ${from} has ${bytes} bytes, above ${messageBytes}`)
-    const delay = latency({ from, to, message, bytes })
+    const transmission = this.backlog(from, to) + bytes / bandwidth(from, to)
+    this.#idleAt.set(`${from} ${to}`, this.now + transmission)
+    const delay = transmission + latency({ from, to, message, bytes })
     if (delay < Infinity) this.after(delay, () => this.#handle(to, { _tag: "Message", message }, from))
   }
 

@@ -45,6 +45,8 @@ interface Options {
   readonly clients?: number
   readonly maxSessions?: number
   readonly latency?: (packet: Packet) => number
+  /** In bytes per millisecond. */
+  readonly bandwidth?: (from: string, to: string) => number
 }
 
 /** The system of a service. A tick is a millisecond. */
@@ -90,6 +92,7 @@ export const timeoutOf = (name: string, timer: string): number =>
 export const started = (service: Service, options: Options = {}) => {
   const cluster = new VirtualCluster(systemOf(service, options), {
     latency: options.latency ?? (() => 1),
+    bandwidth: options.bandwidth ?? (() => Infinity),
     timeout: (name, timer, ticks) => ticks || timeoutOf(name, timer),
   })
   cluster.run(2_000)
