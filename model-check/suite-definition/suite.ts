@@ -120,12 +120,11 @@ export const symbolic = <K = {}>(
   name: string,
   constants: NoInfer<K>,
   model: (constants: K) => Model<any>,
-  distinct: number,
 ): Row<K> & { readonly long: true } => ({
   name,
   constants,
   model,
-  expected: { verdict: "holds", distinct, search: "symbolic" },
+  expected: { verdict: "holds", search: "symbolic" },
   long: true,
 })
 

@@ -1,9 +1,21 @@
 /**
- * The `suite` of the shipped protocols. Unlike a user's, it must exercise all their handlers.
+ * The `suite` of the shipped protocols. Unlike a user's, it must exercise all their handlers, and its state counts
+ * come from `measured-counts.ts`.
  *
  * @module
  */
+import type { Expected } from "../suite-definition/expected.ts"
 import { suite as define } from "../suite-definition/suite.ts"
+import { measuredCounts } from "./measured-counts.ts"
+
+/** Pins the measured counts of an exhaustive search that holds, unless its row has published ones. */
+const pinned = (expected: Expected, [distinct, generated, depth]: ReadonlyArray<number> = []): Expected =>
+  expected.verdict === "violated" || expected.fuzz !== undefined || expected.distinct !== undefined ? expected : {
+    ...expected,
+    ...distinct !== undefined && { distinct },
+    ...generated !== undefined && { generated },
+    ...depth !== undefined && { depth },
+  }
 
 /** Defines a suite in which no action or milestone is exempt from coverage. */
 export const suite: typeof define = (definition) => {
@@ -12,6 +24,7 @@ export const suite: typeof define = (definition) => {
     ...defined,
     configurations: defined.configurations.map((configuration) => ({
       ...configuration,
+      expected: pinned(configuration.expected, measuredCounts[defined.name]?.[configuration.name]),
       model: (constants) => ({ ...configuration.model(constants), mayBeUnexercised: [] }),
     })),
   }

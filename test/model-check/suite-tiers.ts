@@ -5,11 +5,18 @@
  */
 import type { Report } from "../../model-check/engine/report.ts"
 import type { Expected } from "../../model-check/suite-definition/expected.ts"
+import type { Configuration } from "../../model-check/suite-definition/suite.ts"
+
+/** Whether `measured-counts.ts` lists a configuration. The counts of a violated one only decide its tier. */
+export const isCounted = ({ expected, long = false }: Configuration): boolean =>
+  expected.verdict === "holds" ? expected.fuzz === undefined : !long
 
 /** `npm test` checks the configurations that generate at most this many states, and none that is fuzzed. */
-export const MAX_QUICK_STATES = 5_000
-/** The list of the others. A configuration that is missing from it is checked by `npm test`. */
-export const LARGE = new URL("large-configurations.txt", import.meta.url).pathname
+const MAX_QUICK_STATES = 5_000
+
+/** Whether a search with these counts is too large for `npm test`. */
+export const isLarge = ([distinct, generated = 0]: ReadonlyArray<number> = [Infinity]): boolean =>
+  Math.max(distinct, generated) > MAX_QUICK_STATES
 
 /** The part of a report that is expected: the counts, or the violated property and the length of its counterexample. */
 export const outcome = (report: Report, expected: Expected): object => {

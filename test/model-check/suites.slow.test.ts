@@ -3,10 +3,9 @@ import { checked } from "../../docs/generator/suite-results.ts"
 import type { Report } from "../../model-check/engine/report.ts"
 import { untested } from "../../model-check/report/outcome/coverage-gaps.ts"
 import { suites } from "../../model-check/suites/index.ts"
+import { measuredCounts } from "../../model-check/suites/measured-counts.ts"
 import { all } from "../support/replay.ts"
-import { LARGE, MAX_QUICK_STATES, outcome } from "./suite-tiers.ts"
-
-const large: Array<string> = []
+import { isLarge, outcome } from "./suite-tiers.ts"
 
 /** The witnesses that fewer than 5 % of the walks reach. */
 const RARE_WITNESSES: { readonly [configuration: string]: ReadonlyArray<string> } = {
@@ -25,11 +24,11 @@ describe.each(suites)("the suite $name", (suite) => {
     const { constants, expected } = configuration
     expect(Object.keys(constants).toSorted()).toEqual(Object.keys(suite.constants).toSorted())
     const report = await reportOf(configuration)
-    if (Math.max(report.distinct, report.generated) > MAX_QUICK_STATES && configuration.long !== true) {
-      large.push(`${suite.name}/${configuration.name}\n`)
-    }
     // Fields that the expectation omits are not compared.
     expect(outcome(report, expected)).toMatchObject(expected)
+    const counts = [report.distinct, report.generated]
+    const recorded = measuredCounts[suite.name]?.[configuration.name] ?? counts
+    expect(isLarge(recorded), "its tier has changed: run npm run counts").toBe(isLarge(counts))
     const rare = report.properties.filter(({ reachedBy = Infinity }) => reachedBy < (report.walks ?? 0) / 20)
     expect(rare.map(({ name }) => name)).toEqual(RARE_WITNESSES[`${suite.name}/${configuration.name}`] ?? [])
   })
@@ -43,8 +42,4 @@ describe.each(suites)("the suite $name", (suite) => {
     const isNamedElsewhere = (gap: string): boolean => holding.length < hold.length && gap.endsWith("does not exist")
     expect(untested(suite, found).filter((gap) => !isNamedElsewhere(gap))).toEqual([])
   })
-})
-
-it("lists the configurations that are too large for npm test (npm run test:slow -- suites.slow -u corrects the list)", async () => {
-  await expect(large.join("")).toMatchFileSnapshot(LARGE)
 })

@@ -1,15 +1,22 @@
 import { Effect } from "effect"
-import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { check } from "../../model-check/check/check.ts"
-import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { suites } from "../../model-check/suites/index.ts"
-import { LARGE, outcome } from "./suite-tiers.ts"
+import { measuredCounts } from "../../model-check/suites/measured-counts.ts"
+import { isCounted, isLarge, outcome } from "./suite-tiers.ts"
 
-const large = new Set(readFileSync(LARGE, "utf8").split("\n"))
-const small = suites
-  .flatMap(({ configurations, name }) => configurations.map((one) => [`${name}/${one.name}`, one] as const))
-  .filter(([name, { expected, long = false }]) => !long && !isFuzzed(expected) && !large.has(name))
+const counted = suites.flatMap(({ configurations, name }) =>
+  configurations.filter(isCounted).map((one) => [`${name}/${one.name}`, one, measuredCounts[name]?.[one.name]] as const)
+)
+const small = counted.filter(([, { long = false }, counts]) => !long && !isLarge(counts))
+
+it("has no missing or unused count (npm run counts -- --missing corrects both)", () => {
+  const recorded = Object.entries(measuredCounts)
+    .flatMap(([suite, rows]) => Object.keys(rows).map((name) => `${suite}/${name}`))
+  expect(recorded.toSorted()).toEqual(counted.map(([name]) => name).toSorted())
+  const unpinned = counted.filter(([, { expected }]) => expected.verdict === "holds" && expected.distinct === undefined)
+  expect(unpinned.map(([name]) => name)).toEqual([])
+})
 
 it.each(small)("%s is as expected", async (_, { constants, expected, model }) => {
   const report = await Effect.runPromise(check(model(constants)))

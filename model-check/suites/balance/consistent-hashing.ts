@@ -15,8 +15,9 @@ import {
 import { backends, consistentHashing, hashOf } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { consistentHashingPage } from "./consistent-hashing/page.ts"
 
@@ -81,18 +82,15 @@ export const consistentHashingSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    holds("unbounded-3", { ...base, keys: 12, inFlight: 1, percent: 100 }, unbounded, 332, 3733, 9),
+    holds("unbounded-3", { ...base, keys: 12, inFlight: 1, percent: 100 }, unbounded),
     holds(
       "all-keys-asked",
       { ...base, keys: 12, inFlight: 1, percent: 100 },
       claiming(withoutBound, { nobodyStarves: noBackendStarves }),
-      4,
-      16,
-      2,
     ),
-    holds("bounded-2", { ...base, backends: 2, inFlight: 5 }, bounded, 348, 3057, 11),
-    covering(holds("bounded-3", { ...base, inFlight: 3 }, bounded, 1740, 18475, 12), "unhealthy + removed"),
-    holds("tight-3", { ...base, inFlight: 3, percent: 100 }, bounded, 1740, 18475, 12),
+    holds("bounded-2", { ...base, backends: 2, inFlight: 5 }, bounded),
+    covering(holds("bounded-3", { ...base, inFlight: 3 }, bounded), "unhealthy + removed"),
+    holds("tight-3", { ...base, inFlight: 3, percent: 100 }, bounded),
     // The paper's claim that no backend is ever above the bound. It relies on moving items when others are removed.
     violating("above-after-release", base, "alwaysWithinBound", 4, {}),
     // The claim that only the keys of an added or removed backend move, for a balancer with a bound.

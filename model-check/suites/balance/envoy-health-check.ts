@@ -7,9 +7,10 @@ import { envoyHealthProperties, probedByEnvoy } from "../../../spec/balance/envo
 import { type EnvoyHealthCheck, envoyHealthCheck, healthCheck } from "../../../src/balance/index.ts"
 import type { Model } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { showing } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { envoyHealthCheckPage } from "./envoy-health-check/page.ts"
 
 const constants = {
@@ -69,7 +70,7 @@ export const envoyHealthCheckSuite: Suite = suite({
   source: "The documentation of Envoy: health checking",
   constants,
   configurations: [
-    holds("counted", base, arbitraryResults, 16, 49, 4),
+    holds("counted", base, arbitraryResults),
     violated("sabotage-counts-answers", base, countsAnswers, "obeyed", 2),
     violated("sabotage-hasty", base, hasty, "patient", 2),
     violated("sabotage-late", base, late, "prompt", 3),

@@ -8,8 +8,9 @@ import { failingFast } from "../../../spec/balance/failing-fast.ts"
 import { backends, leastConnections, outlierEjection, roundRobin } from "../../../src/balance/index.ts"
 import { type Model, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { failingFastPage } from "./failing-fast/page.ts"
 
 const constants = {
@@ -57,8 +58,8 @@ export const failingFastSuite: Suite = suite({
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 20, Load balancing in the datacenter",
   constants,
   configurations: [
-    holds("round-robin", { backends: 2, inFlight: 3, mayFail: 1 }, withRoundRobin, 8, 13, 6),
-    holds("ejected", { backends: 3, inFlight: 3, mayFail: 2 }, ejected, 28, 75, 7),
+    holds("round-robin", { backends: 2, inFlight: 3, mayFail: 1 }, withRoundRobin),
+    holds("ejected", { backends: 3, inFlight: 3, mayFail: 2 }, ejected),
     violated("black-hole", { backends: 3, inFlight: 3, mayFail: 5 }, blackHole, "fewFail", 6),
     violated("ejected-late", { backends: 3, inFlight: 3, mayFail: 2 }, ejectedLate, "fewFail", 3),
   ],

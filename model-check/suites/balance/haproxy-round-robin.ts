@@ -8,8 +8,9 @@ import { Schema } from "effect"
 import { balancerProperties, noBackendStarves, proportionally } from "../../../spec/balance/fairness.ts"
 import { backends, type Balancer, haproxyRounds, roundRobin } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { haproxyRoundRobinPage } from "./haproxy-round-robin/page.ts"
 
@@ -52,26 +53,12 @@ export const haproxyRoundRobinSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    holds("stable-5-1-1", { weights: [5, 1, 1], scale: 16 }, stable, 1569, 3139, 236),
-    holds("stable-3-2", { weights: [3, 2], scale: 16 }, stable, 801, 1603, 168),
-    holds("drained-2-1-0", { weights: [2, 1, 0], scale: 16 }, stable, 289, 579, 100),
-    holds(
-      "sick-2-1",
-      { weights: [2, 1], scale: 1 },
-      claiming({ events: ["fail", "die"] }, balancerProperties),
-      216,
-      1151,
-      14,
-    ),
-    holds(
-      "joining-2-1",
-      { weights: [2, 1], scale: 1 },
-      claiming({ events: ["join"] }, balancerProperties),
-      468,
-      1873,
-      16,
-    ),
-    holds("others-rejoin-1-1-1", { weights: [1, 1, 1], scale: 1 }, othersRejoin, 1530, 6121, 19),
+    holds("stable-5-1-1", { weights: [5, 1, 1], scale: 16 }, stable),
+    holds("stable-3-2", { weights: [3, 2], scale: 16 }, stable),
+    holds("drained-2-1-0", { weights: [2, 1, 0], scale: 16 }, stable),
+    holds("sick-2-1", { weights: [2, 1], scale: 1 }, claiming({ events: ["fail", "die"] }, balancerProperties)),
+    holds("joining-2-1", { weights: [2, 1], scale: 1 }, claiming({ events: ["join"] }, balancerProperties)),
+    holds("others-rejoin-1-1-1", { weights: [1, 1, 1], scale: 1 }, othersRejoin),
     fuzzed(
       "anything-5",
       { weights: [5, 3, 2, 1, 1], scale: 16 },

@@ -15,9 +15,10 @@ import {
 } from "../../../src/balance/index.ts"
 import { type Model, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { showing } from "../sabotage.ts"
+import { suite } from "../shipped-suite.ts"
 import { routes } from "./balancing.ts"
 import { healthCheckPage } from "./health-check/page.ts"
 
@@ -149,10 +150,10 @@ export const healthCheckSuite: Suite = suite({
     progress: routes,
   },
   configurations: [
-    holds("two", { ...three, backends: 2, rise: 2 }, arbitraryResults, 10052, 61125, 26),
-    holds("calm", { ...three, backends: 2, panic: 0, percent: 100 }, arbitraryResults, 2412, 13941, 17),
+    holds("two", { ...three, backends: 2, rise: 2 }, arbitraryResults),
+    holds("calm", { ...three, backends: 2, panic: 0, percent: 100 }, arbitraryResults),
     covering(
-      holds("three", { ...three, failures: 1 }, arbitraryResults, 40680, 328201, 24),
+      holds("three", { ...three, failures: 1 }, arbitraryResults),
       "failedProbes + ejection + panic",
     ),
     violated("nobody-left", { ...three, panic: 0 }, noCandidates, "neverRefused", 7),

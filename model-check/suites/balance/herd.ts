@@ -8,8 +8,9 @@ import { oldView } from "../../../spec/balance/herd.ts"
 import { backends } from "../../../src/balance/index.ts"
 import { type Model, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { herdPage } from "./herd/page.ts"
 
 const constants = {
@@ -46,9 +47,9 @@ export const herdSuite: Suite = suite({
   source: "Mitzenmacher, How useful is old information? (2000)",
   constants,
   configurations: [
-    holds("fresh", { ...base, view: "fresh", most: 1 }, views, 13, 33, 9),
-    holds("own-counts", { ...base, most: 2 }, views, 95, 209, 9),
-    holds("own-counts-of-three", { ...base, balancers: 3, requests: 6, most: 3 }, views, 232, 649, 7),
+    holds("fresh", { ...base, view: "fresh", most: 1 }, views),
+    holds("own-counts", { ...base, most: 2 }, views),
+    holds("own-counts-of-three", { ...base, balancers: 3, requests: 6, most: 3 }, views),
     violated("stampede", { ...base, view: "reported", most: 5 }, views, "noHerd", 6),
     violated("own-counts-differ", { ...base, most: 1 }, views, "noHerd", 2),
   ],

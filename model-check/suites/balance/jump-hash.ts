@@ -11,8 +11,9 @@ import { type LoadBalancingVariables } from "../../../spec/balance/load-balancin
 import { hashOf, jumpHash, jumpHashing } from "../../../src/balance/index.ts"
 import { type Model, names, type State, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Row, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Row, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { jumpHashPage } from "./jump-hash/page.ts"
 
@@ -74,12 +75,9 @@ export const jumpHashSuite: Suite = suite({
         onlyItsKeysMove: minimalDisruption,
         everybodyHasKeys: everyBackendHasKeys,
       }),
-      81,
-      853,
-      6,
     ),
     // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
-    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves: noBackendStarves }), 4, 20, 2),
+    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves: noBackendStarves })),
     lastLeaves(
       covering(
         holds(
@@ -89,9 +87,6 @@ export const jumpHashSuite: Suite = suite({
             onlyItsKeysMove: minimalDisruption,
             everybodyHasKeys: everyBackendHasKeys,
           }),
-          332,
-          3615,
-          11,
         ),
         "unhealthy + removed",
       ),

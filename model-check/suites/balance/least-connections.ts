@@ -11,8 +11,9 @@ import { type LoadBalancingVariables } from "../../../spec/balance/load-balancin
 import { backends, leastConnections } from "../../../src/balance/index.ts"
 import { type Language, type Model, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { leastConnectionsPage } from "./least-connections/page.ts"
 
@@ -62,20 +63,17 @@ export const leastConnectionsSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    holds("stable-1-1-1", { weights: [1, 1, 1], inFlight: 5 }, stable, 26, 88, 7),
-    holds("stable-2-1", { weights: [2, 1], inFlight: 6 }, stable, 15, 39, 9),
+    holds("stable-1-1-1", { weights: [1, 1, 1], inFlight: 5 }, stable),
+    holds("stable-2-1", { weights: [2, 1], inFlight: 6 }, stable),
     covering(
-      holds("anything-1-1-1", { ...base, weights: [1, 1, 1] }, allEvents, 1740, 16719, 12),
+      holds("anything-1-1-1", { ...base, weights: [1, 1, 1] }, allEvents),
       "unhealthy + removed",
     ),
-    holds("anything-2-1-0", { ...base, weights: [2, 1, 0] }, allEvents, 952, 8727, 12),
+    holds("anything-2-1-0", { ...base, weights: [2, 1, 0] }, allEvents),
     holds(
       "fair-dice-1-1-1",
       { weights: [1, 1, 1], inFlight: 1 },
       claiming({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
-      4,
-      7,
-      2,
     ),
     violated("silent-death", base, unreportedCrash, "accounted", 2),
     // The random choice can be the same forever.

@@ -15,8 +15,9 @@ import type { BalancedSystem } from "../../../spec/balance/load-balancing.ts"
 import { backends, hashOf, maglev } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { maglevPage } from "./maglev/page.ts"
 
@@ -61,18 +62,11 @@ export const maglevSuite: Suite = suite({
   pairwise: backendEvents,
   configurations: [
     covering(
-      holds(
-        "anything-3",
-        { ...base, moved: 1 },
-        claiming({ events: ["fail", "join"] }, allProperties),
-        1613,
-        20421,
-        11,
-      ),
+      holds("anything-3", { ...base, moved: 1 }, claiming({ events: ["fail", "join"] }, allProperties)),
       "unhealthy + removed",
     ),
-    holds("sick-4", { ...base, backends: 4, size: 53, moved: 4 }, claiming({}, allProperties), 767, 7661, 10),
-    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves: noBackendStarves }), 4, 20, 2),
+    holds("sick-4", { ...base, backends: 4, size: 53, moved: 4 }, claiming({}, allProperties)),
+    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves: noBackendStarves })),
     // The claim that only the keys of an added or removed backend move.
     violating("others-move", base, "onlyItsKeysMove", 1, { events: ["fail", "join"] }),
     // The claim that even fewer slots change owner.

@@ -10,8 +10,9 @@ import { balancerProperties, noBackendStarves } from "../../../spec/balance/fair
 import type { BalancedSystem } from "../../../spec/balance/load-balancing.ts"
 import { backends, type CountingState, powerOfTwoChoices } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { powerOfTwoChoicesPage } from "./power-of-two-choices/page.ts"
 
@@ -45,32 +46,15 @@ export const powerOfTwoChoicesSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    holds(
-      "anything-2",
-      { ...base, inFlight: 4 },
-      claiming({ events: ["fail", "die", "join"] }, allProperties),
-      245,
-      1781,
-      9,
-    ),
+    holds("anything-2", { ...base, inFlight: 4 }, claiming({ events: ["fail", "die", "join"] }, allProperties)),
     covering(
-      holds(
-        "anything-3",
-        { ...base, backends: 3 },
-        claiming({ events: ["fail", "die", "join"] }, allProperties),
-        854,
-        8121,
-        10,
-      ),
+      holds("anything-3", { ...base, backends: 3 }, claiming({ events: ["fail", "die", "join"] }, allProperties)),
       "unhealthy + removed",
     ),
     holds(
       "fair-dice-3",
       { backends: 3, inFlight: 1 },
       claiming({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
-      4,
-      13,
-      2,
     ),
     // The guarantee of least connections: no backend is less loaded than the selected one.
     violating("not-the-least", { backends: 3, inFlight: 3 }, "leastLoaded", 2, {}),

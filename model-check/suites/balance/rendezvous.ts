@@ -8,8 +8,9 @@ import { everyBackendHasKeys, highestScore, minimalDisruption } from "../../../s
 import { backends, fmix32, hashOf, rendezvous } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { rendezvousPage } from "./rendezvous/page.ts"
 
@@ -46,10 +47,10 @@ export const rendezvousSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    covering(holds("anything-3", base, allEvents, 332, 3733, 9), "unhealthy + removed"),
-    holds("anything-4", { backends: 4, keys: 16 }, allEvents, 3230, 44861, 12),
+    covering(holds("anything-3", base, allEvents), "unhealthy + removed"),
+    holds("anything-4", { backends: 4, keys: 16 }, allEvents),
     // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
-    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves: noBackendStarves }), 4, 16, 2),
+    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves: noBackendStarves })),
     // The hash modulo the backend count selects the backend, so almost all keys move on each change.
     violating("sabotage-remainder", base, "onlyItsKeysMove", 1, {
       change: {

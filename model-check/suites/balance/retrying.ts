@@ -9,8 +9,9 @@ import { retrying } from "../../../spec/balance/retrying.ts"
 import { retryBudget } from "../../../src/balance/index.ts"
 import { type Model, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { retryingPage } from "./retrying/page.ts"
 
 const constants = {
@@ -56,9 +57,9 @@ export const retryingSuite: Suite = suite({
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 22, Addressing cascading failures",
   constants,
   configurations: [
-    holds("cancelled", { clients: 3, retries: 1, cancels: true, more: 0 }, unbudgeted, 8, 37, 4),
-    holds("budget", { ...base, retries: 2, more: 1 }, budgeted, 48, 225, 6),
-    holds("budget-half", base, bounded(50, 200), 192, 893, 11),
+    holds("cancelled", { clients: 3, retries: 1, cancels: true, more: 0 }, unbudgeted),
+    holds("budget", { ...base, retries: 2, more: 1 }, budgeted),
+    holds("budget-half", base, bounded(50, 200)),
     violated("doubled", { ...base, clients: 3, retries: 1, more: 2 }, unbudgeted, "noStorm", 6),
     violated("budget-is-used", { ...base, retries: 2 }, budgeted, "noStorm", 2),
     violated("budget-is-no-sum", base, bounded(50, 150), "loadAtRetry", 5),

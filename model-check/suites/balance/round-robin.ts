@@ -6,8 +6,9 @@
 import { balancerProperties, evenly, noBackendStarves } from "../../../spec/balance/fairness.ts"
 import { backends, roundRobin, type RoundRobinState } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { roundRobinPage } from "./round-robin/page.ts"
 
@@ -46,13 +47,13 @@ export const roundRobinSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    holds("stable", { ...base, inFlight: 2 }, fair(), 63, 172, 12),
-    holds("sick", base, fair("fail"), 273, 1366, 13),
-    holds("dying", { ...base, inFlight: 2 }, fair("die"), 648, 3652, 16),
-    holds("changing", base, joining([], "join"), 725, 3626, 16),
-    holds("joining", base, joining(["b1"], "join"), 725, 3626, 17),
+    holds("stable", { ...base, inFlight: 2 }, fair()),
+    holds("sick", base, fair("fail")),
+    holds("dying", { ...base, inFlight: 2 }, fair("die")),
+    holds("changing", base, joining([], "join")),
+    holds("joining", base, joining(["b1"], "join")),
     covering(
-      holds("anything", { ...base, inFlight: 2 }, joining([], "fail", "die", "join"), 9356, 100859, 17),
+      holds("anything", { ...base, inFlight: 2 }, joining([], "fail", "die", "join")),
       "unhealthy + removed",
     ),
     // A rejoining backend is appended, which puts it before the first if that one is next. Two backends that rejoin

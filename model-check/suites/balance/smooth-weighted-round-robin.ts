@@ -14,7 +14,8 @@ import {
 } from "../../../src/balance/index.ts"
 import { range } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import { suite } from "../shipped-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { smoothWeightedRoundRobinPage } from "./smooth-weighted-round-robin/page.ts"
 
@@ -69,28 +70,14 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    holds("stable-5-1-1", { weights: [5, 1, 1] }, stable, 98, 197, 26),
-    holds("stable-3-2", { weights: [3, 2] }, stable, 50, 101, 18),
-    holds("stable-7-5-3-1", { weights: [7, 5, 3, 1] }, stable, 512, 1025, 62),
-    holds("drained-2-1-0", { weights: [2, 1, 0] }, stable, 18, 37, 10),
-    holds("equal-1-1-1", { weights: [1, 1, 1] }, sharesAfterRecovery, 737, 3686, 16),
-    holds(
-      "sick-2-1-1",
-      { weights: [2, 1, 1] },
-      claiming({ events: ["fail", "die"] }, balancerProperties),
-      1563,
-      10932,
-      22,
-    ),
-    holds(
-      "joining-2-1-1",
-      { weights: [2, 1, 1] },
-      claiming({ events: ["join"] }, balancerProperties),
-      12530,
-      62651,
-      48,
-    ),
-    holds("others-rejoin-1-1-1", { weights: [1, 1, 1] }, othersRejoin, 1197, 4789, 23),
+    holds("stable-5-1-1", { weights: [5, 1, 1] }, stable),
+    holds("stable-3-2", { weights: [3, 2] }, stable),
+    holds("stable-7-5-3-1", { weights: [7, 5, 3, 1] }, stable),
+    holds("drained-2-1-0", { weights: [2, 1, 0] }, stable),
+    holds("equal-1-1-1", { weights: [1, 1, 1] }, sharesAfterRecovery),
+    holds("sick-2-1-1", { weights: [2, 1, 1] }, claiming({ events: ["fail", "die"] }, balancerProperties)),
+    holds("joining-2-1-1", { weights: [2, 1, 1] }, claiming({ events: ["join"] }, balancerProperties)),
+    holds("others-rejoin-1-1-1", { weights: [1, 1, 1] }, othersRejoin),
     fuzzed(
       "anything-5",
       { weights: [5, 3, 2, 1, 1] },

@@ -7,8 +7,9 @@ import { probabilityMatchesWeight, samplingMatchesDistribution } from "../../../
 import { balancerProperties, evenly, noBackendStarves } from "../../../spec/balance/fairness.ts"
 import { backends, uniformRandom } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { uniformRandomPage } from "./uniform-random/page.ts"
 
@@ -45,14 +46,11 @@ export const uniformRandomSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    covering(holds("anything", { backends: 3 }, allEvents, 854, 7785, 10), "unhealthy + removed"),
+    covering(holds("anything", { backends: 3 }, allEvents), "unhealthy + removed"),
     holds(
       "fair-dice",
       { backends: 3 },
       claiming({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
-      4,
-      7,
-      2,
     ),
     // The guarantee of round robin: request counts differ by at most one.
     violating("uneven", { backends: 2 }, "evenly", 2, { events: [], window: "itself" }),

@@ -8,7 +8,8 @@ import { probabilityMatchesWeight, samplingMatchesDistribution } from "../../../
 import { balancerProperties, noBackendStarves, proportionally } from "../../../spec/balance/fairness.ts"
 import { uniformRandom, weightedRandom } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite, suite } from "../../suite-definition/suite.ts"
+import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
+import { suite } from "../shipped-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { weightedRandomPage } from "./weighted-random/page.ts"
 
@@ -49,15 +50,12 @@ export const weightedRandomSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    covering(holds("anything-2-1-1", { weights: [2, 1, 1] }, allEvents, 854, 7785, 10), "unhealthy + removed"),
-    holds("drained-2-1-0", { weights: [2, 1, 0] }, allEvents, 555, 4879, 10),
+    covering(holds("anything-2-1-1", { weights: [2, 1, 1] }, allEvents), "unhealthy + removed"),
+    holds("drained-2-1-0", { weights: [2, 1, 0] }, allEvents),
     holds(
       "fair-dice-2-1-0",
       { weights: [2, 1, 0] },
       claiming({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
-      3,
-      5,
-      2,
     ),
     // The guarantee of smooth weighted round robin: every backend is close to its share in every window.
     violating("far-off", { weights: [2, 1] }, "proportionally", 4, { events: [], window: "anybody" }),

@@ -157,27 +157,20 @@ export const fencedLeaseSuite: Suite = suite({
   },
   pairwise: { progress: (before, after) => after.value.resource > before.value.resource },
   configurations: [
-    holds("asks-again-1", { ...base, clients: 1, requests: 2 }, slow, 1045, 2705, 23),
-    holds("slow-2", base, slow, 2100, 5520, 23),
-    holds("loses-2", base, claiming({ fencing: "all", loss: 1 }, all), 3576, 11560, 23),
+    holds("asks-again-1", { ...base, clients: 1, requests: 2 }, slow),
+    holds("slow-2", base, slow),
+    holds("loses-2", base, claiming({ fencing: "all", loss: 1 }, all)),
     // A client, the server or the resource crashes and recovers.
-    holds("crashes-2", base, claiming({ fencing: "all", faults: { crashRecovery: 1 } }, all), 11632, 46825, 25),
-    holds("paused-2", base, claiming(pause, resourceProperties), 7332, 23019, 25),
+    holds("crashes-2", base, claiming({ fencing: "all", faults: { crashRecovery: 1 } }, all)),
+    holds("paused-2", base, claiming(pause, resourceProperties)),
     // The resource checks no tokens, or only those of writes. That is safe here, because no client is paused and the
     // lease covers every message delay.
-    holds("nobody-paused-2", base, claiming(bounded("none"), all, answered), 1764, 4045, 21),
-    holds("nobody-paused-writes-2", base, claiming(bounded("writes"), all, answered), 1766, 4047, 21),
+    holds("nobody-paused-2", base, claiming(bounded("none"), all, answered)),
+    holds("nobody-paused-writes-2", base, claiming(bounded("writes"), all, answered)),
     // With a pause added, only the token keeps the resource safe.
-    holds("paused-prompt-2", base, claiming(pauseOnly("all"), resourceProperties), 7820, 21386, 26),
+    holds("paused-prompt-2", base, claiming(pauseOnly("all"), resourceProperties)),
     // The lease is far too short. Safety does not depend on knowing when it ends.
-    holds(
-      "too-short-2",
-      { ...base, term: 2 },
-      claiming({ fencing: "all", lease: 1 }, resourceProperties),
-      3883,
-      11375,
-      21,
-    ),
+    holds("too-short-2", { ...base, term: 2 }, claiming({ fencing: "all", lease: 1 }, resourceProperties)),
     fuzzed("all-faults-5", { ...base, clients: 5, term: 2 }, omitting(allFaults, "mayBeWrittenByAll", "mayGrantAll"), {
       walks: 100,
       depth: 120,

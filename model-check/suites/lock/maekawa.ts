@@ -93,16 +93,9 @@ export const maekawaSuite: Suite = suite({
     excluded: { crashStop: { violated: "one-stops-all" }, crashRecovery: { violated: "leave-forgotten" } },
   },
   configurations: [
-    holds("all-compete-3", all, withRelinquish, 17066, 59744, 25),
-    holds(
-      "two-compete-twice-3",
-      { ...all, entries: [2, 2] },
-      claiming({}, allProperties, { starvationFree }),
-      3685,
-      10640,
-      33,
-    ),
-    holds("all-ask-two-3", sharedRequestSet, withRelinquish, 19608, 65185, 27),
+    holds("all-compete-3", all, withRelinquish),
+    holds("two-compete-twice-3", { ...all, entries: [2, 2] }, claiming({}, allProperties, { starvationFree })),
+    holds("all-ask-two-3", sharedRequestSet, withRelinquish),
     fuzzed("all-compete-7", { requestSets: "plane of 7", entries: [1, 1, 1, 1, 1, 1, 1] }, withRelinquish, {
       walks: 40,
       depth: 250,

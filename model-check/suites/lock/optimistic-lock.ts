@@ -103,35 +103,22 @@ export const optimisticLockSuite: Suite = suite({
   },
   configurations: [
     // All messages arrive. Every client gets a response, and one may starve.
-    holds(
-      "conflict-3",
-      { ...twice, updates: [1, 2, 4] },
-      claiming({}, safety, conflicting, termination),
-      893,
-      1897,
-      17,
-    ),
-    holds("loses-and-crashes-2", twice, failing, 2069, 7515, 15),
+    holds("conflict-3", { ...twice, updates: [1, 2, 4] }, claiming({}, safety, conflicting, termination)),
+    holds("loses-and-crashes-2", twice, failing),
     covering(
       holds(
         "message-repeated-3",
         { ...twice, updates: [1, -1, 4] },
         claiming({ network: duplicating }, safety, termination),
-        11180,
-        30166,
-        18,
       ),
       "retry + duplication",
     ),
-    holds("undisturbed-in-the-end-2", { ...twice, updates: [1, 1] }, competing(false), 45, 71, 10),
+    holds("undisturbed-in-the-end-2", { ...twice, updates: [1, 1] }, competing(false)),
     // The store compares values and no message is duplicated, so a restored value is harmless.
     holds(
       "value-compared-3",
       { updates: [1, -1, 1], maxAttempts: 3 },
       claiming({ compares: "value" }, safety, termination),
-      949,
-      2009,
-      19,
     ),
     fuzzed(
       "loses-and-crashes-5",

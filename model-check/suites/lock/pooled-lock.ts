@@ -85,12 +85,12 @@ export const pooledLockSuite: Suite = suite({
     progress: acquires,
   },
   configurations: [
-    holds("pinned-3", { ...session, clients: 3, sessions: 3 }, pinned, 298, 649, 19),
-    holds("pinned-twice-2", { ...session, entries: 2 }, pinned, 157, 265, 25),
-    holds("transaction-3", { ...transaction, lock: "transaction", clients: 3 }, pinned, 280, 613, 19),
-    holds("lone-tester", { ...transaction, clients: 1, sessions: 3, entries: 2 }, singleClient, 13, 13, 13),
-    holds("taken-twice", { ...transaction, sessions: 1 }, takenTwice, 49, 85, 13),
-    holds("transaction-pinned-2", { ...session, lock: "transaction", entries: 2 }, pinned, 157, 265, 25),
+    holds("pinned-3", { ...session, clients: 3, sessions: 3 }, pinned),
+    holds("pinned-twice-2", { ...session, entries: 2 }, pinned),
+    holds("transaction-3", { ...transaction, lock: "transaction", clients: 3 }, pinned),
+    holds("lone-tester", { ...transaction, clients: 1, sessions: 3, entries: 2 }, singleClient),
+    holds("taken-twice", { ...transaction, sessions: 1 }, takenTwice),
+    holds("transaction-pinned-2", { ...session, lock: "transaction", entries: 2 }, pinned),
     fuzzed(
       "pinned-5",
       { ...session, clients: 5, sessions: 3, entries: 2 },

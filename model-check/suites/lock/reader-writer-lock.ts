@@ -133,20 +133,13 @@ export const readerWriterLockSuite: Suite = suite({
     excluded: { pause: { violated: "paused" } },
   },
   configurations: [
-    holds("two-readers", { ...base, readers: 2 }, claiming({}, allProperties, { mayReadTogether }), 2811, 7886, 19),
-    holds("two-writers", { ...base, writers: 2 }, claiming({}, allProperties), 1372, 3532, 19),
-    holds("uneven-clocks", base, claiming({ clock: DRIFTING }, allProperties), 420, 2215, 15),
-    holds("crashes", { ...base, requests: 2 }, crashing, 15079, 55466, 27),
-    holds("nobody-starves", base, unboundedRequests({}), 283, 723, 15),
+    holds("two-readers", { ...base, readers: 2 }, claiming({}, allProperties, { mayReadTogether })),
+    holds("two-writers", { ...base, writers: 2 }, claiming({}, allProperties)),
+    holds("uneven-clocks", base, claiming({ clock: DRIFTING }, allProperties)),
+    holds("crashes", { ...base, requests: 2 }, crashing),
+    holds("nobody-starves", base, unboundedRequests({})),
     // The leases of crashed clients expire.
-    holds(
-      "stops",
-      base,
-      claiming({ faults: { crashStop: { total: 1, of: ["r1", "w1"] } } }, allProperties),
-      652,
-      1708,
-      17,
-    ),
+    holds("stops", base, claiming({ faults: { crashStop: { total: 1, of: ["r1", "w1"] } } }, allProperties)),
     fuzzed(
       "all-faults-5",
       { readers: 3, writers: 2, requests: 2 },

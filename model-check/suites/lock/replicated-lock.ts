@@ -96,9 +96,9 @@ export const replicatedLockSuite: Suite = suite({
   },
   configurations: [
     // The primary grants the lock only after the replica knows the owner.
-    holds("fails-over-2", { ...base, requests: 2 }, claiming({}, allProperties), 8358, 32806, 31),
-    holds("wrongly-suspected-2", { ...base, requests: 2 }, suspected, 15703, 55100, 31),
-    holds("restarts-2", base, restarting, 36138, 151673, 25),
+    holds("fails-over-2", { ...base, requests: 2 }, claiming({}, allProperties)),
+    holds("wrongly-suspected-2", { ...base, requests: 2 }, suspected),
+    holds("restarts-2", base, restarting),
     fuzzed(
       "all-faults-5",
       { clients: 5, requests: 2 },

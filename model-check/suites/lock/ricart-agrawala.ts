@@ -69,17 +69,14 @@ export const ricartAgrawalaSuite: Suite = suite({
     },
   },
   configurations: [
-    holds("enter-twice-2", { ...base, entries: 2 }, nothingFails, 179, 259, 17),
-    holds("enter-once-3", { ...base, nodes: 3 }, nothingFails, 2879, 9071, 19),
+    holds("enter-twice-2", { ...base, entries: 2 }, nothingFails),
+    holds("enter-once-3", { ...base, nodes: 3 }, nothingFails),
     // Safety holds, but a node that needs the crashed node's reply never enters.
     covering(
       holds(
         "one-stops-3",
         { ...base, nodes: 3 },
         claiming({ faults: { crashStop: 1 } }, mutualExclusion, requestOrder),
-        18065,
-        62374,
-        20,
       ),
       "deferral + crashStop",
     ),

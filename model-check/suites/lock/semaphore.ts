@@ -117,20 +117,13 @@ export const semaphoreSuite: Suite = suite({
     excluded: { pause: { violated: "paused" } },
   },
   configurations: [
-    holds("two-of-three", { ...base, permits: 2, clients: 3 }, leased, 5833, 17110, 19),
-    holds("uneven-clocks-2", base, claiming({ clock: DRIFTING }, allProperties), 420, 2215, 15),
-    holds("ask-twice-2", { ...base, requests: 2 }, leased, 1425, 3809, 24),
-    holds("crashes-2", { ...base, requests: 2 }, crashing, 15079, 55466, 27),
-    holds("nobody-starves-2", base, unboundedRequests, 283, 723, 15),
+    holds("two-of-three", { ...base, permits: 2, clients: 3 }, leased),
+    holds("uneven-clocks-2", base, claiming({ clock: DRIFTING }, allProperties)),
+    holds("ask-twice-2", { ...base, requests: 2 }, leased),
+    holds("crashes-2", { ...base, requests: 2 }, crashing),
+    holds("nobody-starves-2", base, unboundedRequests),
     // The permits of crashed clients are returned.
-    holds(
-      "stops-2",
-      base,
-      claiming({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, allProperties),
-      652,
-      1708,
-      17,
-    ),
+    holds("stops-2", base, claiming({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, allProperties)),
     fuzzed(
       "all-faults-5",
       { permits: 2, clients: 5, requests: 2 },

@@ -161,16 +161,16 @@ export const abdRegisterSuite: Suite = suite({
     progress: completes,
   },
   configurations: [
-    holds("one-writer", base, claiming({}, safe, answered), 18040, 81812, 21),
+    holds("one-writer", base, claiming({}, safe, answered)),
     // A message may be delivered any number of times, or never.
-    holds("duplicated", base, claiming({ network: unordered({ duplication: "unbounded" }) }, safe), 33173, 363701, 21),
-    holds("reads-again", { ...base, reads: 2 }, claiming(inOrder, safe, answered), 134188, 604988, 34),
-    holds("writes-again", { ...base, writes: 2 }, claiming(inOrder, safe), 524731, 2545302, 28),
-    holds("two-readers", { ...two, readers: 2 }, claiming({}, safe, answered), 15446, 56143, 24),
-    holds("two-writers", { ...two, writers: 2 }, claiming({}, safe, answered), 31884, 117399, 28),
-    { ...holds("two-readers-3", { ...base, readers: 2 }, claiming(inOrder, safe), 5843078, 37241911, 34), long: true },
+    holds("duplicated", base, claiming({ network: unordered({ duplication: "unbounded" }) }, safe)),
+    holds("reads-again", { ...base, reads: 2 }, claiming(inOrder, safe, answered)),
+    holds("writes-again", { ...base, writes: 2 }, claiming(inOrder, safe)),
+    holds("two-readers", { ...two, readers: 2 }, claiming({}, safe, answered)),
+    holds("two-writers", { ...two, writers: 2 }, claiming({}, safe, answered)),
+    { ...holds("two-readers-3", { ...base, readers: 2 }, claiming(inOrder, safe)), long: true },
     // One of three replicas stops, and every operation still completes.
-    holds("minority-stops", { ...base, stops: 1 }, claiming({}, safe, answered), 74443, 406631, 21),
+    holds("minority-stops", { ...base, stops: 1 }, claiming({}, safe, answered)),
     fuzzed(
       "all-faults-5",
       { ...base, replicas: 5, writers: 2, reads: 2 },
@@ -193,14 +193,14 @@ export const abdRegisterSuite: Suite = suite({
     // Two of three replicas stop. Safety holds, but operations block.
     violating("majority-stops", { ...base, readers: 0, stops: 2 }, "answered", 5, {}),
     // A replica crashes, and recovers its durable state.
-    holds("replica-crashes", { ...base, crashes: 1 }, claiming({}, safe, answered), 157418, 875166, 21),
+    holds("replica-crashes", { ...base, crashes: 1 }, claiming({}, safe, answered)),
     // A client crashes, and starts a new operation after recovery.
-    holds("writer-crashes", writerCrashes, claiming({}, safe, answered), 42430, 145242, 22),
-    holds("reader-crashes", readerCrashes, claiming({}, safe, answered), 13563, 50378, 26),
+    holds("writer-crashes", writerCrashes, claiming({}, safe, answered)),
+    holds("reader-crashes", readerCrashes, claiming({}, safe, answered)),
     // A write needs one replica, and a read all of them.
-    holds("writes-to-one", two, claiming({ quorums: writeToOne }, safe, answered), 474, 1175, 15),
+    holds("writes-to-one", two, claiming({ quorums: writeToOne }, safe, answered)),
     // A read asks one replica, and a write needs all of them.
-    holds("reads-from-one", two, claiming({ quorums: readFromOne }, safe, answered), 1126, 3663, 15),
+    holds("reads-from-one", two, claiming({ quorums: readFromOne }, safe, answered)),
     // One response counts as a quorum in both phases.
     violating("sabotage-one-answer", base, "linearizable", 8, {
       quorums: (members) => quorumSystem({ members, phase1: members.map((member) => [member]), mayBeDisjoint: true }),

@@ -270,68 +270,40 @@ export const failoverSuite: Suite = suite({
     },
   },
   configurations: [
-    holds("stops", reads, claiming(stops(), safe, copied, answers), 3576, 10292, 19),
-    holds("restarts", base, claiming(restarts, safe, copied, answers, viewInvariants), 1786, 4659, 22),
-    holds("only-slow", reads, claiming(slow(), safe, copied, answers), 94770, 368047, 28),
+    holds("stops", reads, claiming(stops(), safe, copied, answers)),
+    holds("restarts", base, claiming(restarts, safe, copied, answers, viewInvariants)),
+    holds("only-slow", reads, claiming(slow(), safe, copied, answers)),
     holds(
       "two-replicas-stop",
       { ...base, servers: 3 },
       claiming(stops(), safe, copied, answers, viewInvariants, moved),
-      2894,
-      9688,
-      18,
     ),
-    holds("two-of-three-stop", { ...twice, servers: 3 }, claiming(stops(), safe, copied, answers), 22838, 79583, 26),
-    holds(
-      "two-replicas-slow",
-      { ...base, servers: 3 },
-      claiming(slow(), safe, copied, answers, viewInvariants),
-      20592,
-      79620,
-      26,
-    ),
-    holds(
-      "moved-twice",
-      { ...switchover, promotions: 2 },
-      claiming({}, safe, copied, answers, viewInvariants, moved),
-      1170,
-      3004,
-      26,
-    ),
+    holds("two-of-three-stop", { ...twice, servers: 3 }, claiming(stops(), safe, copied, answers)),
+    holds("two-replicas-slow", { ...base, servers: 3 }, claiming(slow(), safe, copied, answers, viewInvariants)),
+    holds("moved-twice", { ...switchover, promotions: 2 }, claiming({}, safe, copied, answers, viewInvariants, moved)),
     holds(
       "moved-and-stops",
       { ...switchover, failures: 1 },
       claiming(stops(), safe, copied, answers, viewInvariants, moved),
-      2934,
-      7716,
-      25,
     ),
-    holds("moved-and-slow", { ...switchover, failures: 1 }, claiming(slow(), safe, copied, answers), 12515, 39983, 29),
+    holds("moved-and-slow", { ...switchover, failures: 1 }, claiming(slow(), safe, copied, answers)),
     holds(
       "state-in-chunks",
       base,
       claiming((constants) => ({ ...restarts(constants), chunkLength: 100 }), safe, copied, answers),
-      2047,
-      5372,
-      23,
     ),
-    holds("moved-to-joining", switchoverToSpare, claiming({}, safe, copied, answers, viewInvariants), 18222, 67965, 29),
+    holds("moved-to-joining", switchoverToSpare, claiming({}, safe, copied, answers, viewInvariants)),
 
-    holds("idle-moved-and-restarts", idle, claiming(restarts, safe, copied, viewInvariants), 1165),
-    holds(
-      "idle-moved-and-slow",
-      { ...idle, servers: 1, spares: 1 },
-      claiming(slow(), safe, copied, viewInvariants),
-      456,
-    ),
+    holds("idle-moved-and-restarts", idle, claiming(restarts, safe, copied, viewInvariants)),
+    holds("idle-moved-and-slow", { ...idle, servers: 1, spares: 1 }, claiming(slow(), safe, copied, viewInvariants)),
 
-    holds("counter-stops", base, claiming(counts, safe, copied, answers), 123, 221, 12),
+    holds("counter-stops", base, claiming(counts, safe, copied, answers)),
     covering(
-      holds("client-restarts", base, claiming(clientRestarts, safe, finish), 52, 70, 13),
+      holds("client-restarts", base, claiming(clientRestarts, safe, finish)),
       "clientRestart + crashRecovery",
     ),
     covering(
-      holds("primary-restarts-after-join", alone, claiming(restartsUnnoticed, safe, copied, answers), 847, 2145, 20),
+      holds("primary-restarts-after-join", alone, claiming(restartsUnnoticed, safe, copied, answers)),
       "join + crashRecovery",
     ),
     fuzzed("all-faults-5", five, omitting(claiming(allFaults, safe, copied, finish), "mayAnswerAll"), {
@@ -345,7 +317,7 @@ export const failoverSuite: Suite = suite({
       { walks: 25, depth: 400 },
       ...bothDetectors.map((name) => `heartbeats + ${name}`),
     ),
-    holds("successor-is-dead", idleThree, claiming(restartsAndStops, safe, copied), 10789, 37224, 30),
+    holds("successor-is-dead", idleThree, claiming(restartsAndStops, safe, copied)),
     // Only the new primary learns of a view. If it is dead, its replicas keep watching the old one.
     broken("sabotage-replicas-not-told", idleThree, "regainsCopies", 4, "manager", {
       receive: { Join: (usual) => without(usual(), ({ message, to }) => message.view.members?.indexOf(to) > 0) },
@@ -358,47 +330,30 @@ export const failoverSuite: Suite = suite({
     violating("moved-behind-its-back", switchover, "keepsAcknowledged", 6, {
       without: ["waitsForCopies", "handsOver"],
     }),
-    holds(
-      "handed-over",
-      switchover,
-      claiming({ without: ["waitsForCopies"] }, safe, answers, viewInvariants, moved),
-      145,
-      302,
-      16,
-    ),
+    holds("handed-over", switchover, claiming({ without: ["waitsForCopies"] }, safe, answers, viewInvariants, moved)),
     holds(
       "moved-after-copy",
       switchover,
       claiming({ without: ["handsOver"] }, safe, copied, answers, viewInvariants, moved),
-      103,
-      196,
-      13,
     ),
 
     // The old primary is re-elected with stale state: patroni/patroni#2787.
     violating("stale-primary-wins", { ...twice, writers: 0 }, "isSuccessor", 5, slow(["comparesViews"])),
-    holds("stale-primary-refused", twice, claiming(slow(), safe, copied, answers), 31119, 113199, 30),
+    holds("stale-primary-refused", twice, claiming(slow(), safe, copied, answers)),
 
     // An isolated primary keeps acknowledging writes: elastic/elasticsearch#14252.
     violating("isolated-primary-answers", base, "mayTakeOver", 4, slow(["waitsForManager"])),
-    holds("isolated-primary-waits", base, claiming(slow(), safe, copied, answers, viewInvariants), 884, 2215, 19),
+    holds("isolated-primary-waits", base, claiming(slow(), safe, copied, answers, viewInvariants)),
 
     // A server without the state is promoted: rabbitmq/rabbitmq-server#2749.
     violating("moved-to-empty", { ...switchoverToSpare, writers: 0 }, "leadsWithState", 3, {
       without: ["leadsWithState", "handsOver"],
     }),
-    holds(
-      "moved-when-complete",
-      switchoverToSpare,
-      claiming({ without: ["handsOver"] }, safe, copied, answers),
-      31174,
-      129234,
-      26,
-    ),
+    holds("moved-when-complete", switchoverToSpare, claiming({ without: ["handsOver"] }, safe, copied, answers)),
 
     // A replica has missed the latest view, and its promotion is rejected without a reason: valkey-io/valkey#2169.
     violating("never-elected", joins, "nobodyWaits", 6, stops(["tellsRefused"])),
-    holds("elected-when-told", joins, claiming(stops(), safe, copied, answers), 63831, 271782, 31),
+    holds("elected-when-told", joins, claiming(stops(), safe, copied, answers)),
 
     // The primary of the next view still acknowledges requests that the old primary replicates to it.
     violating("not-fenced", base, "keepsAcknowledged", 8, slow(["fences"])),
@@ -415,19 +370,13 @@ export const failoverSuite: Suite = suite({
         viewInvariants,
         moved,
       ),
-      1404,
-      3990,
-      25,
     ),
-    holds("deaf-replica", idleThree, claiming(deafReplica, yields), 42858, 203334, 136),
+    holds("deaf-replica", idleThree, claiming(deafReplica, yields)),
     violating("sabotage-deaf-primary-stays", idleThree, "deafServerYields", 39, { ...deafReplica, profile: "core" }),
     holds(
       "heartbeats-full",
       base,
       claiming(withHeartbeats, safe, copied, answers, stableLeader, viewInvariants, moved),
-      1587,
-      4387,
-      25,
     ),
     // A heartbeat comes just too late.
     violating("heartbeats-too-rare", base, "undisturbed", 9, { clock: {}, missing: 1 }),

@@ -39,7 +39,7 @@ export const raftElectionsSuite: Suite = suite({
   configurations: [
     violated("outsiders", { ...outsiders, ...plain }, RaftElections, "ledInTheEnd", 10),
     violated("row", { ...row, ...plain }, RaftElections, "ledInTheEnd", 7),
-    holds("star", { ...star, ...plain }, RaftElections, 136, 673, 4),
+    holds("star", { ...star, ...plain }, RaftElections),
     violated("star-only-pre-vote", { ...star, ...plain, preVote: true }, RaftElections, "ledInTheEnd", 0),
     violated(
       "outsiders-only-check-quorum",
@@ -48,8 +48,8 @@ export const raftElectionsSuite: Suite = suite({
       "ledInTheEnd",
       10,
     ),
-    holds("outsiders-repaired", { ...outsiders, ...repaired }, RaftElections, 11, 17, 2),
-    holds("row-repaired", { ...row, ...repaired }, RaftElections, 7, 9, 2),
-    holds("star-repaired", { ...star, ...repaired }, RaftElections, 6, 11, 1),
+    holds("outsiders-repaired", { ...outsiders, ...repaired }, RaftElections),
+    holds("row-repaired", { ...row, ...repaired }, RaftElections),
+    holds("star-repaired", { ...star, ...repaired }, RaftElections),
   ],
 })

@@ -94,12 +94,12 @@ export const raftSuite: Suite = suite({
     "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014), and Ongaro, Consensus: Bridging Theory and Practice (2014), chapter 4",
   constants,
   configurations: [
-    holds("3-terms", base, Raft, 14821, 68956, 12),
-    holds("4-terms", { ...base, terms: 4 }, Raft, 89221, 426793, 13),
-    holds("changes", changing, Raft, 163060, 1068082, 17),
-    holds("fifth-server", { ...fifth, entries: 2, terms: 2 }, Raft, 122337, 1052017, 15),
-    { ...holds("fifth-server-3-terms", { ...fifth, entries: 2 }, Raft, 1667481, 14945593, 17), long: true },
-    holds("rival-changes", four, rivalChanges, 28160, 266378, 19),
+    holds("3-terms", base, Raft),
+    holds("4-terms", { ...base, terms: 4 }, Raft),
+    holds("changes", changing, Raft),
+    holds("fifth-server", { ...fifth, entries: 2, terms: 2 }, Raft),
+    { ...holds("fifth-server-3-terms", { ...fifth, entries: 2 }, Raft), long: true },
+    holds("rival-changes", four, rivalChanges),
     without("two-votes", "oneVote", base, "electionSafety", 2),
     without("any-log-wins", "upToDate", base, "leaderCompleteness", 5),
     // Figure 8 of the paper.

@@ -80,18 +80,11 @@ export const redundantWorkersSuite: Suite = suite({
       Object.keys(after.isDone).some((worker) => after.isDone[worker] && !before.isDone[worker]),
   },
   configurations: [
-    holds("same-key", base, claiming({}, once, supervision, completion), 9, 13, 5),
-    holds(
-      "crashes",
-      { ...base, attempts: 3, crashes: 2 },
-      claiming({ loss: 1, duplication: 1 }, once, supervision),
-      52452,
-      353130,
-      19,
-    ),
-    holds("one-crash", { ...base, attempts: 2, crashes: 1 }, claiming({ loss: 1 }, once, supervision), 1193, 4811, 11),
+    holds("same-key", base, claiming({}, once, supervision, completion)),
+    holds("crashes", { ...base, attempts: 3, crashes: 2 }, claiming({ loss: 1, duplication: 1 }, once, supervision)),
+    holds("one-crash", { ...base, attempts: 2, crashes: 1 }, claiming({ loss: 1 }, once, supervision)),
     // Under unbounded loss, each worker retries until it learns that the task is done.
-    holds("lossy", base, claiming(lossy, once, completion), 149, 767, 9),
+    holds("lossy", base, claiming(lossy, once, completion)),
     fuzzed(
       "all-faults-5",
       { ...base, workers: 4, attempts: 3, crashes: 2 },

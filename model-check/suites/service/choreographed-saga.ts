@@ -58,10 +58,10 @@ export const choreographedSagaSuite: Suite = suite({
   constants: orderConstants,
   pairwise: { features: { compensation: hasCompensated }, progress: sagaEnded },
   configurations: [
-    holds("all-done", accepted, claiming({ network: unordered() }, safety, ends), 4, 4, 4),
-    holds("crashes", refused, claiming(crashes, safety, ends), 29, 62, 7),
-    holds("crashes-accepted", accepted, claiming({ ...crashes, hasPivot: true }, safety, ends), 19, 40, 5),
-    holds("two-orders", { ...refused, orders: 2 }, claiming(crashes, safety), 134, 355, 10),
+    holds("all-done", accepted, claiming({ network: unordered() }, safety, ends)),
+    holds("crashes", refused, claiming(crashes, safety, ends)),
+    holds("crashes-accepted", accepted, claiming({ ...crashes, hasPivot: true }, safety, ends)),
+    holds("two-orders", { ...refused, orders: 2 }, claiming(crashes, safety)),
     fuzzed(
       "all-faults",
       { ...refused, orders: 5 },

@@ -158,24 +158,14 @@ export const circuitBreakerSuite: Suite = suite({
     progress: callEnded,
   },
   configurations: [
-    holds(
-      "somebody-calls",
-      base,
-      claiming({ ...unboundedCalls, isDue: true }, always, timerDurations, closes, ends),
-      1104,
-      3905,
-      30,
-    ),
-    holds("two-callers", { ...base, callers: 2 }, claiming({}, always, passes, ends), 10835, 36656, 28),
+    holds("somebody-calls", base, claiming({ ...unboundedCalls, isDue: true }, always, timerDurations, closes, ends)),
+    holds("two-callers", { ...base, callers: 2 }, claiming({}, always, passes, ends)),
     holds(
       "two-failures",
       { ...base, calls: 4, failures: 2, outages: 1 },
       claiming({ network: unordered({ loss: 1 }) }, always, recovers),
-      17491,
-      90313,
-      28,
     ),
-    holds("caller-restarts", base, callerRestarts(), 1335, 3389, 16),
+    holds("caller-restarts", base, callerRestarts()),
     fuzzed(
       "all-faults-5",
       { callers: 3, calls: 4, failures: 2, outages: 2 },

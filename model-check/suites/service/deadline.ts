@@ -62,17 +62,10 @@ export const deadlineSuite: Suite = suite({
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 22, Addressing Cascading Failures",
   constants,
   configurations: [
-    holds("two-services", { timeouts: [7, 3], horizon: 9 }, claiming({}, properties, timerProperties), 834, 1388, 17),
-    holds(
-      "three-services",
-      { timeouts: [8, 4, 2], horizon: 9 },
-      claiming({}, properties, timerProperties),
-      2292,
-      3852,
-      20,
-    ),
+    holds("two-services", { timeouts: [7, 3], horizon: 9 }, claiming({}, properties, timerProperties)),
+    holds("three-services", { timeouts: [8, 4, 2], horizon: 9 }, claiming({}, properties, timerProperties)),
     // The second service has one tick.
-    holds("just-in-time", { timeouts: [5, 1], horizon: 6 }, claiming({}, properties, timerProperties), 342, 546, 14),
+    holds("just-in-time", { timeouts: [5, 1], horizon: 6 }, claiming({}, properties, timerProperties)),
     fuzzed(
       "chain-5",
       { timeouts: [12, 8, 6, 4], horizon: 13 },

@@ -122,49 +122,26 @@ export const idempotencyKeySuite: Suite = suite({
   },
   configurations: [
     // Each client sends one request, and both can get a result.
-    holds("asked-twice", base, claiming({}, once, timerProperties), 23, 31, 6),
+    holds("asked-twice", base, claiming({}, once, timerProperties)),
     holds(
       "crashes",
       { ...base, attempts: 2, crashes: 1 },
       claiming({ loss: 1, duplication: 1 }, once, timerProperties),
-      40874,
-      230723,
-      17,
     ),
-    holds("lossy", { ...base, clients: 1 }, claiming(lossy, once, liveness), 60, 240, 9),
+    holds("lossy", { ...base, clients: 1 }, claiming(lossy, once, liveness)),
     // Two clients choose the same key for different requests.
-    holds(
-      "key-reused",
-      { ...base, attempts: 2, crashes: 1 },
-      claiming({ reused: true }, once, timerProperties),
-      4414,
-      14034,
-      16,
-    ),
+    holds("key-reused", { ...base, attempts: 2, crashes: 1 }, claiming({ reused: true }, once, timerProperties)),
     holds(
       "forgotten-in-time",
       { ...singleClient, attempts: 3 },
       claiming({ loss: 1, forgotten: { ...exact, missing: 0 } }, once, timerProperties),
-      188,
-      284,
-      19,
     ),
-    holds(
-      "forgotten-drifting",
-      singleClient,
-      claiming({ loss: 1, forgotten: { ...drifting, missing: 0 } }, once),
-      5581,
-      16358,
-      12,
-    ),
+    holds("forgotten-drifting", singleClient, claiming({ loss: 1, forgotten: { ...drifting, missing: 0 } }, once)),
     covering(
       holds(
         "keys-per-client",
         { ...base, attempts: 2 },
         claiming({ keyScope: "client", loss: 1 }, perClient, timerProperties),
-        786,
-        2401,
-        13,
       ),
       "retry + clientScope + loss",
     ),

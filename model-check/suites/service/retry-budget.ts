@@ -83,37 +83,24 @@ export const retryBudgetSuite: Suite = suite({
     },
   },
   configurations: [
-    holds("budget", budgeted, claiming({}, load, addUp, ends), 85, 118, 27),
-    holds(
-      "budget-grows",
-      { ...budgeted, calls: 2, services: 2, callsPerRetry: 2 },
-      claiming({}, load, ends),
-      151,
-      203,
-      28,
-    ),
-    holds("two-callers", { ...budgeted, callers: 2, services: 2, calls: 1 }, claiming({}, load, ends), 1772, 3734, 25),
+    holds("budget", budgeted, claiming({}, load, addUp, ends)),
+    holds("budget-grows", { ...budgeted, calls: 2, services: 2, callsPerRetry: 2 }, claiming({}, load, ends)),
+    holds("two-callers", { ...budgeted, callers: 2, services: 2, calls: 1 }, claiming({}, load, ends)),
     // The breaker's timeouts count as failures. Calls that it rejects are not retried.
-    holds("breaker", { ...budgeted, attempts: 2 }, claiming({ breaker: { failures: 1 } }, load, ends), 3371, 10999, 41),
+    holds("breaker", { ...budgeted, attempts: 2 }, claiming({ breaker: { failures: 1 } }, load, ends)),
     holds(
       "breaker-two-callers",
       { ...base, callers: 2, services: 1 },
       claiming({ breaker: { failures: 1 } }, load, ends),
-      37917,
-      158637,
-      32,
     ),
     // The response to an earlier call is duplicated.
     holds(
       "answers-repeated",
       { ...base, calls: 2, services: 0 },
       claiming({ network: unordered({ duplication: 1 }) }, ends),
-      241,
-      460,
-      11,
     ),
     // One call is amplified to 27.
-    holds("three-services", { ...budgeted, reserve: 0 }, claiming({}, load, ends), 366, 459, 110),
+    holds("three-services", { ...budgeted, reserve: 0 }, claiming({}, load, ends)),
     fuzzed(
       "all-features-5",
       { ...budgeted, callers: 2, calls: 2, services: 2 },

@@ -158,17 +158,17 @@ export const sagaIsolationSuite: Suite = suite({
     ),
     // A cancellation returns the item, another order takes it, and the cancellation is then compensated.
     violating("dirty-read", {}, "isolated", 10, dirtyRead),
-    holds("semantic-lock", {}, claiming({ ...locked, deadline: true }, isolation, ends), 1403, 9311, 18),
-    holds("pessimistic-view", {}, claiming(pessimistic, isolation, ends), 36, 133, 9),
+    holds("semantic-lock", {}, claiming({ ...locked, deadline: true }, isolation, ends)),
+    holds("pessimistic-view", {}, claiming(pessimistic, isolation, ends)),
     // One order's compensation overwrites another order's update.
     violating("old-value-restored", {}, "isolated", 10, declinedOrder(restored, simplyTaken, { left: 2, found: {} })),
-    holds("commutative-updates", {}, claiming(declinedOrder(take, take, 2), isolation, ends), 228, 1301, 15),
+    holds("commutative-updates", {}, claiming(declinedOrder(take, take, 2), isolation, ends)),
     // Lost update: two orders compute their writes from the same value.
     violating("stale-value", {}, "isolated", 10, readFirst(stale)),
-    holds("reread-value", {}, claiming(readFirst(reread.change), isolation, ends), 772, 5125, 18),
+    holds("reread-value", {}, claiming(readFirst(reread.change), isolation, ends)),
     // Each saga waits for the other's semantic lock.
     violating("deadlock", {}, "ends", 6, crossed),
-    holds("deadlock-ends", {}, claiming({ ...crossed, deadline: true }, isolation, ends), 59337, 576815, 27),
+    holds("deadlock-ends", {}, claiming({ ...crossed, deadline: true }, isolation, ends)),
   ],
   unreachable: { "shipping receives UndoStep": "its only step is always rejected, so there is nothing to compensate" },
 })

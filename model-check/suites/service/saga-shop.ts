@@ -65,9 +65,9 @@ export const sagaShopSuite: Suite = suite({
     progress: sagaEnded,
   },
   configurations: [
-    holds("bought", base, claiming({}, safe, liveness), 56, 316, 13),
-    holds("no-money", { ...base, money: 0 }, claiming({}, safe, liveness), 152, 1036, 16),
-    holds("crashes", { ...base, money: 0, crashes: 1 }, claiming({}, safe, liveness), 1611, 12237, 19),
+    holds("bought", base, claiming({}, safe, liveness)),
+    holds("no-money", { ...base, money: 0 }, claiming({}, safe, liveness)),
+    holds("crashes", { ...base, money: 0, crashes: 1 }, claiming({}, safe, liveness)),
     fuzzed("all-faults", { ...base, money: 0, crashes: 2 }, claiming({ loss: 2, duplication: 2 }, safe, liveness), {
       walks: 60,
       depth: 150,

@@ -190,46 +190,25 @@ export const shopSuite: Suite = suite({
       names("c", orders).some((client) => before.state[client].answer === null && after.state[client].answer !== null),
   },
   configurations: [
-    holds("one-order", base, claiming({}, safe, costs), 287, 535, 28),
-    holds("last-book", { ...base, orders: 2 }, claiming({}, safe), 16145, 47305, 43),
-    holds(
-      "no-money",
-      { ...base, orders: 2, attempts: 1, money: 0 },
-      claiming({}, safe, releasesReservations, costs),
-      517,
-      881,
-      23,
-    ),
-    holds("service-stops", { ...base, orders: 2, stops: 1 }, claiming({}, safe), 63347, 207121, 44),
-    holds("answered-in-the-end", { ...base, stops: 1 }, claiming(unboundedRetries, safe, liveness), 5371, 57821, 31),
-    holds(
-      "stores-fail-over",
-      { ...base, services: 1, attempts: 1, inventory: 2, payment: 2 },
-      claiming({}, safe),
-      29970,
-      102461,
-      34,
-    ),
+    holds("one-order", base, claiming({}, safe, costs)),
+    holds("last-book", { ...base, orders: 2 }, claiming({}, safe)),
+    holds("no-money", { ...base, orders: 2, attempts: 1, money: 0 }, claiming({}, safe, releasesReservations, costs)),
+    holds("service-stops", { ...base, orders: 2, stops: 1 }, claiming({}, safe)),
+    holds("answered-in-the-end", { ...base, stops: 1 }, claiming(unboundedRetries, safe, liveness)),
+    holds("stores-fail-over", { ...base, services: 1, attempts: 1, inventory: 2, payment: 2 }, claiming({}, safe)),
     covering(
-      holds("payment-fails-over", { ...base, payment: 2 }, claiming({}, safe), 60662, 241338, 43),
+      holds("payment-fails-over", { ...base, payment: 2 }, claiming({}, safe)),
       "storeFailover + crashStop",
     ),
     // Transactions and unknown items may have any name, including those of `Object.prototype` members.
-    holds<Constants>(
-      "any-requests",
-      base,
-      () =>
-        AnyRequests({
-          stock: { book: 1, pen: 1 },
-          items: ["book", "pen", "toString"],
-          transactions: ["t1", "constructor"],
-        }),
-      1938,
-      26677,
-      9,
-    ),
+    holds<Constants>("any-requests", base, () =>
+      AnyRequests({
+        stock: { book: 1, pen: 1 },
+        items: ["book", "pen", "toString"],
+        transactions: ["t1", "constructor"],
+      })),
     covering(
-      holds("customer-gives-up", abandoned, claiming({ recovers: true }, safe, finishes), 1357, 3285, 30),
+      holds("customer-gives-up", abandoned, claiming({ recovers: true }, safe, finishes)),
       "recovery + crashStop",
     ),
     fuzzed(
@@ -251,7 +230,7 @@ export const shopSuite: Suite = suite({
     violating("key-of-attempt", { ...base, books: 2, money: 2, transactionOf: "attempt" }, "chargedOnce", 23, {}),
     violating("no-version", { ...base, orders: 2, attempts: 1, goods: "always" }, "neverNegative", 10, {}),
     // One-phase commit is harmless as long as the card has funds.
-    holds("one-phase-paid", { ...base, commitment: "onePhase" }, claiming({}, safe, costs), 251, 467, 28),
+    holds("one-phase-paid", { ...base, commitment: "onePhase" }, claiming({}, safe, costs)),
     violating("one-phase", { ...base, attempts: 1, money: 0, commitment: "onePhase" }, "agree", 9, {}),
     violating("one-service", { ...base, services: 1, stops: 1 }, "answered", 2, unboundedRetries),
     violating("sticky-balancer", { ...base, stops: 1, balancer: "rendezvous" }, "answered", 2, unboundedRetries),

@@ -75,9 +75,9 @@ export const transactionalOutboxSuite: Suite = suite({
     progress: (before, after) => after.object.consumer.length > before.object.consumer.length,
   },
   configurations: [
-    holds("two-orders", { ...base, orders: 2 }, claiming({}, events, numbered, liveness), 1909, 10648, 16),
-    holds("crashes", { ...base, orders: 2, crashes: 1 }, claiming({}, events, liveness), 12006, 73429, 20),
-    holds("every-tick", base, claiming({ clock: {} }, events, pollInterval), 24, 65, 10),
+    holds("two-orders", { ...base, orders: 2 }, claiming({}, events, numbered, liveness)),
+    holds("crashes", { ...base, orders: 2, crashes: 1 }, claiming({}, events, liveness)),
+    holds("every-tick", base, claiming({ clock: {} }, events, pollInterval)),
     fuzzed("all-faults", { orders: 5, crashes: 2 }, claiming({ loss: 2, duplication: 2 }, events, liveness), {
       walks: 100,
       depth: 120,

@@ -7,8 +7,9 @@ import { Schema } from "effect"
 import { linearizableRegister, linearizableRegisterServer } from "../../../spec/stateright/linearizable-register.ts"
 import type { Model } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { linearizableRegisterPage } from "./linearizable-register/page.ts"
 
 const constants = {

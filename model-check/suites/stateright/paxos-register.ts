@@ -6,8 +6,9 @@
 import { paxosRegister, registerServer } from "../../../spec/stateright/paxos-register.ts"
 import type { Model } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { paxosRegisterPage } from "./paxos-register/page.ts"
 
 const constants = { clients: atLeast(1, "clients") }

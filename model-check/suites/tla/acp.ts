@@ -6,8 +6,9 @@
  */
 import { type ACP, ACP_NB, ACP_NB_WRONG, ACP_SB, type ACPConstants } from "../../../spec/tla/acp.ts"
 import { type Model, names, type Property, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { acpPage } from "./acp/page.ts"
 
 /** The simple broadcast, checked for the property that every live participant decides. */

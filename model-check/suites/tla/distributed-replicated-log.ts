@@ -9,8 +9,9 @@ import {
   type DistributedReplicatedLogConstants,
 } from "../../../spec/tla/distributed-replicated-log.ts"
 import { type Action, type Model, type Properties, type Property, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { distributedReplicatedLogPage } from "./distributed-replicated-log/page.ts"
 
 /** The log with the properties that hold. */

@@ -5,8 +5,9 @@
  */
 import { Huang } from "../../../spec/tla/huang.ts"
 import { add, fair, type Model, names, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { huangPage } from "./huang/page.ts"
 
 type Constants = Parameters<typeof Huang>[0]

@@ -6,8 +6,9 @@
 import { PaxosCommit, Phase2a, Phase2b, Val } from "../../../spec/tla/paxos-commit.ts"
 import { add, majorities, type Model, names, range, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, symbolic, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, symbolic, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { paxosCommitPage } from "./paxos-commit/page.ts"
 
 const constants = {
@@ -65,7 +66,7 @@ export const paxosCommitSuite: Suite = suite({
   configurations: [
     holds("1-rm", base, PaxosCommit),
     holds("2-rms", { ...base, rms: 2 }, PaxosCommit, 1321761, 16959159, 28),
-    symbolic("3-rms", { ...base, rms: 3 }, PaxosCommit, 1357590081),
+    symbolic("3-rms", { ...base, rms: 3 }, PaxosCommit),
     holds("one-acceptor", { ...base, rms: 3, acceptors: 1 }, PaxosCommit),
     violated("sabotage-votes-ignored", base, ignoresVotes, "commits", 13),
     violated("sabotage-promise-forgotten", base, forgetsPromise, "commits", 13),

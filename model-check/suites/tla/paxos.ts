@@ -6,9 +6,10 @@
 import { Paxos, Paxos1a, Paxos1b, Paxos2a, promises } from "../../../spec/tla/paxos.ts"
 import type { ConsensusConstants } from "../../../spec/tla/voting.ts"
 import { add, majorities, type Model, names, range, type State, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, symbolic, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, symbolic, violated } from "../../suite-definition/suite.ts"
 import { omitting } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { paxosPage } from "./paxos/page.ts"
 
 /** Checks only agreement, because the inductive invariant would be violated first. */
@@ -133,7 +134,7 @@ export const paxosSuite: Suite = suite({
     holds("2-ballots", { acceptors: 3, values: 2, ballots: 2 }, Paxos, 3921, 23563, 17),
     holds("3-ballots", { acceptors: 3, values: 2, ballots: 3 }, Paxos, 185369, 1361380, 25),
     // The refinement reads the votes of all acceptors in one step, which is too much for symbolic search.
-    symbolic("5-acceptors", { acceptors: 5, values: 2, ballots: 3 }, omitting(Paxos, "votes"), 407216225),
+    symbolic("5-acceptors", { acceptors: 5, values: 2, ballots: 3 }, omitting(Paxos, "votes")),
     violated("sabotage-two-values", sabotaged, twoValues, "agreement", 9),
     violated("sabotage-no-quorum", sabotaged, noQuorum, "agreement", 10),
     violated("sabotage-votes-ignored", sabotaged, votesIgnored, "agreement", 12),

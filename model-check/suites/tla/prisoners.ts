@@ -5,8 +5,9 @@
  */
 import { Prisoners } from "../../../spec/tla/prisoners.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { prisonersPage } from "./prisoners/page.ts"
 
 /** Only the counter's visits are fair. */

@@ -6,8 +6,9 @@
 import { TCommit } from "../../../spec/tla/transaction-commit.ts"
 import { names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { transactionCommitPage } from "./transaction-commit/page.ts"
 
 const constants = { rms: atLeast(1, "resource managers") }

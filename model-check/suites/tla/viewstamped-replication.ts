@@ -5,8 +5,9 @@
  */
 import { VR_INC_RESEND, type VRConstants } from "../../../spec/tla/viewstamped-replication.ts"
 import { add, type Model, variant } from "../../../src/index.ts"
-import { holds, type Suite, suite, violated } from "../../suite-definition/suite.ts"
+import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../shipped-suite.ts"
 import { viewstampedReplicationSpecificationPage } from "./viewstamped-replication/page.ts"
 
 /**

@@ -111,21 +111,18 @@ export const tutorialConsensusSuite: Suite = suite({
     "p2 receives Refused": "a proposer ignores a rejection, since it cannot retry",
   },
   configurations: [
-    holds("safe", two, claiming(anything, safety), 2160, 18817, 11),
-    holds("alone", alone, claiming({}, safety, decided), 27, 55, 7),
+    holds("safe", two, claiming(anything, safety)),
+    holds("alone", alone, claiming({}, safety, decided)),
     holds(
       "proposer-crashes",
       alone,
       claiming({ faults: { crashRecovery: { total: 1, of: ["p1"] } } }, safety, decided),
-      821,
-      2430,
-      12,
     ),
     violating("voter-stops", alone, "decides", 5, { faults: stopping }),
     violating("two-proposers", two, "isDecided", 8, {}),
     // A majority suffices, so one voter can crash.
-    holds("majority-stops", alone, claiming({ quorums: majority, faults: stopping }, safety, decided), 66, 150, 8),
-    holds("majority-safe", majorityOf, claiming({ quorums: majority }, safety), 2305, 8329, 13),
+    holds("majority-stops", alone, claiming({ quorums: majority, faults: stopping }, safety, decided)),
+    holds("majority-safe", majorityOf, claiming({ quorums: majority }, safety)),
     violating("majority-never-learns", majorityOf, "decides", 12, { quorums: majority }),
     // Voters accept every value that they receive.
     violating("votes-change", majorityOf, "agreement", 8, { quorums: majority, changes: true }),

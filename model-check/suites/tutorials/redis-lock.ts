@@ -59,7 +59,7 @@ export const tutorialLockSuite: Suite = suite({
   source: "the Redis documentation of the command SET, and Kleppmann, How to do distributed locking (2016)",
   constants,
   configurations: [
-    holds("in-time-2", base, inTime, 205, 445, 16),
+    holds("in-time-2", base, inTime),
     // The client uses `NX` but ignores the response, so it proceeds after a rejection.
     violating("answer-ignored", base, "exclusive", 6, { rules: { answer: "ignored", set: "ifAbsent", del: "always" } }),
     // The tutorial's version: `SET` without `NX`.

@@ -103,7 +103,7 @@ export const tutorialRoundRobinSuite: Suite = suite({
   source: "common tutorial code, and the upstream module of nginx",
   constants,
   configurations: [
-    holds("in-turn", { backends: 3 }, inTurn, 273, 1978, 12),
+    holds("in-turn", { backends: 3 }, inTurn),
     violated("throws-dice", { backends: 2 }, random, "evenly", 3),
     violated("no-health-check", { backends: 2 }, noHealthCheck, "onlyHealthy", 2),
     violated("counts-the-living", { backends: 3 }, filtered, "evenly", 5),

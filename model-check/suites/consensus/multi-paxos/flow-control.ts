@@ -51,18 +51,11 @@ const outvoted = { ...lagging, servers: 3, clients: 2, contacts: "own" } as cons
 
 /** The rows of the suite. */
 export const flowControl = [
-  holds("acknowledged-heartbeats", { ...retrying, crashes: 1, losses: 1 }, acknowledged(), 13089, 113150, 23),
-  holds("acknowledged-leader-change", { ...withNacks, servers: 2, leaders: 2 }, acknowledged(), 9472, 89011, 22),
-  holds("promise-in-batches", lagging, batched(), 1332, 8326, 24),
-  holds(
-    "promise-in-batches-3",
-    outvoted,
-    leadersApart(omitting(batched(), "answersWhileLed", "learnsWhileLed")),
-    4050,
-    48693,
-    37,
-  ),
-  holds("acknowledged-ballots", { ...withNacks, leaders: 2, requests: 0 }, acknowledged(), 5671, 63116, 16),
+  holds("acknowledged-heartbeats", { ...retrying, crashes: 1, losses: 1 }, acknowledged()),
+  holds("acknowledged-leader-change", { ...withNacks, servers: 2, leaders: 2 }, acknowledged()),
+  holds("promise-in-batches", lagging, batched()),
+  holds("promise-in-batches-3", outvoted, leadersApart(omitting(batched(), "answersWhileLed", "learnsWhileLed"))),
+  holds("acknowledged-ballots", { ...withNacks, leaders: 2, requests: 0 }, acknowledged()),
   violated(
     "sabotage-heartbeats-unacknowledged",
     retrying,

@@ -43,7 +43,7 @@ const broken = (name: string, steps: number, bug: Sabotage) =>
 
 /** The rows of the suite. */
 export const sessionRows = [
-  holds("new-clients", constants, modelOf(), 411, 643, 16),
+  holds("new-clients", constants, modelOf()),
   // A new client starts just above the expired sessions.
   broken("sabotage-live-sessions-ignored", 14, {
     who: "c",
