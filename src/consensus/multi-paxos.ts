@@ -84,7 +84,7 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
-import type { Profiled } from "../system/process/profile.ts"
+import { PROFILE_KEYS, type Profiled } from "../system/rules/profile.ts"
 import { system } from "../system/system.ts"
 import { multiPaxosClient } from "./multi-paxos/client.ts"
 import { multiPaxosServer } from "./multi-paxos/server.ts"
@@ -164,7 +164,7 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
       "sendsNacks",
       "acknowledgedHeartbeats",
       "batchBytes",
-      "profile",
+      ...PROFILE_KEYS,
       "network",
       "faults",
       "recording",

@@ -77,12 +77,12 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Detector, DetectorKind } from "../system/faults/detector.ts"
 import type { Faults } from "../system/faults/fault.ts"
-import type { Profiled } from "../system/process/profile.ts"
 import { system } from "../system/system.ts"
 import { obsoleteAtChainServer } from "./chain-replication/obsolete.ts"
 import { chainServer } from "./chain-replication/server.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import { declaringObsolete, obsoleteAtClient, obsoleteAtViewService } from "./obsolete.ts"
+import { REPLICA_RULE_KEYS, type ReplicaRules } from "./replica-rules.ts"
 import type { SessionLimit } from "./sessions.ts"
 import { firstView, viewService } from "./view-service.ts"
 
@@ -136,7 +136,7 @@ export interface ChainClient extends ServiceRequests {
 export const chainReplication = <R extends Recording | undefined = undefined>(
   definition:
     & SessionLimit
-    & Profiled
+    & ReplicaRules
     & {
       readonly object: SequentialObject<any, any, any>
       readonly servers: ReadonlyArray<string>
@@ -159,16 +159,16 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
     network,
     object,
     obsolete = false,
-    profile,
     reads = "anywhere",
     recording,
     servers,
+    ...rules
   } = knownOptions(
     "chainReplication",
     definition,
     [
       "maxSessions",
-      "profile",
+      ...REPLICA_RULE_KEYS,
       "object",
       "servers",
       "members",
@@ -190,7 +190,7 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
   const processes = [
     named("views", viewService({ servers, view, notifies: "all", subscribers: clientNames })),
     ...servers.map((self) =>
-      named(self, chainServer({ self, views: "views", view, object: replicated, maxSessions, profile }))
+      named(self, chainServer({ ...rules, self, views: "views", view, object: replicated, maxSessions }))
     ),
     ...clientNames.map((name, index) => {
       const { readsAt = Infinity, ...requests } = clients[index]!

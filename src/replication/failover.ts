@@ -63,7 +63,7 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Schema, Struct } from "effect"
 import type { Recording } from "../history/history.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { knownOptions } from "../model/validation/options.ts"
@@ -76,8 +76,8 @@ import { type Budget, budget } from "../system/faults/budget.ts"
 import type { Detector, DetectorKind } from "../system/faults/detector.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { ignore } from "../system/process/process.ts"
-import { type Profiled, profileOf } from "../system/process/profile.ts"
 import { machine } from "../system/process/shipped-machine.ts"
+import { profileFor } from "../system/rules/profile.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import { failoverManager } from "./failover/manager.ts"
@@ -85,6 +85,7 @@ import { FailoverMessage } from "./failover/message.ts"
 import { SAFEGUARD_KEYS, type Safeguards } from "./failover/safeguards.ts"
 import { failoverServer } from "./failover/server.ts"
 import { type HeartbeatClock, type HeartbeatTiming, heartbeatTiming } from "./heartbeat.ts"
+import { REPLICA_RULE_KEYS, type ReplicaRules } from "./replica-rules.ts"
 import type { SessionLimit } from "./sessions.ts"
 import { firstView } from "./view-service.ts"
 
@@ -98,7 +99,7 @@ export { failoverServer } from "./failover/server.ts"
  *
  * @category Failover
  */
-export interface Failover<R extends Recording | undefined = undefined> extends SessionLimit, Profiled {
+export interface Failover<R extends Recording | undefined = undefined> extends SessionLimit, ReplicaRules {
   /** The replicated object. */
   readonly object: SequentialObject<any, any, any>
   readonly servers: ReadonlyArray<string>
@@ -107,6 +108,11 @@ export interface Failover<R extends Recording | undefined = undefined> extends S
   readonly clients: ReadonlyArray<ServiceRequests>
   /** The maximum number of switchovers that the operator requests. Defaults to 0. */
   readonly promotions?: Budget
+  /**
+   * With heartbeats, whether a server stops sending them while the manager does not answer its suspicion, so that a
+   * server that cannot receive is replaced. Default: true with the profile `full`.
+   */
+  readonly yieldsWhenUnanswered?: boolean | undefined
   /** The safeguards to turn off, as `false`. */
   readonly safeguards?: Partial<Safeguards>
   /** Defaults to none. */
@@ -139,8 +145,10 @@ const operator = (servers: ReadonlyArray<string>, promotions: Budget) => {
   })
 }
 
+const RULE_KEYS = [...REPLICA_RULE_KEYS, "yieldsWhenUnanswered"] as const
+
 const processesOf = (
-  { clients, maxSessions, members, object, profile, promotions = 0, safeguards = {}, servers }: Failover<any>,
+  { clients, maxSessions, members, object, promotions = 0, safeguards = {}, servers, ...options }: Failover<any>,
   heartbeat?: HeartbeatTiming,
 ) => {
   const view = firstView(servers, members ?? servers)
@@ -158,8 +166,8 @@ const processesOf = (
           object,
           safeguards,
           maxSessions,
-          profile: profileOf({ profile }, clients.map(({ requests }) => requests)),
-          ...heartbeat && { heartbeat },
+          ...Struct.pick(options, RULE_KEYS),
+          ...heartbeat && { heartbeat, defaultProfile: profileFor(clients.map(({ requests }) => requests)) },
         }),
       )
     ),
@@ -216,7 +224,7 @@ export const failover = <R extends Recording | undefined = undefined>(
       "faults",
       "recording",
       "maxSessions",
-      "profile",
+      ...RULE_KEYS,
       "network",
       "detector",
     ],
@@ -281,7 +289,7 @@ export const failoverByHeartbeats = <R extends Recording | undefined = undefined
       "faults",
       "recording",
       "maxSessions",
-      "profile",
+      ...RULE_KEYS,
       "period",
       "timeout",
       "allowUnsafeTiming",

@@ -3,7 +3,7 @@
  *
  * @module touchstone/replication
  */
-export type { Profiled, ServiceProfile } from "../system/process/profile.ts"
+export type { Profiled, ServiceProfile } from "../system/rules/profile.ts"
 export * from "./abd-register.ts"
 export * from "./atomic-service.ts"
 export * from "./chain-replication.ts"
@@ -14,6 +14,7 @@ export * from "./heartbeat.ts"
 export * from "./primary-backup.ts"
 export * from "./raft-cluster.ts"
 export * from "./redundant-workers.ts"
+export type { ReplicaRules, SessionRules } from "./replica-rules.ts"
 export { InvalidReplicaSet } from "./replica-set.ts"
 export { applyOnce, ClientRequest, noSessions, type SessionLimit, Sessions } from "./sessions.ts"
 export * from "./view-service.ts"

@@ -68,10 +68,10 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Detector, DetectorKind } from "../system/faults/detector.ts"
 import type { Faults } from "../system/faults/fault.ts"
-import type { Profiled } from "../system/process/profile.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import { primaryBackupServer } from "./primary-backup/server.ts"
+import { REPLICA_RULE_KEYS, type ReplicaRules } from "./replica-rules.ts"
 import type { SessionLimit } from "./sessions.ts"
 import { firstView, viewService } from "./view-service.ts"
 
@@ -105,7 +105,7 @@ export { primaryBackupServer } from "./primary-backup/server.ts"
  * @category Primary-backup
  */
 export const primaryBackup = <R extends Recording | undefined = undefined>(
-  definition: SessionLimit & Profiled & {
+  definition: SessionLimit & ReplicaRules & {
     readonly object: SequentialObject<any, any, any>
     readonly servers: ReadonlyArray<string>
     readonly members?: ReadonlyArray<string>
@@ -116,13 +116,13 @@ export const primaryBackup = <R extends Recording | undefined = undefined>(
     readonly recording?: R
   },
 ) => {
-  const { clients, detector, faults = {}, maxSessions, members, network, object, profile, recording, servers } =
+  const { clients, detector, faults = {}, maxSessions, members, network, object, recording, servers, ...rules } =
     knownOptions(
       "primaryBackup",
       definition,
       [
         "maxSessions",
-        "profile",
+        ...REPLICA_RULE_KEYS,
         "object",
         "servers",
         "members",
@@ -140,7 +140,7 @@ export const primaryBackup = <R extends Recording | undefined = undefined>(
     processes: [
       named("views", viewService({ servers, view, notifies: "first", subscribers: clientNames })),
       ...servers.map((self) =>
-        named(self, primaryBackupServer({ self, views: "views", view, object, maxSessions, profile }))
+        named(self, primaryBackupServer({ ...rules, self, views: "views", view, object, maxSessions }))
       ),
       ...clientNames.map((name, index) =>
         named(name, serviceClient({ ...clients[index]!, view, maxSessions, serverFor: ([primary]) => primary }))

@@ -131,15 +131,14 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
-import { withAliases } from "../system/process/input-alias.ts"
-import { profileOf } from "../system/process/profile.ts"
 import { withTimerRules } from "../system/process/timer-rule.ts"
+import { profileFor } from "../system/rules/profile.ts"
+import { resolveSettings } from "../system/rules/settings.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import type { HeartbeatClock } from "./heartbeat.ts"
 import { declaringObsolete, obsoleteAtClient } from "./obsolete.ts"
 import { raftClient, type RaftClientOptions } from "./raft-cluster/client.ts"
-import { CHANGE_ALIASES } from "./raft-cluster/membership.ts"
 import { obsoleteAtRaftServer } from "./raft-cluster/obsolete.ts"
 import {
   NESTED_RAFT_KEYS,
@@ -231,15 +230,17 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
       "faults",
       "recording",
     ],
-    { ...NESTED_RAFT_KEYS, seeking: ["retryTimeout", "numbers", "hints", "patience"] },
+    { ...NESTED_RAFT_KEYS, seeking: ["retryTimeout", "numbers", "hints", "keepsTurn", "patience"] },
   )
   const { maxSessions, reads, servers, members = servers, timing = { heartbeat: 1, election: 2 } } = options
   replicaSet(servers, members)
   validateServerNames(servers, Object.keys(terms))
   if (!allowUnsafeTiming) checkTiming({ ...timing, lease: reads?.lease ?? 0, clock })
-  const profile = profileOf(options, [options.changes ?? 0, ...clients.map(({ requests }) => requests)])
+  const defaultProfile = profileFor([options.changes ?? 0, ...clients.map(({ requests }) => requests)])
   // With check-quorum, a deposed leader steps down, which ends a cycle of hints without the client's help.
-  const clientProfile = profile === "core" && options.checkQuorum === false ? "full" : profile
+  const clientProfile = options.checkQuorum === false
+    ? { profile: options.profile === "core" ? "full" : options.profile } as const
+    : { profile: options.profile, defaultProfile }
   const clientNames = names("c", clients.length)
   const sessions = { maxSessions, needsSession: (operation: unknown) => !isServedAsRead(reads?.isRead, operation) }
   const routing = seeking === undefined
@@ -249,8 +250,7 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
   const view = { number: 0, members: [], complete: [] }
   const processes = [
     ...servers.map((self) => {
-      const rules = raftServer({ ...options, ...routing, profile, self, terms: terms[self] })
-      const server = withAliases(rules, options, "change", CHANGE_ALIASES)
+      const server = raftServer({ ...options, ...routing, defaultProfile, self, terms: terms[self] })
       return named(self, allowUnsafeTiming ? withTimerRules(server, []) : server)
     }),
     ...clientNames.map((name, index) =>
@@ -258,14 +258,15 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
         name,
         seeking === undefined
           ? serviceClient({ ...clients[index]!, ...sessions, view, serverFor: ([leader]) => leader })
-          : raftClient({ ...clients[index]!, ...sessions, ...seeking, profile: clientProfile, servers }),
+          : raftClient({ ...clients[index]!, ...sessions, ...seeking, ...clientProfile, servers }),
       )
     ),
   ] as const
+  const { rules } = resolveSettings("raftServer", { ...options, defaultProfile })
   const hasLearners = (options.changes ?? 0) !== 0 && options.learners !== false
   const ruleOf = (name: string) =>
     servers.includes(name)
-      ? obsoleteAtRaftServer(hasLearners || resetsMatchIndex(options, profile))
+      ? obsoleteAtRaftServer(hasLearners || resetsMatchIndex(options, rules))
       : seeking === undefined
       ? obsoleteAtClient(maxSessions !== undefined)
       : undefined

@@ -22,7 +22,6 @@ import type { SequentialObject } from "../history/sequential-object.ts"
 import { InvalidDefinition } from "../model/errors.ts"
 import { maximum } from "../model/values/extremes.ts"
 import { show } from "../model/values/show.ts"
-import type { ServiceProfile } from "../system/process/profile.ts"
 
 /**
  * The replicated state: the object, and the sequence number and result of each client's latest request.
@@ -163,18 +162,18 @@ export const applyOnceWithin = (
 }
 
 /** The message for a client whose request {@link isApplied}: its latest result, or that it has no session. */
-export const latestResponse = ({ answers, expiry }: Sessions, client: string, profile?: ServiceProfile) => {
+export const latestResponse = ({ answers, expiry }: Sessions, client: string, reportsHighest = true) => {
   if (Object.hasOwn(answers, client)) {
     const { result, sequence } = answers[client]!
     return { _tag: "Response", sequence, result } as const
   }
   const upTo = expiry?.upTo ?? 0
   const highest = maximum([upTo, ...Object.values(answers).map(({ sequence }) => sequence)])
-  return { _tag: "SessionExpired", upTo, ...highest > upTo && profile !== "legacy" && { highest } } as const
+  return { _tag: "SessionExpired", upTo, ...highest > upTo && reportsHighest && { highest } } as const
 }
 
 /** The {@link latestResponse} for an applied request, or nothing if a later request of the client has superseded it. */
-export const responseTo = (sessions: Sessions, { client, sequence }: RequestId, profile?: ServiceProfile) => {
-  const response = latestResponse(sessions, client, profile)
+export const responseTo = (sessions: Sessions, { client, sequence }: RequestId, reportsHighest = true) => {
+  const response = latestResponse(sessions, client, reportsHighest)
   return response._tag === "Response" && response.sequence !== sequence && sequence !== PROBE ? undefined : response
 }

@@ -53,11 +53,12 @@
  * **Differences from the paper.** There, a client that times out broadcasts its request; here, a new primary notifies
  * the clients, and they retry. A replica defers a recovery request from the primary of its own view until another
  * replica leads. A recovering replica repeats its request when a `StartView` or `Recovered` message shows that a
- * response is outdated or may be lost. With the profile `full`, backups acknowledge heartbeats, and a primary that gets
+ * response is outdated or may be lost. With `acknowledgedHeartbeats`, backups answer heartbeats, and a primary that gets
  * no response stops sending them, so that it is replaced.
  *
  * @module
  */
+import { Struct } from "effect"
 import type { Recording } from "../history/history.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { knownOptions } from "../model/validation/options.ts"
@@ -69,10 +70,11 @@ import type { Network } from "../system/environment/network.ts"
 import type { Ticks } from "../system/environment/ticks.ts"
 import type { Detector, DetectorKind } from "../system/faults/detector.ts"
 import type { Faults } from "../system/faults/fault.ts"
-import { type Profiled, profileOf } from "../system/process/profile.ts"
+import { profileFor } from "../system/rules/profile.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
 import { type HeartbeatClock, type HeartbeatTiming, heartbeatTiming } from "./heartbeat.ts"
+import { REPLICA_RULE_KEYS, type ReplicaRules } from "./replica-rules.ts"
 import type { SessionLimit } from "./sessions.ts"
 import { validateReplicas, viewstampedView } from "./viewstamped-replication/configuration.ts"
 import { type ViewstampedRecovery, viewstampedReplica } from "./viewstamped-replication/replica.ts"
@@ -82,15 +84,22 @@ export { ViewstampedMessage, ViewstampedReplicationMessage } from "./viewstamped
 export { type ViewstampedRecovery, viewstampedReplica } from "./viewstamped-replication/replica.ts"
 
 /** The options that both variants share. */
-interface Service extends SessionLimit, Profiled {
+interface Service extends SessionLimit, ReplicaRules {
   readonly object: SequentialObject<any, any, any>
   readonly replicas: ReadonlyArray<string>
   readonly clients: ReadonlyArray<ServiceRequests>
   readonly recovery: ViewstampedRecovery
+  /**
+   * Whether backups acknowledge heartbeats, so that a primary that cannot receive is replaced. Default: true with the
+   * profile `full`.
+   */
+  readonly acknowledgedHeartbeats?: boolean | undefined
 }
 
+const RULE_KEYS = [...REPLICA_RULE_KEYS, "acknowledgedHeartbeats"] as const
+
 const processesOf = (
-  { clients, maxSessions, object, profile, recovery, replicas }: Service,
+  { clients, maxSessions, object, recovery, replicas, ...options }: Service,
   heartbeats?: HeartbeatTiming & { readonly viewChangeTimeout: number },
 ) => {
   validateReplicas(replicas)
@@ -102,8 +111,8 @@ const processesOf = (
     object,
     recovery,
     maxSessions,
-    profile: profileOf({ profile }, clients.map(({ requests }) => requests)),
-    ...heartbeats && { heartbeats },
+    ...Struct.pick(options, RULE_KEYS),
+    ...heartbeats && { heartbeats, defaultProfile: profileFor(clients.map(({ requests }) => requests)) },
   }
   return [
     ...replicas.map((self) => named(self, viewstampedReplica({ ...replica, self }))),
@@ -157,7 +166,7 @@ export const viewstampedReplication = <R extends Recording | undefined = undefin
       "clients",
       "recovery",
       "maxSessions",
-      "profile",
+      ...RULE_KEYS,
       "network",
       "detector",
       "faults",
@@ -227,7 +236,7 @@ export const viewstampedReplicationByHeartbeats = <R extends Recording | undefin
         "clients",
         "recovery",
         "maxSessions",
-        "profile",
+        ...RULE_KEYS,
         "period",
         "timeout",
         "network",

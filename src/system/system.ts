@@ -81,7 +81,6 @@ import type { Aged, AgedEnvelope, AnyNetwork, Channel, Envelope } from "./enviro
 import type { Budget } from "./faults/budget.ts"
 import type { BudgetName, Fault, Status } from "./faults/fault.ts"
 import type { Unforced } from "./faults/unforced.ts"
-import { Redirection } from "./legacy-rules.ts"
 import { warnOfDiscarded } from "./process/discarded-commands.ts"
 import type { Ghosts } from "./process/ghost.ts"
 import { withoutAliases } from "./process/input-alias.ts"
@@ -96,7 +95,8 @@ import type {
   TimerOf,
   UnforcedOf,
 } from "./process/process.ts"
-import { hasLegacy, legacyOf } from "./process/profile.ts"
+import { hasLegacy, legacyOf } from "./rules/earlier-process.ts"
+import { Redirection } from "./rules/redirection.ts"
 import { withAlike } from "./symmetric-alias.ts"
 
 type ProcessNames<L extends Processes> = L[number]["name"]

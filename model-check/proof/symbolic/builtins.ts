@@ -15,8 +15,10 @@ import { named } from "../../../src/system/blueprint.ts"
 import { ghost } from "../../../src/system/process/ghost.ts"
 import { withAliases } from "../../../src/system/process/input-alias.ts"
 import { withBatchSize } from "../../../src/system/process/message-size.ts"
-import { profileOf, withLegacy } from "../../../src/system/process/profile.ts"
 import { withTimerRules } from "../../../src/system/process/timer-rule.ts"
+import { profileFor } from "../../../src/system/rules/profile.ts"
+import { resolveSettings } from "../../../src/system/rules/settings.ts"
+import { withSettings } from "../../../src/system/rules/with-settings.ts"
 import { round } from "./arithmetic.ts"
 import { isEqual, isSameData, isTruthy } from "./comparison.ts"
 import { callOnList } from "./list-methods.ts"
@@ -174,9 +176,10 @@ const BUILTINS: ReadonlyMap<unknown, Builtin> = new Map<unknown, Builtin>([
   [isSameValue, (_, [one, other]) => isSameData(one, other) ?? refuse("isSameValue of collections", "use every")],
   [withAliases, (_, [process]) => process],
   [withBatchSize, (_, [process]) => process],
-  [withLegacy, (_, [process]) => process],
+  [withSettings, (_, [process]) => process],
   [withTimerRules, (_, [process]) => process],
-  [profileOf, (_, [options, budgets]) => profileOf(options, budgets?.map(resolved))],
+  [profileFor, (_, [budgets]) => profileFor(budgets.map(resolved))],
+  [resolveSettings, (_, [of, options, budgets]) => resolveSettings(of, options, budgets?.map(resolved))],
   [withKnownKeys, (_, [, object]) => object],
   [named, (_, [name, process]) => ({ name, process })],
   [knownOptions, (_, [, options]) => options],

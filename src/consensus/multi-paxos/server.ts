@@ -12,8 +12,10 @@ import { roles } from "../../system/composition/role.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { withBatchSize } from "../../system/process/message-size.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
-import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { HEARTBEAT_RULE, withTimerRules } from "../../system/process/timer-rule.ts"
+import { PROFILE_KEYS, type Profiled } from "../../system/rules/profile.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import type { QuorumSystem } from "../quorum-system.ts"
 import { acceptor } from "./acceptor.ts"
 import { heartbeats } from "./heartbeats.ts"
@@ -58,14 +60,14 @@ export const multiPaxosServer = (
     readonly batchBytes?: number
   },
 ) => {
-  const { sendsNacks = true, object, quorums, rounds = "unbounded", self } = knownOptions(
+  const options = knownOptions(
     "multiPaxosServer",
     withCurrentNames("multiPaxosServer", definition, { negativeAnswers: "sendsNacks" }),
-    ["self", "quorums", "object", "rounds", "sendsNacks", "acknowledgedHeartbeats", "batchBytes", "profile"],
+    ["self", "quorums", "object", "rounds", "sendsNacks", "acknowledgedHeartbeats", "batchBytes", ...PROFILE_KEYS],
   )
-  const profile = profileOf(definition, [rounds])
-  const { acknowledgedHeartbeats = profile === "full", batchBytes = profile === "legacy" ? Infinity : 2 ** 18 } =
-    definition
+  const { object, quorums, rounds = "unbounded", self } = options
+  const settings = resolveSettings("multiPaxosServer", options, [rounds])
+  const { acknowledgedHeartbeats, batchBytes, sendsNacks } = settings.rules
   if (!(batchBytes > 0)) {
     throw new InvalidDefinition({ reason: `batchBytes is ${show(batchBytes)}; give a positive number` })
   }
@@ -92,9 +94,9 @@ export const multiPaxosServer = (
     exhausted: ({ begun, role }) => role._tag === "Follower" && begun > 0 && begun === maxRounds,
     observed: ["log", "promised"],
   })
-  return withLegacy(
+  return withSettings(
     withTimerRules(withBatchSize(process, { bytes: batchBytes, option: "batchBytes" }), [HEARTBEAT_RULE]),
-    definition,
-    (): AnyProcess => multiPaxosServer({ ...definition, profile: "legacy" }),
+    settings,
+    (earlier): AnyProcess => multiPaxosServer({ ...definition, ...earlier }),
   )
 }

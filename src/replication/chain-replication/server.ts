@@ -8,9 +8,11 @@ import { isServedAsRead, tryQuery } from "../../history/failed-operation.ts"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { andThen, type AnyProcess, defer, ignore, type Next, type Reaction } from "../../system/process/process.ts"
-import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
+import { REPLICA_RULE_KEYS, type ReplicaRules } from "../replica-rules.ts"
 import { applyOnce, ClientRequest, noSessions, responseTo, type SessionLimit, Sessions } from "../sessions.ts"
 import { ReplicaView } from "../view-service.ts"
 import { ChainReplicationMessage } from "./message.ts"
@@ -58,7 +60,7 @@ const server = machine({
  * @category Chain replication
  */
 export const chainServer = (
-  definition: SessionLimit & Profiled & {
+  definition: SessionLimit & ReplicaRules & {
     readonly self: string
     readonly views: string
     readonly view: ReplicaView
@@ -67,13 +69,14 @@ export const chainServer = (
 ) => {
   const { maxSessions, object, self, view: first, views } = knownOptions("chainServer", definition, [
     "maxSessions",
-    "profile",
+    ...REPLICA_RULE_KEYS,
     "self",
     "views",
     "view",
     "object",
   ])
-  const profile = profileOf(definition)
+  const settings = resolveSettings("chainServer", definition)
+  const { chunkedTransfer, reportsHighestSequence } = settings.rules
   const { next, process, send } = server
   type State = MachineState<typeof server>
   type Commands = ReadonlyArray<MachineCommand<typeof server>>
@@ -122,7 +125,7 @@ export const chainServer = (
       sessions,
       state.count + state.sent.length,
       state.sent.flatMap((update) => {
-        const response = responseTo(applied, update, profile)
+        const response = responseTo(applied, update, reportsHighestSequence)
         return response === undefined ? [] : send(update.client, response)
       }),
     )
@@ -261,10 +264,9 @@ export const chainServer = (
       },
     },
   })
-  if (profile === "legacy") return rules
-  return withLegacy(
-    withChunkedTransfer(rules, ["History"]),
-    definition,
-    (): AnyProcess => chainServer({ ...definition, profile: "legacy" }),
+  return withSettings(
+    chunkedTransfer ? withChunkedTransfer(rules, ["History"]) : rules,
+    settings,
+    (earlier): AnyProcess => chainServer({ ...definition, ...earlier }),
   )
 }

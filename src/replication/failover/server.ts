@@ -7,11 +7,13 @@ import { Schema, Struct } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { andThen, type AnyProcess, ignore, type MessageContext, type Reaction } from "../../system/process/process.ts"
-import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { withChunkedTransfer } from "../chunked-transfer.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
 import { primaryBackupServer, primaryBackupState } from "../primary-backup/server.ts"
+import { REPLICA_RULE_KEYS, type ReplicaRules } from "../replica-rules.ts"
 import { latestResponse, type SessionLimit } from "../sessions.ts"
 import type { ReplicaView } from "../view-service.ts"
 import { FailoverMessage } from "./message.ts"
@@ -41,23 +43,40 @@ import { ALL_SAFEGUARDS, SAFEGUARD_KEYS, type Safeguards } from "./safeguards.ts
  * @category Failover
  */
 export const failoverServer = (
-  definition: SessionLimit & Profiled & {
+  definition: SessionLimit & ReplicaRules & {
     readonly self: string
     readonly servers: ReadonlyArray<string>
     readonly manager: string
     readonly view: ReplicaView
     readonly object: SequentialObject<any, any, any>
     readonly heartbeat?: HeartbeatTiming
+    /**
+     * With heartbeats, whether a server stops sending them while the manager does not answer its suspicion, so that a
+     * server that cannot receive is replaced. Default: true with the profile `full`.
+     */
+    readonly yieldsWhenUnanswered?: boolean | undefined
     readonly safeguards?: Partial<Safeguards>
   },
 ) => {
   const { heartbeat, manager, maxSessions, object, safeguards = {}, self, servers, view: first } = knownOptions(
     "failoverServer",
     definition,
-    ["maxSessions", "profile", "self", "servers", "manager", "view", "object", "heartbeat", "safeguards"],
+    [
+      "maxSessions",
+      ...REPLICA_RULE_KEYS,
+      "yieldsWhenUnanswered",
+      "self",
+      "servers",
+      "manager",
+      "view",
+      "object",
+      "heartbeat",
+      "safeguards",
+    ],
     { safeguards: SAFEGUARD_KEYS },
   )
-  const profile = profileOf(definition)
+  const settings = resolveSettings("failoverServer", definition)
+  const { chunkedTransfer, reportsHighestSequence, yieldsWhenUnanswered } = settings.rules
   const enabled = { ...ALL_SAFEGUARDS, ...safeguards }
   const others = servers.filter((name) => name !== self)
   const server = machine({
@@ -78,7 +97,8 @@ export const failoverServer = (
     view: first,
     object,
     maxSessions,
-    profile,
+    chunkedTransfer,
+    reportsHighestSequence,
   })
 
   const isPrimary = ({ sessions, view }: State): boolean => sessions !== null && view.members[0] === self
@@ -111,7 +131,7 @@ export const failoverServer = (
     const { [client]: waiting, ...unanswered } = state.unanswered
     return waiting === undefined || state.sessions === null
       ? ignore
-      : next({ ...state, unanswered }, send(client, latestResponse(state.sessions, client, profile)))
+      : next({ ...state, unanswered }, send(client, latestResponse(state.sessions, client, reportsHighestSequence)))
   }
 
   const lead = (state: State, without: string | null) =>
@@ -119,7 +139,7 @@ export const failoverServer = (
 
   const suspect = (server: string) => (state: State): Reaction<State> => {
     const requested = lead(
-      heartbeat === undefined || profile !== "full" ? state : { beatsUnanswered: 0, ...state },
+      heartbeat === undefined || !yieldsWhenUnanswered ? state : { beatsUnanswered: 0, ...state },
       server,
     )
     if (enabled.waitsForManager) return requested
@@ -212,10 +232,9 @@ export const failoverServer = (
     },
     observed: ["sessions"],
   })
-  if (profile === "legacy") return rules
-  return withLegacy(
-    withChunkedTransfer(rules, ["State"]),
-    definition,
-    (): AnyProcess => failoverServer({ ...definition, profile: "legacy" }),
+  return withSettings(
+    chunkedTransfer ? withChunkedTransfer(rules, ["State"]) : rules,
+    settings,
+    (earlier): AnyProcess => failoverServer({ ...definition, ...earlier }),
   )
 }

@@ -7,9 +7,11 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { type AnyProcess, defer, ignore, type Next } from "../../system/process/process.ts"
-import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
+import { REPLICA_RULE_KEYS, type ReplicaRules } from "../replica-rules.ts"
 import { applyOnce, isApplied, latestResponse, noSessions, type SessionLimit, Sessions } from "../sessions.ts"
 import { ReplicaView } from "../view-service.ts"
 import { PrimaryBackupMessage } from "./message.ts"
@@ -61,7 +63,7 @@ const server = machine({ ...primaryBackupState, messages: PrimaryBackupMessage }
  * @category Primary-backup
  */
 export const primaryBackupServer = (
-  definition: SessionLimit & Profiled & {
+  definition: SessionLimit & ReplicaRules & {
     readonly self: string
     readonly views: string
     readonly view: ReplicaView
@@ -70,13 +72,14 @@ export const primaryBackupServer = (
 ) => {
   const { maxSessions, object, self, view: first, views } = knownOptions("primaryBackupServer", definition, [
     "maxSessions",
-    "profile",
+    ...REPLICA_RULE_KEYS,
     "self",
     "views",
     "view",
     "object",
   ])
-  const profile = profileOf(definition)
+  const settings = resolveSettings("primaryBackupServer", definition)
+  const { chunkedTransfer, reportsHighestSequence } = settings.rules
   const { broadcast, next, process, send } = server
   type State = MachineState<typeof server>
   type Commands = ReadonlyArray<MachineCommand<typeof server>>
@@ -95,7 +98,7 @@ export const primaryBackupServer = (
       { ...state, unanswered: Object.fromEntries(waiting.filter(([, count]) => count > replicated)) },
       ...commands,
       waiting.flatMap(([client, count]) =>
-        count <= replicated ? send(client, latestResponse(sessions, client, profile)) : []
+        count <= replicated ? send(client, latestResponse(sessions, client, reportsHighestSequence)) : []
       ),
     )
   }
@@ -204,10 +207,9 @@ export const primaryBackupServer = (
     },
     observed: ["sessions"],
   })
-  if (profile === "legacy") return rules
-  return withLegacy(
-    withChunkedTransfer(rules, ["State"]),
-    definition,
-    (): AnyProcess => primaryBackupServer({ ...definition, profile: "legacy" }),
+  return withSettings(
+    chunkedTransfer ? withChunkedTransfer(rules, ["State"]) : rules,
+    settings,
+    (earlier): AnyProcess => primaryBackupServer({ ...definition, ...earlier }),
   )
 }

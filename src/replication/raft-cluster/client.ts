@@ -12,8 +12,10 @@ import { atMost } from "../../system/faults/budget.ts"
 import { survivingDataLoss } from "../../system/process/data-loss.ts"
 import { reportingLargeResults } from "../../system/process/large-result.ts"
 import { type AnyProcess, ignore } from "../../system/process/process.ts"
-import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { PROFILE_KEYS, type Profiled } from "../../system/rules/profile.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { clientSession, clientSessionFields, type SessionStep } from "../client-session.ts"
 import { ServiceMessage, type ServiceRequests } from "../client.ts"
 import type { SessionLimit } from "../sessions.ts"
@@ -33,6 +35,11 @@ export interface RaftClientOptions {
   readonly numbers?: number
   /** Whether followers redirect the client to the leader. Default: true. */
   readonly hints?: boolean
+  /**
+   * Whether a timeout after a hint leads to the server after the one that gave the hint, so that stale hints cannot trap
+   * the client. Default: true with the profile `full`.
+   */
+  readonly keepsTurn?: boolean
 }
 
 const client = machine({
@@ -45,7 +52,7 @@ const client = machine({
     server: Schema.String,
     /** Present if the client has followed a hint since its retry timer was set. */
     isRedirected: Schema.optionalKey(Schema.Literal(true)),
-    /** The server that gave that hint, with the profile `full`. */
+    /** The server that gave that hint, with `keepsTurn`. */
     redirectedBy: Schema.optionalKey(Schema.String),
     ...clientSessionFields,
   },
@@ -98,11 +105,23 @@ export const raftClient = (
   } = knownOptions(
     "raftClient",
     withCurrentNames("raftClient", definition, { patience: "retryTimeout" }),
-    ["operations", "requests", "retryTimeout", "numbers", "hints", "maxSessions", "profile", "servers", "needsSession"],
+    [
+      "operations",
+      "requests",
+      "retryTimeout",
+      "numbers",
+      "hints",
+      "maxSessions",
+      ...PROFILE_KEYS,
+      "keepsTurn",
+      "servers",
+      "needsSession",
+    ],
   )
   wholeTicks("the retryTimeout of a client", retryTimeout, 1)
   wholeTicks("the numbers that a client reserves", numbers, 1)
-  const keepsTurn = profileOf(definition) === "full"
+  const settings = resolveSettings("raftClient", definition)
+  const { keepsTurn } = settings.rules
   const expires = maxSessions !== undefined
   const session = clientSession({ maxOperations: atMost("requests", requests), block: numbers, expires, needsSession })
   const { cancelTimer, input, next, process, reply, send, setTimer } = client
@@ -177,9 +196,9 @@ export const raftClient = (
       },
     },
   })
-  return withLegacy(
+  return withSettings(
     survivingDataLoss(reportingLargeResults(rules), session.afterDataLoss),
-    definition,
-    (): AnyProcess => raftClient({ ...definition, profile: "legacy" }),
+    settings,
+    (earlier): AnyProcess => raftClient({ ...definition, ...earlier }),
   )
 }

@@ -124,7 +124,7 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
        * directly).
        */
       change: input({ server: servers }, (state, { server }) => toggle(state, server)),
-      ...settings.profile === "full" && {
+      ...settings.idempotentChanges && {
         /** As the leader, add the server as `change` does, unless it is a member or the learner already. */
         addServer: input({ server: servers }, (state, { server }) => {
           const { role } = state

@@ -9,7 +9,9 @@ import { withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
-import { type Profiled, profileOf, type ServiceProfile } from "../../system/process/profile.ts"
+import { PROFILE_KEYS } from "../../system/rules/profile.ts"
+import type { RulesOf } from "../../system/rules/settings.ts"
+import type { SessionRules } from "../replica-rules.ts"
 import type { SessionLimit } from "../sessions.ts"
 import type { RaftTiming } from "./timing.ts"
 
@@ -61,7 +63,7 @@ export interface RaftLimits {
  *
  * @category Raft
  */
-export interface RaftOptions extends SessionLimit, Profiled {
+export interface RaftOptions extends SessionLimit, SessionRules {
   /** The replicated state machine. */
   readonly object: SequentialObject<any, any, any>
   /** The names of all servers, including those that may join later. */
@@ -70,10 +72,19 @@ export interface RaftOptions extends SessionLimit, Profiled {
   readonly members?: ReadonlyArray<string>
   /**
    * The maximum number of membership changes in a log. It enables the input `change`, which toggles a server's
-   * membership, and with the profile `full`, the idempotent `addServer` and `removeServer`. Unless the profile is
-   * explicit, only deployments and their traces have these two, and models omit them. Default: 0.
+   * membership. Default: 0.
    */
   readonly changes?: Budget
+  /**
+   * Whether `changes` also enables the idempotent inputs `addServer` and `removeServer`. Default: true with the profile
+   * `full`. Unless this option or the profile is explicit, only deployments and their traces have them.
+   */
+  readonly idempotentChanges?: boolean
+  /**
+   * Whether a leader catches up a removed server that rejoins under its name with a new disk. `pipelining` implies it.
+   * Default: true with the profile `full`.
+   */
+  readonly catchesUpReplacedDisk?: boolean
   /** Whether a new server catches up as a non-voting learner before it is added (4.2.1). Default: true. */
   readonly learners?: boolean
   /** Whether a server increments its term only if a majority would vote for it (9.6). Default: true. */
@@ -116,7 +127,10 @@ export const RAFT_KEYS = [
   "takesSnapshots",
   "limits",
   "maxSessions",
-  "profile",
+  "idempotentChanges",
+  "catchesUpReplacedDisk",
+  "reportsHighestSequence",
+  ...PROFILE_KEYS,
 ] as const
 
 /** The keys of the options that are objects themselves. */
@@ -149,7 +163,7 @@ const integer = (name: string, value: unknown, min: number): number => {
   })
 }
 
-const flag = (name: string, value: unknown = true): boolean => {
+const flag = (name: string, value: unknown): boolean => {
   if (typeof value === "boolean") return value
   throw new InvalidDefinition({ reason: `${name} must be true or false, but is ${show(value)}` })
 }
@@ -158,17 +172,14 @@ const flag = (name: string, value: unknown = true): boolean => {
  * Whether a leader acts on the rejection of an acknowledged entry. It may report a gap in a pipeline, or a server that
  * has rejoined with a new disk. With neither feature, `matchIndex` only increases, as in figure 2 of the paper.
  */
-export const resetsMatchIndex = ({ changes = 0, pipelining }: RaftOptions, profile: ServiceProfile): boolean =>
-  profile === "full" ? pipelining !== false || changes !== 0 : pipelining === true
+export const resetsMatchIndex = ({ changes = 0 }: RaftOptions, rules: RulesOf<"raftServer">): boolean =>
+  rules.pipelining || (rules.catchesUpReplacedDisk && changes !== 0)
 
 /** Checks the options of a server, and fills in the defaults. */
-export const settingsOf = (options: ServerOptions) => {
+export const settingsOf = (options: ServerOptions, rules: RulesOf<"raftServer">) => {
   const { changes = 0, limits = {}, reads, servers, takesSnapshots, terms = "unbounded" } = options
   const { election, heartbeat, jitter = Math.max(election - 1, 0) } = options.timing ?? { heartbeat: 1, election: 2 }
   const { batchBytes = 2 ** 18, batchEntries = 64, batchesInFlight = 8, snapshotEntries = 256 } = limits
-  const profile = profileOf(options, [terms, changes])
-  const { pipelining = profile === "full" } = options
-  const { retention = profile === "full" ? 16 : 0 } = limits
   const interval = snapshotEntries === "unbounded" ? Infinity : integer("snapshotEntries", snapshotEntries, 1)
   return {
     self: options.self,
@@ -179,13 +190,14 @@ export const settingsOf = (options: ServerOptions) => {
     maxSessions: options.maxSessions,
     lastTerm: atMost("terms", terms),
     changes: atMost("changes", changes),
-    learners: flag("learners", options.learners),
-    preVote: flag("preVote", options.preVote),
-    checkQuorum: flag("checkQuorum", options.checkQuorum),
-    stickyLeader: flag("stickyLeader", options.stickyLeader),
-    pipelining: flag("pipelining", pipelining),
-    resetsMatchIndex: resetsMatchIndex(options, profile),
-    profile,
+    learners: flag("learners", rules.learners),
+    preVote: flag("preVote", rules.preVote),
+    checkQuorum: flag("checkQuorum", rules.checkQuorum),
+    stickyLeader: flag("stickyLeader", rules.stickyLeader),
+    pipelining: flag("pipelining", rules.pipelining),
+    resetsMatchIndex: resetsMatchIndex(options, rules),
+    idempotentChanges: rules.idempotentChanges,
+    reportsHighestSequence: rules.reportsHighestSequence,
     leaderHints: options.leaderHints === true,
     isRead: reads?.isRead,
     lease: reads?.lease ?? 0,
@@ -196,7 +208,7 @@ export const settingsOf = (options: ServerOptions) => {
     batchEntries: integer("batchEntries", batchEntries, 1),
     batchBytes: integer("batchBytes", batchBytes, 3),
     batchesInFlight: integer("batchesInFlight", batchesInFlight, 1),
-    retention: integer("retention", retention, 0),
+    retention: integer("retention", rules["limits.retention"], 0),
     snapshotEntries: takesSnapshots === false ? Infinity : interval,
   }
 }

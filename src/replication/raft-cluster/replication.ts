@@ -20,8 +20,8 @@ import { resetElectionTimer, stepDown } from "./timers.ts"
 const { broadcast, next, send } = server
 
 /** The response to an applied request, unless its client has moved on to a later one. */
-const respond = ({ profile }: Settings, { sessions }: State, request: ClientRequest) => {
-  const response = responseTo(sessions, request, profile)
+const respond = ({ reportsHighestSequence }: Settings, { sessions }: State, request: ClientRequest) => {
+  const response = responseTo(sessions, request, reportsHighestSequence)
   return response === undefined ? [] : [send(request.client, response)]
 }
 

@@ -9,8 +9,9 @@ import type { Budget } from "../../system/faults/budget.ts"
 import { withAliases } from "../../system/process/input-alias.ts"
 import { withBatchSize } from "../../system/process/message-size.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
-import { withLegacy } from "../../system/process/profile.ts"
 import { withTimerRules } from "../../system/process/timer-rule.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { noSessions } from "../sessions.ts"
 import { activity } from "./check-quorum.ts"
 import { election } from "./election.ts"
@@ -54,7 +55,8 @@ export const raftServer = (
 ) => {
   validateLimits(definition)
   knownOptions("raftServer", definition, [...RAFT_KEYS, "self", "clients", "terms", "leaderHints"], NESTED_RAFT_KEYS)
-  const settings = settingsOf(definition)
+  const resolved = resolveSettings("raftServer", definition, [definition.terms ?? "unbounded", definition.changes ?? 0])
+  const settings = settingsOf(definition, resolved.rules)
   const { lastTerm, lease, maxSessions, members, object } = settings
   const sessions = noSessions(object, maxSessions)
   const process = server.process({
@@ -81,9 +83,10 @@ export const raftServer = (
     exhausted: ({ currentTerm, role }) => role._tag !== "Leader" && lastTerm > 0 && currentTerm >= lastTerm,
   })
   const batching = withBatchSize(process, { bytes: settings.batchBytes, option: "limits.batchBytes" })
-  return withLegacy(
-    withAliases(withTimerRules(batching, timerRulesOf(lease)), definition, "change", CHANGE_ALIASES),
-    definition,
-    (): AnyProcess => raftServer({ ...definition, profile: "legacy" }),
+  const knowsAliases = definition.profile !== undefined || definition.idempotentChanges !== undefined
+  return withSettings(
+    withAliases(withTimerRules(batching, timerRulesOf(lease)), knowsAliases, "change", CHANGE_ALIASES),
+    resolved,
+    (earlier): AnyProcess => raftServer({ ...definition, ...earlier }),
   )
 }

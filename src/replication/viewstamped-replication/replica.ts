@@ -7,10 +7,12 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { andThen, type AnyProcess, defer, ignore, type Next, type Reaction } from "../../system/process/process.ts"
-import { type Profiled, profileOf, withLegacy } from "../../system/process/profile.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
+import { REPLICA_RULE_KEYS, type ReplicaRules } from "../replica-rules.ts"
 import { replicaSet } from "../replica-set.ts"
 import {
   applyOnceWithin,
@@ -137,25 +139,41 @@ const replica = (others: ReadonlyArray<string>) =>
  * @category Viewstamped Replication
  */
 export const viewstampedReplica = (
-  definition: SessionLimit & Profiled & {
+  definition: SessionLimit & ReplicaRules & {
     readonly self: string
     readonly replicas: ReadonlyArray<string>
     readonly clients: ReadonlyArray<string>
     readonly object: SequentialObject<any, any, any>
     readonly recovery: ViewstampedRecovery
+    /**
+     * Whether backups acknowledge heartbeats, so that a primary that cannot receive is replaced. Default: true with the
+     * profile `full`.
+     */
+    readonly acknowledgedHeartbeats?: boolean | undefined
     readonly heartbeats?: HeartbeatTiming & { readonly viewChangeTimeout?: number }
   },
 ) => {
   const { clients, heartbeats, maxSessions, object, recovery, replicas, self } = knownOptions(
     "viewstampedReplica",
     definition,
-    ["maxSessions", "profile", "self", "replicas", "clients", "object", "recovery", "heartbeats"],
+    [
+      "maxSessions",
+      ...REPLICA_RULE_KEYS,
+      "acknowledgedHeartbeats",
+      "self",
+      "replicas",
+      "clients",
+      "object",
+      "recovery",
+      "heartbeats",
+    ],
     { heartbeats: ["period", "timeout", "viewChangeTimeout"] },
   )
-  const profile = profileOf(definition)
+  const settings = resolveSettings("viewstampedReplica", definition)
+  const { chunkedTransfer, reportsHighestSequence, acknowledgedHeartbeats } = settings.rules
   validateReplicas(replicas)
   replicaSet(replicas, [self])
-  const isAcknowledged = heartbeats !== undefined && profile === "full"
+  const isAcknowledged = heartbeats !== undefined && acknowledgedHeartbeats
   const f = (replicas.length - 1) / 2
   const others = replicas.filter((name) => name !== self)
   const constructors = replica(others)
@@ -185,7 +203,7 @@ export const viewstampedReplica = (
     return next(
       { ...state, committed: state.committed + due.length, sessions },
       ...commands,
-      answered.map((client) => send(client, latestResponse(sessions, client, profile))),
+      answered.map((client) => send(client, latestResponse(sessions, client, reportsHighestSequence))),
       // With heartbeats, this timer is already running.
       answered.length > 0 && heartbeats === undefined ? setTimer("commit") : [],
     )
@@ -310,7 +328,7 @@ export const viewstampedReplica = (
           if (self !== primaryOf(view)) return ignore
           const request = { client, sequence, operation }
           if (isApplied(state.sessions, request)) {
-            return next(state, send(client, latestResponse(state.sessions, client, profile)))
+            return next(state, send(client, latestResponse(state.sessions, client, reportsHighestSequence)))
           }
           // The request is already in the log, and gets its response when it commits.
           if (state.log.some((entry) => entry.client === client && entry.sequence === sequence)) return ignore
@@ -354,7 +372,7 @@ export const viewstampedReplica = (
         }),
       /**
        * In the current view, execute up to `committed`, and reset the primary's timer. Defer it until the view has
-       * started and `log` is that long. With heartbeats and the profile `full`, reply `PrepareOk`.
+       * started and `log` is that long. With `acknowledgedHeartbeats`, reply `PrepareOk`.
        */
       Commit: (state, { committed, view }, { from: primary }) =>
         inNormalView(
@@ -485,10 +503,9 @@ export const viewstampedReplica = (
       },
     },
   })
-  if (profile === "legacy") return rules
-  return withLegacy(
-    withChunkedTransfer(rules, ["DoViewChange", "StartView", "RecoveryResponse"]),
-    definition,
-    (): AnyProcess => viewstampedReplica({ ...definition, profile: "legacy" }),
+  return withSettings(
+    chunkedTransfer ? withChunkedTransfer(rules, ["DoViewChange", "StartView", "RecoveryResponse"]) : rules,
+    settings,
+    (earlier): AnyProcess => viewstampedReplica({ ...definition, ...earlier }),
   )
 }

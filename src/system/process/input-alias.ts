@@ -9,20 +9,19 @@ import { Record } from "effect"
 import type { Assumption } from "../../model/model.ts"
 import type { Processes } from "../blueprint.ts"
 import type { AnyProcess } from "./process.ts"
-import type { Profiled } from "./profile.ts"
 
 /** Keyed by an alias's parameters, which a copy of the input shares even if it has another handler. */
 const declared = new WeakMap<object, { readonly of: string; readonly original: AnyProcess["inputs"][string] }>()
 
-/** Declares aliases of the input `of`, unless the profile is explicit: then the program knows all inputs. */
+/** Declares aliases of the input `of`, unless the program has asked for them: then it knows all inputs. */
 export const withAliases = <P extends AnyProcess>(
   process: P,
-  { profile }: Profiled,
+  isExplicit: boolean,
   of: string,
   aliases: ReadonlyArray<string>,
 ): P => {
   const { inputs } = process
-  for (const alias of profile === undefined ? aliases.flatMap((name) => inputs[name] ?? []) : []) {
+  for (const alias of isExplicit ? [] : aliases.flatMap((name) => inputs[name] ?? [])) {
     declared.set(alias.parameters, { of, original: inputs[of]! })
   }
   return process

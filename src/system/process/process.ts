@@ -13,6 +13,7 @@
  */
 import { Schema, SchemaAST } from "effect"
 import type { Parameters } from "../../model/actions/action.ts"
+import type { ProcessSettings } from "../rules/settings.ts"
 import type { BatchSize } from "./message-size.ts"
 import type { TimerRule } from "./timer-rule.ts"
 
@@ -290,6 +291,18 @@ export interface Process<
    * @internal
    */
   readonly batchSize?: BatchSize | undefined
+  /**
+   * The resolved options of a shipped process.
+   *
+   * @internal
+   */
+  readonly settings?: ProcessSettings | undefined
+  /**
+   * The process as its constructor returned it, and a way to construct it again with some options replaced.
+   *
+   * @internal
+   */
+  readonly origin?: { readonly process: AnyProcess; readonly rebuild: (earlier: object) => AnyProcess } | undefined
   /** The process that each timer monitors, if any. By default, a timer monitors the process that it is named after. */
   readonly awaits?: { readonly [timer: string]: string }
   /** The timers that are plain timeouts in the subsystem they come from: its failure detector does not govern them. */

@@ -1,5 +1,5 @@
 /**
- * Derives a model with the profile `legacy` from any model of a system: see `process/profile.ts`.
+ * Derives a model with the profile `legacy` from any model of a system: see `earlier-process.ts`.
  *
  * A derived model, such as a variant, has functions that close over the system's own actions. They cannot be rebuilt,
  * so the system's actions are redirected to their legacy counterparts while one of these functions runs.
@@ -7,8 +7,8 @@
  * @module
  */
 import { Record } from "effect"
-import type { Action, Actions, AnyState } from "../model/actions/action.ts"
-import type { Model } from "../model/model.ts"
+import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
+import type { Model } from "../../model/model.ts"
 
 /** The parts of a model, besides its actions, that call the handlers of its processes. */
 const RULE_DEPENDENT = [

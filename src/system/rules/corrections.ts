@@ -1,0 +1,30 @@
+/**
+ * The wrong steps that earlier releases took. They are corrected in place, under every profile, and no option restores
+ * them. This table lets the readers of stored files name the correction that may have changed a result.
+ *
+ * @module
+ */
+import type { Release } from "./rule-table.ts"
+
+/** One corrected step of a shipped process. */
+export interface CorrectedStep {
+  /** The last release that took the wrong step. */
+  readonly after: Release
+  /** The handlers that changed: message tags, timers, inputs, `start`, `restart` or `closed`. */
+  readonly handlers: ReadonlyArray<string>
+  /** What the process does now, as a clause that starts in lower case. */
+  readonly description: string
+}
+
+/** The corrections, by the constructor of the process. */
+export const CORRECTIONS = {
+  // Commit and consensus
+
+  // Locks
+
+  // Raft
+
+  // Services and balancers
+
+  // Other replicated services
+} satisfies { readonly [constructor: string]: ReadonlyArray<CorrectedStep> }

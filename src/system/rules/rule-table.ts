@@ -1,0 +1,65 @@
+/**
+ * The rules of the shipped processes: the options under which correct runs take other steps. This table has their
+ * defaults in each profile and in each release. A wrong step is no rule: see `corrections.ts`.
+ *
+ * @module
+ */
+
+/** The releases that had other settings than their successor, newest first. Those before 0.5.0 had its settings. */
+export const RELEASES = ["0.6.0", "0.5.0"] as const
+
+/** One of the {@link RELEASES}. */
+export type Release = (typeof RELEASES)[number]
+
+/**
+ * The defaults of one option. `full` is that of a deployment, and `core` that of a bounded model, if it differs. A
+ * release's value also applies to the releases before it. The profile `legacy` has the values of 0.5.0.
+ */
+export type Rule =
+  & { readonly full: boolean | number; readonly core?: boolean | number }
+  & { readonly [release in Release]?: boolean | number }
+
+const SESSIONS = { reportsHighestSequence: { full: true, "0.5.0": false } }
+const REPLICA = { ...SESSIONS, chunkedTransfer: { full: true, "0.5.0": false } }
+
+/** The rules, by the constructor of the process and the name of the option. */
+export const RULE_TABLE = {
+  // Commit and consensus
+  multiPaxosServer: {
+    sendsNacks: { full: true },
+    acknowledgedHeartbeats: { full: true, core: false, "0.5.0": false },
+    batchBytes: { full: 2 ** 18, "0.5.0": Infinity },
+  },
+
+  // Locks
+
+  // Raft
+  raftServer: {
+    ...SESSIONS,
+    learners: { full: true },
+    preVote: { full: true },
+    checkQuorum: { full: true },
+    stickyLeader: { full: true },
+    pipelining: { full: true, core: false, "0.5.0": false },
+    "limits.retention": { full: 16, core: 0, "0.5.0": 0 },
+    idempotentChanges: { full: true, core: false, "0.5.0": false },
+    catchesUpReplacedDisk: { full: true, core: false, "0.5.0": false },
+  },
+  raftClient: {
+    keepsTurn: { full: true, core: false, "0.5.0": false },
+  },
+
+  // Services and balancers
+
+  // Other replicated services
+  primaryBackupServer: REPLICA,
+  chainServer: REPLICA,
+  failoverServer: {
+    ...REPLICA,
+    yieldsWhenUnanswered: { full: true, core: false, "0.5.0": false },
+  },
+  viewstampedReplica: {
+    ...REPLICA,
+    acknowledgedHeartbeats: { full: true, core: false, "0.5.0": false },
+  },
+} satisfies { readonly [constructor: string]: { readonly [option: string]: Rule } }
