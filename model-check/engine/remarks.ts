@@ -3,12 +3,29 @@
  *
  * @module
  */
+import { type CaughtError, describeCaught } from "../../src/model/caught-error.ts"
 import type { Remark, Report } from "./report.ts"
 
+/** The number of caught errors that get a sentence. An error's text may contain values, so there can be thousands. */
+const DESCRIBED_ERRORS = 5
+
+/** The remark on an error that a step has caught. */
+export const caughtRemark = (error: CaughtError): Remark => ({ kind: "caught", text: describeCaught(error), error })
+
+/** The sentences that summarise caught errors. */
+export const caughtSentences = (caught: ReadonlyArray<CaughtError>): ReadonlyArray<string> => [
+  ...caught.slice(0, DESCRIBED_ERRORS).map(describeCaught),
+  ...caught.length > DESCRIBED_ERRORS ? [`the result's \`caught\` lists all ${caught.length} distinct errors`] : [],
+]
+
 /** The fields of a report that hold these remarks, each once. */
-export const remarkFields = (remarks: ReadonlyArray<Remark>): Pick<Report, "remarks" | "typedRemarks"> => {
+export const remarkFields = (remarks: ReadonlyArray<Remark>): Pick<Report, "caught" | "remarks" | "typedRemarks"> => {
   const byText = new Map(remarks.map((remark) => [remark.text, remark]))
-  return byText.size === 0 ? {} : { remarks: [...byText.keys()], typedRemarks: [...byText.values()] }
+  if (byText.size === 0) return {}
+  const typedRemarks = [...byText.values()]
+  const caught = typedRemarks.flatMap((remark) => remark.kind === "caught" ? [remark.error] : [])
+  const others = typedRemarks.flatMap(({ kind, text }) => kind === "caught" ? [] : [text])
+  return { remarks: [...others, ...caughtSentences(caught)], typedRemarks, ...(caught.length > 0 && { caught }) }
 }
 
 /** Appends remarks to a report. */

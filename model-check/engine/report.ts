@@ -4,6 +4,7 @@
  * @module
  */
 import type { Fairness } from "../../src/model/actions/action.ts"
+import type { CaughtError } from "../../src/model/caught-error.ts"
 import type { ModelCall } from "../../src/model/errors.ts"
 import type { Assumption, Property } from "../../src/model/model.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"
@@ -211,6 +212,7 @@ export type Remark =
   }
   /** On the obligation at this index of the model's `obligations`. */
   | { readonly kind: "obligation"; readonly text: string; readonly index: number }
+  | { readonly kind: "caught"; readonly text: string; readonly error: CaughtError }
 
 /**
  * The result of a complete or partial exploration.
@@ -250,6 +252,8 @@ export interface Report<S = PlainState> extends Progress {
    * @internal
    */
   readonly typedRemarks?: ReadonlyArray<Remark>
+  /** The distinct errors that shipped protocols caught in your callbacks. Absent if there are none. */
+  readonly caught?: ReadonlyArray<CaughtError>
   /** The assumptions on which the verdicts depend, besides the model's actions. Absent if there are none. */
   readonly assumptions?: ReadonlyArray<Assumption>
   /** The peak memory usage of the exploration, in bytes. */

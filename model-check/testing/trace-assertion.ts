@@ -4,6 +4,8 @@
  * @module
  */
 import type { Model } from "../../src/model/model.ts"
+import { warn } from "../../src/model/validation/warning.ts"
+import { caughtSentences } from "../engine/remarks.ts"
 import { Oracle } from "../oracle/traces/oracle.ts"
 import type { TraceEvent } from "../oracle/traces/trace-event.ts"
 import { eventText, explainTrace } from "../oracle/traces/trace-explanation.ts"
@@ -60,7 +62,11 @@ export const judgeTrace = (
       `${model.name}: no events were recorded, so the check is vacuous; to accept that, pass { allowEmpty: true }`
     throw new NotAsExpected({ message })
   }
-  const verdict = new Oracle(model, options).judge(...isSeveral(trace) ? trace : [trace])
+  const oracle = new Oracle(model, options)
+  const verdict = oracle.judge(...isSeveral(trace) ? trace : [trace])
+  // A passing test shows no result, so the errors that would fail a check are printed.
+  const unexpected = oracle.caught.filter(({ kind }) => kind === "programming-error" && !model.expectsFailures)
+  for (const sentence of caughtSentences(unexpected)) warn(`${model.name}: ${sentence}`)
   const where = (log: number, index: number) =>
     isSeveral(trace) ? `   (event ${index + 1} of log ${log + 1})` : `   (event ${index + 1})`
   const message = `${model.name}: ${explainTrace(model, verdict, where)}`

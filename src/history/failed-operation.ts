@@ -1,13 +1,14 @@
 /**
  * Operations that throw. A replica cannot skip a committed operation or stop at it, so the exception becomes its
- * result.
+ * result. A check reports it too: see `model/caught-error.ts`.
  *
  * @module
  */
 import { Schema } from "effect"
+import { type CaughtError, describeCaught, recordCaught, synchronous, tryCallback } from "../model/caught-error.ts"
+import { warn } from "../model/validation/warning.ts"
 import { deepCopy } from "../model/values/copy.ts"
 import { isDeeperThan, MAX_MESSAGE_DEPTH } from "../model/values/nesting.ts"
-import { showThrown } from "../model/values/show.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 
 /** The result of an operation that has thrown, and has had no effect. */
@@ -45,17 +46,14 @@ export const tryApply = <S, Operation, Result>(
   state: S,
   operation: Operation,
   maxStateDepth: number = Infinity,
-): readonly [state: S, result: Result | OperationFailed] => {
-  try {
+): readonly [state: S, result: Result | OperationFailed] =>
+  tryCallback("apply", () => {
     // The operation stays in the log. If `apply` mutated it there, a lagging replica would receive another one.
-    const [after, result] = object.apply(state, deepCopy(operation))
+    const [after, result] = synchronous("apply", object.apply(state, deepCopy(operation)))
     if (after !== state) validate("new state", after, maxStateDepth)
     validate("result", result, MAX_RESULT_DEPTH)
-    return [after, result]
-  } catch (error) {
-    return [state, failed(showThrown(error))]
-  }
-}
+    return [after, result] as const
+  }, (error) => [state, failed(error)] as const)
 
 /** Structural equality of JSON values. It skips shared parts, so a shallow copy of a large state is cheap to compare. */
 const isSameJson = (first: unknown, second: unknown): boolean => {
@@ -82,8 +80,12 @@ export const isServedAsRead = <Operation>(test: ReadTest<Operation> | undefined,
   }
 }
 
+const DROPPED_UPDATE =
+  "accepts an operation that changes the state, so the change is dropped; it must return false for every write"
+
 /**
- * The result of an operation that is not replicated. It fails if it changes the state, since that change would be lost.
+ * The result of an operation that is not replicated. If it changes the state, as a read that counts hits does, the
+ * change is dropped with a warning.
  *
  * @param name - the option that `test` comes from, for error messages.
  */
@@ -93,14 +95,14 @@ export const tryQuery = <S, Operation, Result>(
   operation: Operation,
   name: string,
   test: ReadTest<Operation> | undefined,
-): Result | OperationFailed => {
-  try {
+): Result | OperationFailed =>
+  tryCallback(name, () => {
     test?.(operation)
-  } catch (error) {
-    return failed(`${name} threw ${showThrown(error)}; it must return true or false for every operation`)
-  }
-  const [after, result] = tryApply(object, state, operation)
-  return isSameJson(state, after)
-    ? result
-    : failed(`${name} accepts an operation that changes the state; it must return false for every write`)
-}
+    const [after, result] = tryApply(object, state, operation)
+    if (!isSameJson(state, after)) {
+      const dropped: CaughtError = { kind: "dropped-update", callback: name, error: DROPPED_UPDATE }
+      recordCaught(dropped)
+      warn(describeCaught(dropped))
+    }
+    return result
+  }, (error) => failed(`${name} threw ${error}; it must return true or false for every operation`))

@@ -6,7 +6,7 @@
  */
 import { Data } from "effect"
 import type { Trace } from "./trace.ts"
-import { show } from "./values/show.ts"
+import { show, showThrown } from "./values/show.ts"
 
 /**
  * Identifies the model function that was running when an error occurred.
@@ -518,6 +518,25 @@ export class InvalidGhost extends Data.TaggedError("InvalidGhost")<{
 }
 
 /**
+ * A callback that a shipped protocol calls, such as the `apply` of a replicated object, has a programming error. It is
+ * the `cause` of a {@link FunctionThrew}, which has the trace. See {@link expectingFailures}.
+ *
+ * @category Errors
+ */
+export class CallbackFailed extends Data.TaggedError("CallbackFailed")<{
+  /** The name of the callback. */
+  readonly callback: string
+  readonly cause: unknown
+  /** The location in user code as `path:line:column`, if known. */
+  readonly at?: string
+}> {
+  override get message(): string {
+    return `${this.callback} threw ${showThrown(this.cause)}. A deployment would fail the operation and continue; ` +
+      `correct ${this.callback}, or check expectingFailures(model) if this is intended`
+  }
+}
+
+/**
  * A message, a fault or a failure detector refers to a process that does not exist.
  *
  * @category Errors
@@ -587,6 +606,7 @@ const modelErrors = [
   NotTotal,
   InvalidReaction,
   InvalidGhost,
+  CallbackFailed,
   UnknownProcess,
   DuplicateProcess,
   InvalidBudget,

@@ -17,6 +17,7 @@ import type {
 import type { Exact, Returnable, Returned } from "./actions/returned.ts"
 import { type Sequence, sequenceOf } from "./actions/sequence.ts"
 import { InvalidDefinition } from "./errors.ts"
+import { expectingFailures } from "./expected-failures.ts"
 import type { Milestone, Model, Properties, Property, Refines } from "./model.ts"
 import { type FairGroups, validateGroups } from "./properties/fair-group.ts"
 import { type LivenessLanguage, livenessLanguage } from "./properties/liveness.ts"
@@ -601,7 +602,7 @@ export const variant = <V extends Variables>(
     ...guard === null ? [] : [{ kind: "guard", description: guard } as const],
   ]
   return {
-    ...changed,
+    ...(base.expectsFailures ? expectingFailures(changed) : changed),
     ...(goesOn !== undefined && { goesOn }),
     ...(boundOf !== undefined && { boundOf }),
     ...(assumes !== undefined && { assumes }),

@@ -169,6 +169,12 @@ export interface Model<V extends Variables, A = any> {
    * @internal
    */
   readonly timing?: { readonly timers: ReadonlyArray<string>; readonly canDeliver?: (state: AnyState) => boolean }
+  /**
+   * Whether a check lists programming errors in callbacks instead of failing: see {@link expectingFailures}.
+   *
+   * @internal
+   */
+  readonly expectsFailures?: true
   /** The process names, if the model was compiled from a system. */
   readonly processes?: ReadonlyArray<string>
   /** The handlers that a system's actions call, by name. A checkpoint is rejected if their source text differs. */

@@ -66,3 +66,9 @@ export const abandonIfPromise = (returned: unknown): boolean => {
   if (returned instanceof Promise) returned.catch(() => {})
   return returned instanceof Promise
 }
+
+const MUTATION = /read only|only a getter|not extensible|Cannot (add|delete|redefine|assign)/
+
+/** Whether an exception comes from an attempt to change a frozen value. */
+export const isMutationError = (thrown: unknown): thrown is TypeError =>
+  thrown instanceof TypeError && MUTATION.test(thrown.message)

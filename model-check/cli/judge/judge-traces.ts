@@ -5,6 +5,7 @@
  */
 import { Console, Effect } from "effect"
 import { isModelError } from "../../../src/model/errors.ts"
+import { caughtSentences } from "../../engine/remarks.ts"
 import { InvalidEvent } from "../../oracle/traces/expected-event.ts"
 import { InvalidOrder } from "../../oracle/traces/log-order.ts"
 import { Oracle } from "../../oracle/traces/oracle.ts"
@@ -114,8 +115,10 @@ export const judgeTraces = Effect.fnUntraced(
         }[verdict.verdict],
       )
       if (json) {
+        const { caught } = oracle
+        const about = { files, as, events, seconds, ...(caught.length > 0 && { caught }) }
         return Console.log(
-          JSON.stringify(traceResult(model, { files, as, events, seconds }, verdict, oracle.unseen, lineOf)),
+          JSON.stringify(traceResult(model, about, verdict, oracle.unseen, lineOf)),
         )
       }
       const is = files.length === 1 ? "is" : "are"
@@ -163,6 +166,8 @@ export const judgeTraces = Effect.fnUntraced(
     }
     const unseen = coverageGapLines(oracle.unseen)
     if (!json && status === ExitStatus.asExpected && unseen.length > 0) yield* Console.log(["", ...unseen].join("\n"))
+    const caught = caughtSentences(oracle.caught)
+    if (!json && caught.length > 0) yield* Console.log(["", ...caught].join("\n"))
     process.exitCode = status
   },
   (judged, _, { as }) =>

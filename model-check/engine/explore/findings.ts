@@ -11,9 +11,10 @@ import type { Checks, Found } from "../check/checks.ts"
 import type { GraphProperties } from "../check/graph-properties.ts"
 import { type CutOff, isLasso } from "../liveness/fair-cycle-search.ts"
 import type { LivenessChecker, LivenessFinding, Scope } from "../liveness/liveness.ts"
-import { remarkFields } from "../remarks.ts"
+import { caughtRemark, remarkFields } from "../remarks.ts"
 import type { ActionCoverage, PropertyResult, Remark, Report, Vacuous, Verdict } from "../report.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
+import { caughtIn } from "../step/caught-errors.ts"
 import { evaluator } from "../step/evaluator.ts"
 
 const WARNING = "warning: "
@@ -26,7 +27,7 @@ export const remarksOn = (
   model: Model<any>,
   milestones: ReadonlySet<string>,
   own: ReadonlyArray<Remark> = [],
-): Pick<Report, "assumptions" | "remarks" | "typedRemarks"> => {
+): Pick<Report, "assumptions" | "caught" | "remarks" | "typedRemarks"> => {
   const warnings = [...withWarnings(model, milestones)].filter((text) => text.startsWith(WARNING)).toSorted()
   const triggered = (model.remarks ?? []).filter((remark) => milestones.has(remark))
   const remarks = [...triggered, ...warnings].map((text): Remark => {
@@ -34,7 +35,10 @@ export const remarksOn = (
     return index < 0 ? { kind: "model", text } : { kind: "obligation", text, index }
   })
   const assumptions = assumptionsOf(model)
-  return { ...remarkFields([...own, ...remarks]), ...(assumptions.length > 0 && { assumptions }) }
+  return {
+    ...remarkFields([...own, ...remarks, ...caughtIn(milestones).map(caughtRemark)]),
+    ...(assumptions.length > 0 && { assumptions }),
+  }
 }
 
 /**

@@ -28,7 +28,7 @@ import {
 import { Unowned, ViewMismatch } from "../../../src/model/reduction/counter-scope.ts"
 import { type HandlerMemo, lendHandlerMemo } from "../../../src/model/reduction/handler-memo.ts"
 import type { Trace } from "../../../src/model/trace.ts"
-import { userLocationOf } from "../../../src/model/user-code.ts"
+import { isMutationError, userLocationOf } from "../../../src/model/user-code.ts"
 import { LimitReached } from "../memory.ts"
 import { Slice } from "../slice.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
@@ -59,8 +59,6 @@ const PURITY_CHECKS = 8
 
 /** Errors that already carry their full context, and are rethrown unchanged. */
 const PASS_THROUGH_ERRORS = [UnknownVariable, MissingVariable, LostUpdate, SpreadSequence, OrderDependent, NotSymmetric]
-
-const MUTATION = /read only|only a getter|not extensible|Cannot (add|delete|redefine|assign)/
 
 /** Binding a parameter to a newly discovered set element failed. The function being evaluated is not at fault. */
 export class BindingFailed extends Error {
@@ -403,7 +401,7 @@ export class CallCache {
         `as a whole, but a ${kind} in the state never equals another value; compare its members: ${members}`
       return new NeverEqual({ asked, variable, reason, ...at, trace: this.trace() })
     }
-    if (cause instanceof TypeError && MUTATION.test(cause.message)) {
+    if (isMutationError(cause)) {
       return new InputMutated({ asked, reason: cause.message, ...at, trace: this.trace() })
     }
     return new FunctionThrew({ asked, cause, ...at, trace: this.trace() })

@@ -28,6 +28,7 @@ import type { Interner } from "../state/interner.ts"
 import { Layout } from "../state/layout.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { type Admit, bind, type Bound } from "./bindings.ts"
+import { admitCaught } from "./caught-errors.ts"
 import { after, Outcomes, Writes, type Written } from "./outcomes.ts"
 import { type Renumbered, Representation } from "./representation.ts"
 import { Updates } from "./updates.ts"
@@ -117,6 +118,7 @@ export class Transitions implements OutcomeImageSource {
   /** Finds the representatives of states, if the model has a view. */
   readonly #view: Representation | undefined
   readonly #name: string
+  readonly #expectsFailures: boolean
 
   constructor(questions: CallCache, model: Viewed) {
     this.questions = questions
@@ -134,6 +136,7 @@ export class Transitions implements OutcomeImageSource {
     this.actions = Object.keys(model.actions)
     this.#definitions = Object.values<Action<any>>(model.actions)
     this.#name = model.name
+    this.#expectsFailures = model.expectsFailures === true
     this.#view = model.counters && new Representation(this.layout, model.counters)
     this.copiesArguments = Object.entries(model.actions).map(([name, { parameters }], action) => {
       const samples = new Map<string, Admit>()
@@ -326,6 +329,7 @@ export class Transitions implements OutcomeImageSource {
     this.updates.write(asked, returned, writes)
     if (!this.questions.isTrial) {
       for (const milestone of (returned as Update)[MILESTONES] ?? []) this.milestones.add(milestone)
+      admitCaught(returned as Update, this.#expectsFailures, this.milestones)
     }
     return this.#outcomes.number(writes, isAlwaysFault || (returned as Update)[FAULT] === true)
   }

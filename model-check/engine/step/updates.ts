@@ -4,7 +4,7 @@
  * @module
  */
 import { appended, isSequence, isSpread, SEQUENCE, type Sequence } from "../../../src/model/actions/sequence.ts"
-import { FAULT, MILESTONES } from "../../../src/model/actions/update.ts"
+import { CAUGHT, FAULT, MILESTONES } from "../../../src/model/actions/update.ts"
 import {
   LostUpdate,
   MissingVariable,
@@ -279,7 +279,7 @@ export class Updates {
   ): { readonly [key: string]: unknown } {
     if (isPlain(value)) {
       for (const symbol of Object.getOwnPropertySymbols(value)) {
-        if (path.length === 0 && (symbol === MILESTONES || symbol === FAULT)) continue
+        if (path.length === 0 && (symbol === MILESTONES || symbol === FAULT || symbol === CAUGHT)) continue
         throw this.#unknown(asked, [...path, String(symbol)].join("."), [...parts.keys()])
       }
       return value

@@ -17,6 +17,7 @@ import type { StateProperty, StepProperty } from "../../../src/model/properties/
 import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
 import type { Layout } from "../state/layout.ts"
 import { bind, type Bound } from "../step/bindings.ts"
+import { admitCaught } from "../step/caught-errors.ts"
 import { compile } from "../step/transitions.ts"
 import { type CachedCall, DirectState, isEqual, matches, type Writes } from "./direct-state.ts"
 
@@ -58,7 +59,7 @@ export class DirectWalker {
   readonly candidates: ReadonlyMap<string, Candidates>
   /** Whether it evaluates all properties. It omits refinements, liveness, and parameters that depend on the state. */
   readonly checksAll: boolean
-  /** The model's remarks that steps have reached. */
+  /** The model's remarks that steps have reached, and the errors that they have caught, as milestones. */
   readonly remarks = new Set<string>()
   readonly state: DirectState
   /** The steps of this walk, including one that has thrown. */
@@ -123,6 +124,7 @@ export class DirectWalker {
     if (!step.isCurrent) {
       step.update = this.#call(step, this.#run) as Update | false || undefined
       step.writes = undefined
+      if (step.update !== undefined) admitCaught(step.update, this.#model.expectsFailures === true, this.remarks)
     }
     const { update } = step
     const isTaken = update !== undefined && isFault !== (step.action.fault === undefined && update[FAULT] !== true) &&

@@ -11,10 +11,12 @@
  *
  * @module
  */
+import type { CaughtError } from "../../../src/model/caught-error.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts"
 import { show } from "../../../src/model/values/show.ts"
+import { caughtIn } from "../../engine/step/caught-errors.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
 import { ClockReadings } from "./clock-readings.ts"
 import { clockedModel, deployedModel, Expected, withoutReading } from "./expected-event.ts"
@@ -93,6 +95,8 @@ export class Oracle {
     model = deployedModel(model)
     // A log has the actual numbers, not their representatives under a view.
     if (model.numbers !== undefined) model = withoutView(model)
+    // A deployment survives every error of a callback, so its trace is a behaviour. `caught` lists these errors.
+    model = { ...model, expectsFailures: true }
     options.unloggedActions?.forEach((action) => new Expected(model, { action }))
     this.#model = model
     this.#options = options
@@ -207,11 +211,8 @@ export class Oracle {
    * explanation is unique.
    */
   get unseen(): CoverageGaps {
-    const { state } = this.#coverage
-    this.#coverage.replay(this.#search.path)
+    this.#coverCurrentTrace()
     const { unseen } = this.#coverage
-    // Restore the state, because later events may make the search backtrack.
-    this.#coverage.state = state
     const others = [this.#clocked, this.#legacy].flatMap((other) => other?.unseen ?? [])
     return {
       actions: unseen.actions.filter((action) =>
@@ -219,6 +220,28 @@ export class Oracle {
       ),
       milestones: unseen.milestones.filter((name) => others.every(({ milestones }) => milestones.includes(name))),
     }
+  }
+
+  /**
+   * The distinct errors that shipped protocols caught in your callbacks, in the explanations of the traces so far. They
+   * do not make a trace inconsistent, since a deployment survives them.
+   */
+  get caught(): ReadonlyArray<CaughtError> {
+    return caughtIn(this.#caughtMilestones())
+  }
+
+  #caughtMilestones(): ReadonlySet<string> {
+    // The search has tried every step of the explanation, so if it has met no error, a replay would find none.
+    if (caughtIn(this.#compiled.transitions.milestones).length > 0) this.#coverCurrentTrace()
+    return [this.#clocked, this.#legacy].filter((other) => other !== undefined)
+      .reduce((all, other) => all.union(other.#caughtMilestones()), this.#coverage.milestones)
+  }
+
+  #coverCurrentTrace(): void {
+    const { state } = this.#coverage
+    this.#coverage.replay(this.#search.path)
+    // Restore the state, because later events may make the search backtrack.
+    this.#coverage.state = state
   }
 
   #start(events: LoggedEvents): void {

@@ -46,6 +46,11 @@ export class TraceCoverage {
     }
   }
 
+  /** The milestones of the replayed steps. */
+  get milestones(): ReadonlySet<string> {
+    return this.#compiled.transitions.milestones
+  }
+
   get unseen(): CoverageGaps {
     const { model: { actions, milestones = [] }, transitions } = this.#compiled
     return {

@@ -7,7 +7,7 @@ import { Schema } from "effect"
 import type { Model } from "../../../src/model/model.ts"
 import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
 import { asJson } from "../../report/reporters/json.ts"
-import { TraceJson } from "../../report/reporters/result-schema.ts"
+import { CaughtErrorJson, TraceJson } from "../../report/reporters/result-schema.ts"
 import { modelOf } from "./expected-event.ts"
 import type { CoverageGaps } from "./trace-coverage.ts"
 import type { TraceVerdict } from "./trace-verdict.ts"
@@ -57,6 +57,9 @@ const TraceResult = Schema.Struct({
   notAlike: Schema.optionalKey(Schema.String).annotate({
     description: "names that may be symmetric but had to be treated as distinct, which slows the search; and why",
   }),
+  caught: Schema.optionalKey(Schema.Array(CaughtErrorJson)).annotate({
+    description: "the errors that shipped protocols caught in the user's callbacks, in this trace or the earlier ones",
+  }),
   unseen: Schema.Struct({ actions: Names, milestones: Names }).annotate({
     description: "the parts of the model that neither this trace nor the earlier ones cover",
   }),
@@ -77,7 +80,7 @@ const json = (value: unknown): unknown => asJson.values({ value })["value"]
  */
 export const traceResult = (
   model: Model<any>,
-  about: Pick<TraceResult, "files" | "as" | "events" | "seconds">,
+  about: Pick<TraceResult, "files" | "as" | "events" | "seconds" | "caught">,
   verdict: TraceVerdict,
   unseen: CoverageGaps,
   lineOf: (log: number, index: number) => number,

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { CAUGHT_KINDS } from "../../../src/model/caught-error.ts"
 import { ASSUMPTION_KINDS } from "../../../src/model/properties/assumption.ts"
 import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
 import { ConstantValue } from "../../suite-definition/constant.ts"
@@ -14,6 +15,13 @@ const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 /** A count that may exceed 2⁵³, and is then rounded. */
 const Large = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
 const NonNegative = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
+
+/** An error that a shipped protocol caught in a user's callback, as JSON. */
+export const CaughtErrorJson = Schema.Struct({
+  kind: Schema.Literals(CAUGHT_KINDS),
+  callback: Schema.String,
+  error: Schema.String,
+})
 
 /**
  * The schema of a trace as JSON. The first entry is the initial state, so a trace of n steps has n + 1 entries.
@@ -125,6 +133,9 @@ export const CheckResult = Schema.Struct({
   ).annotate({
     description:
       "the properties, actions and milestones that were never exercised; present only if the whole state space was explored",
+  }),
+  caught: Schema.optionalKey(Schema.Array(CaughtErrorJson)).annotate({
+    description: "the distinct errors that shipped protocols caught in the user's callbacks; absent if there are none",
   }),
   remarks: Schema.optionalKey(Schema.Array(Schema.String)).annotate({
     description: "notes on the run, such as a process whose `start` ran again after a crash",

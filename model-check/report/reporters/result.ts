@@ -39,6 +39,7 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
     ...(report.outside !== undefined && { outside: report.outside }),
     ...((report.outside ?? 0) > 0 && { withinConstraint: true }),
     ...(report.vacuous !== undefined && { vacuous: report.vacuous }),
+    ...(report.caught !== undefined && { caught: report.caught }),
     ...(report.remarks !== undefined && { remarks: report.remarks }),
     ...(report.assumptions !== undefined && { assumptions: report.assumptions }),
     ...(report.undecided !== undefined && { undecided: report.undecided }),

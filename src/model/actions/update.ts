@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { Caught } from "../caught-error.ts"
 import { encode } from "../values/encoding.ts"
 import type { FiniteSet } from "../variables/variable.ts"
 import type { AnyState } from "./action.ts"
@@ -14,11 +15,15 @@ export const MILESTONES: unique symbol = Symbol.for("touchstone/milestones")
 /** The key that marks a single step as a fault, for actions that are faults only in some states. */
 export const FAULT: unique symbol = Symbol.for("touchstone/fault")
 
+/** The key of the errors that a step has caught in users' callbacks. */
+export const CAUGHT: unique symbol = Symbol.for("touchstone/caught")
+
 /** The changes, by variable. */
 export type Update = {
   readonly [variable: string]: any
   readonly [MILESTONES]?: ReadonlyArray<string>
   readonly [FAULT]?: true
+  readonly [CAUGHT]?: ReadonlyArray<Caught>
 }
 
 /** The update that changes nothing. Merging skips it. */
@@ -60,11 +65,11 @@ export const changes = (s: AnyState, update: Update): boolean =>
   )
 
 /**
- * Merges updates of one state. For the same variable or key, the later value wins. Milestones accumulate, and the
- * result is a fault if any update is.
+ * Merges updates of one state. For the same variable or key, the later value wins. Milestones and caught errors
+ * accumulate, and the result is a fault if any update is.
  */
 export const merged = (...updates: ReadonlyArray<Update>): Update => {
-  const all: { [variable: string]: unknown; [MILESTONES]?: ReadonlyArray<string>; [FAULT]?: true } = {}
+  const all: { -readonly [key in keyof Update]: Update[key] } = {}
   for (const update of updates) {
     if (update === NO_UPDATE) continue
     for (const variable of Object.keys(update)) {
@@ -83,6 +88,7 @@ export const merged = (...updates: ReadonlyArray<Update>): Update => {
     const reached = update[MILESTONES]
     if (reached !== undefined && reached.length > 0) all[MILESTONES] = all[MILESTONES]?.concat(reached) ?? reached
     if (update[FAULT] === true) all[FAULT] = true
+    if (update[CAUGHT] !== undefined) all[CAUGHT] = [...all[CAUGHT] ?? [], ...update[CAUGHT]]
   }
   return all
 }

@@ -21,7 +21,7 @@ import type { RaftTiming } from "./timing.ts"
  * @category Raft
  */
 export interface RaftReads {
-  /** Whether an operation is read-only. If it throws, or accepts a write, the result is `OperationFailed`. */
+  /** Whether an operation is read-only. If it throws, the result is `OperationFailed`. A read's update is dropped. */
   readonly isRead: (operation: any) => boolean
   /**
    * For how many ticks of the leader's clock a majority's confirmation stays valid; at most {@link longestLease}. By

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { CAUGHT, type Update } from "../../model/actions/update.ts"
+import { type Caught, collectingCaught } from "../../model/caught-error.ts"
 import { type HandlerCall, handlerMemo } from "../../model/reduction/handler-memo.ts"
 import { encode } from "../../model/values/encoding.ts"
 import { isImmutable } from "../../model/values/immutable-cache.ts"
@@ -29,8 +31,23 @@ const keyOf = (event: Event): HandlerCall["event"] | undefined => {
   }
 }
 
+/** The errors that the handler of a reaction has caught in users' callbacks, if there are any. */
+export const caughtBy = (reaction: Reaction<any> & Pick<Update, typeof CAUGHT>): Update[typeof CAUGHT] =>
+  reaction[CAUGHT]
+
+/** Runs a handler, collects the commands that it discards, and attaches the errors that it catches to its reaction. */
+const observed = (
+  handler: () => Reaction<any>,
+  discarded: Array<string>,
+): Reaction<any> & Pick<Update, typeof CAUGHT> => {
+  const caught: Array<Caught> = []
+  const reaction = collectingCaught(caught, () => watching(handler, discarded))
+  return caught.length === 0 ? reaction : { ...reaction, [CAUGHT]: caught }
+}
+
 /**
- * Like `react`. A reaction is not memoised if its handler reads `now` or calls `isDue`, or if it discards a command.
+ * Like `react`. A reaction is not memoised if its handler reads `now`, calls `isDue`, discards a command or catches an
+ * error.
  *
  * @param discarded - receives the commands that the handler creates and does not return.
  */
@@ -44,7 +61,7 @@ export const memoizedReaction = (
 ): Reaction<any> => {
   const memo = handlerMemo()
   const key = memo !== undefined && isObject(state) && isImmutable(state) ? keyOf(event) : undefined
-  if (key === undefined) return watching(() => react(name, process, state, event, context), discarded)
+  if (key === undefined) return observed(() => react(name, process, state, event, context), discarded)
   const { from } = context
   const call = { process, state: state as object, event: key, from }
   const known = memo!.get(call)
@@ -61,7 +78,7 @@ export const memoizedReaction = (
     },
     ...from !== undefined && { from },
   }
-  const reaction = watching(() => react(name, process, state, event, watched), discarded)
-  if (!readsTime && discarded.length === 0) memo!.set(call, reaction)
+  const reaction = observed(() => react(name, process, state, event, watched), discarded)
+  if (!readsTime && discarded.length === 0 && caughtBy(reaction) === undefined) memo!.set(call, reaction)
   return reaction
 }

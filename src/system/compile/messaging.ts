@@ -16,6 +16,7 @@ import { channelName, type Envelope } from "../environment/network.ts"
 import type { Tagged } from "../process/process.ts"
 import { reachedBy, sentBy } from "./coverage-goals.ts"
 import { effectsOf } from "./effects.ts"
+import { caughtBy } from "./memoized-reaction.ts"
 import { MonotonicityAudit } from "./monotonicity-audit.ts"
 import { probe } from "./probe.ts"
 import { channelsOf } from "./variables.ts"
@@ -83,6 +84,8 @@ const inertDelivery = (
   const reaction = probe(blueprint, state, { from, to, message }, discarded)
   if (reaction === undefined || discarded.length > 0 || reaction._tag === "Deferred") return undefined
   if (reaction._tag === "Ignored") return IGNORED
+  // Only a real delivery reports an error that its handler has caught.
+  if (caughtBy(reaction) !== undefined) return undefined
   const onlyReplies = reaction.commands.every((command) => command._tag === "Send" && command.to === from)
   if (!echoes || !onlyReplies || !isSameValue(state, reaction.state)) return undefined
   const { observations, sent } = effectsOf(processes, to, reaction.commands)

@@ -7,7 +7,7 @@
  */
 import type { Observation } from "../../history/history.ts"
 import type { AnyState } from "../../model/actions/action.ts"
-import { FAULT, merged, MILESTONES, NO_UPDATE, type Update } from "../../model/actions/update.ts"
+import { CAUGHT, FAULT, merged, MILESTONES, NO_UPDATE, type Update } from "../../model/actions/update.ts"
 import { isSameValue } from "../../model/values/encoding.ts"
 import type { Blueprint } from "../blueprint.ts"
 import type { PlannedClock, Timer } from "../environment/clock.ts"
@@ -33,7 +33,7 @@ import {
 import { rejectClockRead } from "../process/reaction-validation.ts"
 import { reachedBy, sentBy } from "./coverage-goals.ts"
 import { type Effects, effectsOf, extendHistory } from "./effects.ts"
-import { memoizedReaction } from "./memoized-reaction.ts"
+import { caughtBy, memoizedReaction } from "./memoized-reaction.ts"
 import { channelsOf } from "./variables.ts"
 
 /** A fault by which a process may crash in the middle of a step. */
@@ -239,9 +239,12 @@ export class SystemSteps {
     return this.#react({ s, name, event, now: undefined }, from, state)
   }
 
-  /** The reaction of a process to an event, with `now` as its clock. */
+  /** The reaction of a process to an event, with `now` as its clock. It is plain data, without caught errors. */
   reactAt(s: AnyState, name: string, event: Event, from: string | undefined, now: () => number): Reaction<any> {
-    return this.#react({ s, name, event, now }, from, s.state[name])
+    const reaction = this.#react({ s, name, event, now }, from, s.state[name])
+    return reaction._tag === "Next"
+      ? { _tag: "Next", state: reaction.state, commands: reaction.commands }
+      : { _tag: reaction._tag }
   }
 
   #react(running: Running, from: string | undefined, state: any): Reaction<any> {
@@ -292,6 +295,8 @@ export class SystemSteps {
     crash?: CrashInStep,
   ): Update | false {
     const { state } = reaction
+    const caught = caughtBy(reaction)
+    if (caught !== undefined) baseUpdate = { ...baseUpdate, [CAUGHT]: caught }
     if (crash !== undefined) {
       const isTorn = this.#isTorn(name, reaction, crash) &&
         this.#blueprint.faults.some(({ kind, of }) => kind === crash && of.includes(name))

@@ -96,10 +96,10 @@ describe.each(SERVICES)("%s", (service) => {
   })
 })
 
-it.each([["Raft", "isRead"], ["chain", "isQuery"]] as const)("%s reports a mistake in %s", (service, name) => {
+it.each([["Raft", "isRead"], ["chain", "isQuery"]] as const)("%s survives a mistake in %s", (service, name) => {
   const { ask } = started(service, options)
   expect([ask({ op: "readAndStore", depth: 1 }), ask({}), ask({ op: "read" })]).toEqual([
-    failure(`${name} accepts an operation that changes the state`),
+    "ok",
     failure(`${name} threw TypeError`),
     [],
   ])

@@ -1,0 +1,45 @@
+/**
+ * Handles the errors that steps have caught in users' callbacks: see `src/model/caught-error.ts`.
+ *
+ * An error that does not fail the check is serialised as a milestone. It thereby survives memoisation, and passes
+ * between threads and machines and into checkpoints.
+ *
+ * @module
+ */
+import { isSequence, SEQUENCE } from "../../../src/model/actions/sequence.ts"
+import { CAUGHT, type Update } from "../../../src/model/actions/update.ts"
+import { CAUGHT_KINDS, type CaughtError } from "../../../src/model/caught-error.ts"
+import { CallbackFailed } from "../../../src/model/errors.ts"
+import { isMutationError, userLocationOf } from "../../../src/model/user-code.ts"
+
+/** Checkpoints store these milestones, so their form is fixed: this prefix, and `[kind, callback, error]` as JSON. */
+const PREFIX = "touchstone/caught "
+
+/**
+ * Adds the caught errors of an enabled step to the milestones.
+ *
+ * @throws CallbackFailed for an unexpected programming error; the original error if a callback mutated the state.
+ */
+export const admitCaught = (update: Update, expectsFailures: boolean, milestones: Set<string>): void => {
+  const caught = update[CAUGHT]
+  if (isSequence(update)) {
+    for (const part of update[SEQUENCE]) if (part) admitCaught(part, expectsFailures, milestones)
+  }
+  if (caught === undefined) return
+  for (const { callback, cause, error, kind } of caught) {
+    // Only the checker freezes states. A deployment would not have thrown, so this step is not one of its steps.
+    if (isMutationError(cause)) throw cause
+    if (kind === "programming-error" && !expectsFailures) {
+      const at = userLocationOf(cause)
+      throw new CallbackFailed({ callback, cause, ...(at !== undefined && { at }) })
+    }
+    milestones.add(PREFIX + JSON.stringify([kind, callback, error]))
+  }
+}
+
+/** The caught errors among the milestones, the most serious first, in an order that does not depend on the search. */
+export const caughtIn = (milestones: ReadonlySet<string>): ReadonlyArray<CaughtError> =>
+  [...milestones].filter((milestone) => milestone.startsWith(PREFIX)).toSorted().map((milestone): CaughtError => {
+    const [kind, callback, error] = JSON.parse(milestone.slice(PREFIX.length))
+    return { kind, callback, error }
+  }).toSorted((one, other) => CAUGHT_KINDS.indexOf(one.kind) - CAUGHT_KINDS.indexOf(other.kind))

@@ -1,0 +1,94 @@
+/**
+ * Errors that a shipped protocol catches in a user's callback, such as the `apply` of a replicated object.
+ *
+ * A deployment must survive them, but a check must not hide them: a service whose operations all fail satisfies most
+ * invariants. So the protocol continues with a fallback, and in a model the step also carries the error to the checker.
+ *
+ * @module
+ */
+import { abandonIfPromise } from "./user-code.ts"
+import { showThrown } from "./values/show.ts"
+
+/** The kinds of {@link CaughtError}, the most serious first. */
+export const CAUGHT_KINDS = ["programming-error", "dropped-update", "exception"] as const
+
+/**
+ * An error in one of your callbacks that a shipped protocol has caught and survived.
+ *
+ * @category Reports
+ */
+export interface CaughtError {
+  /**
+   * - `programming-error`: a `TypeError`, a `ReferenceError`, a stack overflow, or an invalid return value. It fails a
+   *   check, unless the model is {@link expectingFailures};
+   * - `dropped-update`: an operation that is declared read-only returned a changed state, which was discarded;
+   * - `exception`: anything else that was thrown, such as the rejection of an overdraft.
+   */
+  readonly kind: "programming-error" | "dropped-update" | "exception"
+  /** The name of the callback, such as `apply`. */
+  readonly callback: string
+  /** The text of the error. */
+  readonly error: string
+}
+
+/** A caught error with the value that was thrown, which cannot leave its thread. */
+export interface Caught extends CaughtError {
+  readonly cause?: unknown
+}
+
+/** The errors of the running handler, if a model runs it. Handlers are synchronous, so one variable is enough. */
+let collected: Array<Caught> | undefined
+
+/** Runs a handler, and adds the errors that it catches to a list. */
+export const collectingCaught = <A>(caught: Array<Caught>, handler: () => A): A => {
+  const outer = collected
+  collected = caught
+  try {
+    return handler()
+  } finally {
+    collected = outer
+  }
+}
+
+/** Attaches an error to the step of the running handler. It has no effect in a deployment. */
+export const recordCaught = (caught: Caught): void => {
+  collected?.push(caught)
+}
+
+/** Names are compared too, since a test runner may run the callback in another realm, which has its own classes. */
+const isProgrammingError = (thrown: unknown): boolean => {
+  const { message, name } = Object(thrown)
+  return [TypeError, ReferenceError].some((type) => thrown instanceof type || name === type.name) ||
+    (name === "RangeError" && /call stack size/.test(message))
+}
+
+/**
+ * Calls a user's callback in a handler. The error belongs to the handler's step, so the handler must return `next`.
+ *
+ * @param callback - its name, for reports.
+ * @param call - calls it, and throws a `TypeError` if its return value is invalid.
+ * @param fallback - the value with which the protocol continues, given the text of the exception.
+ */
+export const tryCallback = <A, B>(callback: string, call: () => A, fallback: (error: string) => B): A | B => {
+  try {
+    return synchronous(callback, call())
+  } catch (cause) {
+    const error = showThrown(cause)
+    collected?.push({ kind: isProgrammingError(cause) ? "programming-error" : "exception", callback, error, cause })
+    return fallback(error)
+  }
+}
+
+/**
+ * Passes on the return value of a callback.
+ *
+ * @throws TypeError if it is a promise.
+ */
+export const synchronous = <A>(callback: string, returned: A): A => {
+  if (abandonIfPromise(returned)) throw new TypeError(`${callback} is async, but a step must be synchronous`)
+  return returned
+}
+
+/** Describes a caught error in one sentence. */
+export const describeCaught = ({ callback, error, kind }: CaughtError): string =>
+  kind === "dropped-update" ? `${callback} ${error}` : `${callback} threw, and the protocol continued: ${error}`
