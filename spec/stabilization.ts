@@ -11,7 +11,15 @@
  * @module
  */
 import { Schema } from "effect"
-import { type Action, type Envelope, type Model, type Timer, variables } from "../src/index.ts"
+import {
+  type Action,
+  type Channel,
+  channelName,
+  type Envelope,
+  type Model,
+  type Timer,
+  variables,
+} from "../src/index.ts"
 import type { AnyState } from "../src/model/actions/action.ts"
 import type { Update } from "../src/model/actions/update.ts"
 
@@ -50,10 +58,14 @@ const outagesOf = (servers: ReadonlyArray<string>): ReadonlyArray<Outage> =>
 /** The extra steps that each delayed message may cause before the first timer fires. */
 const STEPS_PER_MESSAGE = 10
 
+/** The argument of `deliver`: a message of an unordered network, or the channel of an ordered one. */
+type Delivery = { readonly envelope: Envelope } | { readonly channel: Channel }
+
 const keyOf = ({ process, timer }: Timer): string => `${process}.${timer}`
 
 /**
- * Adds stabilization to the model of a system without a clock, on an unordered network with bounded duplication.
+ * Adds stabilization to the model of a system without a clock, on a network with bounded duplication. A failure
+ * detector must not be `unreliable`.
  *
  * | property | meaning |
  * |---|---|
@@ -94,25 +106,46 @@ export const stabilizing = (
     return value !== false && (holdsFor === 0 || value === s.lastGoal)
   }
   const deadlineOf = (s: AnyState, timer: Timer): number => (s.setAt[keyOf(timer)] ?? 0) + duration(timer, s)
-  const isBlocked = ({ blocks, of }: Outage, { from, to }: Envelope): boolean =>
+  const isBlocked = ({ blocks, of }: Outage, { from, to }: Envelope | Channel): boolean =>
     of.includes(from) !== of.includes(to) && servers.includes(from) && servers.includes(to) &&
     blocks !== (of.includes(from) ? "incoming" : "outgoing")
-  const deliver = (s: AnyState, args: { readonly envelope: Envelope }): unknown =>
-    isBlocked(s.outage, args.envelope)
-      ? { network: { remove: [args.envelope] } }
-      : model.actions["deliver"]!.run(s, args)
+  const deliver = (s: AnyState, args: Delivery): unknown => {
+    if (!isBlocked(s.outage, "envelope" in args ? args.envelope : args.channel)) {
+      return model.actions["deliver"].run(s, args)
+    }
+    if ("envelope" in args) return { network: { remove: [args.envelope] } }
+    const name = channelName(args.channel)
+    return s.channels[name].length > 0 && { channels: { [name]: [] } }
+  }
+  const { processes = [] } = model
+  const channels = processes.flatMap((from) => processes.map((to): Channel => ({ _tag: "Channel", from, to })))
+  /** One delivery per message in flight. */
+  const inFlight = (s: AnyState): ReadonlyArray<Delivery> =>
+    "network" in model.variables
+      ? Array.from<Envelope, Delivery>(s.network, (envelope) => ({ envelope }))
+      : channels.flatMap((channel) => s.channels[channelName(channel)].map(() => ({ channel })))
+  const hasUnnoticedBreak = (s: AnyState): boolean =>
+    "broken" in model.variables && [...s.broken].some((end) => model.actions["closed"].run(s, { end }))
   /** A deferred message may be waiting for a timer. */
-  const isIdle = (s: AnyState): boolean => ![...s.network].some((envelope) => deliver(s, { envelope }))
+  const isIdle = (s: AnyState): boolean => !inFlight(s).some((one) => deliver(s, one)) && !hasUnnoticedBreak(s)
+  /** A wrong suspicion is a fault, so it no longer occurs. */
+  const fire = (s: AnyState, timer: Timer): Update | false => {
+    const update = model.actions["timeout"].run(s, { timer }) as Update | false
+    return update && update["left"]?.wrongSuspicions === undefined && update
+  }
+  /** A failure detector holds back the timer that is named after a running process. */
+  const isHeldBack = (s: AnyState, timer: Timer): boolean => processes.includes(timer.timer) && !fire(s, timer)
 
   /** The step of an action after stabilization. */
   const stableRun = (name: string, { fault, run }: Action<any>): Action<any>["run"] => {
     if (name === "deliver") return deliver
     if (name === "timeout") {
       return (s, args) => {
-        const stableTime = deadlineOf(s, args.timer)
-        const isNext = [...s.timers].every((other) => deadlineOf(s, other) >= stableTime)
-        const update = isNext && isIdle(s) && isRunning(s) && !isDone(s) && run(s, args)
+        const deadline = deadlineOf(s, args.timer)
+        const isNext = [...s.timers].every((other) => deadlineOf(s, other) >= deadline || isHeldBack(s, other))
+        const update = isNext && isIdle(s) && isRunning(s) && !isDone(s) && fire(s, args.timer)
         if (!update) return false
+        const stableTime = Math.max(deadline, s.stableTime)
         const lastGoal = goal(s, s.outage.of)
         return { ...update, stableTime, ...lastGoal !== s.lastGoal && { lastGoal, goalSince: s.stableTime } }
       }
@@ -146,7 +179,7 @@ export const stabilizing = (
     { outage: outagesOf(servers) },
     (s: AnyState, { outage }): {} | false =>
       s.outage === null && (outage.of.length === 0 || tolerates(s, outage)) &&
-      { outage, stableSteps: 0 - STEPS_PER_MESSAGE * s.network.size, cut: null, cutLinks: [] },
+      { outage, stableSteps: 0 - STEPS_PER_MESSAGE * inFlight(s).length, cut: null, cutLinks: [] },
   )
   const description = "after stabilization no fault occurs, and timers fire in order once no message can be delivered"
   // A budget excuses no terminal state here, and the derived models would lack the new variables.

@@ -1,0 +1,71 @@
+/**
+ * The models that decide one cell of a fault matrix, with the witnesses that its faults occur.
+ *
+ * @module
+ */
+import { acceptingDataLoss } from "../../model-check/suites/data-loss.ts"
+import { InvalidDefinition, type Model, type Properties, type Property } from "../../src/index.ts"
+import type { AnyState } from "../../src/model/actions/action.ts"
+import { isModel } from "../../src/model/model.ts"
+import { orderIndependent } from "../../src/model/reduction/order-independent.ts"
+import type { Processes } from "../../src/system/blueprint.ts"
+import { type Cell, environmentOf } from "./cells.ts"
+import { type FaultMatrix, type Limits, WITNESS } from "./declaration.ts"
+
+const DEFAULT_LIMITS: Limits = { maxStates: 10_000, walks: 50, depth: 100 }
+
+/** One of the checks of a cell. */
+export interface CellModel {
+  readonly model: Model<any>
+  readonly limits: Limits
+}
+
+const witness = (holds: (before: AnyState, after: AnyState) => boolean): Property => ({
+  kind: "reachable",
+  about: "steps",
+  sought: "example",
+  parameters: {},
+  holds,
+})
+
+const build = (matrix: FaultMatrix, cell: Cell): ReadonlyArray<CellModel> => {
+  const { completes, hasThrown = () => false, limits } = matrix
+  const environment = environmentOf(matrix, cell)
+  const system = matrix.system(environment)
+  const processes: Processes = system.definition.processes
+  const haveOccurred = (before: AnyState, after: AnyState): boolean =>
+    cell.faults.every(({ kind }) => kind === "throws" ? hasThrown(after) : before.left[kind] === 0)
+
+  const modelOf = (given: Properties | Model<any>, witnesses: Properties, own?: Partial<Limits>): CellModel => {
+    const declared: Model<any> = isModel(given) ? given : system.model(given)
+    for (const [kind, { length }] of Map.groupBy(cell.faults, ({ kind }) => kind)) {
+      if (kind !== "throws" && (declared.initial[0] as AnyState).left[kind] !== length) {
+        throw new Error(`"${matrix.title}" does not pass the budget for ${kind} to its model`)
+      }
+    }
+    const client = processes.find(({ process }) => process.afterDataLoss !== undefined)?.process
+    const model = client && "replace" in declared.actions ? acceptingDataLoss(declared, client) : declared
+    return {
+      // The suites audit the same handlers for a dependence on insertion order.
+      model: orderIndependent({ ...model, properties: { ...model.properties, ...witnesses } }),
+      limits: { ...DEFAULT_LIMITS, ...own },
+    }
+  }
+
+  const [safety, progress] = [matrix.safety(system, environment), matrix.progress(system, environment)]
+  const occur = { faultsOccur: witness((_, after) => haveOccurred(after, after)) }
+  const both = { ...occur, [WITNESS]: witness((...step) => haveOccurred(...step) && completes(...step)) }
+  return isModel(safety) || isModel(progress)
+    ? [modelOf(safety, both, limits?.safety), modelOf(progress, occur, limits?.progress)]
+    : [modelOf({ ...safety, ...progress }, both, limits?.safety)]
+}
+
+/** The models of a cell, or the error with which the protocol's constructor rejects its faults. */
+export const modelsOf = (matrix: FaultMatrix, cell: Cell): ReadonlyArray<CellModel> | InvalidDefinition => {
+  try {
+    return build(matrix, cell)
+  } catch (error) {
+    if (error instanceof InvalidDefinition) return error
+    throw error
+  }
+}

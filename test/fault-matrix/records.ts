@@ -1,0 +1,41 @@
+/**
+ * The recorded results of the fault matrices: a generated JSON file beside each declaration. The site shows them, and the
+ * tests compare them with a new run.
+ *
+ * @module
+ */
+import { existsSync, readFileSync, writeFileSync } from "node:fs"
+import type { CellResult, Failure } from "./check-cell.ts"
+
+/** How a cell was checked, and the indices of the assumptions that it breaks. It holds if there are none. */
+export type CellRecord = readonly [search: CellResult["search"], ...assumptions: Array<number>]
+
+/** The first counterexample of a property under a broken assumption. */
+export type Evidence = Pick<Failure, "kind" | "property" | "sentences"> & { readonly cell: string }
+
+/** The results of one matrix. A cell with an unexplained failure is never recorded. */
+export interface MatrixRecord {
+  readonly title: string
+  readonly properties: ReadonlyArray<string>
+  readonly assumptions: ReadonlyArray<{ readonly text: string; readonly evidence: ReadonlyArray<Evidence> }>
+  readonly cells: { readonly [name: string]: CellRecord }
+}
+
+/** The record of a cell's result. */
+export const cellRecord = ({ failures, search }: CellResult): CellRecord => [
+  search,
+  ...new Set(failures.flatMap(({ assumption }) => assumption ?? []).toSorted((one, other) => one - other)),
+]
+
+const fileOf = (suite: string): URL => new URL(`${suite}.json`, import.meta.url)
+
+/** The records of a suite; none if it has no matrix. */
+export const recordsOf = (suite: string): ReadonlyArray<MatrixRecord> =>
+  existsSync(fileOf(suite)) ? JSON.parse(readFileSync(fileOf(suite), "utf8")) : []
+
+/** Writes the records of a suite with one line per cell, so that their diff can be reviewed. */
+export const writeRecords = (suite: string, records: ReadonlyArray<MatrixRecord>): void => {
+  const text = JSON.stringify(records, undefined, 2)
+    .replaceAll(/\[\s+"(exhaustive|mixed|fuzzed)"[\s\d,]*\]/g, (cell) => JSON.stringify(JSON.parse(cell)))
+  writeFileSync(fileOf(suite), `${text}\n`)
+}
