@@ -6,6 +6,7 @@
  */
 import { abortsForCause, atomicCommitment, nonBlocking, terminates } from "../../../spec/commit/atomic-commitment.ts"
 import { failStop } from "../../../spec/commit/fail-stop.ts"
+import { paxosCommitLemmas } from "../../../spec/commit/paxos-commit-lemmas.ts"
 import {
   decidedIsChosen,
   instanceVotes,
@@ -15,7 +16,7 @@ import {
 import { allLiveProcessesDecide, decidesEarly, instancesAgree } from "../../../spec/commit/paxos-commit.ts"
 import { leadersWait, participantsWait } from "../../../spec/commit/timer-discipline.ts"
 import { paxosCommit, type PaxosCommitRoles } from "../../../src/commit/index.ts"
-import { inBallot } from "../../../src/commit/paxos-commit/message.ts"
+import { type Accepted, inBallot } from "../../../src/commit/paxos-commit/message.ts"
 import {
   andThen,
   type Budget,
@@ -33,7 +34,9 @@ import { configurationRows, type PropertySource, type Timing } from "../configur
 import { whenQuiet } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
-import { next } from "../sabotage.ts"
+import { countingOnRepeats } from "../repeats.ts"
+import { restricted } from "../replication/workload.ts"
+import { type Change, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { allDecided, recoveringTo, RECOVERY_WALKS } from "./fuzzing.ts"
 import { paxosCommitPage } from "./paxos-commit/page.ts"
@@ -86,6 +89,8 @@ const waiting: PropertySet = (system, constants, { asks = 1, ballots = 2 }) => (
   leadersWait: leadersWait(system, rolesOf(constants), ballots),
 })
 
+const lemmas: PropertySet = (system, constants) => paxosCommitLemmas(system, rolesOf(constants))
+
 const early: PropertySet = (system, constants, { ballots = 2 }) => decidesEarly(system, rolesOf(constants), ballots)
 
 /**
@@ -94,7 +99,7 @@ const early: PropertySet = (system, constants, { ballots = 2 }) => decidesEarly(
  */
 const unreliable: Scenario = { asks: 0, network: unordered({ duplication: "unbounded" }) }
 
-const { broken, claiming } = configurationRows(systemOf, [safety, progress, { terminates }], unreliable)
+const { broken, claiming } = configurationRows(systemOf, [safety, progress, lemmas, { terminates }], unreliable)
 
 /** Properties of the history of sent messages. */
 const messageProperties: PropertySource<ReturnType<typeof withMessages>, Constants, Scenario> = (
@@ -194,6 +199,43 @@ const unboundedRetries = (of: ReadonlyArray<string>): Scenario => ({
   asks: "unbounded",
 })
 
+/** A leader abandons its ballot at any point, and starts another. */
+const secondBallot: Scenario = {
+  ...unreliable,
+  ballots: 4,
+  timers: restricted(
+    "only l2 times out, and no participant is asked to vote",
+    (action, _, { envelope, timer }) =>
+      action === "timeout" ? timer.process === "l2" : envelope?.message._tag !== "Prepare",
+  ),
+}
+
+/** Both leaders time out although nobody has failed, and an acceptor crashes. The last ballot must still decide. */
+const wrongSuspicions: Scenario = {
+  ...unreliable,
+  ballots: 3,
+  faults: { crashStop: { total: 1, of: ["a3"] } },
+  timers: restricted(
+    "participants vote yes before any timer fires, and no proposal reaches a3",
+    (action, s, { envelope, yes }) =>
+      action === "timeout"
+        ? !Object.values(s.vote).includes("none")
+        : yes !== false && !(envelope?.to === "a3" && envelope.message._tag === "Phase2a"),
+  ),
+}
+const unblocked: PropertySet = (system) => countingOnRepeats({ nonBlocking: nonBlocking(system) })
+
+/** An acceptor that has accepted *aborted* ignores *prepared*, even in a higher ballot. */
+const abortIsFinal: Change = {
+  receive: {
+    Phase2a: (usual, { accepted }, { values }) =>
+      Object.values<Accepted>(accepted).some(({ value }) => value === "aborted") &&
+        !Object.values(values).includes("aborted")
+        ? ignore
+        : usual(),
+  },
+}
+
 /** Marks a configuration with over a million states as long-running. */
 const long = <R>(row: R) => ({ ...row, long: true })
 
@@ -271,6 +313,9 @@ export const paxosCommitProcessesSuite: Suite = suite({
     // A request that arrives too early gets no response, so its sender can block.
     holds("ballot-given-up-by-other-fifo-1-F1", { participants: 1, F: 1 }, abandonedBallotsSafety),
     holds("ballot-given-up-fifo-1-F1", { participants: 1, F: 1 }, abandonedBallots("p1", 5, fifo())),
+    holds("step-lemmas-2-F0", { participants: 2, F: 0 }, claiming({ ...unreliable, ...crash, ballots: 3 }, lemmas)),
+    holds("step-lemmas-1-F1", { participants: 1, F: 1 }, claiming(secondBallot, lemmas)),
+    holds("wrong-suspicions-1-F1", { participants: 1, F: 1 }, claiming(wrongSuspicions, safety, lemmas, unblocked)),
     covering(
       holds("all-faults-1-F0", { participants: 1, F: 0 }, allFaults),
       `commit + ${ALL_FEATURES}`,
@@ -307,6 +352,23 @@ export const paxosCommitProcessesSuite: Suite = suite({
       ...unreliable,
       faults: recovery("a1"),
     }),
+    // An acceptor that has accepted *aborted* ignores *prepared*, even in a higher ballot.
+    broken("sabotage-abort-final", { participants: 1, F: 1 }, "acceptsProposals", 2, "a", abortIsFinal),
+    // An acceptor never replaces *aborted*, and another one crashes, so no majority accepts *prepared*.
+    configurationRows(systemOf, [unblocked], wrongSuspicions)
+      .broken("sabotage-abort-final-blocks", { participants: 1, F: 1 }, "nonBlocking", 19, "a", abortIsFinal),
+    // A leader counts a promise for an earlier ballot.
+    broken("sabotage-stale-promise-counted", { participants: 1, F: 1 }, "countsCurrentBallot", 1, "l", {
+      receive: { Phase1b: (usual, state, message) => usual(state, { ...message, ballot: state.ballot }) },
+    }),
+    // A leader counts a vote of an earlier ballot in its current one.
+    broken("sabotage-stale-vote-counted", { participants: 1, F: 1 }, "countsCurrentBallot", 1, "l", {
+      receive: { Phase2b: (usual, state, message) => usual(state, { ...message, ballot: state.ballot }) },
+    }),
+    // A leader keeps the promises of the ballot that it abandons.
+    broken("sabotage-promises-carried-over", { participants: 1, F: 1 }, "countsCurrentBallot", 4, "l", {
+      timers: { ballot: (usual, { promises }) => andThen(usual(), (after) => next({ ...after, promises })) },
+    }, secondBallot),
     // A leader proposes to abort regardless of the acceptors' reports.
     broken("sabotage-ignored-reports", { participants: 1, F: 1 }, "truthful", 15, "l", {
       receive: { Phase1b: (usual, state, message) => usual(state, { ...message, accepted: {} }) },

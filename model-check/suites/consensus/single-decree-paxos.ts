@@ -12,6 +12,7 @@
  */
 import { Schema } from "effect"
 import { decides, decisionReplied, termination } from "../../../spec/consensus/agreement.ts"
+import { singleDecreeLemmas } from "../../../spec/consensus/ballot-lemmas.ts"
 import { nacks } from "../../../spec/consensus/nack.ts"
 import { singleDecree, withVotes } from "../../../spec/consensus/single-decree-paxos.ts"
 import { proposersWait } from "../../../spec/consensus/timer-discipline.ts"
@@ -119,6 +120,9 @@ const decidesAfterNack: PropertySet = (system) => ({
 /** For networks that retain messages: every `Prepare` and `Accept` gets a response. */
 const answering: PropertySet = (system, proposers, acceptors) => nacks(system, { proposers, acceptors })
 
+const lemmas: PropertySet = (system, proposers, acceptors) =>
+  singleDecreeLemmas(system, { acceptors, proposers, values: names("v", proposers.length) })
+
 /** Marks a configuration whose properties must hold without redelivery. */
 const withoutRedelivery: PropertySet = () => ({})
 
@@ -189,7 +193,7 @@ const broken = (
       crashStop: { total: constants.stops, of: roles[1] },
     })
     // `answering` needs requests to stay in flight, which they do only under duplication.
-    const propertySets = [replying, terminating, ...constants.duplication ? [answering] : []]
+    const propertySets = [replying, terminating, lemmas, ...constants.duplication ? [answering] : []]
     const system = withVotes(singleDecreePaxos(believes(definition)), definition)
     const model = sabotage(system, { ...bug, who, property }, (broken) =>
       redeliveryAssumption(constants, propertySets)(
@@ -205,6 +209,9 @@ const broken = (
 
 /** An acceptor stops responding after its first vote. */
 const unlessVoted: HandlerOverride = (usual, { vote }) => vote === null ? usual() : ignore
+
+/** A proposer takes a response for one of its current ballot. */
+const inAnyBallot: HandlerOverride = (usual, state, message) => usual(state, { ...message, ballot: state.highest })
 
 /** A proposer starts phase 2 with one promise less than a quorum. */
 const promiseMissing = ({ quorums, ...definition }: Definition): Definition => ({
@@ -319,6 +326,7 @@ export const singleDecreePaxosSuite: Suite = suite({
     holds("retries", { ...reliable, retries: 1 }, withRetries),
     // Each proposer preempts the other.
     holds("both-retry", { ...reliable, acceptors: 2, retries: 1, retrying: "all" }, withRetries),
+    holds("step-lemmas", { ...reliable, acceptors: 2, retries: 1, retrying: "all" }, decide(majority, lemmas)),
     // A proposer that has crashed never reuses a ballot.
     holds("retry-after-crash", { ...crashing, retries: 1, crashing: "p1" }, withRetries),
     holds("stop", { ...reliable, ...singleProposer, stops: 1 }, decide(majority, replying, terminating)),
@@ -415,6 +423,22 @@ export const singleDecreePaxosSuite: Suite = suite({
     broken("sabotage-mute-after-vote", { ...reliable, ...singleProposer, stops: 1 }, "termination", 8, {
       who: "a",
       change: { receive: { Prepare: unlessVoted, Accept: unlessVoted } },
+    }),
+    // A proposer counts a promise for an earlier ballot.
+    broken("sabotage-stale-promise-counted", { ...reliable, ...singleProposer }, "countsCurrentBallot", 1, {
+      who: "p",
+      change: { receive: { Promise: inAnyBallot } },
+    }),
+    // A proposer counts a vote of an earlier ballot.
+    broken("sabotage-stale-vote-counted", { ...reliable, ...singleProposer }, "countsCurrentBallot", 5, {
+      who: "p",
+      change: { receive: { Accepted: inAnyBallot } },
+    }),
+    // An acceptor that has voted ignores other values, even in a higher ballot.
+    broken("sabotage-vote-final", reliable, "acceptsProposals", 5, {
+      change: {
+        receive: { Accept: (usual, { vote }, { value }) => vote === null || vote.value === value ? usual() : ignore },
+      },
     }),
     // A proposer counts duplicate promises.
     broken("sabotage-counted-twice", reliable, "heardOnce", 3, {

@@ -7,6 +7,8 @@ import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { Acceptances, inBallot, PaxosCommitMessage, type PaxosCommitRoles, Values } from "./message.ts"
 
 /**
@@ -47,7 +49,7 @@ export const paxosCommitAcceptor = (roles: PaxosCommitRoles) => {
     },
     messages: PaxosCommitMessage,
   })
-  return process({
+  const acceptor = process({
     initial: { promised: 0, accepted: {}, proposed: {} },
     receive: {
       /** If `ballot > promised`, set `promised` to it, clear `proposed`, and respond `Phase1b` with `accepted`. */
@@ -59,16 +61,18 @@ export const paxosCommitAcceptor = (roles: PaxosCommitRoles) => {
           )
           : ignore,
       /**
-       * Ignore a ballot below `promised`. Accept values that include *aborted* immediately. Ignore other values if it
-       * has accepted *aborted*; otherwise buffer them in `proposed`, and accept once every participant has one. To
-       * accept, update `promised` and `accepted`, and send `Phase2b` to the ballot's leader: for ballot 0, the first
-       * leader.
+       * Ignore a ballot below `promised`. Accept a leader's proposal, or a participant's *aborted*, immediately. Ignore
+       * a participant's *prepared* if it has accepted *aborted*; otherwise buffer it in `proposed`, and accept once
+       * every participant has one. To accept, update `promised` and `accepted`, and send `Phase2b` to the ballot's
+       * leader: for ballot 0, the first leader.
        */
       Phase2a: (state, { ballot, values }, { from }) => {
         if (ballot < state.promised) return ignore
         const aborts = Object.values(values).includes("aborted")
-        // Once one instance aborts, the prepared votes of the others do not matter.
-        if (!aborts && Object.values(state.accepted).some(({ value }) => value === "aborted")) return ignore
+        // In ballot 0, *aborted* is a participant's own vote, so the others' votes no longer matter. In a higher ballot
+        // it may be a leader's proposal that was never chosen, and a later *prepared* must be able to replace it.
+        const isDoomed = ballot === 0 && Object.values(state.accepted).some(({ value }) => value === "aborted")
+        if (!aborts && isDoomed) return ignore
         const proposed = aborts ? values : { ...state.proposed, ...values }
         if (!aborts && !participants.every((name) => name in proposed)) return next({ ...state, proposed })
         return next(
@@ -83,4 +87,5 @@ export const paxosCommitAcceptor = (roles: PaxosCommitRoles) => {
     },
     observed: ["promised", "accepted"],
   })
+  return withSettings(acceptor, resolveSettings("paxosCommitAcceptor"))
 }

@@ -19,7 +19,11 @@ export interface CorrectedStep {
 /** The corrections, by the constructor of the process. */
 export const CORRECTIONS = {
   // Commit and consensus
-
+  paxosCommitAcceptor: [{
+    after: "0.6.0",
+    handlers: ["Phase2a"],
+    description: "an acceptor that has accepted aborted accepts prepared in a higher ballot",
+  }],
   // Locks
 
   // Raft

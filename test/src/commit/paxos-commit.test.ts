@@ -103,6 +103,24 @@ describe("Paxos Commit", () => {
     expect(run.states.get("l2").phase).toBe("proposed")
   })
 
+  it("commits with an acceptor down, although another has accepted an abort that was not chosen", () => {
+    const run = voted(1, 1, "p1")
+    const reaching = (...acceptors: ReadonlyArray<string>) => run.deliver(({ to }) => !acceptors.includes(to))
+    reaching("a2")
+    run.loseAll()
+    run.timeout("l2", "l1")
+    reaching("a1", "a3")
+    run.deliver()
+    reaching("a1")
+    run.loseAll()
+    expect(run.states.get("a1").accepted).toEqual({ p1: { ballot: 1, value: "aborted" } })
+    run.timeout("l1", "p1")
+    reaching("a2", "a3")
+    run.deliver()
+    run.deliverAll(["a3"])
+    expect(run.decisions("l1", "l2", "p1")).toEqual(["committed", "committed", "committed"])
+  })
+
   it("accumulates an acceptor's reports across messages", () => {
     const run = voted(2, 1)
     const aborted = (name: string) => ({ _tag: "Phase2b", ballot: 0, values: { [name]: "aborted" } })
@@ -113,7 +131,7 @@ describe("Paxos Commit", () => {
     expect(run.decisions("l1")).toEqual(["aborted"])
   })
 
-  it("loses an acceptor's buffered votes in a crash, and accepts no prepared vote after an aborted one", () => {
+  it("loses an acceptor's buffered votes in a crash, and accepts no prepared vote of ballot 0 after an abort", () => {
     const run = voted(2, 0, "p1")
     run.deliverAll()
     expect(run.states.get("a1")).toMatchObject({ accepted: {}, proposed: { p1: "prepared" } })

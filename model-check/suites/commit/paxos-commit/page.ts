@@ -70,8 +70,13 @@ export const paxosCommitPage: ProtocolPage = {
     votedWhenAsked: "vote only when asked",
     abortsForCause: "abort only after a no vote or a failure",
     asSpecified: "the processes refine the TLA+ specification of Paxos Commit",
+    acceptsProposals: "an acceptor accepts every proposal at or above its promise",
+    countsCurrentBallot: "counted promises and votes belong to the current ballot",
   },
   configurations: {
+    "step-lemmas-2-F0": { fails: "Step lemmas, with three ballots and a crash" },
+    "step-lemmas-1-F1": { fails: "Step lemmas, while a leader abandons its ballot" },
+    "wrong-suspicions-1-F1": { fails: "Both leaders time out early, and an acceptor crashes permanently" },
     "all-faults-1-F0": { fails: "One acceptor under every kind of fault" },
     "stabilizes-2-F1": { fails: "Crashes, loss and duplication, until the faults end" },
     "all-faults-2-F2": { fails: "Five acceptors under every kind of fault" },

@@ -86,8 +86,11 @@ export const singleDecreePaxosPage: ProtocolPage = {
     heardOnce: "each vote counts once",
     beginsAbove: "a new ballot exceeds every nack",
     votes: "votes are safe",
+    acceptsProposals: "an acceptor accepts every proposal at or above its promise",
+    countsCurrentBallot: "counted promises and votes belong to the current ballot",
   },
   configurations: {
+    "step-lemmas": { fails: "Step lemmas, while both proposers retry" },
     "all-faults-5": { fails: "Five acceptors under every kind of fault" },
     "grid-stop": { fails: "Grid quorums; one of four acceptors crashes permanently" },
     flexible: { fails: "One vote chooses, and all acceptors must promise" },
