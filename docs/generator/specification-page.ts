@@ -10,6 +10,7 @@ import { loadSection } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"
 import { evidenceLine } from "./evidence.ts"
 import { FAILURE_KINDS, kindOf } from "./failure-kind.ts"
+import { faultMatrixSection } from "./fault-matrix-section.ts"
 import { kitSection } from "./kit-section.ts"
 import { folded, inline, proseMarkup, textOf } from "./markup.ts"
 import { PROBLEMS } from "./problems.ts"
@@ -171,6 +172,7 @@ export const specificationPage = (subject: Subject, links: Links): Page => {
     algorithmSection(subject, links),
     stories(subject, links),
     propertySection(subject, links),
+    faultMatrixSection(subject),
     resultSection(subject),
     kitSection(subject),
     source(subject, links),

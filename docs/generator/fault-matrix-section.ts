@@ -1,0 +1,114 @@
+/**
+ * The fault matrices on a specification page, from their recorded results.
+ *
+ * @module
+ */
+import { escaped } from "../../model-check/report/text/markup.ts"
+import { namesIn } from "../../model-check/suite-definition/witness.ts"
+import type { RoleFault } from "../../test/fault-matrix/cells.ts"
+import { WITNESS } from "../../test/fault-matrix/declaration.ts"
+import { type CellRecord, type Evidence, type MatrixRecord, recordsOf } from "../../test/fault-matrix/records.ts"
+import { codeMarkup, counted, folded, inline, tableMarkup } from "./markup.ts"
+import type { Subject } from "./subject.ts"
+
+const FAULT_LABELS: { readonly [kind in RoleFault["kind"]]: string } = {
+  crashStop: "stops",
+  crashRecovery: "restarts",
+  replacement: "restarts in a new folder",
+  pause: "pauses",
+  loss: "message loss",
+  duplication: "duplication",
+  disconnects: "broken connection",
+  partitions: "partition",
+  links: "one-way partition",
+  wrongSuspicions: "wrong suspicion",
+  jumps: "clock jump",
+  throws: "callback throws",
+}
+
+const MARKS: { readonly [search in CellRecord[0]]: { readonly mark: string; readonly meaning: string } } = {
+  exhaustive: { mark: "●", meaning: "holds in every state" },
+  mixed: { mark: "◐", meaning: "is safe in every state, and made progress in every random walk" },
+  fuzzed: { mark: "○", meaning: "had no violation in random walks, which does not show that there is none" },
+}
+
+/** A livelock repeats its steps up to a bound, so a longer counterexample is cut. */
+const MAX_STEPS = 30
+
+const labelOf = (fault: string): string => {
+  const [kind, role = ""] = fault.split(" of ")
+  return escaped(`${role} ${FAULT_LABELS[kind as RoleFault["kind"]]}`.trim())
+}
+
+const letterOf = (assumption: number): string => String.fromCodePoint(65 + assumption)
+
+const evidenceMarkup = ({ cell, kind, property, sentences }: Evidence): string => {
+  const [network, ...faults] = namesIn(cell)
+  const where = `On <code>${network}</code> (${faults.map(labelOf).join("; ") || "no fault"})`
+  const name = `<code>${escaped(property)}</code>`
+  if (kind === "rejected") return `<p>${where}, the constructor rejects the system: ${escaped(sentences[0])}.</p>`
+  if (kind === "unreached") {
+    return `<p>${where}, no run ${property === WITNESS ? "completed any work afterwards" : `reached ${name}`}.</p>`
+  }
+  const steps = sentences.slice(0, MAX_STEPS).map((sentence) => `<li>${escaped(sentence)}</li>`).join("")
+  const omitted = sentences.length - MAX_STEPS
+  const rest = omitted > 0 ? `<p class="quiet">The counterexample has ${counted(omitted, "more step")}.</p>` : ""
+  return `<details><summary><span>${where}, ${name} is violated.</span></summary><ol>${steps}</ol>${rest}</details>`
+}
+
+const matrixMarkup = ({ assumptions, cells, properties, title }: MatrixRecord, index: number): string => {
+  const all = Object.entries(cells).map(([name, record]) => {
+    const [network, ...faults] = namesIn(name)
+    return { network, faults, record }
+  })
+  const networks = [...new Set(all.map(({ network }) => network))]
+  const faults = [...new Set(all.flatMap(({ faults }) => faults))]
+  const idOf = (assumption: number): string => `assumption-${index + 1}-${letterOf(assumption)}`
+  const cell = (wanted: ReadonlyArray<string>, network?: string): string => {
+    const found = all.find((one) =>
+      one.network === (network ?? one.network) && one.faults.toSorted().join() === wanted.toSorted().join()
+    )
+    if (found === undefined) return ""
+    const [search, ...broken] = found.record
+    return broken.map((assumption) => `<a href="#${idOf(assumption)}">${letterOf(assumption)}</a>`).join("") ||
+      `<span role="img" aria-label="${search}">${MARKS[search].mark}</span>`
+  }
+  const table = tableMarkup(
+    ["Fault", ...networks.map((network) => `<code>${network}</code>`), ...faults.map((_, other) => `+${other + 1}`)],
+    [
+      ["none", ...networks.map((network) => cell([], network)), ...faults.map(() => "")],
+      ...faults.map((fault, row) => [
+        `${row + 1}. ${labelOf(fault)}`,
+        ...networks.map((network) => cell([fault], network)),
+        ...faults.map((other) => cell([fault, other])),
+      ]),
+    ],
+    `Fault matrix ${index + 1}`,
+  )
+  const breaking = all.filter(({ record }) => record.length > 1).length
+  return folded(
+    inline(title),
+    `${counted(all.length, "cell")}, with a broken assumption in ${breaking || "none"}.`,
+    [
+      `<p>Properties: ${properties.map((name) => `<code>${escaped(name)}</code>`).join(", ")}.</p>`,
+      table,
+      ...assumptions.flatMap(({ evidence, text }, assumption) => [
+        `<p id="${idOf(assumption)}"><strong>Assumption ${letterOf(assumption)}.</strong> ${inline(text)}</p>`,
+        ...evidence.map(evidenceMarkup),
+      ]),
+    ].join("\n"),
+    ` class="matrix"`,
+  )
+}
+
+/** The section on the fault matrices of a protocol, if it has any. */
+export const faultMatrixSection = ({ name }: Pick<Subject, "name">): string => {
+  const records = recordsOf(name)
+  const legend = Object.values(MARKS).map(({ mark, meaning }) => `${mark} ${meaning}`).join("; ")
+  return records.length === 0 ? "" : [
+    `<h2 id="fault-matrix">Fault matrix</h2>`,
+    `<p class="quiet">Every fault of every role is <a href="../guides/protocols.html#fault-matrices">checked</a> alone on each network, and with a second fault: column +1 adds the fault of row 1. A cell with ${legend}. A letter names the assumption that the faults break, and an empty cell cannot occur.</p>`,
+    ...records.map(matrixMarkup),
+    codeMarkup(`npm run fault-matrix -- ${name} --pairs`, "sh"),
+  ].join("\n")
+}

@@ -1,0 +1,46 @@
+import { describe, expect, it } from "vitest"
+import { suites } from "../../model-check/suites/index.ts"
+import { all } from "../support/replay.ts"
+import { cellName, cellsOf } from "./cells.ts"
+import { checkCell } from "./check-cell.ts"
+import { declaredMatrices } from "./protocols.ts"
+import { cellRecord, recordsOf } from "./records.ts"
+
+const declared = await declaredMatrices()
+
+/** The suites that have processes but no matrix, each with its reason. */
+const WITHOUT_MATRIX = {}
+
+it("declares a matrix for every shipped protocol that has processes", () => {
+  const missing = suites
+    .filter(({ name }) => !/^(tla|stateright)\//.test(name) && !declared.some(({ suite }) => suite === name))
+    .filter(({ configurations }) => configurations.some(({ constants, model }) => model(constants).processes))
+  expect(missing.map(({ name }) => name).toSorted()).toEqual(Object.keys(WITHOUT_MATRIX).toSorted())
+  expect(declared.map(({ suite }) => suite).filter((suite) => !suites.some(({ name }) => name === suite))).toEqual([])
+})
+
+describe.each(
+  declared.flatMap(({ matrices, suite }) => matrices.map((matrix) => [suite, matrix.title, matrix] as const)),
+)(
+  "%s: %s",
+  (suite, title, matrix) => {
+    const record = recordsOf(suite).find((one) => one.title === title)
+    const cells = cellsOf(matrix)
+
+    it("has a result for every cell (npm run fault-matrix -- --pairs --missing records them)", () => {
+      expect(Object.keys(record!.cells)).toEqual(cells.map(cellName))
+    })
+
+    it("needs each of its assumptions", () => {
+      const needed = record!.assumptions.filter(({ evidence }) => evidence.length > 0)
+      expect(needed.map(({ text }) => text)).toEqual(matrix.assumptions.map(({ text }) => text))
+    })
+
+    const checked = cells.filter(({ faults }) => all || faults.length < 2)
+    it.each(checked.map((cell) => [cellName(cell), cell] as const))("%s is as recorded", async (name, cell) => {
+      const result = await checkCell(matrix, cell)
+      expect(result.failures.filter(({ assumption }) => assumption === undefined)).toEqual([])
+      expect(cellRecord(result)).toEqual(record!.cells[name])
+    })
+  },
+)
