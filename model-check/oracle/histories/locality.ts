@@ -16,7 +16,7 @@ import { components, digraph } from "../transactions/cycle.ts"
 import type { Criterion, JudgedObject, Threads } from "./consistency.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { type HistoryCheck, searchPartitions } from "./partition-search.ts"
-import { tiesIn, withoutTies } from "./program-order.ts"
+import { type Listing, listingsOf, tiesIn, withoutTies } from "./program-order.ts"
 import { completedAt, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
 
 type Operations = ReadonlyArray<RecordedOperation<any, any>>
@@ -65,8 +65,10 @@ const conflictGroups = (
 }
 
 /** A stricter criterion that is local, since it breaks the ties of all partitions in the same way. */
-const breakingTies = (criterion: Criterion, whole: Threads): Criterion => {
-  const entries = new Map(withoutTies(whole).map((entry, index) => [whole.recorded[index], entry]))
+const breakingTies = (criterion: Criterion, whole: Threads, listing: Listing): Criterion | undefined => {
+  const untied = withoutTies(whole, listing)
+  if (untied === undefined) return undefined
+  const entries = new Map(untied.map((entry, index) => [whole.recorded[index], entry]))
   return {
     ...criterion,
     threadsOf: (operations, answers, process) => {
@@ -114,8 +116,11 @@ export const acrossPartitions = <Operation, Result>(
   let groups = conflictGroups(whole, lists, witnesses)
   if (groups.length < lists.length && !operations.some(({ isContinued }) => isContinued)) {
     // This confirms a correct history that is listed in its true order, far faster than a joint search.
-    const stricter = searchPartitions(check, breakingTies(criterion, whole), partitions)
-    if (stricter.verdict === "consistent") return stricter
+    for (const listing of listingsOf(check.operations)) {
+      const stricter = breakingTies(criterion, whole, listing)
+      const verdict = stricter && searchPartitions(check, stricter, partitions)
+      if (verdict?.verdict === "consistent") return verdict
+    }
   }
   while (groups.length < lists.length) {
     const alone = groups.filter(({ length }) => length === 1).flat()

@@ -11,6 +11,7 @@ import type { Criterion, JudgedObject } from "./consistency.ts"
 import { type Core, coreOf } from "./core.ts"
 import type { HistoryVerdict, UndecidedHistory } from "./history-verdict.ts"
 import { findHolder } from "./holder.ts"
+import { type Listing, listingsOf } from "./program-order.ts"
 import { quickVerdict } from "./quick-verdict.ts"
 import { completedAt, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
 import { twoHolders } from "./two-holders.ts"
@@ -117,9 +118,16 @@ export const searchPartitions = <Operation, Result>(
   )
   const named = (recorded: ReadonlyArray<RecordedOperation>, order: ReadonlyArray<number>) =>
     order.map((entry) => recorded[entry] as RecordedOperation<Operation, Result>)
+  let listings: ReadonlyArray<Listing> | undefined
   const searches = asked.map((asked) => {
     const threads = criterion.threadsOf(asked.operations, answers, asked.process)
-    const quick = quickVerdict(criterion, asked.transitions, threads, hasTime)
+    const quick = quickVerdict(
+      criterion,
+      asked.transitions,
+      threads,
+      hasTime,
+      () => listings ??= listingsOf(operations),
+    )
     const [order, wrong] = quick === undefined ? [] : "order" in quick ? [quick.order] : [undefined, quick.wrong]
     return {
       asked,

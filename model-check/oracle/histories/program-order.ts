@@ -7,6 +7,7 @@
  */
 import { predecessorsIn } from "../../../src/history/witness.ts"
 import type { Threads } from "./consistency.ts"
+import { completedAt, inInvocationOrder, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
 
 type Entries = Threads["threads"]
 
@@ -31,20 +32,44 @@ export const keepsProgramOrder = (threads: Entries, order: ReadonlyArray<number>
   return tiesIn(threads).every(([earlier, later]) => places[earlier] <= places[later])
 }
 
+/** An order in which a history may be listed, with the position of each operation in it. */
+export interface Listing {
+  readonly by: "invocation" | "completion"
+  readonly places: ReadonlyMap<RecordedOperation, number>
+}
+
+const placesIn = (history: ReadonlyArray<RecordedOperation>): Listing["places"] =>
+  new Map(history.map((operation, place) => [operation, place]))
+
+const isSorted = (times: ReadonlyArray<number>): boolean => times.every((time, at) => at === 0 || times[at - 1] <= time)
+
+/** The plausible readings of a history's order, the likelier first. */
+export const listingsOf = (history: ReadonlyArray<RecordedOperation>): ReadonlyArray<Listing> => {
+  const invocation: Listing = { by: "invocation", places: placesIn(inInvocationOrder(history)) }
+  const completion: Listing = { by: "completion", places: placesIn(history) }
+  if (!isSorted(history.map(({ invoked }) => invoked))) return [completion, invocation]
+  return isSorted(history.filter(isCompleted).map(completedAt)) ? [invocation, completion] : [invocation]
+}
+
 /**
  * The entries with distinct times, in which each response precedes the next invocation of its process. That also orders
  * some concurrent entries of different threads, so an order for the result is valid, but its absence proves nothing.
  *
- * Tied invocations keep the order of the history, which is usually the true one.
+ * The listing gives the order of either the invocations or the responses. The other event of a tie is put right beside
+ * that one, which only widens its operation. So if the listing is true, no linearization of the real execution is lost.
+ *
+ * @returns `undefined` if the listing contradicts program order.
  */
-export const withoutTies = ({ operations, recorded, threads }: Threads): Entries[number] => {
+export const withoutTies = ({ recorded, threads }: Threads, { by, places }: Listing): Entries[number] | undefined => {
   const entries = threads.flat().map((entry) => ({ ...entry, after: undefined }))
-  const places = new Map(operations.map((operation, place) => [operation, place]))
   // At equal times, an event without a tie in its process is as early (invocation) or as late (response) as possible.
-  const ranks = { invoked: entries.map(() => -1), returned: entries.map(() => places.size) }
+  const ranks = { invoked: entries.map(() => -1), returned: entries.map(() => Number.MAX_SAFE_INTEGER) }
   for (const [earlier, later] of tiesIn(threads)) {
-    ranks.invoked[later] = places.get(recorded[later])!
-    ranks.returned[earlier] = Math.min(ranks.returned[earlier], ranks.invoked[later] - 0.5)
+    const [first, second] = [places.get(recorded[earlier])!, places.get(recorded[later])!]
+    if (by === "completion" && first > second) return undefined
+    const place = by === "completion" ? first : second
+    ranks.invoked[later] = Math.max(ranks.invoked[later], place)
+    ranks.returned[earlier] = Math.min(ranks.returned[earlier], place - 0.5)
   }
   const events: Array<readonly [time: number, rank: number, entry: number, side: "invoked" | "returned"]> = []
   for (const [entry, { invoked, returned }] of entries.entries()) {

@@ -11,7 +11,7 @@ import type { Transitions } from "../../../src/history/transitions.ts"
 import { WitnessSearch } from "../../../src/history/witness.ts"
 import { checkByZones, type ZoneVerdict } from "../../../src/history/zones.ts"
 import type { Criterion, Threads } from "./consistency.ts"
-import { keepsProgramOrder, withoutTies } from "./program-order.ts"
+import { keepsProgramOrder, type Listing, listingsOf, withoutTies } from "./program-order.ts"
 import { completedAt, type RecordedOperation } from "./recorded-operation.ts"
 
 /** The base step limit for trying real-time order when the consistency model does not require it. */
@@ -51,6 +51,7 @@ export const quickVerdict = (
   transitions: Transitions,
   threads: Threads,
   hasTime?: () => boolean,
+  listings = (): ReadonlyArray<Listing> => listingsOf(threads.operations),
 ): ZoneVerdict | undefined => {
   const { byPart, isCausal, isProgramOrder, isRealTime, object } = criterion
   const nowhere = "apply" in object ? unmatchedDequeues(object, threads.threads, !isCausal) : undefined
@@ -77,6 +78,10 @@ export const quickVerdict = (
     found !== undefined && "order" in found && keepsProgramOrder(threads.threads, found.order)
   const found = byTimes(entries, (entry) => following.has(entry))
   if (found === undefined || "wrong" in found || isWitness(found)) return found
-  const stricter = hasBatches ? undefined : byTimes(withoutTies(threads), () => false)
-  return isWitness(stricter) ? stricter : undefined
+  for (const listing of hasBatches ? [] : listings()) {
+    const untied = withoutTies(threads, listing)
+    const stricter = untied && byTimes(untied, () => false)
+    if (isWitness(stricter)) return stricter
+  }
+  return undefined
 }
