@@ -4,13 +4,18 @@
  * @module
  */
 import { Data, Effect, Result } from "effect"
+import { legible } from "../report/text/string.ts"
 
 /**
  * An assertion on a model, a system or a trace failed. The message has the reason and the trace.
  *
  * @category Errors
  */
-export class NotAsExpected extends Data.TaggedError("NotAsExpected")<{ readonly message: string }> {}
+export class NotAsExpected extends Data.TaggedError("NotAsExpected")<{ readonly message: string }> {
+  constructor({ message }: { readonly message: string }) {
+    super({ message: legible(message) })
+  }
+}
 
 /** Runs an Effect test as a promise, for any test runner. */
 export const promised = async <A>(test: Effect.Effect<A, NotAsExpected>): Promise<A> => {

@@ -6,6 +6,7 @@
 import type * as FastCheck from "fast-check"
 import { writeFailurePage } from "../../report/reporters/failure-page.ts"
 import { tracePage } from "../../report/reporters/page.ts"
+import { legible } from "../../report/text/string.ts"
 import {
   type Scenario,
   simulate,
@@ -130,7 +131,7 @@ export class KitRun<Case extends string> {
       `  rerun: { replay: "${replay}" }`,
       `  reference: touchstone/src/${reference}.ts, explained in specifications/${reference.replace("/", "-")}.html`,
     ].join("\n")
-    return { verdict: "violated", property, executions: this.executions, replay, report }
+    return { verdict: "violated", property, executions: this.executions, replay, report: legible(report) }
   }
 
   /**
@@ -163,7 +164,7 @@ export class KitRun<Case extends string> {
       `  faults: ${injected.join(", ") || "none"}${without.length > 0 ? `; without ${without.join(", ")}` : ""}`,
       `  workloads: ${workloads}`,
     ].join("\n")
-    return { verdict, executions, report, ...cut && { replay: cut.replay } }
+    return { verdict, executions, report: legible(report), ...cut && { replay: cut.replay } }
   }
 
   #token({ replay }: SimulationResult, id: string): string {

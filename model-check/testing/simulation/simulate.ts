@@ -4,6 +4,7 @@
  * @module
  */
 import type { SpaceTime } from "../../report/diagram/space-time.ts"
+import { legible } from "../../report/text/string.ts"
 import { currentActor } from "./actor.ts"
 import { Assumptions } from "./assumptions.ts"
 import { underControl } from "./control/control.ts"
@@ -82,7 +83,8 @@ const coverageOf = (
 })
 
 const linesOf = ({ settings: { maxLines } }: Session, { trace }: Execution, message = ""): ReadonlyArray<string> =>
-  maxLines === Infinity ? scheduleLines(trace!.steps) : summaryLines(trace!.steps, maxLines, message)
+  (maxLines === Infinity ? scheduleLines(trace!.steps) : summaryLines(trace!.steps, maxLines, message))
+    .map((line) => legible(line))
 
 type Traced = { readonly run: Run; readonly execution: Execution }
 
@@ -218,7 +220,7 @@ export const explore = async (
     () => replay ? replayed(session, replay) : searched(session, signal),
   )
   if (session.error !== undefined) throw session.error
-  return findings
+  return { ...findings, result: { ...findings.result, report: legible(findings.result.report) } }
 }
 
 /**

@@ -4,6 +4,7 @@
  * @module
  */
 import { Data } from "effect"
+import { legible } from "../../report/text/string.ts"
 import { isError } from "./remote/reflection.ts"
 
 /**
@@ -20,7 +21,11 @@ export class SimulationError extends Data.TaggedError("SimulationError")<{
    */
   readonly reason: "invalid" | "escaped" | "unrepeatable" | "stalled"
   readonly message: string
-}> {}
+}> {
+  constructor({ message, reason }: Pick<SimulationError, "message" | "reason">) {
+    super({ reason, message: legible(message) })
+  }
+}
 
 /** The error for a wrong option, or for a scenario that would hide schedules. */
 export const invalid = (message: string): SimulationError => new SimulationError({ reason: "invalid", message })
