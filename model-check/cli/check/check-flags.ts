@@ -151,6 +151,7 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     Flag.withDefault(0),
   ),
   keepGoing: toggle("keep-going", "continues after a violation until every property is decided"),
+  strict: toggle("strict", "fails if a check passes vacuously, as with a premise that is never true"),
   profile: toggle("profile", "lists the costliest functions of the model, and what they read; uses one thread"),
   typecheck: toggle("typecheck", "type-checks your files first, with your project's TypeScript"),
   watch: toggle("watch", "reruns when your files or their imports change, and reports the differences"),

@@ -213,7 +213,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   }
   if (isFirst && flags.targets.length === 0) yield* hintAtOwnModels
   const names = flags.show.split(",").map((name) => name.trim()).filter((name) => name !== "")
-  const { leftOut, planned, selected, whole } = yield* loadReproducibly(
+  const { involved, leftOut, planned, selected, whole } = yield* loadReproducibly(
     Effect.gen(function*() {
       const found = yield* plan(suites, targets, flags.set, flags.all, unnamed)
       // The first worker builds all models if that can reveal a mistake in the input, so that it is reported before
@@ -262,6 +262,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
     leftOut,
     ...(flags.quick && { leftOutByQuick: planned.length - chosen.planned.length }),
     whole: own.whole,
+    ...(flags.strict && { strict: involved.map(({ name, unreachable }) => ({ name, unreachable })) }),
     files: loadedTexts,
   })
   const checkOptions: CheckOptions = {

@@ -4,6 +4,7 @@
  * @module
  */
 import type { RenderedOutcome, RenderedReport } from "../../report/outcome/rendered.ts"
+import type { ExcusingSuite } from "../../report/outcome/strict-gaps.ts"
 import type { WholeSuite } from "../load/selection.ts"
 import type { CallLog } from "./last-call.ts"
 
@@ -45,6 +46,8 @@ export interface WorkerSelection {
   /** With `--quick`: the number of further configurations that are skipped. */
   readonly leftOutByQuick?: number
   readonly whole: ReadonlyArray<WholeSuite>
+  /** With `--strict`: all suites of which a configuration is selected. */
+  readonly strict?: ReadonlyArray<ExcusingSuite>
   /** The loaded user files, each with the digest of its contents. */
   readonly files: ReadonlyMap<string, string>
 }

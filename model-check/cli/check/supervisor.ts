@@ -12,6 +12,7 @@ import { unreachableText, untested } from "../../report/outcome/coverage-gaps.ts
 import { ExitStatus } from "../../report/outcome/exit-status.ts"
 import { isAsExpected, statusOf } from "../../report/outcome/judgement.ts"
 import type { RenderedOutcome } from "../../report/outcome/rendered.ts"
+import { strictGaps } from "../../report/outcome/strict-gaps.ts"
 import { annotations, inert } from "../../report/reporters/github.ts"
 import { junit, type Reported } from "../../report/reporters/junit.ts"
 import { jsonPieces, type OutcomeAsJson, renderedResult } from "../../report/reporters/result.ts"
@@ -105,14 +106,17 @@ class Supervisor {
     const isFull = this.outcomes.some(({ report }) => report.stopped === "memory")
     if (isFull && pool.settings?.hasMemoryLimit === false) this.#write("stderr", DEFAULT_MEMORY_HINT)
     const whole = this.#wholeSuites()
-    const gaps = whole.flatMap(({ reports, suite }) =>
-      untested(suite, reports, suite.isPart).map((gap) => `${suite.name}: ${gap}`)
-    )
+    const ofSuites = new Map(whole.map(({ reports, suite }) => [suite.name, untested(suite, reports, suite.isPart)]))
+    const gaps = [...ofSuites].flatMap(([name, own]) => own.map((gap) => `${name}: ${gap}`))
+    if (pool.chosen?.strict !== undefined && this.outcomes.length === this.#count) {
+      // A suite that already fails would have its gaps listed twice.
+      gaps.push(...strictGaps(this.outcomes.filter(({ suite }) => !ofSuites.get(suite)?.length), pool.chosen.strict))
+    }
     await this.#report(gaps)
     const leftOut = pool.chosen?.leftOut ?? []
     const skipped = skippedText(leftOut, pool.chosen?.leftOutByQuick)
     if (skipped !== undefined) this.#write("stderr", `${legible(skipped)}\n`)
-    for (const gap of gaps) this.#write("stderr", `touchstone: ${gap}\n`)
+    for (const gap of gaps) this.#write("stderr", `touchstone: ${legible(gap)}\n`)
     for (const { reports, suite } of whole) {
       const open = suite.isPart ? undefined : unreachableText(suite, reports)
       if (open !== undefined) {

@@ -31,7 +31,7 @@ export const projectFiles: { readonly [name: string]: string } = {
     private: true,
     type: "module",
     engines,
-    scripts: { check: "touchstone check --typecheck .", test: "vitest run" },
+    scripts: { check: "touchstone check --strict --typecheck .", test: "vitest run" },
     dependencies: { effect: peerDependencies["effect"], touchstone: `file:${TARBALL}` },
     devDependencies: {
       typescript: devDependencies["@typescript/native"]?.replace("npm:typescript@", "^"),

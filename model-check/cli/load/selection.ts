@@ -303,13 +303,14 @@ export const plan = Effect.fn("plan")(function*(
     show,
   }))
   const unchanged = new Set(resolved.flatMap(({ changed, configuration }) => changed ? [] : [configuration]))
-  const whole = [...new Set(chosen.flatMap(({ from }) => from ?? []))].flatMap(
+  const involved = [...new Set(chosen.flatMap(({ from }) => from ?? []))]
+  const whole = involved.flatMap(
     ({ configurations, name, unreachable }): ReadonlyArray<WholeSuite> => {
       const others = configurations.filter((one) => one.expected.verdict === "holds" && !unchanged.has(one))
       return others.every(({ long }) => long === true) ? [{ name, unreachable, isPart: others.length > 0 }] : []
     },
   )
-  return { planned, leftOut, whole }
+  return { planned, leftOut, whole, involved }
 })
 
 /** Builds the model of a configuration. */
@@ -324,7 +325,7 @@ export const built = (planned: Planned): Effect.Effect<Selected, UsageError> => 
 
 /** As {@link plan}, but builds all models. */
 export const select = Effect.fnUntraced(function*(...targets: Parameters<typeof plan>) {
-  const { planned, ...rest } = yield* plan(...targets)
-  const selection: Selection = { selected: yield* Effect.forEach(planned, built), ...rest }
+  const { leftOut, planned, whole } = yield* plan(...targets)
+  const selection: Selection = { selected: yield* Effect.forEach(planned, built), leftOut, whole }
   return selection
 })

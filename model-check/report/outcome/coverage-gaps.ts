@@ -44,7 +44,11 @@ interface SuiteCoverage {
   readonly unexplained: ReadonlyArray<Vacuous>
 }
 
-const coverageOf = ({ unreachable }: Pick<Suite, "unreachable">, reports: ReadonlyArray<Tested>): SuiteCoverage => {
+/** Combines the coverage of some reports. */
+export const coverageOf = (
+  { unreachable }: Pick<Suite, "unreachable">,
+  reports: ReadonlyArray<Tested>,
+): SuiteCoverage => {
   const tested = new Set(reports.flatMap(testedBy))
   const vacuous = reports.flatMap(({ vacuous = [] }) => vacuous).filter((one) => !tested.has(keyOf(one)))
   const never = [...new Map(vacuous.map((one) => [keyOf(one), one])).values()]

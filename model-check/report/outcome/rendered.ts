@@ -38,6 +38,8 @@ export interface RenderedOutcome<Values, Step> extends Omit<Outcome, "model" | "
   readonly report: RenderedReport<Values, Step>
   /** The properties that accept states in which every enabled action only stutters. */
   readonly allowStutters: ReadonlyArray<string>
+  /** Set if the model is a system of processes. */
+  readonly isSystem?: true
   readonly error?: {
     readonly tag: string
     readonly message: string
@@ -107,6 +109,7 @@ export const renderOutcome = <Values, Step>(
         },
       }),
     }),
+    ...(model.processes !== undefined && { isSystem: true }),
     report: { ...texts(found), properties: properties.map(property) },
   }
 }

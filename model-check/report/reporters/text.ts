@@ -374,7 +374,9 @@ export const grouped = (milestones: ReadonlyArray<string>): ReadonlyArray<string
 
 /** Vacuity warnings: one line per property, one for actions never enabled, and one for milestones never reached. */
 const vacuousLines = ({ vacuous = [] }: TextReport, paint: Paint): ReadonlyArray<string> => {
-  const names = (kind: Vacuous["kind"]) => vacuous.flatMap((about) => about.kind === kind ? [about.name] : [])
+  // Generated faults and the handlers of shipped protocols would bury the warnings about the user's own code.
+  const names = (kind: Vacuous["kind"]) =>
+    vacuous.flatMap((about) => about.kind === kind && !about.mayBe ? [about.name] : [])
   const [actions, milestones] = [names("action"), names("milestone")]
   return [
     ...vacuous.filter(({ kind }) => kind === "property").map(({ name, reason }) => `${name} is vacuous: ${reason}`),

@@ -45,9 +45,10 @@ export const milestonesOf = ({ processes }: Blueprint): ReadonlyArray<Milestone>
   return [...sent.map((name) => ({ name, otherwise: "no process ever sent it" })), ...processGoals]
 }
 
-/** The milestones and actions that concern only handlers of shipped protocols. */
+/** The milestones and actions that concern no handler of the user's, such as those of shipped protocols. */
 export const shippedGoalsOf = ({ processes }: Blueprint): ReadonlyArray<string> => {
-  const [ofShipped, ofUser] = [new Set<string>(), new Set<string>()]
+  // A system has these actions even if no process sends anything.
+  const [ofShipped, ofUser] = [new Set(["deliver", "loseUnsent"]), new Set<string>()]
   for (const [name, process] of processes) {
     const { inputs, receive, shipped, timers, unforced } = process
     const add = (isShipped: boolean | undefined, ...goals: ReadonlyArray<string>): void => {

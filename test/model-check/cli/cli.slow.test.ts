@@ -88,6 +88,33 @@ describe.concurrent("touchstone check", () => {
     expect(verbose.stdout).toMatch(/\ntla\/consensus\/3-values [^]*\n2 configurations: 2 as expected, 0 not\n$/)
   })
 
+  it("fails with --strict on each vacuous model or suite, and on no other", async () => {
+    const { status, stderr, stdout } = await touchstone(
+      "check",
+      fixture("vacuous.ts"),
+      "--strict",
+      "--reporter",
+      "github",
+    )
+    expect(status).toBe(1)
+    expect(stderr.match(/(?<=^touchstone: (?:.*\/)?)\w+: \w+ \w+ \w+/gm)).toEqual([
+      "unexcused: jam was never",
+      "bare: it has no",
+      "jamming: jam was never",
+      "premiseless: cools was never",
+    ])
+    expect(stdout.match(/^::error/gm)).toHaveLength(4)
+    expect(stdout).toContain("warning: never enabled: a.unused\n")
+    expect(stdout).not.toMatch(/AndCrash|loseUnsent/)
+  })
+
+  it("fails with --strict if no walk reaches a goal", async () => {
+    const fuzzed = (...more: Array<string>) =>
+      touchstone("check", fixture("vacuous.ts/sound"), "--strict", "--search", "walk", "--walks", "5", ...more)
+    expect(await fuzzed("--depth", "1")).toMatchObject({ status: 1, stderr: expect.stringContaining("reached top") })
+    expect(await fuzzed()).toMatchObject({ status: 0 })
+  })
+
   it("warns of actions that are never enabled in a file's models", async () => {
     const { status, stdout } = await touchstone("check", fixture("never-enabled.ts"))
     expect(status).toBe(0)

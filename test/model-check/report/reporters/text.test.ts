@@ -110,7 +110,7 @@ describe("a report as text", () => {
     )
   })
 
-  it("warns of vacuous properties, and groups unreached milestones", () => {
+  it("warns of vacuous properties, and groups the unreached milestones of the user's own code", () => {
     const about = ["rm1 receives Abort", "rm2 receives Abort", "tm: timer retry", "Abort is sent", "dawn"]
     const report: Report = {
       ...steady(Effect.runSync(check(lamp))),
@@ -118,6 +118,8 @@ describe("a report as text", () => {
       vacuous: [
         { kind: "property", name: "lit", reason: "its premise was never true" },
         ...about.map((name) => ({ kind: "milestone", name, reason: "" } as const)),
+        { kind: "action", name: "deliverAndCrash", reason: "", mayBe: true },
+        { kind: "milestone", name: "s1 receives InstallSnapshot", reason: "", mayBe: true },
       ],
     }
     const text = outcomeText(outcome({ model: lamp, report }), plain)
