@@ -6,6 +6,7 @@
 import { Struct } from "effect"
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import { withKnownKeys } from "../../src/model/validation/definition.ts"
+import { validateFlags } from "../../src/model/validation/flags.ts"
 import { show } from "../../src/model/values/show.ts"
 import type { Runners } from "../engine/cluster/runners.ts"
 import { type SearchOptions as EngineOptions, validateLimit } from "../engine/explore/search-options.ts"
@@ -225,10 +226,8 @@ export const validateOptions = (options: CheckOptions): void => {
   withKnownKeys("the options of check", options, OPTIONS)
   const { checkpoint, maxSeconds, search, threads } = options
   validateLimit("maxSeconds", maxSeconds)
-  for (const name of ["obsolete", "reduce", "profile"] as const) {
-    if (options[name] === undefined || typeof options[name] === "boolean") continue
-    throw new InvalidDefinition({ reason: `${name} must be true or false, but is ${show(options[name])}` })
-  }
+  validateFlags(options, ["obsolete", "reduce", "profile"])
+  validateFlags(options, ["exact", "symmetry", "keepGoing"], "warn")
   const rejected = (search === "walk" ? NON_WALK_OPTIONS : WALK_OPTIONS).find((option) =>
     options[option] !== undefined && options[option] !== false
   )

@@ -21,6 +21,7 @@
  */
 import { Effect } from "effect"
 import type { Model, PlainStateOf } from "../../src/model/model.ts"
+import { validateFlags } from "../../src/model/validation/flags.ts"
 import { warn } from "../../src/model/validation/warning.ts"
 import { show } from "../../src/model/values/show.ts"
 import { check, type CheckOptions } from "../check/check.ts"
@@ -289,6 +290,7 @@ export const fuzz = (
   { mustReach = false, ...options }: FuzzOptions = {},
 ): Effect.Effect<Report, NotAsExpected> =>
   Effect.flatMap(outcomeOf(single(model, { verdict: "holds" }), { ...options, search: "walk" }), (outcome) => {
+    validateFlags({ mustReach }, ["mustReach"], "warn")
     const hasWalkProperty = Object.values(model.properties).some(({ about }) => about !== "graph")
     if (!hasWalkProperty) {
       return reportOf(outcome, ["it has no property that a walk can violate, so the check is vacuous"])

@@ -4,6 +4,7 @@
  * @module
  */
 import type { Model } from "../../src/model/model.ts"
+import { validateFlags } from "../../src/model/validation/flags.ts"
 import { warn } from "../../src/model/validation/warning.ts"
 import { caughtSentences } from "../engine/remarks.ts"
 import { Oracle } from "../oracle/traces/oracle.ts"
@@ -57,6 +58,7 @@ export const judgeTrace = (
   trace: LoggedTrace,
   { allowEmpty = false, ...options }: TraceAssertionOptions = {},
 ): { readonly verdict: TraceVerdict; readonly message: string } => {
+  validateFlags({ allowEmpty }, ["allowEmpty"], "warn")
   if (!allowEmpty && trace.flat().length === 0) {
     const message =
       `${model.name}: no events were recorded, so the check is vacuous; to accept that, pass { allowEmpty: true }`

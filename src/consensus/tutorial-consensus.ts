@@ -25,6 +25,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { validateFlags } from "../model/validation/flags.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
@@ -76,6 +77,7 @@ const voter = machine({
  */
 export const tutorialVoter = (options: { readonly changes?: boolean | undefined } = {}) => {
   const { changes } = knownOptions("tutorialVoter", options, ["changes"])
+  validateFlags(options, ["changes"], "warn")
   const { next, process, send } = voter
   return process({
     initial: { vote: null },

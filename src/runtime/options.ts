@@ -5,7 +5,7 @@
  */
 import { InvalidDefinition } from "../model/errors.ts"
 import { withKnownKeys } from "../model/validation/definition.ts"
-import { show } from "../model/values/show.ts"
+import { validateFlags } from "../model/validation/flags.ts"
 import type { Named, Processes, SystemDefinition } from "../system/blueprint.ts"
 import type { AnyProcess } from "../system/process/process.ts"
 
@@ -70,9 +70,8 @@ export const runnableProcess = (
 ): AnyProcess => {
   const { name } = withKnownKeys("the options of a node", options, NODE_OPTIONS)
   const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
-  if (![undefined, true, false].includes(options.acceptDataLoss)) {
-    throw invalid(`acceptDataLoss of ${name} is ${show(options.acceptDataLoss)}; give true or false`)
-  }
+  validateFlags(options, ["acceptDataLoss"])
+  validateFlags(options, ["trace"], "warn")
   const process = processes.find((one) => one.name === name)?.process
   if (process === undefined) {
     throw invalid(

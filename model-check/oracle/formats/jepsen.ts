@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { validateFlags } from "../../../src/model/validation/flags.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { type RecordableName, type RecordableObject, recordableObjects } from "../histories/recordable-object.ts"
@@ -293,6 +294,7 @@ export const dequeues = (
  */
 export const jepsenEvents = (name: RecordableName, settings: JepsenSettings) => {
   const { failedCas = "nothing", independent = false, readNil = "absent" } = settings
+  validateFlags(settings, ["independent"], "warn")
   const own = translations[name]
   const { operations, results }: RecordableObject = recordableObjects[name]
   const [isOperation, isResult] = [byTag("an operation", operations), byTag("a result", results)]

@@ -4,6 +4,7 @@
  * @module
  */
 import { Data } from "effect"
+import { validateFlags } from "../../../src/model/validation/flags.ts"
 import { writeFailurePage } from "../../report/reporters/failure-page.ts"
 import type { JudgedObject } from "./consistency.ts"
 import { emptiness } from "./evidence.ts"
@@ -53,6 +54,7 @@ export const judgeEvidence = <Operation, Result>(
   history: RecordedHistory<Operation, Result>,
   { allowEmpty = false, ...options }: AssertionOptions = {},
 ): HistoryVerdict<Operation, Result> => {
+  validateFlags({ allowEmpty }, ["allowEmpty"], "warn")
   const operations = recordedIn(history)
   const { failures: [failure] = [], missed = [] } = "operations" in history ? history : {}
   const verdict = judge(object, operations, options)

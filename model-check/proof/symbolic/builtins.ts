@@ -6,6 +6,7 @@
  */
 import { Schema } from "effect"
 import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { validateFlags } from "../../../src/model/validation/flags.ts"
 import { knownOptions } from "../../../src/model/validation/options.ts"
 import { withCurrentNames } from "../../../src/model/validation/renamed-options.ts"
 import { isSameValue } from "../../../src/model/values/encoding.ts"
@@ -180,6 +181,7 @@ const BUILTINS: ReadonlyMap<unknown, Builtin> = new Map<unknown, Builtin>([
   [withTimerRules, (_, [process]) => process],
   [profileFor, (_, [budgets]) => profileFor(budgets.map(resolved))],
   [resolveSettings, (_, [of, options, budgets]) => resolveSettings(of, options, budgets?.map(resolved))],
+  [validateFlags, () => {}],
   [withKnownKeys, (_, [, object]) => object],
   [named, (_, [name, process]) => ({ name, process })],
   [knownOptions, (_, [, options]) => options],

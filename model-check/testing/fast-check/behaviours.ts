@@ -9,7 +9,7 @@ import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { isModel, type Model, type PlainStateOf } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { withKnownKeys } from "../../../src/model/validation/definition.ts"
-import { show } from "../../../src/model/values/show.ts"
+import { validateFlags } from "../../../src/model/validation/flags.ts"
 import { Fuzzer } from "../../engine/walk/fuzzer.ts"
 import { type LassoFinder, lassoFinders } from "../../engine/walk/lasso-finder.ts"
 import { RenewingWalker } from "../../engine/walk/renewing-walker.ts"
@@ -178,9 +178,7 @@ export const validateArguments = (caller: string, model: unknown, options: Behav
     throw new InvalidDefinition({ reason: `${caller}(…) takes a model; for a system, pass system.model(properties)` })
   }
   withKnownKeys(`the options of ${caller}(…)`, options, ["depth", "guided"])
-  if (typeof (options.guided ?? false) !== "boolean") {
-    throw new InvalidDefinition({ reason: `guided must be true or false, but is ${show(options.guided)}` })
-  }
+  validateFlags({ guided: options.guided ?? false }, ["guided"])
 }
 
 /**

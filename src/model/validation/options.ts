@@ -8,6 +8,7 @@
  * @module
  */
 import { InvalidDefinition } from "../errors.ts"
+import { validateFlags } from "./flags.ts"
 import { typoCandidates } from "./nearest.ts"
 import { warn } from "./warning.ts"
 
@@ -24,6 +25,37 @@ const ENVIRONMENT: Nested = {
   recording: [],
   ghosts: [],
 }
+
+/** The options that are booleans in every constructor that has them. `resolveSettings` validates the rules. */
+const FLAGS: ReadonlySet<string> = new Set([
+  "allowEarlyExpiry",
+  "allowUnsafeTiming",
+  "cancels",
+  "fairRandom",
+  "hints",
+  "identifies",
+  "ignoresWeights",
+  "immediate",
+  "isDue",
+  "isOnDisk",
+  "isRetriable",
+  "isSoleWriter",
+  "leaderHints",
+  "long",
+  "mayBeDisjoint",
+  "mayOutlive",
+  "mayOverlap",
+  "obsolete",
+  "reentrant",
+  "rmMayFail",
+  "sendsNacks",
+  "strict",
+  "takesSnapshots",
+  "tmMayFail",
+])
+
+const validateKnownFlags = (options: Options, known: Keys): void =>
+  validateFlags(options, known.filter((key) => FLAGS.has(key)), "warn")
 
 /** `isRecord` would add all of Schema to a bundle that uses one small constructor. */
 const isOptions = (value: unknown): value is Options =>
@@ -90,7 +122,7 @@ export const observingOptions = <A>(build: () => A, observe: Observer): A => {
  * @param of - the name of the constructor.
  * @param known - all keys; omitting one is a compile error.
  * @param nested - the keys of those options that are objects, or arrays of objects.
- * @throws {@link InvalidDefinition} for a misspelt or misplaced option.
+ * @throws {@link InvalidDefinition} for a misspelt or misplaced option, or a boolean option such as `"false"`.
  */
 export const knownOptions = <A extends object, K extends keyof A & string>(
   of: string,
@@ -100,9 +132,11 @@ export const knownOptions = <A extends object, K extends keyof A & string>(
 ): A => {
   if (!isOptions(options)) return options
   observer?.(of, options)
+  validateKnownFlags(options, known)
   const unset = new Set<string>(known.filter((key) => options[key] === undefined))
   for (const [option, keys = []] of Object.entries<Keys | undefined>(nested)) {
     for (const inner of [options[option]].flat().filter(isOptions)) {
+      validateKnownFlags(inner, keys)
       reportUnknown(
         `${of}.${option}`,
         inner,

@@ -6,6 +6,7 @@
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
+import { validateFlags } from "../../model/validation/flags.ts"
 import { show } from "../../model/values/show.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
@@ -163,11 +164,6 @@ const integer = (name: string, value: unknown, min: number): number => {
   })
 }
 
-const flag = (name: string, value: unknown): boolean => {
-  if (typeof value === "boolean") return value
-  throw new InvalidDefinition({ reason: `${name} must be true or false, but is ${show(value)}` })
-}
-
 /**
  * Whether a leader acts on the rejection of an acknowledged entry. It may report a gap in a pipeline, or a server that
  * has rejoined with a new disk. With neither feature, `matchIndex` only increases, as in figure 2 of the paper.
@@ -181,6 +177,7 @@ export const settingsOf = (options: ServerOptions, rules: RulesOf<"raftServer">)
   const { election, heartbeat, jitter = Math.max(election - 1, 0) } = options.timing ?? { heartbeat: 1, election: 2 }
   const { batchBytes = 2 ** 18, batchEntries = 64, batchesInFlight = 8, snapshotEntries = 256 } = limits
   const interval = snapshotEntries === "unbounded" ? Infinity : integer("snapshotEntries", snapshotEntries, 1)
+  validateFlags(rules, ["learners", "preVote", "checkQuorum", "stickyLeader", "pipelining"])
   return {
     self: options.self,
     servers,
@@ -190,11 +187,11 @@ export const settingsOf = (options: ServerOptions, rules: RulesOf<"raftServer">)
     maxSessions: options.maxSessions,
     lastTerm: atMost("terms", terms),
     changes: atMost("changes", changes),
-    learners: flag("learners", rules.learners),
-    preVote: flag("preVote", rules.preVote),
-    checkQuorum: flag("checkQuorum", rules.checkQuorum),
-    stickyLeader: flag("stickyLeader", rules.stickyLeader),
-    pipelining: flag("pipelining", rules.pipelining),
+    learners: rules.learners,
+    preVote: rules.preVote,
+    checkQuorum: rules.checkQuorum,
+    stickyLeader: rules.stickyLeader,
+    pipelining: rules.pipelining,
     resetsMatchIndex: resetsMatchIndex(options, rules),
     idempotentChanges: rules.idempotentChanges,
     reportsHighestSequence: rules.reportsHighestSequence,

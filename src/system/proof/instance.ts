@@ -5,6 +5,7 @@
  */
 import { InvalidDefinition } from "../../model/errors.ts"
 import { isRecord, withKnownKeys } from "../../model/validation/definition.ts"
+import { validateFlags } from "../../model/validation/flags.ts"
 import { show } from "../../model/values/show.ts"
 import { names, range, subsets } from "../../model/variables/domain.ts"
 import type { Budget } from "../faults/budget.ts"
@@ -184,8 +185,7 @@ export const instantiate = (define: ProofDefinition, given: InstanceValues, defa
       withKnownKeys("the system of a proof", system, keys)
       if (!Array.isArray(system.processes)) throw invalid("the processes of a proof must be a list of named(…)")
       for (const key of ["duplication", "recovery", "clock"] as const) {
-        if (typeof (system[key] ?? true) === "boolean") continue
-        throw invalid(`${key} must be true or false in a proof, but is ${show(system[key])}`)
+        validateFlags({ [key]: system[key] ?? true }, [key])
       }
       validateFocus(system)
       systems.push(system)

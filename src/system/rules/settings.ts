@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { validateFlags } from "../../model/validation/flags.ts"
 import type { Budget } from "../faults/budget.ts"
 import type { CORRECTIONS } from "./corrections.ts"
 import { type Profiled, profileFor, type ServiceProfile, validProfile } from "./profile.ts"
@@ -67,6 +68,8 @@ export const resolveSettings = <C extends Constructor>(
   const valueOf = (option: string): unknown => option.split(".").reduce((inner, key) => Object(inner)[key], options)
   const given = rows.map(([option]) => option).filter((option) => valueOf(option) !== undefined)
   const rules = rows.map(([option, rule]) => [option, given.includes(option) ? valueOf(option) : defaultOf(rule, name)])
+  const flags = rows.flatMap(([option, { full }]) => typeof full === "boolean" ? [option] : [])
+  validateFlags(Object.fromEntries(rules), flags, "warn")
   return {
     of,
     ...hasProfiles && { profile: { name, isChosen: chosen !== undefined, byDefault } },
