@@ -10,7 +10,7 @@ import { isThrownByUser, originalError } from "../../src/model/user-code.ts"
 import { requireSupportedRuntime, UnsupportedRuntime } from "../../src/model/validation/runtime-support.ts"
 import { show } from "../../src/model/values/show.ts"
 import { CheckpointFailed } from "../engine/checkpoint/checkpoint-failed.ts"
-import { legacyModel } from "../engine/checkpoint/stored-rules.ts"
+import { modelUnder } from "../engine/checkpoint/stored-rules.ts"
 import { ClusterFailed } from "../engine/cluster/runners.ts"
 import { GraphSearch, TooLarge } from "../engine/explore/graph.ts"
 import type { Search } from "../engine/explore/search.ts"
@@ -26,6 +26,7 @@ import { withObligations } from "./obligations.ts"
 import { type CheckOptions, validateOptions } from "./options.ts"
 import { usedMemory } from "./process-memory.ts"
 import { profiledSearch } from "./profiled-search.ts"
+import { modelForReplay } from "./replay-rules.ts"
 import { runPlan } from "./run-plan.ts"
 
 export type { CheckOptions, CheckpointOptions, ThreadOptions } from "./options.ts"
@@ -257,8 +258,9 @@ export const startCheck = Effect.fnUntraced(function*(requested: Model<any>, opt
   if (options.checkpoint === undefined) budget.resume()
   const limited = { ...options, memory: memory - used }
   const rules = yield* setUp(() => rulesOf(requested, limited))
-  const model = rules === "legacy" ? yield* setUp(() => legacyModel(requested)) : requested
-  const search = yield* setUp(() => profiledSearch(requested, withRules(limited, rules), runPlan))
+  const planned = yield* setUp(() => modelForReplay(requested, limited))
+  const model = yield* setUp(() => modelUnder(planned, rules))
+  const search = yield* setUp(() => profiledSearch(planned, withRules(limited, rules), runPlan))
   const next = Effect.gen(function*() {
     if (!(yield* runSlice(model, search, budget, slice))) {
       // A cluster keeps searching between slices.

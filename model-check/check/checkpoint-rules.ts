@@ -1,11 +1,37 @@
 /**
- * Chooses the rules with which a check resumes: those under which its checkpoint was explored.
+ * Chooses the rules with which a check resumes: those under which its checkpoint was explored. If the
+ * checkpoint is from an earlier release, and may contain a step that is no longer taken, the search starts again.
  *
  * @module
  */
 import type { Model } from "../../src/model/model.ts"
-import { latestHeaders, readIdentity, safetyFolderIn } from "../engine/checkpoint/checkpoint-folder.ts"
-import { RULES, type Rules } from "../engine/checkpoint/stored-rules.ts"
+import {
+  type AppliedRules,
+  correctionsIn,
+  type EarlierSettings,
+  earlierSettingsOf,
+  rulesIn,
+} from "../../src/model/shipped-rules.ts"
+import { RELEASES } from "../../src/system/rules/rule-table.ts"
+import { CheckpointFailed, DifferentSearch } from "../engine/checkpoint/checkpoint-failed.ts"
+import {
+  hadAnyCheckpoint,
+  isSetAside,
+  latestHeaders,
+  readIdentity,
+  safetyFolderIn,
+  SET_ASIDE,
+} from "../engine/checkpoint/checkpoint-folder.ts"
+import type { PartHeader } from "../engine/checkpoint/checkpoint.ts"
+import {
+  CURRENT,
+  isOutdated,
+  LATEST_RELEASE,
+  modelUnder,
+  RELEASE,
+  RULES,
+  SEARCHED_AGAIN,
+} from "../engine/checkpoint/stored-rules.ts"
 import type { Search } from "../engine/explore/search.ts"
 import type { Remark } from "../engine/report.ts"
 import { AUDITED } from "../engine/thresholds.ts"
@@ -14,10 +40,13 @@ import { searchOf, SINGLE_THREAD } from "./phase-search.ts"
 import { type Phase, plan } from "./plan.ts"
 
 /** The options of a check that follows these rules, and records them in its checkpoints. */
-export const withRules = (options: CheckOptions, rules: Rules | undefined): CheckOptions => {
+export const withRules = (options: CheckOptions, rules: string | undefined): CheckOptions => {
   const { checkpoint } = options
   if (checkpoint === undefined || rules === undefined) return options
-  return { ...options, checkpoint: { ...checkpoint, given: { ...checkpoint.given, [RULES]: rules } } }
+  return {
+    ...options,
+    checkpoint: { ...checkpoint, given: { ...checkpoint.given, [RULES]: rules, [RELEASE]: LATEST_RELEASE } },
+  }
 }
 
 /** Ends a search between its audit and its first write. */
@@ -33,6 +62,7 @@ const passesAudit = (phase: Phase, options: CheckOptions): boolean => {
     while (search.run(Infinity) !== true);
     return true
   } catch (error) {
+    if (error instanceof CheckpointFailed && !(error instanceof DifferentSearch)) throw error
     // The check itself meets any other error again, and reports it.
     return error instanceof AuditPassed
   } finally {
@@ -40,50 +70,85 @@ const passesAudit = (phase: Phase, options: CheckOptions): boolean => {
   }
 }
 
+/** The releases whose settings an outdated checkpoint may have. */
+const releasesOf = (recorded: string | undefined, headers: ReadonlyArray<PartHeader>): ReadonlyArray<string> => {
+  if (recorded === CURRENT) return ["0.6.0"]
+  // Only releases up to 0.4.0 store no insertion orders.
+  return recorded === "legacy" || headers.some(({ counts }) => counts.orders === undefined) ? ["0.5.0"] : RELEASES
+}
+
+/** The values of {@link RULES} for these releases. A release without settings of its own has those of its successor. */
+const candidatesFor = (
+  earlier: ReadonlyArray<EarlierSettings<Model<any>>>,
+  releases: ReadonlyArray<string>,
+): ReadonlyArray<string> => {
+  const candidates = new Set<string>()
+  let inherited = CURRENT
+  for (const release of RELEASES) {
+    const own = earlier.filter((one) => one.isExact && one.release === release).map(({ id }) => id)
+    if (own.includes(release)) inherited = release
+    if (releases.includes(release)) { for (const id of [...own, inherited]) candidates.add(id) }
+  }
+  return [...candidates]
+}
+
 /**
- * The rules of a check's checkpoint; `undefined` if it has none, or the model has only one set of rules. If no rules
- * fit, these are the current ones, and the search reports the difference.
+ * The value of {@link RULES} for a check; `undefined` if it has no checkpoint, or the model has no shipped rules.
  *
  * @throws a ModelError; CheckpointFailed.
  */
-export const rulesOf = (model: Model<any>, options: CheckOptions, audited = AUDITED): Rules | undefined => {
+export const rulesOf = (model: Model<any>, options: CheckOptions, audited = AUDITED): string | undefined => {
   if (options.checkpoint === undefined) return undefined
   const { folder } = options.checkpoint
-  const recorded = readIdentity(folder)?.[RULES] as Rules | undefined
-  if (recorded !== undefined || model.withLegacyRules === undefined) return recorded
+  const stored = readIdentity(folder)
+  if (model.shipped === undefined) return stored?.[RULES]
+  if (stored === undefined) return CURRENT
+  if (!isOutdated(stored)) return stored[RULES]
+  if (isSetAside(folder)) return SEARCHED_AGAIN
+
   const [full, safety] = [latestHeaders(folder), latestHeaders(safetyFolderIn(folder))]
-  if (full.length + safety.length === 0) return "current"
+  // If there was a checkpoint, it is damaged, and the search reports that.
+  if (full.length + safety.length === 0) return hadAnyCheckpoint(folder) ? CURRENT : SEARCHED_AGAIN
 
-  // Only releases up to 0.4.0 store no insertion orders.
-  const isLegacy = [...full, ...safety].some(({ counts }) => counts.orders === undefined)
-  // A runner cannot audit its part alone.
-  if (options.cluster !== undefined) return isLegacy ? "legacy" : "unconfirmed"
-
-  const fit = (rules: Rules): boolean => {
+  const earlier = earlierSettingsOf(model)
+  const isCorrected = model.shipped.corrections.length > 0
+  // A runner cannot audit its part alone, and all runners must decide alike.
+  const fits = (rules: string): boolean => {
+    if (options.cluster !== undefined) return true
     const trial = withRules(options, rules)
     const phases = plan(model, trial)
     return (full.length === 0 || passesAudit(phases.full, trial)) &&
       (safety.length === 0 || phases.safety === undefined || passesAudit(phases.safety, trial))
   }
-  // An audit of all states shows that the current rules would have led to the same checkpoint. A sample does not.
-  // The stored verdicts of a safety phase cannot be audited at all.
-  const isSampled = full[0]?.liveness?.safety !== undefined ||
+  // Only an audit of all states shows that a checkpoint has no step that has changed. The stored verdicts of a safety
+  // phase cannot be audited at all.
+  const isSampled = options.cluster !== undefined || full[0]?.liveness?.safety !== undefined ||
     [full, safety].some((parts) => parts.reduce((sum, { states }) => sum + states, 0) > audited)
-  if (!isSampled) return fit("current") || !fit("legacy") ? "current" : "legacy"
-  if (isLegacy) return fit("legacy") ? "legacy" : "unconfirmed"
-  if (!fit("legacy")) return "current"
-  return fit("current") ? "unconfirmed" : "legacy"
+  if (isSampled && (isCorrected || earlier.some(({ isExact }) => !isExact))) return SEARCHED_AGAIN
+
+  const candidates = candidatesFor(earlier, releasesOf(stored[RULES], [...full, ...safety]))
+  if (!isSampled) return candidates.find(fits) ?? SEARCHED_AGAIN
+  // If a sample fits several settings, the states outside it may fit only one.
+  const fitting = candidates.filter(fits)
+  return fitting.length === 1 ? fitting[0] : SEARCHED_AGAIN
 }
 
-const TEXTS: { readonly [rules in Rules]?: string } = {
-  legacy: `the checkpoint has the rules of Touchstone 0.5.0, so these results are for profile: "legacy"; ` +
-    "to check the current rules, use a new folder",
-  unconfirmed: "the checkpoint may have the rules of Touchstone 0.5.0, and only a sample of its states was compared " +
-    "with the current rules; to check them in full, use a new folder",
-}
-
-/** The remarks on results that may not be those of the rules that the program expects. */
-export const rulesRemarks = (options: CheckOptions): ReadonlyArray<Remark> => {
-  const text = TEXTS[(options.checkpoint?.given?.[RULES] ?? "current") as Rules]
-  return text === undefined ? [] : [{ kind: "model", text }]
+/** The rules of a check for its report, with a remark if they may not be those that the program expects. */
+export const rulesReport = (
+  model: Model<any>,
+  { checkpoint }: CheckOptions,
+): { readonly applied: AppliedRules; readonly remarks: ReadonlyArray<Remark> } => {
+  const rules = checkpoint?.given?.[RULES]
+  const applied = rulesIn(modelUnder(model, rules))
+  if (rules === SEARCHED_AGAIN) {
+    const text = "an earlier release wrote the checkpoint, and may have taken steps that this model does not take, " +
+      `so the search started again; the old files are in the subfolder ${SET_ASIDE}`
+    return { applied: { ...applied, ...correctionsIn(model) }, remarks: [{ kind: "model", text }] }
+  }
+  if (applied.release === undefined) return { applied, remarks: [] }
+  const settings = `the settings of Touchstone ${applied.release}`
+  const text = checkpoint === undefined
+    ? `the replayed walk violates a property only with ${settings}; to check the current rules, fuzz again`
+    : `the checkpoint has ${settings}, and so do these results; to check the current rules, use a new folder`
+  return { applied, remarks: [{ kind: "model", text }] }
 }

@@ -5,7 +5,7 @@
  */
 import { LIVENESS_FORMAT, type OpenFolder, openFolder, safetyFolderIn } from "../engine/checkpoint/checkpoint-folder.ts"
 import { ResumableSearch } from "../engine/checkpoint/resumable-search.ts"
-import { legacyModel, RULES } from "../engine/checkpoint/stored-rules.ts"
+import { modelUnder, RULES } from "../engine/checkpoint/stored-rules.ts"
 import { ClusterSearch } from "../engine/cluster/cluster-search.ts"
 import { DeadMessageSearch } from "../engine/explore/dead-message-search.ts"
 import { DeepeningSearch } from "../engine/explore/deepening-search.ts"
@@ -33,8 +33,8 @@ export const SINGLE_THREAD: ThreadOptions = { count: 1, module: "" }
  */
 export const searchOf = (phase: Phase, requested: CheckOptions, onAudited?: () => void): Search => {
   const { name, off, on, strategy } = phase
-  const isLegacy = requested.checkpoint?.given?.[RULES] === "legacy"
-  const model = isLegacy ? legacyModel(phase.model) : phase.model
+  const rules = requested.checkpoint?.given?.[RULES]
+  const model = modelUnder(phase.model, rules)
   const resolved = { ...engineOptions(requested), ...(off.has("symmetry") && { symmetry: false }) }
   if (strategy === "walk") return new WalkSearch(model, requested)
   if (strategy === "symbolic") return new SymbolicSearch(model, resolved)
@@ -47,7 +47,7 @@ export const searchOf = (phase: Phase, requested: CheckOptions, onAudited?: () =
   const checkpoint = requested.checkpoint && {
     folder: name === "safety" ? safetyFolderIn(requested.checkpoint.folder) : requested.checkpoint.folder,
     // `touchstone resume` plans again from the stored options, so these are the requested ones.
-    // The identity has the source text of the user's actions, which the legacy model would hide in wrappers.
+    // The identity has the source text of the user's actions, which earlier settings would hide in wrappers.
     identity: storedIdentityOf(phase.model, engineOptions(requested), requested.checkpoint.given),
   }
   if (on.has("cluster")) return new ClusterSearch(model, options, { runners: requested.cluster!, checkpoint })
@@ -63,7 +63,7 @@ export const searchOf = (phase: Phase, requested: CheckOptions, onAudited?: () =
   return new ParallelSearch(model, options, {
     threads: new Threads(count - 1, undefined, entry),
     available,
-    source: { module: String(module), model: model.name, given, isLegacy },
+    source: { module: String(module), model: model.name, given, rules },
     ...(checkpoint && { folder: open(checkpoint) }),
   })
 }

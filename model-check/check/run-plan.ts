@@ -16,7 +16,7 @@ import type { LivenessSearch, Search } from "../engine/explore/search.ts"
 import { withRemarks } from "../engine/remarks.ts"
 import type { Progress, Report, Stopped } from "../engine/report.ts"
 import { LIVENESS_LAG, PHASE_SIZES } from "../engine/thresholds.ts"
-import { rulesRemarks } from "./checkpoint-rules.ts"
+import { rulesReport } from "./checkpoint-rules.ts"
 import type { CheckOptions } from "./options.ts"
 import { searchOf } from "./phase-search.ts"
 import { mergedReport, planRemarks } from "./plan-report.ts"
@@ -54,6 +54,7 @@ export const runPlan = (model: Model<any>, options: CheckOptions, create = searc
   const obstacles: Array<Obstacle> = []
   let phases = plan(model, options)
   let full = create(phases.full, options)
+  const rules = rulesReport(model, options)
   let isFullOver = false
   /** The full phase, if it searches for fair cycles. It then has no feature that a new plan could take away. */
   const liveness = hasLiveness(model) && "nextCheck" in full ? full as LivenessSearch : undefined
@@ -165,11 +166,12 @@ export const runPlan = (model: Model<any>, options: CheckOptions, create = searc
     return withRemarks(
       {
         ...results === undefined ? own : mergedReport(model, own, results, (countedSafety() && other) ?? own),
+        ...rules.applied,
         ...{ memoryBytes, seconds, userCalls },
         ...(phase !== undefined && { phase }),
         ...(stopped === "error" && { stopped }),
       },
-      ...rulesRemarks(options),
+      ...rules.remarks,
       ...planRemarks(phases, options, results?.distinct),
     )
   }

@@ -7,6 +7,7 @@ import type { Fairness } from "../../src/model/actions/action.ts"
 import type { CaughtError } from "../../src/model/caught-error.ts"
 import type { ModelCall } from "../../src/model/errors.ts"
 import type { Assumption, Property } from "../../src/model/model.ts"
+import type { AppliedRules } from "../../src/model/shipped-rules.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"
 
 /**
@@ -221,7 +222,7 @@ export type Remark =
  *
  * @category Reports
  */
-export interface Report<S = PlainState> extends Progress {
+export interface Report<S = PlainState> extends Progress, AppliedRules {
   readonly model: string
   readonly verdict: Verdict
   readonly properties: ReadonlyArray<PropertyResult<S>>

@@ -70,13 +70,19 @@ const stepDetails = ({ changes, says, sentence, violates }: StepDescription, vio
 /** A notice above the panels, its CSS class, and a line of detail. */
 type Notice = readonly [text: string, look?: string, detail?: string | undefined]
 
-const noticesOf = ({ again, claims, isOutside, lost, profile }: Scene, forever?: string): ReadonlyArray<Notice> => {
+const noticesOf = (
+  { again, claims, corrections = [], isOutside, lost, release }: Scene,
+  forever?: string,
+): ReadonlyArray<Notice> => {
   const notices: Array<Notice> = []
   if (lost !== undefined) {
     notices.push([`${lost.step === 0 ? "" : `Step ${lost.step}: `}${lost.reason}. The path ends here.`, "bad"])
   }
-  if (profile === "legacy") {
-    notices.push([`Only the rules of Touchstone 0.5.0 take this path, so it is shown with profile: "legacy".`])
+  for (const { after, description } of corrections) {
+    notices.push([`A path from Touchstone ${after} or earlier may have a step that was corrected: ${description}.`])
+  }
+  if (release !== undefined) {
+    notices.push([`This path needs the settings of Touchstone ${release}, so it is shown with them.`])
   }
   for (const { meaning, name, reason, verdict } of claims) {
     if (verdict === "false") notices.push([`Violated: ${name}${meaning ? ` (${meaning})` : ""}`, "bad", reason])

@@ -12,6 +12,7 @@ import { InvalidDefinition, isModelError } from "../../src/model/errors.ts"
 import type { Model, Property } from "../../src/model/model.ts"
 import type { StateProperty } from "../../src/model/properties/property.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
+import { type AppliedRules, correctionsIn, earlierSettingsOf, rulesIn } from "../../src/model/shipped-rules.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"
 import { encode } from "../../src/model/values/encoding.ts"
 import { check } from "../check/check.ts"
@@ -71,7 +72,7 @@ export interface PropertyStatus {
 }
 
 /** Everything that the explorer shows at the end of a path. */
-export interface Scene {
+export interface Scene extends AppliedRules {
   readonly model: string
   /** The prefix of the path that could be replayed. */
   readonly reached: ExplorerPath
@@ -80,7 +81,7 @@ export interface Scene {
   readonly trace: string
   /** The reason why the rest of the path could not be replayed. */
   readonly lost?: FollowedPath["lost"]
-  /** Present if only the earlier rules of a shipped service take the path. The scene is then about those rules. */
+  /** Present if `release` is 0.5.0, whose settings are those of this profile. */
   readonly profile?: "legacy"
   /** The state, a line for each variable. */
   readonly state: ReadonlyArray<string>
@@ -178,7 +179,8 @@ export class Explorer {
   readonly #narrated: Narrated | undefined
   /** The cached enabled steps, by state fingerprint. */
   readonly #steps = new Map<string, ReadonlyMap<string, CompiledStep>>()
-  #legacy: Explorer | undefined
+  /** The explorers for the settings of earlier releases, built on demand. */
+  readonly #earlier: { [id: string]: Explorer } = {}
 
   /**
    * @param show - functions of the state that expressions may use.
@@ -207,8 +209,8 @@ export class Explorer {
   /** Describes the state at the end of a path. A model error is returned in the scene's `error`. */
   sceneAt(given: ExplorerPath): Scene {
     const way = normalisePath(given)
-    const legacy = this.#legacyFor(way)
-    if (legacy !== undefined) return { ...legacy.sceneAt(way), profile: "legacy" }
+    const earlier = this.#earlierFor(way)
+    if (earlier !== undefined) return earlier.sceneAt(way)
     const { initial, lost, state, taken } = this.#follow(way)
     const here = this.#compiled.fingerprint(state)
     const again = taken.findIndex(({ before }) => this.#compiled.fingerprint(before) === here)
@@ -221,7 +223,9 @@ export class Explorer {
       reached,
       steps: taken.length,
       trace: traceMarkup(diagram),
-      ...(lost !== undefined && { lost }),
+      ...rulesIn(this.#model),
+      ...(this.#model.shipped?.release === "0.5.0" && { profile: "legacy" as const }),
+      ...(lost !== undefined && { lost, ...correctionsIn(this.#model) }),
       state: stateLines(this.#model, plain),
       tables: stateTables(this.#model, plain, before),
       summary: stateSummary(this.#narration.state, diagram.lanes, plain, before),
@@ -263,8 +267,8 @@ export class Explorer {
    * @param signal - cancels the search.
    */
   find(way: ExplorerPath, goal: SearchGoal, signal?: AbortSignal): Effect.Effect<PathSearchResult> {
-    const legacy = this.#legacyFor(way)
-    if (legacy !== undefined) return legacy.find(way, goal, signal)
+    const earlier = this.#earlierFor(way)
+    if (earlier !== undefined) return earlier.find(way, goal, signal)
     return Effect.try({
       try: () => this.#searchModel(way, goal),
       catch: (error) => error instanceof Error ? error : new Error(String(error)),
@@ -348,14 +352,19 @@ export class Explorer {
     return Math.max(0, [...this.#model.initial.keys()].findIndex(isIt))
   }
 
-  /** The explorer of the legacy rules, if only they take a path: an earlier release may have written it. */
-  #legacyFor(way: ExplorerPath): Explorer | undefined {
-    const model = this.#model
-    if (model.withLegacyRules === undefined || this.#lookAhead(() => this.#follow(way))?.lost === undefined) {
-      return undefined
+  /** The explorer for an earlier release, if its settings follow more of a path: that release may have written it. */
+  #earlierFor(way: ExplorerPath): Explorer | undefined {
+    const settings = earlierSettingsOf(this.#model)
+    const stepsLost = (explorer: Explorer) => this.#lookAhead(() => explorer.#follow(way).lost?.steps.length ?? 0)
+    let best: Explorer | undefined
+    let fewest = settings.length === 0 ? 0 : stepsLost(this) ?? 0
+    for (const { applyTo, id } of settings) {
+      if (fewest === 0) break
+      const earlier = this.#earlier[id] ??= new Explorer(applyTo(this.#model), this.#show, this.#source, this.#narrated)
+      const lost = stepsLost(earlier) ?? Infinity
+      if (lost < fewest) [best, fewest] = [earlier, lost]
     }
-    const legacy = this.#legacy ??= new Explorer(model.withLegacyRules(model), this.#show, this.#source, this.#narrated)
-    return this.#lookAhead(() => legacy.#follow(way).lost === undefined) === true ? legacy : undefined
+    return best
   }
 
   #follow(way: ExplorerPath): FollowedPath {

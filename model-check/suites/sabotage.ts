@@ -21,6 +21,7 @@ import {
 } from "../../src/index.ts"
 import { untyped } from "../../src/system/process/machine.ts"
 import type { AnyProcess, Fields, Next } from "../../src/system/process/process.ts"
+import { derivedProcess } from "../../src/system/rules/with-settings.ts"
 
 /** Untyped command constructors, for processes whose types the compiler does not know. */
 export const { cancelTimer, due, next, reply, send, setTimer } = untyped
@@ -143,7 +144,9 @@ const seeding = (processes: Processes, { change = {}, who = "everybody" }: Seede
 export const withBug = <L extends Processes>(processes: L, bug: SeededChange | undefined): L => {
   if (bug === undefined) return processes
   const seed = seeding(processes, bug)
-  return processes.map(({ name, process }) => named(name, seed(process, name))) as Processes as L
+  return processes.map(({ name, process }) =>
+    named(name, derivedProcess([process], ([one]) => seed(one, name)))
+  ) as Processes as L
 }
 
 /** A seeded bug, and the property that it violates. */
@@ -190,7 +193,9 @@ export const sabotaged = <
   name: string,
   change: (process: AnyProcess, name: string) => AnyProcess,
 ): System<L, N, C, R, G> => {
-  const processes: Processes = definition.processes.map(({ name, process }) => named(name, change(process, name)))
+  const processes: Processes = definition.processes.map(({ name, process }) =>
+    named(name, derivedProcess([process], ([one]) => change(one, name)))
+  )
   const isChanged = (name: string) =>
     definition.processes.some((one, index) => one.name === name && one.process !== processes[index]?.process)
   // Processes are no longer symmetric if only some of them are changed.

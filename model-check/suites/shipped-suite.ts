@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { Model } from "../../src/model/model.ts"
 import type { Expected } from "../suite-definition/expected.ts"
 import { suite as define } from "../suite-definition/suite.ts"
 import { measuredCounts } from "./measured-counts.ts"
@@ -17,6 +18,16 @@ const pinned = (expected: Expected, [distinct, generated, depth]: ReadonlyArray<
     ...depth !== undefined && { depth },
   }
 
+/**
+ * Marks a model as ours. Its profile is then not a user's choice, and an earlier release may have had another; and its
+ * checkpoints are migrated even if only the configuration has changed.
+ */
+const asShipped = (model: Model<any>): Model<any> => {
+  const { corrections = [], earlier = [], rules = [] } = model.shipped ?? {}
+  const shipped = { rules, corrections, earlier: earlier.map((one) => ({ ...one, overridesProfile: false })) }
+  return { ...model, mayBeUnexercised: [], shipped }
+}
+
 /** Defines a suite in which no action or milestone is exempt from coverage. */
 export const suite: typeof define = (definition) => {
   const defined = define(definition)
@@ -25,7 +36,7 @@ export const suite: typeof define = (definition) => {
     configurations: defined.configurations.map((configuration) => ({
       ...configuration,
       expected: pinned(configuration.expected, measuredCounts[defined.name]?.[configuration.name]),
-      model: (constants) => ({ ...configuration.model(constants), mayBeUnexercised: [] }),
+      model: (constants) => asShipped(configuration.model(constants)),
     })),
   }
 }

@@ -7,6 +7,7 @@ import { Effect, Result, Schema, SchemaIssue, SchemaTransformation } from "effec
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { Model } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
+import { type AppliedRules, correctionsIn, earlierSettingsOf, rulesIn } from "../../src/model/shipped-rules.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import { encode } from "../../src/model/values/encoding.ts"
 import { CompiledModel } from "../engine/step/compiled-model.ts"
@@ -23,7 +24,7 @@ import { migratedSteps } from "./trace-migration.ts"
  *
  * @category Replay
  */
-export interface Replay {
+export interface Replay extends AppliedRules {
   /** The replayed behaviour, with JSON decoded to real values. It stops early at a violation or a difference. */
   readonly trace: Trace
   /** The property that is violated in its last state, if any. */
@@ -32,7 +33,7 @@ export interface Replay {
    * The first step that the model no longer takes (0 is the initial state), and why. Undefined if it takes them all.
    */
   readonly difference: { readonly step: number; readonly reason: string } | undefined
-  /** Present if only the earlier rules of a shipped service take all steps. The result is then about those rules. */
+  /** Present if `release` is 0.5.0, whose settings are those of this profile. */
   readonly profile?: "legacy"
 }
 
@@ -121,10 +122,16 @@ const replayPath = (given: Model<any>, path: string): Replay => {
  * @category Replay
  */
 export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Replay => {
-  const current = replayExactly(model, trace)
-  if (current.difference === undefined || model.withLegacyRules === undefined) return current
-  const legacy = replayExactly(model.withLegacyRules(model), trace)
-  return legacy.difference === undefined ? { ...legacy, profile: "legacy" } : current
+  let best: Replay = { ...replayExactly(model, trace), ...rulesIn(model) }
+  for (const { applyTo, release } of earlierSettingsOf(model)) {
+    if (best.difference === undefined) break
+    const earlier = applyTo(model)
+    const replayed = replayExactly(earlier, trace)
+    if ((replayed.difference?.step ?? Infinity) > best.difference.step) {
+      best = { ...replayed, ...rulesIn(earlier), ...release === "0.5.0" && { profile: "legacy" } }
+    }
+  }
+  return best.difference === undefined ? best : { ...best, ...correctionsIn(model) }
 }
 
 const replayExactly = (model: Model<any>, trace: Trace | TraceJson | string): Replay => {

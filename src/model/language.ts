@@ -618,6 +618,6 @@ export const variant = <V extends Variables>(
     ...(base.messaging !== undefined && { messaging: base.messaging }),
     ...(base.obsolete !== undefined && { obsolete: base.obsolete }),
     ...(base.nameEncoding !== undefined && { nameEncoding: base.nameEncoding }),
-    ...(base.withLegacyRules !== undefined && { withLegacyRules: base.withLegacyRules }),
+    ...(base.shipped !== undefined && { shipped: base.shipped }),
   }
 }

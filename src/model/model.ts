@@ -14,6 +14,7 @@ import type { CounterAbstraction } from "./reduction/counter-scope.ts"
 import type { Messaging } from "./reduction/messaging.ts"
 import type { NameEncoding } from "./reduction/name-encoding.ts"
 import type { Obsolescence } from "./reduction/obsolescence.ts"
+import type { ShippedRules } from "./shipped-rules.ts"
 import { ModelTypeId } from "./validation/definition.ts"
 import type { Initial, Plain, Variables } from "./variables/variable.ts"
 
@@ -221,17 +222,16 @@ export interface Model<V extends Variables, A = any> {
   readonly withLoggedClocks?: (actions: Model<any>["actions"]) => Model<any> | undefined
   readonly clocks?: LoggedClocks
   /**
-   * Returns this system with the earlier rules of its shipped processes. Returns undefined if there are none, or if
+   * Returns this system with the profile `legacy` for its processes. Returns undefined if that changes nothing, or if
    * `actions` are no longer the system's own.
    */
   readonly legacy?: (actions: Model<any>["actions"]) => Model<any> | undefined
   /**
-   * Gives these earlier rules to the model as it is checked, for stored traces, paths and checkpoints. Absent if there
-   * are none.
+   * The rules of its shipped protocols. Absent if it has none.
    *
    * @internal
    */
-  readonly withLegacyRules?: (model: Model<any>) => Model<any>
+  readonly shipped?: ShippedRules<Model<any>>
   /**
    * Adds the inputs that a default profile gives only to deployments, for validating their traces. Returns undefined if
    * the model's actions are no longer the system's own, since these inputs could bypass a guard.

@@ -9,10 +9,12 @@
  */
 import { Cause, Clock, Data, Deferred, Effect, FiberMap, Queue, type Scope } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
+import { describeRules, hasReducedProfile } from "../model/shipped-rules.ts"
 import { deepCopy } from "../model/values/copy.ts"
 import { show, showThrown } from "../model/values/show.ts"
 import type { Processes } from "../system/blueprint.ts"
 import type { ReplyOf, SendReply, StateOf, Tagged } from "../system/process/process.ts"
+import { rulesOf } from "../system/rules/system-rules.ts"
 import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
 import { callbacksOf } from "./callbacks.ts"
 import { batchWarning, Channels } from "./channels.ts"
@@ -170,6 +172,8 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   yield* verifyTiming(definition, name, timing, transport)
   const oversizedBatches = batchWarning(name, runnable, transport.messageBytes)
   if (oversizedBatches !== undefined) yield* Effect.logWarning(oversizedBatches)
+  const rules = rulesOf(definition.processes.filter((one) => one.name === name)).filter(hasReducedProfile)
+  for (const line of describeRules({ rules })) yield* Effect.logWarning(line)
   const journal = yield* openJournal(header, tolerance, askPeers(definition, name, transport))
   if (tolerance.acceptsLoss && !definition.processes.some((one) => one.name === name && one.process.afterDataLoss)) {
     yield* Effect.logWarning(`${name} starts with acceptDataLoss; remove it, or the next loss goes unnoticed`)

@@ -61,6 +61,7 @@ import type { AnyState } from "../model/actions/action.ts"
 import { type Language, variables as languageOf } from "../model/language.ts"
 import type { Model, Properties } from "../model/model.ts"
 import { isLiveness } from "../model/properties/liveness.ts"
+import type { ShippedRules } from "../model/shipped-rules.ts"
 import type { BagOf, Initial, RecordOf, SetOf, State, StructOf, Variables } from "../model/variables/variable.ts"
 import { type Blueprint, blueprint, type Named, type Processes, type SystemDefinition } from "./blueprint.ts"
 import { SystemActions } from "./compile/actions.ts"
@@ -95,8 +96,8 @@ import type {
   TimerOf,
   UnforcedOf,
 } from "./process/process.ts"
-import { hasLegacy, legacyOf } from "./rules/earlier-process.ts"
 import { Redirection } from "./rules/redirection.ts"
+import { correctionsOf, type EarlierProcesses, earlierProcessesOf, rulesOf, settingsIn } from "./rules/system-rules.ts"
 import { withAlike } from "./symmetric-alias.ts"
 
 type ProcessNames<L extends Processes> = L[number]["name"]
@@ -288,7 +289,7 @@ const compile = <V extends Variables>(plan: Blueprint) => {
   const steps = new SystemSteps(plan)
   const system = new SystemActions(plan, steps)
   const { processes } = plan.definition
-  const redirection = processes.some(({ process }) => hasLegacy(process)) ? new Redirection() : undefined
+  const redirection = earlierProcessesOf(processes).length > 0 ? new Redirection() : undefined
   const own = system.all(languageOf<any>(variables))
   const actions = redirection?.actions(own) ?? own
   const canDeliver = (s: AnyState) => !absenceTest("undeliverable", s, () => !steps.canDeliver(s))
@@ -395,11 +396,16 @@ const systemOf = <
   }
   const processes = definition.processes.map(({ name }) => name)
   const handlers = handlersOf(plan.definition)
-  let legacySystem: System<L, N, C, R, G> | undefined
-  const legacyModel = (properties: Properties, isPatient: boolean): Model<any> => {
-    const earlier = definition.processes.map((one) => ({ ...one, process: legacyOf(one.process) })) as Processes as L
-    legacySystem ??= systemOf<L, N, C, R, G>({ ...definition, processes: earlier }, hasAliases)
-    const model = legacySystem.model(properties)
+  const constructors = settingsIn(definition.processes).map(({ of }) => of)
+  const earlierSystems = new Map<string, System<L, N, C, R, G>>()
+  const earlierModel = (
+    { id, processes }: EarlierProcesses,
+    properties: Properties,
+    isPatient: boolean,
+  ): Model<any> => {
+    const earlier = earlierSystems.get(id) ?? systemOf({ ...definition, processes: processes() as L }, hasAliases)
+    earlierSystems.set(id, earlier)
+    const model = earlier.model(properties)
     return isPatient ? model.patient!() : model
   }
   let aliasedSystem: System<L, N, C, R, G> | undefined
@@ -426,6 +432,16 @@ const systemOf = <
       remembersArrivals,
       remembersIgnored,
     })
+    const shipped: ShippedRules<Model<any>> = {
+      rules: rulesOf(definition.processes),
+      corrections: correctionsOf(constructors),
+      earlier: earlierProcessesOf(definition.processes).map((settings) => ({
+        ...settings,
+        applyTo: (derived) =>
+          redirection!.rebase(derived, own, earlierModel(settings, properties, isPatient), settings.release),
+      })),
+    }
+    const legacy = shipped.earlier.findLast(({ isExact, release }) => isExact && release === "0.5.0")
     const own: Model<Of> = {
       ...language.model({
         name: definition.name,
@@ -448,10 +464,8 @@ const systemOf = <
       ...(omission?.isRestricted === false && {
         withAliases: (derived) => derived.actions === actions ? aliasedModel(derived, isPatient) : undefined,
       }),
-      legacy: (current) => current === actions ? own.withLegacyRules?.(own) : undefined,
-      ...(redirection !== undefined && {
-        withLegacyRules: (derived) => redirection.rebase(derived, own, legacyModel(properties, isPatient)),
-      }),
+      legacy: (current) => current === actions ? legacy?.applyTo(own) : undefined,
+      ...(constructors.length > 0 && { shipped }),
       withProperties: (properties) => modelOf(properties, constraint, isPatient),
       ...(plan.clock !== undefined && {
         withLoggedClocks: (current) => current === actions ? clocked ??= clockedModel() : undefined,

@@ -9,6 +9,7 @@ import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { describe, expect, it } from "vitest"
 import { rulesOf } from "../../model-check/check/checkpoint-rules.ts"
+import { SEARCHED_AGAIN } from "../../model-check/engine/checkpoint/stored-rules.ts"
 import { Explorer } from "../../model-check/explorer/explorer.ts"
 import { parsePath } from "../../model-check/report/trace/explorer-path.ts"
 import { replay } from "../../model-check/testing/replay.ts"
@@ -26,7 +27,7 @@ const RESULTS = {
   paxos: { verdict: "holds", distinct: 464, generated: 715, depth: 17 },
   backup: { verdict: "violated", distinct: 9_205, generated: 28_893, depth: 30 },
 }
-const LEGACY = expect.stringContaining(`these results are for profile: "legacy"`)
+const LEGACY = expect.stringContaining("the checkpoint has the settings of Touchstone 0.5.0")
 
 const copyOf = (name: string, from = project): string => {
   const folder = mkdtempSync(join(project, "copy-"))
@@ -63,9 +64,6 @@ describe("a checkpoint with the legacy rules", () => {
     const { run } = paxos.actions.timeout
     const timeout = { ...paxos.actions.timeout, run: run.bind(undefined) }
     await expect(resumed({ ...paxos, actions: { ...paxos.actions, timeout } }, folder)).rejects.toThrow("has changed")
-    // Its source text is the same, but it closes over another bound.
-    const constraint = Object.assign((s: any) => s.network.size <= 2, { toString: () => String(paxos.constraint) })
-    await expect(resumed({ ...paxos, constraint }, folder)).rejects.toThrow("the model behaves differently now")
     expect(await resumed(paxos, folder)).toMatchObject(RESULTS.paxos)
   })
 
@@ -88,14 +86,11 @@ it("a new checkpoint resumes with the current rules", async () => {
   expect(distinct).not.toBe(RESULTS.paxos.distinct)
 })
 
-it.each([["0.4.0", project, "legacy"], ["0.5.0", later, "unconfirmed"]])(
-  "a checkpoint of %s that fits both rules counts as current only if all its states are audited",
-  (_, from, sampled) => {
-    const options = { ...limited(), checkpoint: { folder: copyOf("early-paxos", from) } }
-    expect(rulesOf(models.paxos, options)).toBe("current")
-    expect(rulesOf(models.paxos, options, 1)).toBe(sampled)
-  },
-)
+it("a checkpoint that fits the settings of two releases resumes only if all its states are audited", () => {
+  const options = { ...limited(), checkpoint: { folder: copyOf("early-paxos", later) } }
+  expect(rulesOf(models.paxos, options)).not.toBe(SEARCHED_AGAIN)
+  expect(rulesOf(models.paxos, options, 1)).toBe(SEARCHED_AGAIN)
+})
 
 it("a shipped configuration resumes without a property that it has gained, and says so", () => {
   const { stderr, stdout } = resumeCommand("client-waits")

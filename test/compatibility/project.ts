@@ -1,7 +1,7 @@
 /**
  * A user's project with the files that an earlier version wrote. 0.3.0 ran in the folder `/project`, and wrote a
- * checkpoint at the end of each level. 0.4.0 ran in `/tmp/project`; its checkpoints `safe` and `live` end within a
- * level. Never regenerate or reformat the files: later versions must open them as they are.
+ * checkpoint at the end of each level. Later ones ran in `/tmp/project`; the checkpoints `safe` and `live` of 0.4.0 end
+ * within a level. Never regenerate or reformat the files: later versions must open them as they are.
  *
  * @module
  */
@@ -16,8 +16,10 @@ const ENTRY_POINTS = {
   index: "src/index.ts",
   commit: "src/commit/index.ts",
   consensus: "src/consensus/index.ts",
+  lock: "src/lock/index.ts",
   oracle: "model-check/oracle/index.ts",
   replication: "src/replication/index.ts",
+  service: "src/service/index.ts",
 }
 
 /** Copies the files to a new folder, in which `touchstone` means the sources. It is removed after the tests. */

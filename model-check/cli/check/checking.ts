@@ -28,7 +28,7 @@ import { implementationNotes } from "../load/suite-names.ts"
 import { write } from "../output-file.ts"
 import {
   commandIdentity,
-  hasLegacyCounts,
+  hasEarlierCounts,
   identityForCheckpoint,
   propertiesAddedSince,
 } from "../resume/stored-command.ts"
@@ -100,8 +100,7 @@ const outcomeOf = Effect.fnUntraced(function*(
     Effect.map((report): Outcome => ({ ...about, report })),
     Effect.catch(({ reason, report }) => Effect.succeed<Outcome>({ ...about, report, error: reason })),
   )
-  const isLegacy = given.checkpoint !== undefined && hasLegacyCounts(given.checkpoint.folder)
-  const outcome = isLegacy ? { ...found, expected: withoutCounts(expected) } : found
+  const outcome = hasEarlierCounts(found.report) ? { ...found, expected: withoutCounts(expected) } : found
   publisher.checked(outcome, lackedMemory(outcome), limitAdvice(selected, flags.set, given, outcome.report))
   outcomes.publish(outcome)
   return outcome

@@ -11,7 +11,7 @@ import { InvalidOrder } from "../../oracle/traces/log-order.ts"
 import { Oracle } from "../../oracle/traces/oracle.ts"
 import type { CoverageGaps } from "../../oracle/traces/trace-coverage.ts"
 import type { TraceEvent } from "../../oracle/traces/trace-event.ts"
-import { explainTrace } from "../../oracle/traces/trace-explanation.ts"
+import { explainTrace, ruleLines } from "../../oracle/traces/trace-explanation.ts"
 import { type TraceFormat, TraceReader } from "../../oracle/traces/trace-reader.ts"
 import { traceResult } from "../../oracle/traces/trace-result.ts"
 import type { OracleOptions, TraceVerdict } from "../../oracle/traces/trace-verdict.ts"
@@ -129,7 +129,7 @@ export const judgeTraces = Effect.fnUntraced(
         `${files.join(" and ")} ${found} a behaviour of ${as}`,
         `${counted(events, "event")}, checked in ${seconds.toFixed(2)} s`,
         ...(verdict.verdict === "consistent" && verdict.unlogged === 0
-          ? []
+          ? ruleLines(verdict)
           : ["", explainTrace(model, verdict, where)]),
       ].join("\n"))
     }

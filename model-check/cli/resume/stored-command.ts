@@ -7,8 +7,8 @@ import { Effect, Option } from "effect"
 import { readFileSync, statSync } from "node:fs"
 import { basename, dirname, relative, resolve } from "node:path"
 import { pathToFileURL } from "node:url"
+import type { AppliedRules } from "../../../src/model/shipped-rules.ts"
 import { readIdentity } from "../../engine/checkpoint/checkpoint-folder.ts"
-import { RULES } from "../../engine/checkpoint/stored-rules.ts"
 import { RUNNER } from "../../engine/cluster/cluster-search.ts"
 import { digest, optionsIn, PROPERTY, type SearchIdentity } from "../../engine/transfer/identity.ts"
 import type { CheckFlags } from "../check/check-flags.ts"
@@ -80,9 +80,8 @@ export const propertiesAddedSince = (folder: string, { model }: Selected): Reado
   return Object.keys(model.properties).filter((name) => !(PROPERTY + name in stored))
 }
 
-/** Whether a shipped configuration has resumed with the legacy rules, to which its pinned counts do not apply. */
-export const hasLegacyCounts = (folder: string): boolean =>
-  ownFiles().length === 0 && storedIn(folder)?.[RULES] === "legacy"
+/** Whether a shipped configuration was checked with earlier settings, to which its pinned counts do not apply. */
+export const hasEarlierCounts = ({ release }: AppliedRules): boolean => ownFiles().length === 0 && release !== undefined
 
 /** A folder and its ancestors. */
 const upwards = (folder: string): ReadonlyArray<string> =>

@@ -21,3 +21,6 @@ export class CheckpointFailed extends Error {
     this.reason = reason
   }
 }
+
+/** The checkpoint is intact, but belongs to another search. */
+export class DifferentSearch extends CheckpointFailed {}

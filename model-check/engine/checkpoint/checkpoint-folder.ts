@@ -5,8 +5,8 @@
  * @module
  */
 import { isRecord } from "../../../src/model/validation/definition.ts"
-import { difference, fromFormat2, type SearchIdentity } from "../transfer/identity.ts"
-import { CheckpointFailed } from "./checkpoint-failed.ts"
+import { difference, differenceInProgram, fromFormat2, type SearchIdentity } from "../transfer/identity.ts"
+import { CheckpointFailed, DifferentSearch } from "./checkpoint-failed.ts"
 import {
   damaged,
   hadCheckpoint,
@@ -23,7 +23,7 @@ import {
   syncFolder,
   withFileErrors,
 } from "./checkpoint.ts"
-import { RULES } from "./stored-rules.ts"
+import { isOutdated, LATEST_RELEASE, RELEASE, RULES, SEARCHED_AGAIN } from "./stored-rules.ts"
 
 /**
  * Format 3 can hold a half-expanded level, and identifies the search without Touchstone's own source text. Format 2 is
@@ -34,8 +34,13 @@ const [OLDEST_FORMAT, FORMAT] = [2, 3]
 /** Format 4 adds the labels of a search with liveness properties. Other searches still write format 3. */
 export const LIVENESS_FORMAT = 4
 
+const SAFETY = "safety"
+
+/** The subfolder that keeps the files of an earlier release, if its search had to start again. */
+export const SET_ASIDE = `before-${LATEST_RELEASE}`
+
 /** The folder, within that of a search with liveness properties, for the checkpoints of its safety phase. */
-export const safetyFolderIn = (folder: string): string => node().join(folder, "safety")
+export const safetyFolderIn = (folder: string): string => node().join(folder, SAFETY)
 
 const UNFINISHED = "search.json.unfinished"
 
@@ -118,6 +123,23 @@ const writeDescription = (folder: string, search: SearchIdentity, format: number
     replaceFile(join(folder, "search.json"), join(folder, UNFINISHED), (file) => file.write(bytes))
   })
 
+/** Moves a search into a subfolder. `search.json` is copied, so that after a crash the next run completes the move. */
+const setAside = (folder: string): void => {
+  const { fs, join } = node()
+  const kept = join(folder, SET_ASIDE)
+  fs.mkdirSync(kept, { mode: PRIVATE_FOLDER, recursive: true })
+  const description = fs.readFileSync(join(folder, "search.json"))
+  replaceFile(join(kept, "search.json"), join(kept, UNFINISHED), (file) => file.write(description))
+  for (const name of [...runsIn(folder), SAFETY]) {
+    if (fs.existsSync(join(folder, name))) fs.renameSync(join(folder, name), join(kept, name))
+  }
+  syncFolder(kept)
+  syncFolder(folder)
+}
+
+/** Whether the search of an earlier release has been set aside, at least in part. */
+export const isSetAside = (folder: string): boolean => node().fs.existsSync(node().join(folder, SET_ASIDE))
+
 /**
  * Locks a folder for a search, and creates it and its parents if necessary.
  *
@@ -129,12 +151,13 @@ const writeDescription = (folder: string, search: SearchIdentity, format: number
 export const takeFolder = (folder: string, search: SearchIdentity, format = FORMAT): () => void => {
   const stored = descriptionIn(folder)
   const migrated = stored?.format === OLDEST_FORMAT ? fromFormat2(stored.search, search) : stored?.search
-  const rules = search[RULES]
-  const lacksRules = migrated !== undefined && rules !== undefined && !(RULES in migrated)
-  let isOld = stored?.format === OLDEST_FORMAT || lacksRules
-  const different = migrated && difference(lacksRules ? { ...migrated, [RULES]: rules } : migrated, search)
+  const gainsRules = migrated !== undefined && isOutdated(migrated) && RELEASE in search
+  const startsAgain = gainsRules && search[RULES] === SEARCHED_AGAIN
+  let isOld = stored?.format === OLDEST_FORMAT || gainsRules
+  const before = gainsRules ? { ...migrated, [RULES]: search[RULES], [RELEASE]: search[RELEASE] } : migrated
+  const different = before && (startsAgain ? differenceInProgram : difference)(before, search)
   if (different !== undefined) {
-    throw new CheckpointFailed(
+    throw new DifferentSearch(
       folder,
       `belongs to a different search: ${different}; use a different folder, or delete this one to start over`,
     )
@@ -156,6 +179,10 @@ export const takeFolder = (folder: string, search: SearchIdentity, format = FORM
       writeDescription(folder, search, format)
     }
     lock(folder)
+    if (startsAgain) {
+      setAside(folder)
+      writeDescription(folder, search, format)
+    }
   })
   return () => {
     if (isOld) writeDescription(folder, search, format)

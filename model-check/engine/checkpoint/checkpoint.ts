@@ -11,7 +11,7 @@ import type { Found } from "../check/checks.ts"
 import type { SafetyResults } from "../explore/search.ts"
 import type { Counts } from "../transfer/partial-report.ts"
 import type { StateTransfer } from "../transfer/state-transfer.ts"
-import { CheckpointFailed } from "./checkpoint-failed.ts"
+import { CheckpointFailed, DifferentSearch } from "./checkpoint-failed.ts"
 
 /** The words per stored state: the two fingerprint lanes, the parent state, and the action instance. */
 export const RECORD = 4
@@ -20,7 +20,7 @@ export const Stored = { lo: 0, hi: 1, parent: 2, instance: 3 } as const
 
 /** The error for a checkpoint whose model turns out to differ. */
 export const differentSearch = (folder: string, reason: string): CheckpointFailed =>
-  new CheckpointFailed(folder, `belongs to a different search: ${reason}; delete it to start over`)
+  new DifferentSearch(folder, `belongs to a different search: ${reason}; delete it to start over`)
 
 /** The error for a checkpoint whose model has the same identity but behaves differently. */
 export const behavesDifferently = (folder: string, how: string): CheckpointFailed =>

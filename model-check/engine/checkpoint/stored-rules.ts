@@ -1,19 +1,33 @@
 /**
- * The rules of the shipped protocols under which a checkpoint was explored. Releases up to 0.5.0 had those of the
- * profile `legacy`. An older checkpoint does not record its rules.
+ * The rules of the shipped protocols under which a checkpoint was explored. Two entries of its identity record them.
+ * Release 0.6.0 wrote only the first, and only for replicated services; earlier releases wrote neither.
  *
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
-
-/** The entry of a search's identity that records its {@link Rules}. */
-export const RULES = "the profile of the shipped protocols"
+import type { SearchIdentity } from "../transfer/identity.ts"
 
 /**
- * The values are stored. `unconfirmed` means that the search continues with the current rules, but may have started
- * with the legacy ones: its audit was only a sample.
+ * The entry for the settings: the `id` of earlier ones, {@link CURRENT} or {@link SEARCHED_AGAIN}.
+ * Release 0.6.0 wrote `legacy` for those of 0.5.0, and `unconfirmed` if it could not tell.
  */
-export type Rules = "current" | "legacy" | "unconfirmed"
+export const RULES = "the profile of the shipped protocols"
 
-/** The model that a search with the legacy rules explores. */
-export const legacyModel = (model: Model<any>): Model<any> => model.withLegacyRules?.(model) ?? model
+/** The settings of the release that wrote the entry. */
+export const CURRENT = "current"
+
+/** The search has the current settings, and replaces that of an earlier release, whose files are kept. */
+export const SEARCHED_AGAIN = "current, searched again"
+
+/** The entry for the release whose corrections the checkpoint has. */
+export const RELEASE = "the release of the shipped protocols"
+
+/** The last release that changed a step of a shipped protocol. */
+export const LATEST_RELEASE = "0.7.0"
+
+/** Whether a stored search is older than the latest changes to the shipped protocols. */
+export const isOutdated = (stored: SearchIdentity): boolean => stored[RELEASE] === undefined
+
+/** The model that a search with this value of {@link RULES} explores. */
+export const modelUnder = (model: Model<any>, rules: string | undefined): Model<any> =>
+  model.shipped?.earlier.find(({ id }) => id === rules)?.applyTo(model) ?? model

@@ -20,8 +20,8 @@ export interface ModelSource {
   /** The name of the model. */
   readonly model: string
   readonly given?: unknown
-  /** Whether the search resumes a checkpoint that has the legacy rules. */
-  readonly isLegacy?: boolean
+  /** The settings of the checkpoint that the search resumes: see `stored-rules.ts`. */
+  readonly rules?: string | undefined
 }
 
 /** Everything that a worker needs to join a search. */

@@ -6,7 +6,7 @@
 import { type MessagePort, workerData } from "node:worker_threads"
 import { isModel, type Model } from "../../../src/model/model.ts"
 import { CheckpointFailed } from "../checkpoint/checkpoint-failed.ts"
-import { legacyModel } from "../checkpoint/stored-rules.ts"
+import { modelUnder } from "../checkpoint/stored-rules.ts"
 import { safetyModel } from "../explore/safety-model.ts"
 import { difference, identityOf } from "../transfer/identity.ts"
 import { watchNondeterminism } from "../transfer/nondeterminism.ts"
@@ -19,13 +19,13 @@ import type { ModelSource, Request, WorkerResponse } from "./threads.ts"
 const port = workerData as MessagePort
 const respond = (response: WorkerResponse): void => port.postMessage(response)
 
-const loadModel = async ({ given, isLegacy, model, module }: ModelSource): Promise<Model<any>> => {
+const loadModel = async ({ given, model, module, rules }: ModelSource): Promise<Model<any>> => {
   const exported = await import(module) as { readonly [name: string]: unknown }
   const { load } = exported
   const found: unknown = typeof load === "function"
     ? await load(given)
     : Object.values(exported).find((value) => isModel(value) && value.name === model)
-  if (isModel(found) && found.name === model) return safetyModel(isLegacy ? legacyModel(found) : found)
+  if (isModel(found) && found.name === model) return safetyModel(modelUnder(found, rules))
   throw new Error(`${module} exports neither the model ${model} nor a load function that builds it`)
 }
 

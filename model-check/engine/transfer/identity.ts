@@ -14,7 +14,7 @@ import type { SearchOptions } from "../explore/search-options.ts"
 import { key } from "../state/fingerprint.ts"
 import { slotEncoder } from "../state/interner.ts"
 import { builtInAmong } from "./built-in.ts"
-import { livenessFunctions, livenessTexts } from "./liveness-identity.ts"
+import { FAIRNESS, livenessFunctions, livenessTexts } from "./liveness-identity.ts"
 
 /** The inputs of a search by name, as strings that can be compared. A string that starts with `#` is a digest. */
 export type SearchIdentity = { readonly [name: string]: string }
@@ -178,3 +178,14 @@ export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): Search
     ),
   ),
 })
+
+/**
+ * Describes the first difference in the inputs that only a user changes. An upgrade may change the others: built-in
+ * functions, and the variables and the fairness of a shipped protocol.
+ */
+export const differenceInProgram = (then: SearchIdentity, now: SearchIdentity): string | undefined => {
+  const isOurs = (name: string): boolean =>
+    name.startsWith(VARIABLE) || name === FAIRNESS || [then, now].some((one) => one[name]?.endsWith(BUILT_IN))
+  const own = (search: SearchIdentity) => Object.fromEntries(Object.entries(search).filter(([name]) => !isOurs(name)))
+  return difference(own(then), own(now))
+}

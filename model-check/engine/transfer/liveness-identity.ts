@@ -9,6 +9,9 @@ import type { Model } from "../../../src/model/model.ts"
 import { isLiveness } from "../../../src/model/properties/liveness.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 
+/** The entry for the fairness of the model. */
+export const FAIRNESS = "the fairness of the model"
+
 /** The abstract models whose liveness a refinement carries over, by the name of the refinement. */
 const liveAbstractions = ({ properties }: Model<any>): ReadonlyArray<readonly [string, Model<any>]> =>
   Object.entries(properties).flatMap(([name, property]) =>
@@ -31,7 +34,7 @@ const kindsText = ({ properties }: Model<any>): string =>
 export const livenessTexts = (model: Model<any>): ReadonlyArray<readonly [name: string, text: string]> =>
   Object.values(model.properties).some(isLiveness)
     ? [
-      ["the fairness of the model", fairnessText(model)],
+      [FAIRNESS, fairnessText(model)],
       ...liveAbstractions(model).map(([name, abstract]) =>
         [`the liveness that ${name} requires`, fairnessText(abstract) + kindsText(abstract)] as const
       ),

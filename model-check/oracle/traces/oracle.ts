@@ -15,14 +15,15 @@ import type { CaughtError } from "../../../src/model/caught-error.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts"
+import { correctionsIn, type EarlierSettings, earlierSettingsOf, rulesIn } from "../../../src/model/shipped-rules.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { caughtIn } from "../../engine/step/caught-errors.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
 import { ClockReadings } from "./clock-readings.ts"
 import { clockedModel, deployedModel, Expected, withoutReading } from "./expected-event.ts"
-import { LegacyFallback } from "./legacy-fallback.ts"
 import { logOrder } from "./log-order.ts"
 import { LoggedEvents } from "./logged-events.ts"
+import { ReleaseFallback } from "./release-fallback.ts"
 import { type CoverageGaps, TraceCoverage } from "./trace-coverage.ts"
 import type { TraceEvent } from "./trace-event.ts"
 import { TraceSearch } from "./trace-search.ts"
@@ -81,10 +82,10 @@ export class Oracle {
   #clocked: Oracle | undefined
   /** Whether the current trace has clock readings; undefined before its first event. */
   #isClocked: boolean | undefined
-  /** The model with the earlier rules of a shipped protocol, its oracle, and their state for the current trace. */
-  readonly #legacyModel: Model<any> | undefined
-  #legacy: Oracle | undefined
-  #fallback: LegacyFallback | undefined
+  /** The oracles for the settings of earlier releases, built on demand, and their states for the current trace. */
+  readonly #earlier: { [id: string]: Oracle } = {}
+  #fallbacks: ReadonlyArray<ReleaseFallback> = []
+  readonly #settings: ReadonlyArray<EarlierSettings<Model<any>>>
 
   /**
    * @throws a ModelError, including for an unknown option; InvalidEvent if `unloggedActions` names an unknown action.
@@ -93,6 +94,7 @@ export class Oracle {
     validate(options)
     this.#actions = model.actions
     model = deployedModel(model)
+    this.#settings = earlierSettingsOf(model)
     // A log has the actual numbers, not their representatives under a view.
     if (model.numbers !== undefined) model = withoutView(model)
     // A deployment survives every error of a callback, so its trace is a behaviour. `caught` lists these errors.
@@ -105,15 +107,14 @@ export class Oracle {
     this.#symmetry = new TraceSymmetry(this.#compiled)
     this.#search = this.#searchOf(new LoggedEvents([[]]))
     this.#readings = readingsOf(model)
-    this.#legacyModel = model.withLegacyRules?.(model)
-    this.#resetFallback()
+    this.#resetFallbacks()
   }
 
   /** Starts a new trace. */
   begin(): void {
     this.#isClocked = undefined
     this.#clocked?.begin()
-    this.#resetFallback()
+    this.#resetFallbacks()
     this.#start(new LoggedEvents([[]]))
   }
 
@@ -130,8 +131,8 @@ export class Oracle {
 
   /** Like {@link record}, for an array that may be too long to spread. */
   recordAll(events: ReadonlyArray<TraceEvent>): TraceVerdict {
-    const verdict = this.#record(events)
-    return this.#fallback?.record(events, verdict) ?? verdict
+    const verdict = this.#withRules(this.#record(events))
+    return this.#fallbacks.reduce((best, fallback) => fallback.record(events, best), verdict)
   }
 
   #record(events: ReadonlyArray<TraceEvent>): TraceVerdict {
@@ -160,14 +161,19 @@ export class Oracle {
         reason: `the logs to judge are ${show(logs)}; expected one or more arrays of events`,
       })
     }
-    this.#resetFallback()
-    const verdict = this.#judge(logs)
-    return this.#fallback?.judge(logs, verdict) ?? verdict
+    this.#resetFallbacks()
+    const verdict = this.#withRules(this.#judge(logs))
+    return this.#fallbacks.reduce((best, fallback) => fallback.judge(logs, best), verdict)
   }
 
-  #resetFallback(): void {
-    const model = this.#legacyModel
-    this.#fallback = model && new LegacyFallback(() => this.#legacy ??= new Oracle(model, this.#options))
+  #resetFallbacks(): void {
+    this.#fallbacks = this.#settings.map(({ applyTo, id }) =>
+      new ReleaseFallback(() => this.#earlier[id] ??= new Oracle(applyTo(this.#model), this.#options))
+    )
+  }
+
+  #withRules(verdict: TraceVerdict): TraceVerdict {
+    return { ...verdict, ...rulesIn(this.#model), ...verdict.verdict === "inconsistent" && correctionsIn(this.#model) }
   }
 
   #judge(logs: ReadonlyArray<ReadonlyArray<TraceEvent>>): TraceVerdict {
@@ -213,7 +219,7 @@ export class Oracle {
   get unseen(): CoverageGaps {
     this.#coverCurrentTrace()
     const { unseen } = this.#coverage
-    const others = [this.#clocked, this.#legacy].flatMap((other) => other?.unseen ?? [])
+    const others = [this.#clocked, ...Object.values(this.#earlier)].flatMap((other) => other?.unseen ?? [])
     return {
       actions: unseen.actions.filter((action) =>
         action in this.#actions && others.every(({ actions }) => actions.includes(action))
@@ -233,7 +239,7 @@ export class Oracle {
   #caughtMilestones(): ReadonlySet<string> {
     // The search has tried every step of the explanation, so if it has met no error, a replay would find none.
     if (caughtIn(this.#compiled.transitions.milestones).length > 0) this.#coverCurrentTrace()
-    return [this.#clocked, this.#legacy].filter((other) => other !== undefined)
+    return [this.#clocked, ...Object.values(this.#earlier)].filter((other) => other !== undefined)
       .reduce((all, other) => all.union(other.#caughtMilestones()), this.#coverage.milestones)
   }
 

@@ -4,6 +4,7 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
+import { describeCorrections, describeRules } from "../../../src/model/shipped-rules.ts"
 import { showAction, showValue } from "../../report/text/value.ts"
 import { stepLines } from "../../report/trace/trace.ts"
 import { modelOf } from "./expected-event.ts"
@@ -62,6 +63,25 @@ export const explainTrace = (
   model: Model<any>,
   verdict: TraceVerdict,
   where: (log: number, index: number) => string = () => "",
+): string => [verdictText(model, verdict, where), ...ruleLines(verdict)].join("\n")
+
+/** The rules of a verdict that differ from a deployment's, and the corrections that may be the reason for it. */
+export const ruleLines = (verdict: TraceVerdict): ReadonlyArray<string> => {
+  const section = (heading: string, lines: ReadonlyArray<string>) =>
+    lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line}`)]
+  const heading = verdict.release === undefined
+    ? "The model's rules differ from those of a deployment:"
+    : "The trace needs earlier settings. To reject it, pass the current values of these options:"
+  return [
+    ...section(heading, describeRules(verdict)),
+    ...section("If an earlier release recorded the trace, it may contain a wrong step:", describeCorrections(verdict)),
+  ]
+}
+
+const verdictText = (
+  model: Model<any>,
+  verdict: TraceVerdict,
+  where: (log: number, index: number) => string,
 ): string => {
   const { unlogged } = verdict
   if (verdict.verdict === "consistent") return `A behaviour explains all events, ${bounded(unlogged)}.`

@@ -5,9 +5,11 @@
  */
 import { Schema } from "effect"
 import type { Model } from "../../../src/model/model.ts"
+import { appliedRulesOf } from "../../../src/model/shipped-rules.ts"
 import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
 import { asJson } from "../../report/reporters/json.ts"
 import { CaughtErrorJson, TraceJson } from "../../report/reporters/result-schema.ts"
+import { appliedRulesFields } from "../../report/reporters/rules-schema.ts"
 import { modelOf } from "./expected-event.ts"
 import type { CoverageGaps } from "./trace-coverage.ts"
 import type { TraceVerdict } from "./trace-verdict.ts"
@@ -57,6 +59,7 @@ const TraceResult = Schema.Struct({
   notAlike: Schema.optionalKey(Schema.String).annotate({
     description: "names that may be symmetric but had to be treated as distinct, which slows the search; and why",
   }),
+  ...appliedRulesFields,
   caught: Schema.optionalKey(Schema.Array(CaughtErrorJson)).annotate({
     description: "the errors that shipped protocols caught in the user's callbacks, in this trace or the earlier ones",
   }),
@@ -85,9 +88,10 @@ export const traceResult = (
   unseen: CoverageGaps,
   lineOf: (log: number, index: number) => number,
 ): TraceResult => {
-  if (verdict.verdict !== "inconsistent") return { ...about, ...verdict, unseen }
+  if (verdict.verdict !== "inconsistent") return { ...about, ...appliedRulesOf(verdict), ...verdict, unseen }
   return {
     ...about,
+    ...appliedRulesOf(verdict),
     ...verdict,
     nearest: verdict.nearest.map(({ next, trace }) => ({
       trace: asJson.trace(modelOf(model, next[0]?.event), trace),

@@ -4,6 +4,7 @@
  * @module
  */
 import { InvalidDefinition } from "../../../src/model/errors.ts"
+import type { AppliedRules } from "../../../src/model/shipped-rules.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { show } from "../../../src/model/values/show.ts"
@@ -83,28 +84,31 @@ export interface NearestExplanation {
  * @category Trace validation
  */
 export type TraceVerdict =
-  | {
-    readonly verdict: "consistent"
-    /** The maximum number of unlogged steps that were allowed before each event. */
-    readonly unlogged: number
-  }
-  | {
-    readonly verdict: "inconsistent"
-    readonly unlogged: number
-    /** The number of events that can be explained. For a single log, it is the index of the first rejected event. */
-    readonly explained: number
-    readonly nearest: ReadonlyArray<NearestExplanation>
-    /** Names that the events do not distinguish, and that were verified to be symmetric. Usually empty. */
-    readonly interchangeable: ReadonlyArray<ReadonlyArray<string>>
-    /** @deprecated Never set: the symmetry of these names is always verified. */
-    readonly sampled?: true
-  }
-  | {
-    readonly verdict: "unknown"
-    readonly unlogged: number
-    readonly reached: "time" | "memory"
-    /**
-     * Names that are declared or appear symmetric but had to be treated as distinct, which slows the search; and why.
-     */
-    readonly notAlike?: string
-  }
+  & AppliedRules
+  & (
+    | {
+      readonly verdict: "consistent"
+      /** The maximum number of unlogged steps that were allowed before each event. */
+      readonly unlogged: number
+    }
+    | {
+      readonly verdict: "inconsistent"
+      readonly unlogged: number
+      /** The number of events that can be explained. For a single log, it is the index of the first rejected event. */
+      readonly explained: number
+      readonly nearest: ReadonlyArray<NearestExplanation>
+      /** Names that the events do not distinguish, and that were verified to be symmetric. Usually empty. */
+      readonly interchangeable: ReadonlyArray<ReadonlyArray<string>>
+      /** @deprecated Never set: the symmetry of these names is always verified. */
+      readonly sampled?: true
+    }
+    | {
+      readonly verdict: "unknown"
+      readonly unlogged: number
+      readonly reached: "time" | "memory"
+      /**
+       * Names that are declared or appear symmetric but had to be treated as distinct, which slows the search; and why.
+       */
+      readonly notAlike?: string
+    }
+  )

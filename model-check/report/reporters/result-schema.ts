@@ -8,6 +8,7 @@ import { CAUGHT_KINDS } from "../../../src/model/caught-error.ts"
 import { ASSUMPTION_KINDS } from "../../../src/model/properties/assumption.ts"
 import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
 import { ConstantValue } from "../../suite-definition/constant.ts"
+import { appliedRulesFields } from "./rules-schema.ts"
 
 const Values = Schema.Record(Schema.String, Schema.Unknown)
 const Verdict = Schema.Literals(["holds", "violated", "incomplete"])
@@ -144,6 +145,7 @@ export const CheckResult = Schema.Struct({
     kind: Schema.Literals(ASSUMPTION_KINDS),
     description: Schema.String,
   }))).annotate({ description: "the assumptions on which the verdicts depend; absent if there are none" }),
+  ...appliedRulesFields,
   undecided: Schema.optionalKey(Schema.Array(Schema.String)).annotate({
     description: "the properties that symbolic search cannot decide; a remark gives each reason",
   }),

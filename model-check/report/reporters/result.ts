@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { appliedRulesOf } from "../../../src/model/shipped-rules.ts"
 import { differences, isAsExpected } from "../outcome/judgement.ts"
 import type { RenderedOutcome } from "../outcome/rendered.ts"
 import { legible } from "../text/string.ts"
@@ -42,6 +43,7 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
     ...(report.caught !== undefined && { caught: report.caught }),
     ...(report.remarks !== undefined && { remarks: report.remarks }),
     ...(report.assumptions !== undefined && { assumptions: report.assumptions }),
+    ...appliedRulesOf(report),
     ...(report.undecided !== undefined && { undecided: report.undecided }),
     distinct: report.distinct,
     ...(report.distinctExact !== undefined && { distinctExact: report.distinctExact }),

@@ -7,6 +7,7 @@
  */
 import widthOf from "fast-string-width"
 import type { LivenessKind } from "../../../src/model/properties/liveness.ts"
+import { describeCorrections, describeRules, hasReducedProfile } from "../../../src/model/shipped-rules.ts"
 import type { Growing, Progress, Report, Stopped, Vacuous } from "../../engine/report.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import type { Expected } from "../../suite-definition/expected.ts"
@@ -392,6 +393,10 @@ const remarkLines = ({ remarks = [] }: TextReport): ReadonlyArray<string> =>
 const assumptionLines = ({ assumptions = [] }: TextReport): ReadonlyArray<string> =>
   assumptions.map(({ description, kind }) => `  assumes (${kind}): ${description}`)
 
+/** The rules that differ from a deployment's, and the corrections for which a checkpoint was searched again. */
+const ruleLines = (report: TextReport): ReadonlyArray<string> =>
+  [...describeCorrections(report), ...describeRules(report)].map((line) => `  ${line}`)
+
 /** How often each action was enabled, and how many new states it gave; the first row is the head. Empty if unknown. */
 export const coverageTable = (
   { coverage, distinctExact, stopped }: TextReport,
@@ -478,6 +483,7 @@ export const renderedText = (outcome: TextOutcome, paint: Paint, options: TextOp
     ...vacuousLines(report, paint),
     ...unreachedLines(report, paint),
     ...remarkLines(report),
+    ...ruleLines(report),
     ...assumptionLines(report),
     ...(error === undefined ? differences(report, expected) : [])
       .map((difference) => `  ${paint("red", `NOT AS EXPECTED: ${difference}`)}`),
@@ -498,6 +504,7 @@ export const renderedWarnings = (outcome: TextOutcome, paint: Paint): string | u
     ...vacuousLines(outcome.report, paint),
     ...unreachedLines(outcome.report, paint),
     ...remarkLines(outcome.report),
+    ...(outcome.report.rules?.some(hasReducedProfile) ? ruleLines(outcome.report) : []),
     // The bounds of a system alone are no reason to single it out: its definition states them.
     ...(outcome.report.assumptions?.some(({ kind }) => kind !== "bound") ? assumptionLines(outcome.report) : []),
   ]

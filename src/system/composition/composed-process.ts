@@ -34,6 +34,7 @@ import {
   type UnforcedOf,
 } from "../process/process.ts"
 import { react } from "../process/reaction.ts"
+import { derivedProcess } from "../rules/with-settings.ts"
 import { chainHandlers as each } from "./role.ts"
 
 /**
@@ -218,7 +219,13 @@ const wiredInputs = (roles: ProcessRoles, wires: { readonly [input: string]: Wir
 export const composedProcess = <const R extends ProcessRoles>(
   roles: R,
   wires: Partial<Wires<R>> = {},
-): ComposedProcess<R> => {
+): ComposedProcess<R> =>
+  derivedProcess(
+    Object.values(roles),
+    (parts) => compose(Object.fromEntries(Object.keys(roles).map((role, at) => [role, parts[at]])) as R, wires),
+  )
+
+const compose = <R extends ProcessRoles>(roles: R, wires: Partial<Wires<R>>): ComposedProcess<R> => {
   const all = Object.entries(roles)
   const dotted = all.find(([role]) => role.includes("."))
   if (dotted !== undefined) {
@@ -393,6 +400,7 @@ export const composedProcess = <const R extends ProcessRoles>(
       timerRules.map((rule) => ({ ...rule, shorter: `${role}.${rule.shorter}`, longer: `${role}.${rule.longer}` }))
     ),
     batchSize: all.flatMap(([, { batchSize }]) => batchSize ?? []).toSorted((one, other) => other.bytes - one.bytes)[0],
+    aliases: all.flatMap(([, { aliases = [] }]) => aliases),
     discardedOnStart: all.flatMap(([, { discardedOnStart = [] }]) => discardedOnStart),
     ...all.some(([, { shipped }]) => shipped !== undefined) && {
       shipped: {

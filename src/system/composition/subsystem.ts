@@ -23,6 +23,7 @@ import {
   type MessageContext,
   type Reaction,
 } from "../process/process.ts"
+import { derivedProcess } from "../rules/with-settings.ts"
 
 /**
  * Maps processes of a subsystem, by their inner names, to the outer processes that play them.
@@ -127,7 +128,10 @@ export const subsystem = <const N extends string, const L extends Processes, con
     return [`${name}.${ghost}`, embeddedGhost({ ...own, of: all(own.of) }, inside)] as const
   })
   const processes = definition.processes.map(({ name, process }) =>
-    [name, embeddedProcess(process, name, { inside, outside }, detector?.of ?? [])] as const
+    [
+      name,
+      derivedProcess([process], ([one]) => embeddedProcess(one, name, { inside, outside }, detector?.of ?? [])),
+    ] as const
   )
   return {
     name,

@@ -10,8 +10,8 @@ import type { Assumption } from "../../model/model.ts"
 import type { Processes } from "../blueprint.ts"
 import type { AnyProcess } from "./process.ts"
 
-/** Keyed by an alias's parameters, which a copy of the input shares even if it has another handler. */
-const declared = new WeakMap<object, { readonly of: string; readonly original: AnyProcess["inputs"][string] }>()
+const aliasWith = ({ aliases = [] }: AnyProcess, parameters: object) =>
+  aliases.find((alias) => alias.parameters === parameters)
 
 /** Declares aliases of the input `of`, unless the program has asked for them: then it knows all inputs. */
 export const withAliases = <P extends AnyProcess>(
@@ -21,10 +21,8 @@ export const withAliases = <P extends AnyProcess>(
   aliases: ReadonlyArray<string>,
 ): P => {
   const { inputs } = process
-  for (const alias of isExplicit ? [] : aliases.flatMap((name) => inputs[name] ?? [])) {
-    declared.set(alias.parameters, { of, original: inputs[of]! })
-  }
-  return process
+  const declared = isExplicit ? [] : aliases.flatMap((name) => inputs[name] ?? [])
+  return { ...process, aliases: declared.map(({ parameters }) => ({ parameters, of, original: inputs[of] })) }
 }
 
 /** The processes that a model explores, and what they lack. */
@@ -37,15 +35,18 @@ export interface AliasOmission<L extends Processes> {
 
 /** Omits the aliases of some processes; `undefined` if they have none. */
 export const withoutAliases = <L extends Processes>(given: L): AliasOmission<L> | undefined => {
-  const aliases = given.flatMap(({ process: { inputs } }) =>
-    Object.entries(inputs).flatMap(([name, { parameters }]) => {
-      const entry = declared.get(parameters)
-      return entry === undefined ? [] : [{ name, ...entry, current: inputs[entry.of] }]
+  const aliases = given.flatMap(({ process }) =>
+    Object.entries(process.inputs).flatMap(([name, { parameters }]) => {
+      const entry = aliasWith(process, parameters)
+      return entry === undefined ? [] : [{ name, ...entry, current: process.inputs[entry.of] }]
     })
   )
   if (aliases.length === 0) return undefined
   const processes: Processes = given.map((one) => {
-    const inputs = Record.filter(one.process.inputs, ({ parameters }) => !declared.has(parameters))
+    const inputs = Record.filter(
+      one.process.inputs,
+      ({ parameters }) => aliasWith(one.process, parameters) === undefined,
+    )
     return { ...one, process: { ...one.process, inputs } }
   })
   const list = (part: "name" | "of") => [...new Set(aliases.map((alias) => alias[part]))].join(", ")

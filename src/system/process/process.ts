@@ -13,7 +13,7 @@
  */
 import { Schema, SchemaAST } from "effect"
 import type { Parameters } from "../../model/actions/action.ts"
-import type { ProcessSettings } from "../rules/settings.ts"
+import type { Origin } from "../rules/settings.ts"
 import type { BatchSize } from "./message-size.ts"
 import type { TimerRule } from "./timer-rule.ts"
 
@@ -292,17 +292,18 @@ export interface Process<
    */
   readonly batchSize?: BatchSize | undefined
   /**
-   * The resolved options of a shipped process.
+   * The resolved settings of a shipped process, or of those that this one is built from.
    *
    * @internal
    */
-  readonly settings?: ProcessSettings | undefined
+  readonly origin?: Origin<AnyProcess> | undefined
   /**
-   * The process as its constructor returned it, and a way to construct it again with some options replaced.
+   * The inputs that only deployments have: see `input-alias.ts`. An alias is recognised by its `parameters`, which a
+   * copy of the input shares even if it has another name or handler.
    *
    * @internal
    */
-  readonly origin?: { readonly process: AnyProcess; readonly rebuild: (earlier: object) => AnyProcess } | undefined
+  readonly aliases?: ReadonlyArray<{ readonly parameters: object; readonly of: string; readonly original: Input<any> }>
   /** The process that each timer monitors, if any. By default, a timer monitors the process that it is named after. */
   readonly awaits?: { readonly [timer: string]: string }
   /** The timers that are plain timeouts in the subsystem they come from: its failure detector does not govern them. */

@@ -4,17 +4,11 @@
  *
  * @module
  */
+import type { Correction } from "../../model/shipped-rules.ts"
 import type { Release } from "./rule-table.ts"
 
 /** One corrected step of a shipped process. */
-export interface CorrectedStep {
-  /** The last release that took the wrong step. */
-  readonly after: Release
-  /** The handlers that changed: message tags, timers, inputs, `start`, `restart` or `closed`. */
-  readonly handlers: ReadonlyArray<string>
-  /** What the process does now, as a clause that starts in lower case. */
-  readonly description: string
-}
+export type CorrectedStep = Omit<Correction, "of"> & { readonly after: Release }
 
 /** The corrections, by the constructor of the process. */
 export const CORRECTIONS = {

@@ -1,24 +1,25 @@
 /**
- * Derives a model with the profile `legacy` from any model of a system: see `earlier-process.ts`.
+ * Derives a model with the settings of an earlier release from any model of a system: see `earlier-process.ts`.
  *
  * A derived model, such as a variant, has functions that close over the system's own actions. They cannot be rebuilt,
- * so the system's actions are redirected to their legacy counterparts while one of these functions runs.
+ * so the system's actions are redirected to their earlier counterparts while one of these functions runs.
  *
  * @module
  */
 import { Record } from "effect"
 import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
 import type { Model } from "../../model/model.ts"
+import { isSameValue } from "../../model/values/encoding.ts"
 
-/** The parts of a model, besides its actions, that call the handlers of its processes. */
+/** The parts of a model, besides its actions, that depend on the rules of its processes. */
 const RULE_DEPENDENT = [
   ...["boundOf", "goesOn", "fairnessRules", "timing"],
-  ...["messaging", "obsolete", "warnings", "withLoggedClocks"],
+  ...["variables", "messaging", "obsolete", "warnings", "withLoggedClocks"],
 ] as const
 
 /** Redirects the functions of one compiled system. */
 export class Redirection {
-  /** The legacy model, during a call of one of its derived actions. */
+  /** The earlier model, during a call of one of its derived actions. */
   #target: Model<any> | undefined
 
   /** Wraps the system's actions. */
@@ -35,28 +36,30 @@ export class Redirection {
   }
 
   /**
-   * Applies the changes that lead from `own` to `derived` to `legacy`.
+   * Applies the changes that lead from `own` to `derived` to `earlier`.
    *
    * @param own - the system's model.
-   * @param legacy - the same model with legacy processes.
+   * @param earlier - the same model, with the processes of `release`.
    */
-  rebase(derived: Model<any>, own: Model<any>, legacy: Model<any>): Model<any> {
+  rebase(derived: Model<any>, own: Model<any>, earlier: Model<any>, release: string): Model<any> {
     // These would lead back to the current rules.
-    const { legacy: _, patient: __, withLegacyRules: ___, withProperties: ____, ...kept } = derived
-    const unchanged = RULE_DEPENDENT.filter((part) => part in legacy && derived[part] === own[part])
-    const actions = derived.actions === own.actions ? legacy.actions : Record.map(
+    const { legacy: _, patient: __, withAliases: ___, withProperties: ____, ...kept } = derived
+    const unchanged = RULE_DEPENDENT.filter((part) => part in earlier && derived[part] === own[part])
+    const actions = derived.actions === own.actions ? earlier.actions : Record.map(
       derived.actions as Actions<any>,
-      (action, name) => action === own.actions[name] ? legacy.actions[name] : this.#within(legacy, action),
+      (action, name) => action === own.actions[name] ? earlier.actions[name] : this.#within(earlier, action),
     )
-    return { ...kept, ...Object.fromEntries(unchanged.map((part) => [part, legacy[part]])), actions }
+    const initial = isSameValue(derived.initial, own.initial) ? earlier.initial : derived.initial
+    const shipped = { ...earlier.shipped!, earlier: [], release }
+    return { ...kept, ...Object.fromEntries(unchanged.map((part) => [part, earlier[part]])), actions, initial, shipped }
   }
 
-  #within(legacy: Model<any>, action: Action<any>): Action<any> {
+  #within(earlier: Model<any>, action: Action<any>): Action<any> {
     return {
       ...action,
       run: (s, args) => {
         const outer = this.#target
-        this.#target = legacy
+        this.#target = earlier
         try {
           return action.run(s, args)
         } finally {

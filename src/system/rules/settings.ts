@@ -15,7 +15,7 @@ type Table = typeof RULE_TABLE
 export type Constructor = keyof Table | keyof typeof CORRECTIONS
 
 /** The values of some rules, by option. */
-export type RuleValues = { readonly [option: string]: boolean | number }
+type RuleValues = { readonly [option: string]: boolean | number }
 
 /** The values of a constructor's rules. */
 export type RulesOf<C extends Constructor> = C extends keyof Table
@@ -35,6 +35,20 @@ export interface ProcessSettings<Rules = RuleValues> {
   readonly rules: Rules
   /** The rules that were passed as options. */
   readonly given: ReadonlyArray<string>
+}
+
+/** The options to replace in the constructor that had these settings; `undefined` if there are none. */
+export type OptionsFor = (settings: ProcessSettings) => object | undefined
+
+/** How a process of type `P` was built from shipped ones. */
+export interface Origin<P> {
+  /** The settings of the process itself, if it is a shipped one, and then of those that it is composed of. */
+  readonly settings: ReadonlyArray<ProcessSettings>
+  /** The process as it was built. A program may have replaced some of its handlers since. */
+  readonly process: P
+  /** False if the program had replaced a handler of one of its parts. */
+  readonly isExact: boolean
+  readonly rebuild: (optionsFor: OptionsFor) => P
 }
 
 /** The rows of a constructor in the table of rules. */

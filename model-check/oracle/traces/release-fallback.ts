@@ -1,5 +1,5 @@
 /**
- * Validation against a shipped protocol's earlier rules. A trace does not say which version recorded it, so it is
+ * Validation against the settings of an earlier release. A trace does not say which version recorded it, so it is
  * consistent if either the current or the earlier rules explain all of it.
  *
  * @module
@@ -23,7 +23,7 @@ const rank = (verdict: TraceVerdict): number =>
   verdict.verdict === "inconsistent" ? verdict.explained : verdict.verdict === "unknown" ? Number.MAX_VALUE : Infinity
 
 /** The fallback for one trace. Each method takes the verdict under the current rules, and returns the better one. */
-export class LegacyFallback {
+export class ReleaseFallback {
   readonly #validator: () => Validator
   #pending: Array<TraceEvent> = []
   /** The start of the trace, until the validator has seen it. */

@@ -1,0 +1,122 @@
+/**
+ * What a model knows about the shipped protocols in it: their rules, their corrections, and their settings in earlier
+ * releases. Results carry this data, and their sentences are rendered from it.
+ *
+ * @module
+ */
+
+/**
+ * The rules that some processes of a shipped protocol follow.
+ *
+ * @category Reports
+ */
+export interface ProcessRules {
+  readonly processes: ReadonlyArray<string>
+  /** Their constructor, such as `raftServer`. */
+  readonly of: string
+  /** Their profile, if the protocol has profiles. */
+  readonly profile?: "full" | "core" | "legacy"
+  /** The options whose values differ from the defaults of a deployment. */
+  readonly differences: ReadonlyArray<{
+    readonly option: string
+    readonly value: boolean | number | "unbounded"
+    readonly deployed: boolean | number | "unbounded"
+  }>
+}
+
+/**
+ * A wrong step of a shipped protocol that has been corrected. A stored file that contains it gets the corrected result.
+ *
+ * @category Reports
+ */
+export interface Correction {
+  /** The constructor of the corrected process. */
+  readonly of: string
+  /** The last release that took the wrong step. */
+  readonly after: string
+  /** The handlers that changed: message tags, timers, inputs, `start`, `restart` or `closed`. */
+  readonly handlers: ReadonlyArray<string>
+  /** What the process does now, as a clause that starts in lower case. */
+  readonly description: string
+}
+
+/**
+ * The part of a result that says under which rules it was obtained. It is empty unless the model has a shipped protocol.
+ *
+ * @category Reports
+ */
+export interface AppliedRules {
+  /** The rules of the shipped processes that have options for them. */
+  readonly rules?: ReadonlyArray<ProcessRules>
+  /** Present if a stored trace, path or checkpoint needed the settings of this earlier release. */
+  readonly release?: string
+  /** Present if a stored trace, path or checkpoint does not fit the model: the corrections that may be the reason. */
+  readonly corrections?: ReadonlyArray<Correction>
+}
+
+/** The settings of an earlier release, for a model of type `M`. */
+export interface EarlierSettings<M> {
+  /** Checkpoints store it. */
+  readonly id: string
+  readonly release: string
+  /** Whether they replace a profile that the program has chosen. Readers skip such settings. */
+  readonly overridesProfile: boolean
+  /** False if the program has replaced handlers, which then keep the current rules. */
+  readonly isExact: boolean
+  /** Gives them to the model as it is checked, which may be a variant. */
+  readonly applyTo: (model: M) => M
+}
+
+/** The shipped protocols in a model of type `M`. */
+export interface ShippedRules<M> {
+  readonly rules: ReadonlyArray<ProcessRules>
+  readonly corrections: ReadonlyArray<Correction>
+  /** Newest first, without those that change nothing. */
+  readonly earlier: ReadonlyArray<EarlierSettings<M>>
+  /** Present if the model itself has the settings of an earlier release. */
+  readonly release?: string
+}
+
+type Holder<M> = { readonly shipped?: ShippedRules<M> }
+
+/** The settings that the reader of a stored file tries if the current ones do not fit it. */
+export const earlierSettingsOf = <M>({ shipped }: Holder<M>): ReadonlyArray<EarlierSettings<M>> =>
+  shipped?.earlier.filter(({ overridesProfile }) => !overridesProfile) ?? []
+
+/** The rules of a model, for a result. */
+export const rulesIn = <M>({ shipped }: Holder<M>): AppliedRules => ({
+  ...shipped !== undefined && shipped.rules.length > 0 && { rules: shipped.rules },
+  ...shipped?.release !== undefined && { release: shipped.release },
+})
+
+/** The corrections of a model, for the result on a stored file that does not fit it. */
+export const correctionsIn = <M>({ shipped }: Holder<M>): AppliedRules =>
+  shipped === undefined || shipped.corrections.length === 0 ? {} : { corrections: shipped.corrections }
+
+/** The {@link AppliedRules} of a result, without its other fields. */
+export const appliedRulesOf = ({ corrections, release, rules }: AppliedRules): AppliedRules => ({
+  ...rules !== undefined && { rules },
+  ...release !== undefined && { release },
+  ...corrections !== undefined && { corrections },
+})
+
+/** Whether processes lack a rule of a deployment under a profile other than `full`. */
+export const hasReducedProfile = ({ differences, profile = "full" }: ProcessRules): boolean =>
+  profile !== "full" && differences.length > 0
+
+/** A line for each group of processes whose rules differ from those of a deployment. */
+export const describeRules = ({ release, rules = [] }: AppliedRules): ReadonlyArray<string> =>
+  rules.filter(({ differences }) => differences.length > 0).map((group) => {
+    const options = group.differences.map(({ deployed, option, value }) =>
+      typeof value === "boolean" ? `${option} ${value ? "on" : "off"}` : `${option} ${value} instead of ${deployed}`
+    ).join(", ")
+    const subject = `rules of ${group.processes.join(", ")}`
+    if (release !== undefined) return `${subject}: the settings of Touchstone ${release}, with ${options}`
+    return hasReducedProfile(group)
+      ? `${subject}: profile "${group.profile}", with ${options}; pass profile: "full" for the defaults of a deployment`
+      : `${subject}: ${options}`
+  })
+
+/** A line for each correction. */
+export const describeCorrections = ({ corrections = [] }: AppliedRules): ReadonlyArray<string> =>
+  corrections.map(({ after, description, of }) => `${of} was corrected after Touchstone ${after}: ${description}`)

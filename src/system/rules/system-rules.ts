@@ -1,0 +1,68 @@
+/**
+ * Collects the settings of a system's processes for its model.
+ *
+ * @module
+ */
+import { Array } from "effect"
+import type { Correction, EarlierSettings, ProcessRules } from "../../model/shipped-rules.ts"
+import type { Processes } from "../blueprint.ts"
+import { type CorrectedStep, CORRECTIONS } from "./corrections.ts"
+import { earlierProcess, isUnchanged, optionsIn } from "./earlier-process.ts"
+import { RELEASES } from "./rule-table.ts"
+import { type Constructor, type ProcessSettings, rowsOf } from "./settings.ts"
+
+/** The settings of all shipped processes among these, and within them. */
+export const settingsIn = (processes: Processes): ReadonlyArray<ProcessSettings & { readonly name: string }> =>
+  processes.flatMap(({ name, process }) => process.origin?.settings.map((one) => ({ ...one, name })) ?? [])
+
+/** JSON has no infinity. */
+const reported = (value: boolean | number) => value === Infinity ? "unbounded" : value
+
+/** The rules of these processes. Those with the same rules form one group. */
+export const rulesOf = (processes: Processes): ReadonlyArray<ProcessRules> => {
+  const all = settingsIn(processes).filter(({ of }) => rowsOf(of).length > 0)
+  const groups = Array.groupBy(all, ({ of, profile, rules }) => JSON.stringify([of, profile?.name, rules]))
+  return Object.values(groups).map((group): ProcessRules => {
+    const [{ of, profile, rules }] = group
+    return {
+      processes: [...new Set(group.map(({ name }) => name))],
+      of,
+      ...profile !== undefined && { profile: profile.name },
+      differences: rowsOf(of).filter(([option, { full }]) => rules[option] !== full)
+        .map(([option, { full }]) => ({ option, value: reported(rules[option]), deployed: reported(full) })),
+    }
+  })
+}
+
+/** The corrections of these constructors. */
+export const correctionsOf = (constructors: ReadonlyArray<Constructor>): ReadonlyArray<Correction> => {
+  const table: { readonly [of in Constructor]?: ReadonlyArray<CorrectedStep> } = CORRECTIONS
+  return [...new Set(constructors)].flatMap((of) => table[of]?.map((step) => ({ of, ...step })) ?? [])
+}
+
+/** The settings of an earlier release, and the processes with them. */
+export interface EarlierProcesses extends Omit<EarlierSettings<unknown>, "applyTo"> {
+  readonly processes: () => Processes
+}
+
+/** The distinct settings that these processes had in earlier releases, newest first. */
+export const earlierProcessesOf = (processes: Processes): ReadonlyArray<EarlierProcesses> => {
+  const settings = settingsIn(processes)
+  const seen = new Set([JSON.stringify(settings.map(() => undefined))])
+  return [false, true].flatMap((overridesProfile) =>
+    RELEASES.flatMap((release) => {
+      const optionsFor = optionsIn(release, overridesProfile)
+      const key = JSON.stringify(settings.map(optionsFor))
+      if (seen.has(key)) return []
+      seen.add(key)
+      const affected = processes.filter((one) => settingsIn([one]).some(optionsFor))
+      return [{
+        id: overridesProfile ? `${release} with the default profile` : release,
+        release,
+        overridesProfile,
+        isExact: affected.every(({ process }) => isUnchanged(process)),
+        processes: () => processes.map((one) => ({ ...one, process: earlierProcess(one.process, optionsFor) })),
+      }]
+    })
+  )
+}

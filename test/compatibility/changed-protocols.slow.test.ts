@@ -1,0 +1,83 @@
+/** Version 0.6.0 wrote these files for `systems.mjs`, whose protocols have since gained rules or corrections. */
+import { Effect } from "effect"
+import { spawnSync } from "node:child_process"
+import { cpSync, mkdtempSync, readdirSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { pathToFileURL } from "node:url"
+import { gunzipSync } from "node:zlib"
+import { describe, expect, it, onTestFinished } from "vitest"
+import { Explorer } from "../../model-check/explorer/explorer.ts"
+import { Oracle } from "../../model-check/oracle/traces/oracle.ts"
+import { parsePath } from "../../model-check/report/trace/explorer-path.ts"
+import { replay } from "../../model-check/testing/replay.ts"
+import { check, type CheckOptions } from "../../model-check/touchstone.ts"
+import type { Model } from "../../src/index.ts"
+import { run } from "../../src/runtime/index.ts"
+import { env, root } from "../model-check/touchstone.ts"
+import { freePorts } from "../src/runtime/free-ports.ts"
+import { releasedProject } from "./project.ts"
+
+const project = releasedProject("0.6.0")
+const { failing, holding, systems } = await import(pathToFileURL(join(project, "systems.mjs")).href)
+
+const rowsOf = (file: string): ReadonlyArray<any> => {
+  const bytes = readFileSync(join(project, file))
+  return String(file.endsWith(".gz") ? gunzipSync(bytes) : bytes).trim().split("\n").map((line) => JSON.parse(line))
+}
+
+const copyOf = (name: string): string => {
+  const folder = mkdtempSync(join(project, "copy-"))
+  cpSync(join(project, "checkpoints", name), folder, { recursive: true })
+  return folder
+}
+
+/** Each search reserves address space for its memory limit, and too much of that keeps this process from forking. */
+const checked = (model: Model<any>, options: CheckOptions) =>
+  Effect.runPromise(check(model, { memory: process.memoryUsage.rss() + 2 ** 28, ...options }))
+
+const eventsOf = ({ steps }: any) =>
+  steps.slice(1).map(({ action, parameters, state: { state } }: any) => ({ action, parameters, state: { state } }))
+
+describe.each(rowsOf("walks.jsonl.gz"))("a run of $name", ({ name, path, trace }) => {
+  it("replays with the same states", () => {
+    expect(replay(holding[name], trace).difference).toBeUndefined()
+  })
+
+  it("is consistent", () => {
+    expect(new Oracle(holding[name]).judge(eventsOf(trace)).verdict).toBe("consistent")
+  })
+
+  it("opens in the explorer", () => {
+    expect(new Explorer(holding[name]).sceneAt(parsePath(path)).steps).toBe(trace.steps.length - 1)
+  })
+})
+
+it.each(rowsOf("fuzzer-replays.jsonl"))("the fuzzer replays a counterexample of $name", async (stored) => {
+  const { properties: [silent] } = await checked(failing[stored.name], { search: "walk", replay: stored.replay })
+  expect(silent.trace?.steps).toHaveLength(stored.steps)
+})
+
+it.each(rowsOf("counts.jsonl"))("a checkpoint of $name resumes, twice", async ({ maxDepth, name, ...counts }) => {
+  const folder = copyOf(name)
+  await checked(holding[name], { maxDepth: maxDepth - 1, checkpoint: { folder } })
+  const { distinct, generated } = await checked(holding[name], { maxDepth, checkpoint: { folder } })
+  expect(readdirSync(folder)).not.toContain("before-0.7.0")
+  expect({ distinct, generated }).toEqual(counts)
+})
+
+it.each(["client-crashes", "nothing-fails-2-F0"])("the shipped configuration %s resumes", (name) => {
+  const command = [join(root, "model-check/main.ts"), "resume", copyOf(name), "--json"]
+  const { status, stdout } = spawnSync(process.execPath, command, { cwd: project, env, encoding: "utf8" })
+  expect({ status, ...JSON.parse(stdout) }).toMatchObject({ status: 0, verdict: "holds" })
+})
+
+// `durable` is what 0.6.0 itself recovers. The timers are too long to fire, and no peer runs.
+it.each(rowsOf("recovered.jsonl"))("the log of $process in $name opens whole", async (stored) => {
+  const { durable, milliseconds, name, process } = stored
+  const names: ReadonlyArray<string> = systems[name].definition.processes.map(({ name }: any) => name)
+  const ports = await freePorts(names.length)
+  const peers = Object.fromEntries(names.map((peer, index) => [peer, `127.0.0.1:${ports[index]}`]))
+  const node = await run(systems[name], { name: process, peers, directory: join(project, "logs", name), milliseconds })
+  onTestFinished(node.close)
+  expect(await node.state()).toMatchObject(durable)
+})
