@@ -184,8 +184,10 @@ export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): Search
  * functions, and the variables and the fairness of a shipped protocol.
  */
 export const differenceInProgram = (then: SearchIdentity, now: SearchIdentity): string | undefined => {
+  // An absent constraint has a digest too.
+  const isAbsentOrBuiltIn = (text = BUILT_IN): boolean => text.endsWith(BUILT_IN) || text === digest(String(undefined))
   const isOurs = (name: string): boolean =>
-    name.startsWith(VARIABLE) || name === FAIRNESS || [then, now].some((one) => one[name]?.endsWith(BUILT_IN))
+    name.startsWith(VARIABLE) || name === FAIRNESS || [then, now].every((one) => isAbsentOrBuiltIn(one[name]))
   const own = (search: SearchIdentity) => Object.fromEntries(Object.entries(search).filter(([name]) => !isOurs(name)))
   return difference(own(then), own(now))
 }
