@@ -1,5 +1,5 @@
 /**
- * The scope of a configuration in words: its nodes, its faults, and its non-default options. A count of states says
+ * The scope of a configuration in words: its nodes, its faults, and its options. A count of states says
  * none of these.
  *
  * @module
@@ -7,10 +7,11 @@
 import { showConstants } from "../../model-check/index.ts"
 import type { Configuration, Suite } from "../../model-check/suite-definition/suite.ts"
 import type { QuorumSystem } from "../../src/consensus/index.ts"
+import type { Model } from "../../src/model/model.ts"
 import { assumptionsOf } from "../../src/model/properties/assumption.ts"
-import { ALL_SAFEGUARDS } from "../../src/replication/failover/safeguards.ts"
+import { type Constructor, rowsOf } from "../../src/system/rules/settings.ts"
 import { counted } from "./markup.ts"
-import { modelOf, optionsOf } from "./subject.ts"
+import { modelOf } from "./subject.ts"
 
 /** The coverage of a configuration. */
 export interface Scope {
@@ -20,7 +21,7 @@ export interface Scope {
   readonly nodes: readonly [servers: number, all: number]
   /** The number of fault kinds. One that spares some processes counts half. */
   readonly faults: number
-  /** Whether it turns off a feature that is on by default, or has a profile with fewer rules. */
+  /** Whether it turns off a feature. */
   readonly isReduced: boolean
 }
 
@@ -53,37 +54,14 @@ const FAULTS: { readonly [budget: string]: readonly [one: string, many: string] 
 
 const BUDGET = new RegExp(`(?:unbounded )?\\b(${Object.keys(FAULTS).join("|")})(?: ≤ (\\d+))?`, "g")
 
-/** The defaults of switches and modes. One that is not listed here is always stated. */
-const DEFAULTS: { readonly [option: string]: unknown } = {
-  ...ALL_SAFEGUARDS,
-  acknowledgedHeartbeats: true,
-  checkQuorum: true,
-  commitment: "twoPhase",
-  compares: "version",
-  goods: "version",
-  hints: true,
-  identifies: true,
-  keyOf: "task",
-  keyScope: "client",
-  learners: true,
-  sendsNacks: true,
-  pipelining: true,
-  preVote: true,
-  profile: "full",
-  reads: "anywhere",
-  reuse: "first",
-  stickyLeader: true,
-  transactionOf: "order",
-}
-
 /** Options that are not switches, but change the protocol by being set. */
-const FEATURES = new Set(["batchBytes", "changes", "deadline", "life", "limits", "maxSessions", "reads", "recoveries"])
+const FEATURES = new Set(["changes", "deadline", "life", "limits", "maxSessions", "reads", "recoveries"])
 
 /** Options whose own keys are options. */
 const GROUPS = new Set(["lease", "rules", "safeguards", "seeking"])
 
 /** Options that describe the model or skip a validation, and do not change the protocol. */
-const MODELLING = /^((may|allow)[A-Z]\w+|obsolete|detector|initial|isDue)$/
+const MODELLING = /^((may|allow)[A-Z]\w+|obsolete|detector|initial|isDue|profile)$/
 
 const areMajorities = ({ members, phase1, phase2 }: QuorumSystem): boolean =>
   [...phase1, ...phase2].every(({ length }) => length === Math.floor(members.length / 2) + 1)
@@ -100,6 +78,14 @@ const optionWords = ([option, value]: readonly [string, unknown]): ReadonlyArray
   if (value === true) return [`\`${option}\` on`]
   if (typeof value === "string" && value !== "unbounded") return [`\`${option}: "${value}"\``]
   return FEATURES.has(option) && value ? [`\`${option}\` set`] : []
+}
+
+/** The options that a configuration passes, except for rules, whose resolved values are in its model's settings. */
+const otherOptionsOf = ({ options = {}, shipped }: Model<any>): ReadonlyArray<readonly [string, unknown]> => {
+  const rules = new Map(shipped?.rules.flatMap(({ of }) => rowsOf(of as Constructor)))
+  return Object.entries(options)
+    .flatMap(([option, value]) => GROUPS.has(option) ? Object.entries(value ?? {}) : [[option, value] as const])
+    .filter(([option]) => !rules.has(option) && !MODELLING.test(option))
 }
 
 /** The bounds that a report prints, with the budgets spelled out. */
@@ -122,10 +108,10 @@ export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope =>
   const assumed = Map.groupBy(assumptionsOf(model), ({ kind }) => kind)
   const bounds = (assumed.get("bound") ?? []).map(({ description }) => description).join("; ")
   const restrictions = [...assumed.get("guard") ?? [], ...assumed.get("constraint") ?? []]
-  const options = Object.entries(optionsOf(configuration))
-    .flatMap(([option, value]) => GROUPS.has(option) ? Object.entries(value ?? {}) : [[option, value] as const])
-    .filter(([option, value]) => value !== DEFAULTS[option] && !MODELLING.test(option))
-  const off = options.filter(([, value]) => value === false).map(([option]) => `\`${option}\``)
+  const differences = (model.shipped?.rules ?? []).flatMap(({ differences }) => differences)
+  const rules = [...new Map(differences.map(({ option, value }) => [option, value]))]
+  const options = otherOptionsOf(model)
+  const off = [...rules, ...options].filter(([, value]) => value === false).map(([option]) => `\`${option}\``)
   // A model without processes has no budgets, so only its page can say what fails.
   const scenario = page?.configurations[configuration.name]?.fails ?? ""
   return {
@@ -136,11 +122,14 @@ export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope =>
       [...kinds].filter(([, { length }]) => length > 1)
         .reduce((words, [noun, names]) => words.replaceAll(names.join(", "), `the ${noun}s`), boundWords(bounds)),
       off.length === 0 ? "" : `${off.join(", ")} off`,
-      options.flatMap(optionWords).join(", "),
+      [
+        ...rules.flatMap(([option, value]) => value === false ? [] : `\`${option}: ${value}\``),
+        ...options.flatMap(optionWords),
+      ].join(", "),
       restrictions.length === 0 ? "" : "restricted schedules",
     ].filter((part) => part !== "").join("; "),
     nodes: [processes.length - (kinds.get("client")?.length ?? 0), processes.length],
     faults: [...bounds.matchAll(BUDGET)].length - [...bounds.matchAll(/\(only /g)].length / 2,
-    isReduced: off.length > 0 || options.some(([option, value]) => option === "profile" && value !== undefined),
+    isReduced: off.length > 0,
   }
 }

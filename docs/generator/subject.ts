@@ -6,7 +6,6 @@
 import type { Outcome, Suite } from "../../model-check/index.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import type { Model } from "../../src/index.ts"
-import { observingOptions } from "../../src/model/validation/options.ts"
 import type { Proof } from "../../src/system/proof/proof.ts"
 import type { Role } from "./algorithm/roles.ts"
 import type { DocumentedFile } from "./doc-comment.ts"
@@ -40,29 +39,13 @@ export const pageOf = ({ name }: Pick<Subject, "name">): string => name.replaceA
 /** The path of a subject's page in the site. */
 export const pathOf = (subject: Pick<Subject, "name">): string => `specifications/${pageOf(subject)}.html`
 
-type Options = { readonly [option: string]: unknown }
-
-const built = new WeakMap<Configuration, { readonly model: Model<any>; readonly options: Options }>()
-
-const build = (configuration: Configuration) => {
-  if (!built.has(configuration)) {
-    const options = {}
-    const model = observingOptions(() => configuration.model(configuration.constants), (_, given) => {
-      // Only the constructor of a whole system takes its environment.
-      if ("network" in given || "faults" in given) Object.assign(options, given)
-      // It derives a default profile from its budgets, and passes that to its servers.
-      else if (given["profile"] !== undefined) Object.assign(options, { profile: given["profile"] })
-    })
-    built.set(configuration, { model, options })
-  }
-  return built.get(configuration)!
-}
+const models = new Map<Configuration, Model<any>>()
 
 /** The model of a configuration with its own constants, built once. */
-export const modelOf = (configuration: Configuration): Model<any> => build(configuration).model
-
-/** The options with which a configuration builds its protocol. */
-export const optionsOf = (configuration: Configuration): Options => build(configuration).options
+export const modelOf = (configuration: Configuration): Model<any> => {
+  if (!models.has(configuration)) models.set(configuration, configuration.model(configuration.constants))
+  return models.get(configuration)!
+}
 
 /** Title suffixes for third-party suites, which may share a name with one of our protocols. */
 const ORIGINS: { readonly [folder: string]: string } = {

@@ -281,6 +281,7 @@ export const tutorialCommit = (definition: {
   )
   const all = names("p", participants)
   return system({
+    options: definition,
     name: "the two-phase commit of the tutorials",
     processes: [
       ...names("c", coordinators).map((name) => named(name, tutorialCoordinator(all, rules))),

@@ -172,6 +172,7 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
   )
   const { members: servers } = quorums
   return system({
+    options: definition,
     name: "Multi-Paxos",
     processes: [
       ...servers.map((self, index) =>

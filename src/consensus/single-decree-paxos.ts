@@ -393,6 +393,7 @@ export const singleDecreePaxos = (
     ],
   )
   return system({
+    options: definition,
     name: "single-decree Paxos",
     processes: singleDecreePaxosProcesses(
       names("p", proposals.length),

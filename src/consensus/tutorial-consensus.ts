@@ -182,6 +182,7 @@ export const tutorialConsensus = (definition: {
     "faults",
   ])
   return system({
+    options: definition,
     name: "consensus in one round",
     processes: [
       ...names("p", values.length).map((name, index) => named(name, tutorialProposer(values[index]!, quorums))),

@@ -268,6 +268,7 @@ export const databaseLock = <N extends Network>(definition: {
     throw new InvalidDefinition({ reason: `entries is ${entries}; each client must be able to lock once` })
   }
   return system({
+    options: definition,
     name: "database lock",
     processes: [
       named("database", lockingDatabase(lock)),

@@ -110,6 +110,7 @@ export const fencedLease = <N extends AnyNetwork>(
   )
   const checked = validateLease(lease, clock)
   return system({
+    options: definition,
     name: "lease with a fencing token",
     processes: fencedLeaseProcesses(names("c", clients), checked, fencing, requests),
     network,

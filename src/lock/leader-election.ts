@@ -187,6 +187,7 @@ export const leaderElection = <O extends Order, C extends Clock>(
   const renewalError = new NoTimeToRenew(lease)
   if (deadlineTooShort && strict) throw renewalError
   return system({
+    options: definition,
     name: "leader election by lease",
     processes: [
       named("store", leaderElectionStore()),

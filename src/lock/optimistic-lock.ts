@@ -267,6 +267,7 @@ export const optimisticLock = (
     throw new InvalidDefinition({ reason: `maxAttempts is ${maxAttempts}; a client needs at least one attempt` })
   }
   return system({
+    options: definition,
     name: "optimistic lock",
     processes: optimisticLockProcesses(
       names("c", updates.length),

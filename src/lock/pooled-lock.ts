@@ -322,6 +322,7 @@ export const pooledLock = <N extends Network>(definition: {
     }
   }
   return system({
+    options: definition,
     name: "lock through a pool",
     processes: [
       named("database", pooledDatabase(pooling, lock, sessions, reuse)),

@@ -151,6 +151,7 @@ export const redlock = <N extends AnyNetwork, C extends Clock>(
   const { lease: granted, term } = validateLease(lease, clock)
   const nodes = names("n", count)
   return system({
+    options: definition,
     name: "Redlock",
     processes: [
       ...nodes.map((name) => named(name, redlockNode(granted, persistence))),

@@ -86,6 +86,7 @@ export const replicatedLock = (definition: {
     "faults",
   ])
   return system({
+    options: definition,
     name: "a lock with a replica",
     processes: [
       named("primary", replicatedLockServer("primary", "replica", answers)),

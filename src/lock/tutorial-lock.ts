@@ -224,6 +224,7 @@ export const tutorialLock = <N extends AnyNetwork>(definition: {
     { rules: ["set", "del", "answer"] },
   )
   return system({
+    options: definition,
     name: "the lock of the tutorials",
     processes: [
       named("server", tutorialLockServer(rules, lease)),

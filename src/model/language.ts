@@ -619,5 +619,6 @@ export const variant = <V extends Variables>(
     ...(base.obsolete !== undefined && { obsolete: base.obsolete }),
     ...(base.nameEncoding !== undefined && { nameEncoding: base.nameEncoding }),
     ...(base.shipped !== undefined && { shipped: base.shipped }),
+    ...(base.options !== undefined && { options: base.options }),
   }
 }

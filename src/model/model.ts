@@ -233,6 +233,12 @@ export interface Model<V extends Variables, A = any> {
    */
   readonly shipped?: ShippedRules<Model<any>>
   /**
+   * The options of the shipped constructor that built it, for the specification pages.
+   *
+   * @internal
+   */
+  readonly options?: object
+  /**
    * Adds the inputs that a default profile gives only to deployments, for validating their traces. Returns undefined if
    * the model's actions are no longer the system's own, since these inputs could bypass a guard.
    *

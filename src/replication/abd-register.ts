@@ -345,6 +345,7 @@ export const abdRegister = <R extends Recording | undefined = undefined>(
   const isWriter = ({ operations }: AbdRequests) => operations.some(({ _tag }) => _tag === "Write")
   const isSoleWriter = clients.filter(isWriter).length === 1
   return system({
+    options: definition,
     name: "ABD register",
     processes: [
       ...quorums.members.map((name) => named(name, abdReplica(initial))),

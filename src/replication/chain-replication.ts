@@ -207,6 +207,7 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
       ? obsoleteAtChainServer
       : obsoleteAtClient(maxSessions !== undefined)
   return system({
+    options: definition,
     name: "chain replication",
     processes: obsolete ? declaringObsolete(processes, faults, ruleOf) : processes,
     network,

@@ -231,6 +231,7 @@ export const failover = <R extends Recording | undefined = undefined>(
     { safeguards: SAFEGUARD_KEYS },
   )
   return system({
+    options: definition,
     name: "failover",
     processes: processesOf(service),
     network,
@@ -299,6 +300,7 @@ export const failoverByHeartbeats = <R extends Recording | undefined = undefined
     { safeguards: SAFEGUARD_KEYS },
   )
   return system({
+    options: definition,
     name: "failover by heartbeats",
     processes: processesOf(service, heartbeatTiming({ period, timeout, allowUnsafeTiming }, clock, network.delay)),
     network,

@@ -136,6 +136,7 @@ export const primaryBackup = <R extends Recording | undefined = undefined>(
   const view = firstView(servers, members ?? servers)
   const clientNames = names("c", clients.length)
   return system({
+    options: definition,
     name: "primary-backup replication",
     processes: [
       named("views", viewService({ servers, view, notifies: "first", subscribers: clientNames })),

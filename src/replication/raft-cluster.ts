@@ -271,6 +271,7 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
       ? obsoleteAtClient(maxSessions !== undefined)
       : undefined
   return system({
+    options: definition,
     name: "Raft cluster",
     processes: obsolete ? declaringObsolete(processes, faults, ruleOf) : processes,
     network,

@@ -213,6 +213,7 @@ export const redundantWorkers = (definition: {
     "faults",
   ])
   return system({
+    options: definition,
     name: "redundant workers",
     processes: [
       named("service", taskService()),

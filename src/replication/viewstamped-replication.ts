@@ -174,6 +174,7 @@ export const viewstampedReplication = <R extends Recording | undefined = undefin
     ],
   )
   return system({
+    options: definition,
     name: "Viewstamped Replication",
     processes: processesOf(service),
     network,
@@ -250,6 +251,7 @@ export const viewstampedReplicationByHeartbeats = <R extends Recording | undefin
   // StartViewChange there and back, DoViewChange, StartView. With less, each view change could time out the previous one.
   const viewChangeTimeout = Math.max(timeout, 4 * clockOf(clock).rate.max * network.delay.max + 1)
   return system({
+    options: definition,
     name: "Viewstamped Replication by heartbeats",
     processes: processesOf(service, { ...timing, viewChangeTimeout }),
     network,

@@ -454,6 +454,7 @@ export const idempotencyKey = <N extends AnyNetwork>(
   }
   const clients = names("c", requests.length)
   return system({
+    options: definition,
     name: "idempotency key",
     processes: [
       named("service", keyedService({ object, keyScope, ...life !== undefined && { life } })),

@@ -291,6 +291,7 @@ export const saga = (definition: {
   const all = Object.values(sagas).flat()
   validateServices(all, Object.keys(services))
   return system({
+    options: definition,
     name: "saga",
     processes: [
       ...Object.entries(sagas).map(([saga, steps]) =>

@@ -208,6 +208,7 @@ export const shop = (
       "orders.answered": { inventory: (result) => ({ result }), payment: (result) => ({ result }) },
     })
   return composedSystem({
+    options: definition,
     name: "a shop",
     subsystems: [goodsStore, moneyStore],
     processes: [

@@ -105,6 +105,12 @@ export interface SystemDefinition<
    * @internal
    */
   readonly obligations?: ReadonlyArray<Obligation>
+  /**
+   * The options of the shipped constructor that built it, for the specification pages.
+   *
+   * @internal
+   */
+  readonly options?: object
 }
 
 /** A validated system definition, ready to be compiled. */
@@ -230,6 +236,7 @@ export const blueprint = (given: SystemDefinition<Processes>): Blueprint => {
     "symmetric",
     "remarks",
     "obligations",
+    "options",
   ])
   if (!Array.isArray(definition.processes)) {
     const reason = `the processes of the system ${definition.name} must be an array: [named("a", process), …]`

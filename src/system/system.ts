@@ -466,6 +466,7 @@ const systemOf = <
       }),
       legacy: (current) => current === actions ? legacy?.applyTo(own) : undefined,
       ...(constructors.length > 0 && { shipped }),
+      ...(definition.options !== undefined && { options: definition.options }),
       withProperties: (properties) => modelOf(properties, constraint, isPatient),
       ...(plan.clock !== undefined && {
         withLoggedClocks: (current) => current === actions ? clocked ??= clockedModel() : undefined,

@@ -17,7 +17,7 @@ describe("the evidence for a protocol", () => {
     [
       "raft-cluster",
       "three-terms-crash-two-candidates",
-      /^3 servers, 1 client; .*`preVote`, [^;]* off; .*`profile: "core"`/,
+      /^3 servers, 1 client; .*`preVote`, [^;]* off/,
     ],
   ])("says the nodes, faults and non-default options of %s/%s", (name, configuration, words) => {
     const suite = suiteOf(name)

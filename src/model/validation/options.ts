@@ -102,20 +102,6 @@ const reportUnknown = (
   return unknown.length > 0
 }
 
-type Observer = (constructor: string, options: Options) => void
-
-let observer: Observer | undefined
-
-/** Runs `build`, and shows `observe` the options of each constructor that it calls. A model does not retain them. */
-export const observingOptions = <A>(build: () => A, observe: Observer): A => {
-  observer = observe
-  try {
-    return build()
-  } finally {
-    observer = undefined
-  }
-}
-
 /**
  * Validates the keys of a constructor's options, and returns the options without the unknown ones.
  *
@@ -131,7 +117,6 @@ export const knownOptions = <A extends object, K extends keyof A & string>(
   nested: NoInfer<{ readonly [option in K]?: Keys }> = {},
 ): A => {
   if (!isOptions(options)) return options
-  observer?.(of, options)
   validateKnownFlags(options, known)
   const unset = new Set<string>(known.filter((key) => options[key] === undefined))
   for (const [option, keys = []] of Object.entries<Keys | undefined>(nested)) {
