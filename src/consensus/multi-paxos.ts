@@ -111,6 +111,7 @@ export { multiPaxosServer } from "./multi-paxos/server.ts"
  * import { counter } from "touchstone/spec/consensus"
  *
  * const { definition } = multiPaxos({
+ *   profile: "full",
  *   object: counter,
  *   operations: ["increment"],
  *   quorums: majority(["s1", "s2", "s3"]),

@@ -255,6 +255,7 @@ export const failover = <R extends Recording | undefined = undefined>(
  *
  * const delay = { min: 0, max: 1 }
  * const { definition } = failoverByHeartbeats({
+ *   profile: "full",
  *   object: register(0),
  *   servers: ["s1", "s2"],
  *   clients: [],

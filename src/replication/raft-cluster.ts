@@ -177,6 +177,7 @@ export { LeaseTooLong, longestLease, type RaftTiming } from "./raft-cluster/timi
  * import { raftCluster } from "touchstone/replication"
  *
  * const { definition } = raftCluster({
+ *   profile: "full",
  *   object: register(0),
  *   servers: ["s1", "s2", "s3"],
  *   terms: { s1: 1, s2: 2, s3: 0 },

@@ -199,6 +199,7 @@ export const viewstampedReplication = <R extends Recording | undefined = undefin
  * import { viewstampedReplicationByHeartbeats } from "touchstone/replication"
  *
  * const { definition } = viewstampedReplicationByHeartbeats({
+ *   profile: "full",
  *   object: register(0),
  *   replicas: ["r1", "r2", "r3"],
  *   clients: [],

@@ -512,7 +512,7 @@ describe("a system", () => {
       [
         "proceses",
         "the definition of a system",
-        "name, processes, network, faults, clock, recording, detector, ghosts, symmetric, remarks, obligations",
+        "name, processes, network, faults, clock, recording, detector, ghosts, symmetric, remarks, obligations, options",
         () => {
           const misspelt = { name: "s", processes: [], network, proceses: [] }
           return system(misspelt)
