@@ -151,8 +151,9 @@ export const multiPaxosNacks = (
   const isAnswered = (s: Service, server: string, requester: string, request: Message): boolean => {
     if (request._tag !== "Prepare" && request._tag !== "Accept") return true
     const { ballot } = request
-    const isPastPhase1 = request._tag === "Prepare" && serverOf(s, server).votes.some((vote) => vote.ballot === ballot)
-    return isPastPhase1 || sent(s, server, requester).some((response) =>
+    const needsNoPromise = request._tag === "Prepare" &&
+      (request.keepAlive || serverOf(s, server).votes.some((vote) => vote.ballot === ballot))
+    return needsNoPromise || sent(s, server, requester).some((response) =>
       response._tag === "Preempted"
         ? response.ballot > ballot
         : request._tag === "Prepare"

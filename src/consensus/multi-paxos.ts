@@ -55,7 +55,8 @@
  * its own vote before sending the proposal, although it could do both concurrently. The log is forced even though a
  * quorum has voted, so that a recovering server need not ask which entries are chosen. An acknowledged heartbeat costs
  * 3 (*n* − 1) messages, and the election timeout must exceed its period plus a round trip. A plain one repeats the
- * whole log.
+ * whole log. On a slow link, the election timeout must also exceed the transfer time of a batch or an entry, and a
+ * client's retry period that of its request and of the response.
  *
  * **Not implemented** are several features of production systems (Chandra, Griesemer and Redstone, *Paxos made live*,
  * PODC 2007, section 5; Ongaro, *Consensus: bridging theory and practice*, 2014, chapters 4 to 6):
@@ -69,7 +70,8 @@
  * **The exhaustively checked configurations** are small: three servers (two where a request must appear twice in the
  * log, five with up to two leaders), with up to three candidacies, two clients and two requests. They allow one crash
  * of a server or a client, or one permanent crash of a server (two of five), or two lost messages; with unbounded or no
- * duplication; on unordered or FIFO channels. Fuzzing covers five leaders, three clients, ten crashes, and progress
+ * duplication; on unordered or FIFO channels. Those with all rules of a deployment have up to three servers, two
+ * leaders and two lost messages. Fuzzing covers these rules with five leaders, three clients, ten crashes, and progress
  * after them.
  *
  * @module
@@ -100,8 +102,9 @@ export { multiPaxosServer } from "./multi-paxos/server.ts"
  *
  * @param definition - the replicated `object`, and the `operations` that clients may request; the `quorums`; `rounds`:
  *   the maximum candidacies of each server; `requests`: the number of requests of each client; `contacts`: the servers
- *   that each client sends to (default: all); `sendsNacks`, `acknowledgedHeartbeats` and `batchBytes`, as for
- *   {@link multiPaxosServer}; the `network`; optional `faults`; an optional `recording` of the history.
+ *   that each client sends to (default: all); `sendsNacks`, `acknowledgedHeartbeats`, `pacedRetransmission` and
+ *   `batchBytes`, as for {@link multiPaxosServer}; the `network`; optional `faults`; an optional `recording` of the
+ *   history.
  *
  * @category Multi-Paxos
  * @example
@@ -135,6 +138,7 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
     /** @deprecated Use `sendsNacks`. */
     readonly negativeAnswers?: boolean
     readonly acknowledgedHeartbeats?: boolean
+    readonly pacedRetransmission?: boolean
     readonly batchBytes?: number
     readonly network: Network
     readonly faults?: Faults
@@ -164,6 +168,7 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
       "contacts",
       "sendsNacks",
       "acknowledgedHeartbeats",
+      "pacedRetransmission",
       "batchBytes",
       ...PROFILE_KEYS,
       "network",

@@ -10,6 +10,9 @@
  * configurations show that the protocol does not depend on this: each message is delivered once (`dropped`, `fifo`), or
  * only its first delivery is guaranteed (`outbid-unaided`, `answered-in-the-end`), and waiting processes retry.
  *
+ * A network that keeps every message multiplies the states of nacks and acknowledged heartbeats, so most configurations
+ * on it turn these rules off by their constants. Those on the other networks have all rules of a deployment.
+ *
  * Agreement is exercised only if two entries compete for a slot. That takes two clients that contact different leaders,
  * or a second request.
  *
@@ -22,6 +25,7 @@ import type { AnyState } from "../../../src/model/actions/action.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { becomes } from "../progress.ts"
 import { suite } from "../shipped-suite.ts"
+import { earlyTimeouts } from "./multi-paxos/early-timeouts.ts"
 import { flowControl } from "./multi-paxos/flow-control.ts"
 import { fuzzedServices } from "./multi-paxos/fuzzed.ts"
 import { multiPaxosPage } from "./multi-paxos/page.ts"
@@ -34,12 +38,14 @@ import {
   clientCrashing,
   consistentRetries,
   constants,
+  deployed,
   duellingLeaders,
   fiveServers,
   inTurn,
   leaderProgress,
   leadersApart,
   leadingAgain,
+  lemmas,
   lossy,
   oneCrash,
   oneLoss,
@@ -129,6 +135,7 @@ export const multiPaxosSuite: Suite = suite({
     holds("client-crashes", clientCrashing, serve(majority, slotVotes, answering, leaderProgress, consistentRetries)),
     holds("dropped", { ...oneLoss, losses: 2 }, answeredAndLearnt),
     holds("fifo", { ...oneLoss, requests: 2, network: "fifo" }, answeredAndLearnt),
+    holds("fifo-leader-change", { ...oneLoss, leaders: 2, network: "fifo" }, serve(majority, slotVotes, lemmas)),
     holds("outbid", { ...withNacks, leaders: 2 }, serve(majority, slotVotes, answering, acceptorsRespond)),
     // All servers can lead and there are no requests, so only the ballots are exercised.
     holds("outbid-ballots", { ...withNacks, leaders: 3, requests: 0 }, serve(majority, acceptorsRespond)),
@@ -144,7 +151,7 @@ export const multiPaxosSuite: Suite = suite({
     // One server leads. Messages are lost without bound, and are retransmitted until they arrive.
     holds("answered-in-the-end", { ...base, servers: 2 }, lossy()),
     ...fuzzedServices(),
-    violated("outbid-forever", { ...base, servers: 2, leaders: 2 }, duellingLeaders, "everybodyIsAnswered", 12),
+    violated("outbid-forever", { ...deployed, servers: 2, leaders: 2 }, duellingLeaders, "everybodyIsAnswered", 12),
     // A client never retries.
     violated(
       "sabotage-request-not-repeated",
@@ -161,6 +168,7 @@ export const multiPaxosSuite: Suite = suite({
       "everybodyIsAnswered",
       4,
     ),
+    ...earlyTimeouts,
     ...flowControl,
     ...seededBugs,
   ],

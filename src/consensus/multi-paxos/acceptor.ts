@@ -34,16 +34,16 @@ export const acceptor = (sendsNacks: boolean, batchBytes: number): MachineRole<t
   return {
     receive: {
       /**
-       * If `ballot < promised`, reply `Preempted`. Otherwise set `promised` to it, and unless a vote has this ballot,
-       * reply `Promise` with the votes from `slot` on. If these exceed `batchBytes`, reply `PartialPromise` with the
-       * first batch instead.
+       * If `ballot < promised`, reply `Preempted`. Otherwise set `promised` to it, and unless this is a keep-alive or
+       * a vote has this ballot, reply `Promise` with the votes from `slot` on. If these exceed `batchBytes`, reply
+       * `PartialPromise` with the first batch instead.
        */
-      Prepare: (state, { ballot, slot }, { from }) => {
+      Prepare: (state, { ballot, keepAlive, slot }, { from }) => {
         if (ballot < state.promised) return nack(state, from)
         const after = { ...state, promised: ballot }
         // If it has voted in this ballot, the leader is past phase 1 and this is a heartbeat. Otherwise its promise may
         // have been lost.
-        if (state.votes.some((vote) => vote.ballot === ballot)) return next(after)
+        if (keepAlive || state.votes.some((vote) => vote.ballot === ballot)) return next(after)
         const votes = state.votes.filter((vote) => vote.slot >= slot)
         const batch = fitting(votes, batchBytes)
         if (batch.length === votes.length) return next(after, send(from, { _tag: "Promise", ballot, votes }))

@@ -6,73 +6,131 @@
  * and only to the peers that respond. Its cost does not grow with the log, and a server that can send but not receive
  * delays no election.
  *
+ * On a slow link, many heartbeats queue behind one batch. If each acknowledgement caused a retransmission, the queue
+ * would grow faster than it drains. *Paced* retransmission prevents this congestion collapse, as the alternating bit
+ * protocol does: a heartbeat carries a {@link Mark} of what was sent before it, and only that is retransmitted, once per
+ * round trip. On a FIFO link, it has either arrived or been lost by then. Reordering can only cause a needless copy.
+ *
  * @module
  */
+import { maximum } from "../../model/values/extremes.ts"
 import type { MachineRole } from "../../system/composition/role.ts"
 import { fitting } from "../../system/process/message-size.ts"
 import { ignore } from "../../system/process/process.ts"
-import { server, type State } from "./state.ts"
+import type { LogMessage, Mark } from "./message.ts"
+import { type Commands, server, type State } from "./state.ts"
 
 const { broadcast, next, send, setTimer } = server
 
-/** Repeats the latest `Prepare` to a peer. */
-const prepare = (role: Exclude<State["role"], { readonly _tag: "Follower" }>, peer: string) => {
+/** A leader or a candidate. */
+type Sender = Exclude<State["role"], { readonly _tag: "Follower" }>
+
+/** The latest `Prepare` to a peer. */
+const prepareFor = (role: Sender, peer: string): typeof LogMessage.cases.Prepare.Type => {
   const resumed = role._tag === "Candidate" ? role.reportedBelow?.[peer] : undefined
-  return send(peer, { _tag: "Prepare", ballot: role.ballot, slot: resumed ?? role.slot })
+  return { _tag: "Prepare", ballot: role.ballot, slot: resumed ?? role.slot }
+}
+
+/** The mark of a heartbeat that is sent to a peer now. */
+const markFor = (role: Sender, peer: string): Mark => ({
+  bit: role.flipped?.includes(peer) ?? false,
+  slot: role._tag === "Candidate"
+    ? prepareFor(role, peer).slot
+    : maximum([0, ...role.proposals.map(({ slot }) => slot + 1)]),
+})
+
+/** Flips a peer's bit, which outdates the heartbeats that are in flight to it. */
+const flip = ({ flipped: before = [], ...role }: Sender, peer: string): Sender => {
+  const flipped = before.includes(peer) ? before.filter((name) => name !== peer) : [...before, peer].toSorted()
+  return flipped.length === 0 ? role : { ...role, flipped }
 }
 
 /** The rules for sending and acknowledging heartbeats. */
-export const heartbeats = ({ acknowledgedHeartbeats, batchBytes, peers }: {
+export const heartbeats = ({ acknowledgedHeartbeats, batchBytes, isPaced, peers }: {
   readonly peers: ReadonlyArray<string>
   readonly acknowledgedHeartbeats: boolean
+  readonly isPaced: boolean
   readonly batchBytes: number
-}): MachineRole<typeof server> => ({
-  timers: {
-    /**
-     * As a leader or candidate, broadcast `Heartbeat`, and set the timer again. With plain heartbeats, broadcast
-     * `Prepare` instead, and as the leader also every open `Accept` and `Chosen` for the whole log.
-     */
-    heartbeat: (state) => {
-      const { log, role } = state
-      if (role._tag === "Follower") return ignore
-      if (acknowledgedHeartbeats) {
-        return next(state, setTimer("heartbeat"), broadcast(peers, { _tag: "Heartbeat", chosen: log.length }))
-      }
-      const { ballot } = role
-      const repeated = [setTimer("heartbeat"), ...peers.map((peer) => prepare(role, peer))]
-      if (role._tag === "Candidate") return next(state, repeated)
-      return next(
-        state,
-        repeated,
-        role.proposals.flatMap(({ entry, slot }) => broadcast(peers, { _tag: "Accept", ballot, slot, entry })),
-        log.flatMap((entry, slot) => broadcast(peers, { _tag: "Chosen", slot, entry })),
-      )
+}): MachineRole<typeof server> => {
+  /** A batch of the proposals and a batch of the chosen entries that a peer lacked when it received a heartbeat. */
+  const lostEntries = (
+    { log, role }: State,
+    peer: string,
+    { mark, missing: { end, start } = { start: 0, end: 0 } }: typeof LogMessage.cases.HeartbeatAck.Type,
+  ): Commands => {
+    if (role._tag !== "Leader") return []
+    const { ballot, proposals } = role
+    const unanswered = proposals.filter(({ accepted, slot }) =>
+      !accepted.includes(peer) && slot < (mark?.slot ?? Infinity)
+    )
+    return [
+      ...fitting(unanswered, batchBytes).map(({ entry, slot }) => send(peer, { _tag: "Accept", ballot, slot, entry })),
+      ...fitting(log.slice(start, end), batchBytes)
+        .map((entry, index) => send(peer, { _tag: "Chosen", slot: start + index, entry })),
+    ]
+  }
+
+  return {
+    timers: {
+      /**
+       * As a leader or candidate, broadcast `Heartbeat`, and set the timer again. With plain heartbeats, broadcast
+       * `Prepare` instead, and as the leader also every open `Accept` and `Chosen` for the whole log.
+       */
+      heartbeat: (state) => {
+        const { log, role } = state
+        if (role._tag === "Follower") return ignore
+        if (acknowledgedHeartbeats) {
+          return next(
+            state,
+            setTimer("heartbeat"),
+            peers.map((peer) =>
+              send(peer, { _tag: "Heartbeat", chosen: log.length, ...isPaced && { mark: markFor(role, peer) } })
+            ),
+          )
+        }
+        const { ballot } = role
+        const repeated = [setTimer("heartbeat"), ...peers.map((peer) => send(peer, prepareFor(role, peer)))]
+        if (role._tag === "Candidate") return next(state, repeated)
+        return next(
+          state,
+          repeated,
+          role.proposals.flatMap(({ entry, slot }) => broadcast(peers, { _tag: "Accept", ballot, slot, entry })),
+          log.flatMap((entry, slot) => broadcast(peers, { _tag: "Chosen", slot, entry })),
+        )
+      },
     },
-  },
-  receive: {
-    /** Reply `HeartbeatAck` with the slots below `chosen` that `log` lacks. Leave the timer `election` running. */
-    Heartbeat: (state, { chosen }, { from }) => {
-      const start = state.log.length
-      return next(state, send(from, { _tag: "HeartbeatAck", ...start < chosen && { missing: { start, end: chosen } } }))
+    receive: {
+      /**
+       * Reply `HeartbeatAck` with the `mark`, and the slots below `chosen` that `log` lacks. Leave the timer `election`
+       * running.
+       */
+      Heartbeat: (state, { chosen, mark }, { from }) => {
+        const start = state.log.length
+        const missing = start < chosen && { missing: { start, end: chosen } }
+        return next(state, send(from, { _tag: "HeartbeatAck", ...missing, ...mark && { mark } }))
+      },
+      /**
+       * As a leader or candidate, reply with a keep-alive `Prepare`. If the `mark` has the sender's current bit, also
+       * retransmit what was lost before it, and flip the bit. A candidate requests the promise again. A leader sends a
+       * batch of `Accept` for the proposals that lack the sender's vote, and a batch of `Chosen` for the `missing`
+       * slots. Without a `mark`, always retransmit.
+       */
+      HeartbeatAck: (state, ack, { from }) => {
+        const { role } = state
+        if (role._tag === "Follower") return ignore
+        const prepare = prepareFor(role, from)
+        if (ack.mark === undefined) return next(state, send(from, prepare), lostEntries(state, from, ack))
+        const keepAlive = send(from, { ...prepare, keepAlive: true })
+        // The heartbeat preceded the last retransmission, which may still be in flight.
+        if (ack.mark.bit !== markFor(role, from).bit) return next(state, keepAlive)
+        const flipped = { ...state, role: flip(role, from) }
+        if (role._tag === "Candidate") {
+          const isPromiseLost = !role.promised.includes(from) && ack.mark.slot === prepare.slot
+          return isPromiseLost ? next(flipped, send(from, prepare)) : next(state, keepAlive)
+        }
+        const lost = lostEntries(state, from, ack)
+        return next(lost.length > 0 ? flipped : state, keepAlive, lost)
+      },
     },
-    /**
-     * As a leader or candidate, repeat `Prepare` to the sender. As the leader, also send a batch of `Accept` for the
-     * proposals that lack its vote, and a batch of `Chosen` for the `missing` slots.
-     */
-    HeartbeatAck: (state, { missing }, { from }) => {
-      const { log, role } = state
-      if (role._tag === "Follower") return ignore
-      if (role._tag === "Candidate") return next(state, prepare(role, from))
-      const { ballot, proposals } = role
-      const { end, start } = missing ?? { start: 0, end: 0 }
-      return next(
-        state,
-        prepare(role, from),
-        fitting(proposals.filter(({ accepted }) => !accepted.includes(from)), batchBytes)
-          .map(({ entry, slot }) => send(from, { _tag: "Accept", ballot, slot, entry })),
-        fitting(log.slice(start, end), batchBytes)
-          .map((entry, index) => send(from, { _tag: "Chosen", slot: start + index, entry })),
-      )
-    },
-  },
-})
+  }
+}

@@ -20,7 +20,7 @@ import { server, type State, type Step } from "./state.ts"
 const { broadcast, cancelTimer, next, send, setTimer } = server
 
 /** The follower, candidate and leader roles of a server. */
-export const leader = ({ keepsBallot, object, quorums, rounds, self }: {
+export const leader = ({ isPaced, keepsBallot, object, quorums, rounds, self }: {
   readonly self: string
   readonly quorums: QuorumSystem
   readonly object: SequentialObject<any, any, any>
@@ -28,6 +28,8 @@ export const leader = ({ keepsBallot, object, quorums, rounds, self }: {
   readonly rounds: number
   /** Whether a candidate keeps its ballot until it is preempted. */
   readonly keepsBallot: boolean
+  /** Whether retransmission is paced. */
+  readonly isPaced: boolean
 }): MachineRole<typeof server> => {
   const peers = quorums.members.filter((name) => name !== self)
 
@@ -98,6 +100,11 @@ export const leader = ({ keepsBallot, object, quorums, rounds, self }: {
     receive: {
       Prepare: followIfCurrent,
       Accept: followIfCurrent,
+      /**
+       * As a follower with paced retransmission, reset the timer `election`. On a slow link, the leader's keep-alives
+       * queue behind these entries.
+       */
+      Chosen: (state) => isPaced && state.role._tag === "Follower" ? resetElectionTimer(state) : ignore,
       /** As a leader or candidate, if `ballot > promised`, set `promised` to it, and become a follower. */
       Preempted: (state, { ballot }) =>
         state.role._tag === "Follower" || ballot <= state.promised ? ignore : follow({ ...state, promised: ballot }),

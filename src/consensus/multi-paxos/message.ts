@@ -39,6 +39,16 @@ export const ChosenEntry = Schema.Struct({ slot: Schema.Int, entry: LogEntry })
 /** The type of {@link ChosenEntry}. */
 export type ChosenEntry = typeof ChosenEntry.Type
 
+/** What a leader or candidate had sent to a peer before a heartbeat. */
+export const Mark = Schema.Struct({
+  /** An alternating bit, which flips with each retransmission to this peer. */
+  bit: Schema.Boolean,
+  /** A leader's open proposals were below this slot. A candidate had requested the votes from this slot on. */
+  slot: Schema.Int,
+})
+/** The type of {@link Mark}. */
+export type Mark = typeof Mark.Type
+
 /**
  * The messages of Multi-Paxos.
  *
@@ -49,8 +59,11 @@ export const LogMessage = Schema.TaggedUnion({
   Request: { sequence: Schema.Int, operation: Schema.Json },
   /** The response to the request with this sequence number. */
   Response: { sequence: Schema.Int, result: Schema.Json },
-  /** Phase 1a, from this slot on. For earlier slots, the candidate has the outcome or the receiver's votes. */
-  Prepare: { ballot: Schema.Int, slot: Schema.Int },
+  /**
+   * Phase 1a, from this slot on. For earlier slots, the candidate has the outcome or the receiver's votes. With
+   * `keepAlive`, the sender only asserts its ballot, and needs no `Promise`.
+   */
+  Prepare: { ballot: Schema.Int, slot: Schema.Int, keepAlive: Schema.optionalKey(Schema.Literal(true)) },
   /** Phase 1b: a server promises, and reports its latest vote in each of these slots. */
   Promise: { ballot: Schema.Int, votes: Schema.Array(SlotVote) },
   /** Phase 1b, if the votes exceed one batch: those below `slot`. Another `Prepare` requests the rest. */
@@ -63,8 +76,11 @@ export const LogMessage = Schema.TaggedUnion({
   Preempted: { ballot: Schema.Int },
   /** An entry is chosen. */
   Chosen: { slot: Schema.Int, entry: LogEntry },
-  /** A leader or candidate has this many entries in its log. */
-  Heartbeat: { chosen: Schema.Int },
+  /** A leader or candidate has this many entries in its log. The response echoes the `mark`. */
+  Heartbeat: { chosen: Schema.Int, mark: Schema.optionalKey(Mark) },
   /** The response to a `Heartbeat`, with the slots from `start` to before `end` that the server has not applied. */
-  HeartbeatAck: { missing: Schema.optionalKey(Schema.Struct({ start: Schema.Int, end: Schema.Int })) },
+  HeartbeatAck: {
+    missing: Schema.optionalKey(Schema.Struct({ start: Schema.Int, end: Schema.Int })),
+    mark: Schema.optionalKey(Mark),
+  },
 })

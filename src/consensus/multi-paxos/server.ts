@@ -30,8 +30,9 @@ import { server } from "./state.ts"
  * @param definition - `self`: its name; `quorums`, whose members are all the servers; `object`: the replicated state
  *   machine; `rounds`: the maximum number of candidacies (default: unbounded); `sendsNacks`: whether it rejects a
  *   low ballot with a nack that carries its promise (default: true); `acknowledgedHeartbeats`: whether it retransmits
- *   only what a peer reports missing (default: true with the `profile` `full`, as for unbounded
- *   `rounds`); `batchBytes`: the size limit of a promise and of such a retransmission (default: 256 KiB).
+ *   only what a peer reports missing; `pacedRetransmission`: whether it then also leaves out what may still be in flight
+ *   (both default to true with the `profile` `full`, as for unbounded `rounds`); `batchBytes`: the size limit of a
+ *   promise and of such a retransmission (default: 256 KiB).
  * @throws InvalidBudget; InvalidDefinition if `batchBytes` is not positive.
  *
  * @category Multi-Paxos
@@ -57,22 +58,34 @@ export const multiPaxosServer = (
     /** @deprecated Use `sendsNacks`. */
     readonly negativeAnswers?: boolean
     readonly acknowledgedHeartbeats?: boolean
+    readonly pacedRetransmission?: boolean
     readonly batchBytes?: number
   },
 ) => {
   const options = knownOptions(
     "multiPaxosServer",
     withCurrentNames("multiPaxosServer", definition, { negativeAnswers: "sendsNacks" }),
-    ["self", "quorums", "object", "rounds", "sendsNacks", "acknowledgedHeartbeats", "batchBytes", ...PROFILE_KEYS],
+    [
+      "self",
+      "quorums",
+      "object",
+      "rounds",
+      "sendsNacks",
+      "acknowledgedHeartbeats",
+      "pacedRetransmission",
+      "batchBytes",
+      ...PROFILE_KEYS,
+    ],
   )
   const { object, quorums, rounds = "unbounded", self } = options
   const settings = resolveSettings("multiPaxosServer", options, [rounds])
-  const { acknowledgedHeartbeats, batchBytes, sendsNacks } = settings.rules
+  const { acknowledgedHeartbeats, batchBytes, pacedRetransmission, sendsNacks } = settings.rules
   if (!(batchBytes > 0)) {
     throw new InvalidDefinition({ reason: `batchBytes is ${show(batchBytes)}; give a positive number` })
   }
   // Without nacks, a timeout is the only sign that a ballot is too low.
   const keepsBallot = acknowledgedHeartbeats && sendsNacks
+  const isPaced = acknowledgedHeartbeats && pacedRetransmission
   const peers = quorums.members.filter((name) => name !== self)
   const maxRounds = atMost("rounds", rounds)
   const process = server.process({
@@ -86,8 +99,8 @@ export const multiPaxosServer = (
       applied: nothingApplied(object),
     },
     ...roles(
-      leader({ self, quorums, object, rounds: maxRounds, keepsBallot }),
-      heartbeats({ peers, acknowledgedHeartbeats, batchBytes }),
+      leader({ self, quorums, object, rounds: maxRounds, keepsBallot, isPaced }),
+      heartbeats({ peers, acknowledgedHeartbeats, isPaced, batchBytes }),
       acceptor(sendsNacks, batchBytes),
       replica(object),
     ),

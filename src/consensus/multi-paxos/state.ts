@@ -8,6 +8,9 @@ import type { Next } from "../../system/process/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
 import { ChosenEntry, LogEntry, LogMessage, SlotVote } from "./message.ts"
 
+/** The peers whose alternating bit is set, sorted: see `heartbeats.ts`. Absent if there are none. */
+const Flipped = Schema.optionalKey(Schema.Array(Schema.String))
+
 /** A server's role, besides being an acceptor. */
 const Role = Schema.TaggedUnion({
   Follower: {},
@@ -23,6 +26,7 @@ const Role = Schema.TaggedUnion({
     votes: Schema.Array(SlotVote),
     /** For each server that has sent a `PartialPromise`, the slot below which all its votes have arrived. */
     reportedBelow: Schema.optionalKey(Schema.Record(Schema.String, Schema.Int)),
+    flipped: Flipped,
   },
   /** The proposals that are not chosen yet, each with the servers that have voted for it. */
   Leader: {
@@ -32,6 +36,7 @@ const Role = Schema.TaggedUnion({
     proposals: Schema.Array(
       Schema.Struct({ slot: Schema.Int, entry: LogEntry, accepted: Schema.Array(Schema.String) }),
     ),
+    flipped: Flipped,
   },
 })
 

@@ -28,6 +28,7 @@ export const RULE_TABLE = {
   multiPaxosServer: {
     sendsNacks: { full: true },
     acknowledgedHeartbeats: { full: true, core: false, "0.5.0": false },
+    pacedRetransmission: { full: true, core: false, "0.6.0": false },
     batchBytes: { full: 2 ** 18, "0.5.0": Infinity },
   },
 

@@ -174,6 +174,23 @@ describe("Multi-Paxos", () => {
     for (const server of names("s", 3)) expect(log(run, server)).toEqual([operation("c1")])
   })
 
+  it("applies every chosen entry after a restart of all servers, without a new request", () => {
+    const run = cluster(3, 1)
+    run.timeout("s1", "election")
+    run.settle()
+    ask(run, "c1")
+    run.settle(() => run.states.get("s2").votes.length === 1)
+    run.inTransit = []
+    for (const server of names("s", 3)) {
+      run.crash(server)
+      run.restart(server)
+      expect(log(run, server)).toEqual([])
+    }
+    run.timeout("s3", "election")
+    run.settle()
+    expect(names("s", 3).map((server) => run.states.get(server).applied.object)).toEqual([1, 1, 1])
+  })
+
   it("applies chosen entries in slot order", () => {
     const run = cluster(3, 1)
     const chosen = (slot: number, entry: LogEntry) =>

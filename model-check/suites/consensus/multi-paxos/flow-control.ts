@@ -12,10 +12,10 @@ import { holds, violated } from "../../../suite-definition/suite.ts"
 import { omitting } from "../../configuration-rows.ts"
 import { countingOnRepeats } from "../../repeats.ts"
 import { type Sabotage, sabotage } from "../../sabotage.ts"
-import { always, base, type constants, definitionOf, leaderProgress, leadersApart, withNacks } from "./service.ts"
+import { always, base, type constants, definitionOf, deployed, leaderProgress, leadersApart } from "./service.ts"
 
 type Message = typeof LogMessage.Type
-type Options = Pick<Parameters<typeof multiPaxos>[0], "acknowledgedHeartbeats" | "batchBytes">
+type Options = Pick<Parameters<typeof multiPaxos>[0], "pacedRetransmission" | "batchBytes">
 
 const rules: Rules<StateOf<ReturnType<typeof multiPaxosServer>>> = {
   // Timers are the only events of a server that cannot receive. Any other message would reset an election timer.
@@ -41,10 +41,11 @@ const modelOf = (options: Options, rule: string, bug?: Sabotage) => (given: Cons
   return bug === undefined ? service.model(properties(service)) : sabotage(service, bug, properties)
 }
 
-const acknowledged = (bug?: Sabotage) => modelOf({ acknowledgedHeartbeats: true }, "deafServerYields", bug)
+/** Redelivered acknowledgements would flip the bit of pacing forever, so a blocked run would have no terminal state. */
+const acknowledged = (bug?: Sabotage) => modelOf({ pacedRetransmission: false }, "deafServerYields", bug)
 const batched = (bug?: Sabotage) => modelOf({ batchBytes: 1 }, "promisesFit", bug)
 
-const retrying = { ...withNacks, servers: 2, candidacies: 2 }
+const retrying = { ...deployed, servers: 2, candidacies: 2 }
 const lagging = { ...base, servers: 2, leaders: 2, requests: 2 }
 /** With a third server, entries are chosen without the next leader's vote. */
 const outvoted = { ...lagging, servers: 3, clients: 2, contacts: "own" } as const
@@ -52,13 +53,13 @@ const outvoted = { ...lagging, servers: 3, clients: 2, contacts: "own" } as cons
 /** The rows of the suite. */
 export const flowControl = [
   holds("acknowledged-heartbeats", { ...retrying, crashes: 1, losses: 1 }, acknowledged()),
-  holds("acknowledged-leader-change", { ...withNacks, servers: 2, leaders: 2 }, acknowledged()),
+  holds("acknowledged-leader-change", { ...deployed, servers: 2, leaders: 2 }, acknowledged()),
   holds("promise-in-batches", lagging, batched()),
   holds("promise-in-batches-3", outvoted, leadersApart(omitting(batched(), "answersWhileLed", "learnsWhileLed"))),
-  holds("acknowledged-ballots", { ...withNacks, leaders: 2, requests: 0 }, acknowledged()),
+  holds("acknowledged-ballots", { ...deployed, leaders: 2, requests: 0 }, acknowledged()),
   violated(
     "sabotage-heartbeats-unacknowledged",
-    retrying,
+    { ...retrying, acknowledgedHeartbeats: false },
     modelOf({}, "deafServerYields", { property: "deafServerYields" }),
     "deafServerYields",
     2,

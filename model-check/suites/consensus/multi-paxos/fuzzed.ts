@@ -18,10 +18,10 @@ import { omitting } from "../../configuration-rows.ts"
 import { acceptingDataLoss, isAfterDataLoss } from "../../data-loss.ts"
 import { somewhere } from "../../progress.ts"
 import { type SeededChange, withBug } from "../../sabotage.ts"
-import { always, consistentRetries, type constants, definitionOf, withNacks } from "./service.ts"
+import { always, consistentRetries, type constants, definitionOf, deployed } from "./service.ts"
 
 type Options =
-  & Partial<Pick<Parameters<typeof multiPaxos>[0], "acknowledgedHeartbeats" | "batchBytes">>
+  & Partial<Pick<Parameters<typeof multiPaxos>[0], "batchBytes">>
   & { readonly object?: SequentialObject<any, any, any>; readonly operations?: Array<any>; readonly lostDisks?: number }
 
 /** A message carries at most `batchBytes` of votes, or a single vote. A real transport would drop a larger one. */
@@ -43,7 +43,6 @@ const withOptions = ({ lostDisks = 0, ...options }: Options, bug?: SeededChange)
   const definition = {
     ...usual,
     ...options,
-    profile: "full" as const,
     network: unordered({ loss: given.losses, duplication: 20 }),
     faults: { ...usual.faults, replacement: { total: lostDisks, of: clients } },
   }
@@ -80,7 +79,7 @@ const withOptions = ({ lostDisks = 0, ...options }: Options, bug?: SeededChange)
     duration: ({ process, timer }) => timer === "election" ? 25 + 2 * servers.indexOf(process) : 20,
     // With plain heartbeats, a candidate that cannot receive preempts the others forever.
     tolerates: (s, { blocks, of }) =>
-      (options.acknowledgedHeartbeats === true || blocks === "both") && 2 * live(s, of).length > servers.length,
+      (given.acknowledgedHeartbeats || blocks === "both") && 2 * live(s, of).length > servers.length,
     goal: (s, cutOff) => clients.every((name) => !s.state[name].waiting) && convergedBallot(s, live(s, cutOff)),
   })
 }
@@ -91,7 +90,7 @@ const modelOf = (options: Options, bug?: SeededChange) =>
 
 /** Any server may lead, and no walk is long enough to use up its candidacies. */
 const allFaults = {
-  ...withNacks,
+  ...deployed,
   servers: 5,
   leaders: 5,
   candidacies: 1_000,
@@ -112,21 +111,22 @@ export const fuzzedServices = (bug?: SeededChange) => [
   fuzzed(
     "all-faults-5",
     allFaults,
-    modelOf({ acknowledgedHeartbeats: true, batchBytes: 1 }, bug),
+    modelOf({ batchBytes: 1 }, bug),
     effort,
     "leaderChange + crashStop + crashRecovery",
   ),
   fuzzed(
     "all-faults-3",
     { ...allFaults, servers: 3, stops: 0 },
-    modelOf({ acknowledgedHeartbeats: true, batchBytes: 250, object: account, operations: [1, -1] }, bug),
+    modelOf({ batchBytes: 250, object: account, operations: [1, -1] }, bug),
     effort,
     "leaderChange + crashRecovery",
   ),
+  // Plain heartbeats are the default of bounded systems, so one configuration keeps them.
   fuzzed(
     "all-faults-client-crashes",
-    { ...allFaults, servers: 3, requests: 3, crashing: 0 },
-    modelOf({ acknowledgedHeartbeats: false }, bug),
+    { ...allFaults, servers: 3, requests: 3, crashing: 0, acknowledgedHeartbeats: false },
+    modelOf({}, bug),
     { ...effort, walks: 25 },
     "leaderChange + clientRestart + crashRecovery + crashStop + loss + duplication",
   ),
@@ -134,7 +134,7 @@ export const fuzzedServices = (bug?: SeededChange) => [
     "all-faults-client-disks",
     { ...allFaults, servers: 3, clients: 2, requests: 3, crashing: 0 },
     // `validity` finds an entry's operation by its sequence number, and these clients skip numbers.
-    omitting(modelOf({ acknowledgedHeartbeats: true, lostDisks: 4 }, bug), "validity"),
+    omitting(modelOf({ lostDisks: 4 }, bug), "validity"),
     { ...effort, walks: 20 },
     "leaderChange + clientRestart + crashRecovery + replacement",
     "crashStop + loss + duplication + replacement",

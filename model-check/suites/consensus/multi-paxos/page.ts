@@ -27,7 +27,7 @@ export const multiPaxosPage: ProtocolPage = {
   doesNotPromise: "There is no progress while two leaders preempt each other, or while a majority is down.",
   costs: "With n servers and a stable leader: 4 message delays and 4n − 2 messages per request.",
   good: {
-    configuration: "client-crashes",
+    configuration: "dropped",
     title: "A run without failures: a majority suffices",
     reaches: (s) => s.state.c1.asked !== null && !s.state.c1.waiting && s.status.c1 === "up",
   },
@@ -123,8 +123,14 @@ export const multiPaxosPage: ProtocolPage = {
     oneVoteKept: "one vote is stored per slot",
     keptAhead: "a chosen entry is buffered only until it joins the log",
     askingTheirOwn: "clients send only to their contacts",
+    acceptsProposals: "a server accepts every proposal at or above its promise",
+    countsCurrentBallot: "counted promises and votes belong to the current ballot",
+    oneCopyInFlight: "data in flight is not retransmitted",
   },
   configurations: {
+    "fifo-leader-change": { fails: "Another server takes over, and a message is lost" },
+    "early-heartbeats": { fails: "Heartbeats queue behind data, and a message is lost" },
+    "early-election": { fails: "Another server starts an election at any time" },
     "all-faults-client-crashes": { fails: "Clients restart, under every kind of fault" },
     "all-faults-client-disks": { fails: "Clients restart and lose their disks; a server crashes permanently" },
     "all-faults-3": { fails: "Three servers restart, with loss and duplication" },

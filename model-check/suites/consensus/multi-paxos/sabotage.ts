@@ -12,6 +12,7 @@ import {
   broken,
   changing,
   clientCrashing,
+  deployed,
   fiveServers,
   inTurn,
   leadersApart,
@@ -19,7 +20,6 @@ import {
   oneLoss,
   onePromiseElects,
   rivals,
-  stable,
   twice,
   unannounced,
   withNacks,
@@ -43,13 +43,16 @@ const takingLowestVote: HandlerOverride = (usual, state, message) => {
   return usual({ ...state, role: { ...role, votes: lower(role.votes, message.votes) } }, reported)
 }
 
+/** A leader or candidate takes a response for one of its current ballot. */
+const inAnyBallot: HandlerOverride = (usual, state, message) => usual(state, { ...message, ballot: state.promised })
+
 /** A server stops responding after its first vote. */
 const unlessVoted: HandlerOverride = (usual, state) => state.votes.length > 0 ? ignore : usual()
 
 /** A leader or candidate retransmits only messages with these tags. */
 const retransmittingOnly = (...tags: ReadonlyArray<string>) => ({
-  timers: {
-    heartbeat: (usual) =>
+  receive: {
+    HeartbeatAck: (usual) =>
       without(usual(), (command) => command._tag === "Send" && !tags.includes(command.message._tag)),
   },
 } satisfies Change)
@@ -75,11 +78,11 @@ export const seededBugs = [
     },
   }),
   // A server applies chosen entries in the order in which it learns of them.
-  broken("sabotage-gaps-skipped", stable, "prefixAgreement", 12, {
+  broken("sabotage-gaps-skipped", { ...deployed, clients: 2 }, "prefixAgreement", 12, {
     receive: { Chosen: (usual, state, message) => usual(state, { ...message, slot: state.log.length }) },
   }),
   // A server does not record its responses to clients.
-  broken("sabotage-answers-forgotten", base, "linearizable", 11, {
+  broken("sabotage-answers-forgotten", deployed, "linearizable", 11, {
     receive: (usual, state) => usual({ ...state, applied: { ...state.applied, answers: {} } }),
   }),
   // A server applies every log entry, including duplicates of applied requests.
@@ -109,7 +112,7 @@ export const seededBugs = [
     receive: { Promise: takingLowestVote },
   }),
   // A leader replaces a client's operation with its opposite.
-  broken("sabotage-operation-altered", { ...base, decrements: true }, "validity", 7, {
+  broken("sabotage-operation-altered", { ...deployed, decrements: true }, "validity", 7, {
     receive: { Request: (usual, state, message) => usual(state, { ...message, operation: "decrement" }) },
   }),
   // A server stops responding after its first vote.
@@ -163,7 +166,7 @@ export const seededBugs = [
     },
   }),
   // A server stores every vote that it casts, even within one slot.
-  broken("sabotage-votes-hoarded", base, "oneVoteKept", 7, {
+  broken("sabotage-votes-hoarded", deployed, "oneVoteKept", 7, {
     receive: {
       Accept: (usual, state, message) =>
         andThen(usual(), (after) => {
@@ -173,19 +176,34 @@ export const seededBugs = [
     },
   }),
   // A server buffers entries that are already in its log.
-  broken("sabotage-learnt-again", base, "keptAhead", 9, {
+  broken("sabotage-learnt-again", deployed, "keptAhead", 9, {
     receive: {
       Chosen: (usual, state, { entry, slot }) =>
         slot < state.log.length ? next({ ...state, ahead: [...state.ahead, { slot, entry }] }) : usual(),
     },
   }),
   // A candidate counts duplicate promises.
-  broken("sabotage-counted-twice", { ...base, servers: 5 }, "heardOnce", 4, {
+  broken("sabotage-counted-twice", { ...deployed, servers: 5 }, "heardOnce", 4, {
     receive: {
       Promise: (usual, { role, ...state }, _, { from }) =>
         role._tag === "Candidate" && role.promised.includes(from)
           ? next({ ...state, role: { ...role, promised: [...role.promised, from] } })
           : usual(),
+    },
+  }),
+  // A candidate counts a promise for an earlier ballot.
+  broken("sabotage-stale-promise-counted", { ...deployed, leaders: 2 }, "countsCurrentBallot", 1, {
+    receive: { Promise: inAnyBallot },
+  }),
+  // A leader counts a vote of an earlier ballot.
+  broken("sabotage-stale-vote-counted", { ...deployed, leaders: 2 }, "countsCurrentBallot", 5, {
+    receive: { Accepted: inAnyBallot },
+  }),
+  // A server that has voted in a slot ignores its proposals in higher ballots.
+  broken("sabotage-vote-final", deployed, "acceptsProposals", 5, {
+    receive: {
+      Accept: (usual, { votes }, { ballot, slot }) =>
+        votes.some((vote: SlotVote) => vote.slot === slot && vote.ballot < ballot) ? ignore : usual(),
     },
   }),
   // A leader waits for all votes, although a majority suffices.
@@ -197,15 +215,15 @@ export const seededBugs = [
   // A follower ignores chosen entries.
   broken("sabotage-deaf-follower", base, "learnsWhileLed", 9, { receive: { Chosen: () => ignore } }),
   // A candidate never retransmits `Prepare`.
-  broken("sabotage-prepared-once", { ...oneLoss, losses: 2 }, "answers", 9, retransmittingOnly("Accept", "Chosen")),
-  broken("sabotage-proposed-once", { ...oneLoss, losses: 2 }, "answers", 30, retransmittingOnly("Prepare", "Chosen")),
-  broken("sabotage-announced-once", oneLoss, "learnsWhileLed", 18, retransmittingOnly("Prepare", "Accept")),
+  broken("sabotage-prepared-once", { ...oneLoss, losses: 2 }, "answers", 17, retransmittingOnly("Accept", "Chosen")),
+  broken("sabotage-proposed-once", { ...oneLoss, losses: 2 }, "answers", 37, retransmittingOnly("Prepare", "Chosen")),
+  broken("sabotage-announced-once", oneLoss, "learnsWhileLed", 22, retransmittingOnly("Prepare", "Accept")),
   // A recovering server does not rebuild its object from the log.
   broken("sabotage-object-lost", { ...leadingAgain, requests: 2 }, "linearizable", 17, {
     restart: (usual, { applied }) => andThen(usual(), (after) => next({ ...after, applied })),
   }),
   // A leader treats an entry as chosen with one vote less than a quorum.
-  broken("sabotage-vote-missing", base, "logIsChosen", 5, {}, {
+  broken("sabotage-vote-missing", deployed, "logIsChosen", 5, {}, {
     believes: ({ quorums, ...definition }) => ({
       ...definition,
       quorums: { ...quorums, phase2: quorums.phase2.map((quorum) => quorum.slice(0, -1)) },
@@ -219,9 +237,9 @@ export const seededBugs = [
     }),
   }),
   { ...twoPromises, model: leadersApart(unannounced(twoPromises.model)) },
-  broken("sabotage-log-volatile", { ...base, crashes: 1 }, "grows", 8, { forgets: ["log"] }),
+  broken("sabotage-log-volatile", { ...deployed, crashes: 1 }, "grows", 8, { forgets: ["log"] }),
   // A leader logs a request under the next sequence number.
-  broken("sabotage-request-invented", base, "validity", 7, {
+  broken("sabotage-request-invented", deployed, "validity", 7, {
     receive: { Request: (usual, state, message) => usual(state, { ...message, sequence: message.sequence + 1 }) },
   }),
 ]

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { multiPaxosLemmas } from "../../../../spec/consensus/ballot-lemmas.ts"
 import {
   allClientsGetResponses,
   boundedServerState,
@@ -72,6 +73,9 @@ export const constants = {
   }),
   losses: atLeast(0, "messages that may be lost"),
   negativeAnswers: Schema.Boolean.annotate({ description: "whether servers send nacks" }),
+  acknowledgedHeartbeats: Schema.Boolean.annotate({
+    description: "whether servers retransmit only what a peer reports missing",
+  }),
 }
 
 type Constants = ConstantsOf<typeof constants>
@@ -81,6 +85,7 @@ type Servers = ReadonlyArray<string>
 /** The arguments of `multiPaxos` for some constants. */
 export const definitionOf = (
   {
+    acknowledgedHeartbeats,
     candidacies,
     clients,
     clientsCrash,
@@ -105,7 +110,9 @@ export const definitionOf = (
   rounds: range(1, servers).map((index) => index <= leaders ? candidacies : 0),
   requests: range(1, clients).map(() => requests),
   contacts: names("c", clients).map((_, index) => contacts === "all" ? names("s", servers) : [`s${index + 1}`]),
+  profile: "full" as const,
   ...!negativeAnswers && { sendsNacks: false },
+  ...!acknowledgedHeartbeats && { acknowledgedHeartbeats: false },
   network: network === "fifo"
     ? fifo({ loss: losses })
     : unordered({ loss: losses, duplication: network === "kept" ? "unbounded" : 0 }),
@@ -146,6 +153,9 @@ export const consistentRetries: PropertySet = (service, { requests }) => ({
 /** For networks that retain messages: every `Prepare` and `Accept` gets a response. */
 export const acceptorsRespond: PropertySet = (service, { quorums }) => multiPaxosNacks(service, quorums.members)
 
+/** The step lemmas about ballots. */
+export const lemmas: PropertySet = (service, { quorums }) => multiPaxosLemmas(service, quorums.members)
+
 /** The properties that every configuration checks. */
 export const always: PropertySet = (service, definition) => ({
   ...multiDecree(service, definition),
@@ -157,7 +167,7 @@ export const always: PropertySet = (service, definition) => ({
 })
 
 /** Builds the service. On networks that deliver each message once, a ghost counts retransmissions. */
-const serviceOf = ({ network }: Constants, definition: Definition, believed = definition): Service => {
+export const serviceOf = ({ network }: Constants, definition: Definition, believed = definition): Service => {
   const service = withSlotVotes(multiPaxos(believed), definition)
   if (network === "kept") return service
   const repeated = retransmissionCount(service.definition.processes.map(({ name }) => name))
@@ -216,7 +226,7 @@ export const broken = (
   const model = (constants: Constants) => {
     const definition = definitionOf(constants, quorums)
     const service = serviceOf(constants, definition, believes(definition))
-    const propertySets = [slotVotes, answering, leaderProgress, consistentRetries, acceptorsRespond]
+    const propertySets = [slotVotes, answering, leaderProgress, consistentRetries, acceptorsRespond, lemmas]
     const model = sabotage(
       service,
       { who, change, property },
@@ -298,7 +308,7 @@ const livenessModel = (
   bug?: Omit<Sabotage, "property">,
 ): Model<any> => {
   const { recording: _, ...given } = definitionOf(constants, majority)
-  const system = multiPaxos({ ...given, acknowledgedHeartbeats: false, ...definition })
+  const system = multiPaxos({ ...given, ...definition })
   const propertySets = (of: typeof system) => ({
     everybodyIsAnswered: allClientsGetResponses(of, names("c", constants.clients)),
   })
@@ -333,7 +343,7 @@ export const duellingLeaders = (constants: Constants): Model<any> => {
   return view(bounded, ballotAbstraction(constants.servers))
 }
 
-/** Three servers with one leader, one client with one request, and no faults. */
+/** Three servers with one leader, one client with one request, and no faults. Two rules are off, to save states. */
 export const base = {
   servers: 3,
   leaders: 1,
@@ -350,7 +360,10 @@ export const base = {
   network: "kept",
   losses: 0,
   negativeAnswers: false,
+  acknowledgedHeartbeats: false,
 } as const
+/** The same with all rules of a deployment. */
+export const deployed = { ...base, negativeAnswers: true, acknowledgedHeartbeats: true } as const
 /** Two clients. */
 export const stable = { ...base, clients: 2 }
 /** Two servers lead in turn. */
@@ -360,7 +373,7 @@ export const leadingAgain = { ...base, candidacies: 2, crashes: 1, crashing: 1 }
 /** A client crashes between its requests. */
 export const clientCrashing = { ...base, requests: 2, crashes: 1, crashing: 0, clientsCrash: true } as const
 /** One message is lost, and early messages are dropped. */
-export const oneLoss = { ...base, losses: 1, network: "dropped" } as const
+export const oneLoss = { ...deployed, losses: 1, network: "dropped" } as const
 /** Two of five servers stop. */
 export const fiveServers = { ...base, servers: 5, stops: 2 } as const
 /** The first server leads again after the second. */
