@@ -22,7 +22,8 @@
  * possibly after reporting a commit to the client, and the participants block forever. {@link twoPhaseCommit} adds a
  * log and decision requests.
  *
- * **Assumes** FIFO delivery between each pair of processes, as on a connection.
+ * **Assumes** FIFO delivery between each pair of processes, as on a connection, and that no message is lost. Since
+ * nothing is logged, no participant may restart, and no new coordinator may run the same transaction again.
  *
  * **Costs**, for `n` participants: `3n` messages in 3 rounds; `4n` in 4 where the participants are asked again.
  *

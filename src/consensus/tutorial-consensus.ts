@@ -18,7 +18,7 @@
  * | a majority | accepts every value | no proposer is stuck, but two values are decided |
  *
  * **Assumes** that votes and decisions survive a crash. They are durable here, although most tutorials keep them in
- * memory.
+ * memory. Nothing is retransmitted, so a decision also requires that no message is lost and no needed voter crashes.
  *
  * **Costs** `2n` messages in 2 rounds for `n` voters: half of what Paxos costs.
  *

@@ -45,7 +45,7 @@ interface Scenario extends Timing {
 }
 
 /** All votes that each voter has cast. There are no ballots, so they are recorded in ballot 0. */
-const votesCast = (voters: ReadonlyArray<string>) =>
+export const votesCast = (voters: ReadonlyArray<string>) =>
   ghost({
     of: voters,
     schema: Schema.Array(PaxosVote),
