@@ -8,6 +8,7 @@ import { plan } from "../system/faults/fault.ts"
 import type { AnyProcess } from "../system/process/process.ts"
 import { describeObjection, Objection, Stamp, succession } from "./incarnation.ts"
 import type { Tolerance } from "./journal.ts"
+import { restartsAsItStarts } from "./lost-instances.ts"
 import type { NodeOptions, RunnableSystem } from "./options.ts"
 import type { AnswerPeer, Transport } from "./ports.ts"
 
@@ -20,13 +21,19 @@ export const toleranceOf = (
   { acceptDataLoss, name }: NodeOptions,
   isTraced: boolean,
 ): Tolerance => {
-  const { afterDataLoss, durable, unforced } = processes.find((one) => one.name === name)!.process as AnyProcess
+  const process = processes.find((one) => one.name === name)!.process as AnyProcess
+  const { afterDataLoss, durable, unforced } = process
   const planned = plan(faults, processes.map(({ name }) => name))
+  const mayBeReplaced = planned.some(({ kind, of }) => kind === "replacement" && of.includes(name))
+  const isStateless = Object.keys({ ...durable, ...unforced }).length === 0
+  // A trace must start in the initial state of the model, so a traced process assumes neither a crash nor a loss.
+  const recoveryTicks = isTraced ? 0 : process.recoveryTicks ?? 0
   return {
-    mayBeReplaced: planned.some(({ kind, of }) => kind === "replacement" && of.includes(name)),
-    isStateless: Object.keys({ ...durable, ...unforced }).length === 0,
+    mayBeReplaced,
+    isStateless,
+    recoveryTicks,
+    recoversFromPeers: isStateless && !mayBeReplaced && recoveryTicks === 0 && !restartsAsItStarts(process),
     acceptsLoss: acceptDataLoss === true,
-    // A trace must start in the initial state of the model.
     assumesLoss: afterDataLoss !== undefined && !isTraced,
   }
 }

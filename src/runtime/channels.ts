@@ -241,6 +241,11 @@ export class Channels {
     if (unacknowledged[0] !== undefined) unacknowledged.splice(0, Math.max(0, number - unacknowledged[0].number + 1))
   }
 
+  /** Loses the unacknowledged messages, as a crash does. */
+  crash(): void {
+    for (const { unacknowledged } of this.#outboxes.values()) unacknowledged.length = 0
+  }
+
   /** Retransmits unacknowledged messages forever. It dies if a buffer overflows: only a crash may lose messages. */
   readonly retransmit: Effect.Effect<void> = Effect.suspend(() =>
     Effect.forEach(this.#outboxes, ([to, outbox]) =>

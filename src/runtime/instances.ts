@@ -72,6 +72,8 @@ export interface World {
   readonly now: () => number
   /** If the log replaces a lost one, or is assumed to: since when, in microseconds. */
   readonly replacedAt: number | undefined
+  /** Whether an instance that begins now may have run on a log that is lost. It is asked once per instance. */
+  readonly wasLost: (instance: string) => boolean
   /** Persists the changed entries of an instance: see {@link StoredEntries}. */
   readonly persist: (instance: string, changes: ReadonlyMap<string, string | null>, isForced: boolean) => void
   /** Counts a step. The event is built only if tracing is on. */
@@ -202,6 +204,10 @@ export class Instances {
     return this.#known.size
   }
 
+  get names(): ReadonlyArray<string> {
+    return [...this.#known.keys()]
+  }
+
   has(name: string): boolean {
     return this.#known.has(name)
   }
@@ -247,8 +253,13 @@ export class Instances {
     return replacedAt === undefined ? state : this.#process.afterDataLoss?.(state, replacedAt) ?? state
   }
 
-  /** Creates an instance and runs the process's start step. The creation is a forced write. */
+  /** Creates an instance and runs the process's start step, or restarts a lost one. The creation is a forced write. */
   begin(name: string): void {
+    if (this.#world.wasLost(name)) {
+      const instance = this.#create(name)
+      this.#persist(name, instance, true)
+      return this.#recover(name, instance)
+    }
     const start = { ...this.#process.start, state: this.#repaired(this.#process.start.state) }
     const instance = this.#create(name)
     const now = this.#world.now()
@@ -277,6 +288,23 @@ export class Instances {
       requested: new Set(),
     }
     this.#known.set(name, instance)
+    this.#recover(name, instance)
+  }
+
+  /** Crashes and restarts every instance, while the node keeps running. */
+  crash(): void {
+    for (const [name, instance] of this.#known) {
+      for (const timer of instance.timers.keys()) this.#world.cancel(name, timer)
+      instance.timers.clear()
+      this.#willChange(name)
+      instance.state = recovered(this.#process, instance.state)
+      this.#recover(name, instance)
+    }
+  }
+
+  /** Runs the restart step of an instance whose volatile state has been reset. */
+  #recover(name: string, instance: Instance): void {
+    const { state } = instance
     this.#world.record(name, () => loggedAction(this.#definition.network, this.#name, { _tag: "Crash" }))
     this.#handle(name, instance, { _tag: "Restart" })
     if (instance.state === state) this.#world.changed(name, state)

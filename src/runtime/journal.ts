@@ -22,8 +22,11 @@ const forced = Metric.counter("touchstone_forced_writes", {
   incremental: true,
 })
 
-/** The records with one text per name: instances that have `ended`; per peer, the last message `taken` and `stamp` seen. */
-type Note = "ended" | "taken" | "stamp"
+/**
+ * The records with one text per name: instances that have `ended`, or were `lost` with an earlier log and have not
+ * restarted yet; per peer, the last message `taken` and `stamp` seen.
+ */
+type Note = "ended" | "lost" | "taken" | "stamp"
 type Kind = Note | "state" | "trace"
 
 const IDENTITY = "identity"
@@ -107,6 +110,13 @@ export class Journal {
     this.#lazy.set(keyOf(kind, name), text)
   }
 
+  /** Continues as a new log that takes the place of every earlier one. The next write is forced. */
+  replace(): void {
+    const run = newRun()
+    this.#stamp = { ...this.#stamp, log: run, run, replaces: true }
+    this.#isForced = true
+  }
+
   /** Records that a peer has rejected this log, so that the process does not start with it again. */
   reject(reason: string): Effect.Effect<void, StoreFailed> {
     return this.#store.write(new Map([[IDENTITY, identityOf(this.#stamp, reason)]]), true)
@@ -119,20 +129,6 @@ export class Journal {
     const key = keyOf("state", instance)
     for (const [place, text] of changes) this.#changes.set(place === "" ? key : `${key}/${place}`, text)
     this.#isForced ||= isForced
-  }
-
-  /** The stored entries of every instance. */
-  get instances(): Effect.Effect<ReadonlyMap<string, StoredEntries>, StoreFailed> {
-    return Effect.map(this.#store.read("state/"), (all) => {
-      const instances = new Map<string, Map<string, string>>()
-      for (const [key, text] of all) {
-        const [, name = "", ...place] = key.split("/")
-        const instance = decodeURIComponent(name)
-        const entries = instances.get(instance) ?? new Map()
-        instances.set(instance, entries.set(place.join("/"), text))
-      }
-      return instances
-    })
   }
 
   /** Counts a step, for metrics. */
@@ -200,13 +196,32 @@ export class Journal {
 export interface Tolerance {
   /** A new, empty log may take the place of an earlier one. */
   readonly mayBeReplaced: boolean
-  /** Any log will do: the process has nothing to remember. */
+  /** Any log will do: the process persists no field. */
   readonly isStateless: boolean
+  /** It is stateless, but must know which instances have run. Its peers report a lost log, and name them. */
+  readonly recoversFromPeers: boolean
+  /** It assumes that every instance has crashed that begins within this many ticks of its start. */
+  readonly recoveryTicks: number
   /** The operator has accepted whatever was lost. */
   readonly acceptsLoss: boolean
   /** A new log counts as the replacement of a lost one, since the peers that would know may be down. */
   readonly assumesLoss: boolean
 }
+
+/** The stored entries of every instance. */
+export const storedInstances: Effect.Effect<ReadonlyMap<string, StoredEntries>, StoreFailed, Store> = Effect.map(
+  Store.use(({ read }) => read("state/")),
+  (all) => {
+    const instances = new Map<string, Map<string, string>>()
+    for (const [key, text] of all) {
+      const [, name = "", ...place] = key.split("/")
+      const instance = decodeURIComponent(name)
+      const entries = instances.get(instance) ?? new Map()
+      instances.set(instance, entries.set(place.join("/"), text))
+    }
+    return instances
+  },
+)
 
 /** All records of a kind, by name. */
 export const notesOf = (
@@ -243,14 +258,14 @@ export const readHeader = Effect.fnUntraced(function*(system: string, process: s
  */
 export const openJournal = Effect.fnUntraced(function*(
   { epoch, process, system }: Header,
-  { acceptsLoss, assumesLoss, isStateless, mayBeReplaced }: Tolerance,
+  { acceptsLoss, assumesLoss, isStateless, mayBeReplaced, recoversFromPeers }: Tolerance,
   objection: (stamp: Stamp) => Effect.Effect<string | undefined>,
 ) {
   const store = yield* Store
   const run = newRun()
   const [[, stored] = []] = yield* store.read(IDENTITY)
   const { log, rejected, replaces, writes }: Identity = stored === undefined
-    ? { log: run, replaces: mayBeReplaced || isStateless, writes: 0 }
+    ? { log: run, replaces: mayBeReplaced || (isStateless && !recoversFromPeers), writes: 0 }
     : JSON.parse(stored)
   let stamp: Stamp = { log, replaces, epoch: epoch + 1, run, base: writes, writes }
   // Nothing is written before the peers have answered: a rejected start leaves the store as it was.

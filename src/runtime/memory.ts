@@ -5,7 +5,8 @@
  * @module
  */
 import { Effect, Layer, Queue } from "effect"
-import { MalformedMessage, type Receive, Store, Transport } from "./ports.ts"
+import { isAboutInstances } from "./lost-instances.ts"
+import { type AnswerPeer, MalformedMessage, type Receive, Store, Transport } from "./ports.ts"
 
 /** The maximum number of messages in flight to a process. Further ones are dropped. */
 const MAX_IN_FLIGHT = 100_000
@@ -36,18 +37,25 @@ export const inMemoryNetwork = (
   copies: (from: string, to: string) => number = () => 1,
 ): Layer.Layer<Transport> => {
   const inboxes = new Map<string, Queue.Queue<readonly [from: string, text: string]>>()
+  const answers = new Map<string, AnswerPeer | undefined>()
   const deliver = (receive: Receive) => ([from, text]: readonly [string, string]) =>
     Effect.catch(receive(from, text), (error: MalformedMessage) => Effect.logWarning(error.message))
   return Layer.succeed(Transport)({
-    listen: (name, receive) =>
+    listen: (name, receive, answer) =>
       Effect.gen(function*() {
         const inbox = yield* Queue.dropping<readonly [string, string]>(MAX_IN_FLIGHT)
         yield* Effect.acquireRelease(
-          Effect.sync(() => inboxes.set(name, inbox)),
-          () => Effect.sync(() => inboxes.get(name) === inbox && inboxes.delete(name)),
+          Effect.sync(() => {
+            inboxes.set(name, inbox)
+            answers.set(name, answer)
+          }),
+          () => Effect.sync(() => inboxes.get(name) === inbox && inboxes.delete(name) && answers.delete(name)),
         )
         yield* Effect.forkScoped(Effect.forever(Effect.flatMap(Queue.take(inbox), deliver(receive))))
       }),
+    // The other questions can only reject a start, and a test may want to run such a process.
+    ask: (from, to, question) =>
+      Effect.sync(() => isAboutInstances(question) ? answers.get(to)?.(from, question) : undefined),
     send: (from, to, text) =>
       Effect.suspend(() => {
         const inbox = inboxes.get(to)

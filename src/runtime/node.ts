@@ -19,10 +19,11 @@ import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
 import { callbacksOf } from "./callbacks.ts"
 import { batchWarning, Channels } from "./channels.ts"
 import { invalidName, readFrame } from "./frame.ts"
-import { describeObjection, REMEDY, type Stamp } from "./incarnation.ts"
+import { describeObjection, type Objection, REMEDY, type Stamp } from "./incarnation.ts"
 import { Instances, MessageTooLarge, type RecordedEvent, type World } from "./instances.ts"
-import { notesOf, openJournal, readHeader, recordedTrace } from "./journal.ts"
+import { notesOf, openJournal, readHeader, recordedTrace, storedInstances } from "./journal.ts"
 import { StoreMismatch } from "./log.ts"
+import { answerWithInstances, askForInstances } from "./lost-instances.ts"
 import { type NodeOptions, type ProcessNamed, runnableProcess, type RunnableSystem } from "./options.ts"
 import {
   Environment,
@@ -161,13 +162,19 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   const clock = yield* Clock.Clock
   const header = yield* readHeader(definition.name, name)
   const stamps = new Map<string, Stamp>((yield* notesOf("stamp")).map(([from, text]) => [from, JSON.parse(text)]))
+  const stored = yield* storedInstances
+  const storedNames = [...stored.keys()]
   // It listens before it asks its peers, so that processes that start together answer each other and lose no message.
   const ready = yield* Deferred.make<void>()
+  const listInstances = answerWithInstances(stamps, () => isRestored ? instances.names : storedNames)
+  let isRestored = false
   yield* transport.listen(
     name,
     (from, text) => Effect.flatMap(Deferred.await(ready), () => receive(from, text)),
     (from, question) =>
-      question === TIMING_QUESTION ? JSON.stringify(timing.published ?? {}) : answerPeers(stamps)(from, question),
+      question === TIMING_QUESTION
+        ? JSON.stringify(timing.published ?? {})
+        : answerPeers(stamps)(from, question) ?? listInstances(from, question),
   )
   yield* verifyTiming(definition, name, timing, transport)
   const oversizedBatches = batchWarning(name, runnable, transport.messageBytes)
@@ -187,6 +194,8 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     stamps,
   )
   const ended = new Set((yield* notesOf("ended")).map(([instance]) => instance))
+  const lost = new Set((yield* notesOf("lost")).map(([instance]) => instance))
+  const startedAt = clock.monotonicTimeNanosUnsafe()
   const waiters = new Waiters()
   const { backpressure, notify, request: ask } = yield* callbacksOf(name)
   const alarms = yield* FiberMap.make<string>()
@@ -207,6 +216,11 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   const world: World = {
     now: () => timing.ticks(clock.currentTimeMillisUnsafe()),
     replacedAt: journal.replacedAt,
+    wasLost: (instance) => {
+      if (lost.has(instance)) journal.put("lost", instance, null)
+      const uptime = timing.ticks(Number(clock.monotonicTimeNanosUnsafe() - startedAt) / 1e6)
+      return lost.delete(instance) || uptime < tolerance.recoveryTicks
+    },
     persist: (instance, changes, isForced) => journal.putEntries(instance, changes, isForced),
     record: (instance, event) => {
       journal.count()
@@ -275,8 +289,38 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     return true
   }
 
-  /** Why a peer has rejected the log of this run, if one has. */
-  let rejection: string | undefined
+  /** The peer that has rejected the log of this run, if one has, and why. */
+  let rejection: readonly [peer: string, objection: Objection] | undefined
+
+  /** Takes the place of a lost log, if a peer remembers one or `isLost`, and notes the instances that may have run. */
+  const recoverFromPeers = Effect.fnUntraced(function*(isLost: boolean) {
+    const peers = definition.processes.map(({ name }) => name).filter((peer) => peer !== name)
+    const names = yield* askForInstances(transport, name, peers, journal.stamp)
+    if (names === undefined && !isLost) return
+    journal.replace()
+    for (const instance of [MAIN, ...names ?? []].filter((one) => !instances.has(one) && !ended.has(one))) {
+      lost.add(instance)
+      journal.put("lost", instance, "")
+    }
+  })
+
+  /** Stops the node, unless it can still recover from its peers: then it crashes and restarts in place. */
+  const onRejection = Effect.fnUntraced(function*(peer: string, objection: Objection) {
+    const reason = describeObjection(peer, objection)
+    // Another log cannot repair a clock that went back.
+    if (!tolerance.recoversFromPeers || objection === "late") {
+      yield* journal.reject(reason)
+      return yield* new StoreMismatch({ reason: `of ${name} ${reason}; ${REMEDY}` })
+    }
+    yield* Effect.logWarning(`${name} has run as if it were new, and now restarts, because its store ${reason}`)
+    // The messages of the steps so far must leave with the old stamp, which that peer rejects.
+    yield* journal.commit(instances.written)
+    yield* recoverFromPeers(true)
+    for (const instance of instances.names) failWaiters(instance)
+    channels.crash()
+    instances.crash()
+    rejection = undefined
+  })
 
   const receive: Receive = (from, text) =>
     Effect.suspend(() => {
@@ -285,7 +329,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
       if (frame._tag === "Taken") return Queue.offer(inbox, () => channels.acknowledged(from, frame))
       if (frame._tag === "Rejected") {
         return Queue.offer(inbox, () => {
-          if (frame.run === journal.stamp.run) rejection ??= describeObjection(from, frame.objection)
+          if (frame.run === journal.stamp.run) rejection ??= [from, frame.objection]
         })
       }
       const message = instances.read(from, frame.message)
@@ -296,10 +340,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
 
   const work = Effect.forever(Effect.gen(function*() {
     for (const task of yield* Queue.takeAll(inbox)) task()
-    if (rejection !== undefined) {
-      yield* journal.reject(rejection)
-      return yield* new StoreMismatch({ reason: `of ${name} ${rejection}; ${REMEDY}` })
-    }
+    if (rejection !== undefined) yield* onRejection(...rejection)
     yield* journal.commit(instances.written)
     yield* backpressure(instances.size)
   }))
@@ -378,8 +419,14 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
       }))
 
   yield* Deferred.succeed(ready, undefined)
-  for (const [instance, places] of yield* journal.instances) {
+  for (const [instance, places] of stored) {
     yield* attempt<StoreMismatch>()(() => instances.restart(instance, places))
+  }
+  isRestored = true
+  if (tolerance.recoversFromPeers) {
+    // A peer of an earlier release names no instances, but its objection has made this start replace the log.
+    const { log, replaces, run } = journal.stamp
+    yield* recoverFromPeers(replaces && log === run && !tolerance.acceptsLoss)
   }
   yield* journal.commit(instances.written)
   // Finalizers run in reverse order, so the worker has ended before its queue shuts down.

@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { wholeTicks } from "../../system/environment/ticks.ts"
+import { recoveringWithin } from "../../system/process/data-loss.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
 import { RedlockMessage } from "./message.ts"
@@ -13,6 +14,9 @@ import { RedlockMessage } from "./message.ts"
  * How a node handles crashes. With `disk` it forces each write to disk. With `delayedRestart` it keeps the key in
  * memory, and ignores requests for one lease after a restart. With `memory` it keeps the key in memory, and serves
  * immediately after a restart.
+ *
+ * A deployed node cannot tell its first start from a restart in a new folder, so with `delayedRestart` it stays out
+ * after every start, unless it records a trace.
  *
  * @category Replicated locks
  */
@@ -56,7 +60,7 @@ export const redlockNode = (lease: number, persistence: RedlockPersistence) => {
     timers: ["expire", "rejoin"],
   })
   const free = { owner: null, request: 0 }
-  return process({
+  const node = process({
     initial: { ...free, silent: false },
     receive: {
       /**
@@ -88,4 +92,5 @@ export const redlockNode = (lease: number, persistence: RedlockPersistence) => {
     },
     observed: ["owner"],
   })
+  return persistence === "delayedRestart" ? recoveringWithin(node, lease) : node
 }

@@ -10,3 +10,9 @@ export const survivingDataLoss = <P extends AnyProcess>(
   process: P,
   afterDataLoss: (state: StateOf<P>, time: number) => StateOf<P>,
 ): P => ({ ...process, afterDataLoss })
+
+/** Declares the `recoveryTicks` of a process without persisted fields. */
+export const recoveringWithin = <P extends AnyProcess>(process: P, recoveryTicks: number): P => ({
+  ...process,
+  recoveryTicks,
+})

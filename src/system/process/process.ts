@@ -277,6 +277,13 @@ export interface Process<
    * @internal
    */
   readonly afterDataLoss?: (state: S, time: number) => S
+  /**
+   * For a process without persisted fields whose `restart` only waits: after this many ticks, nothing that it did
+   * before a crash matters. The runtime then needs neither a log nor a peer to tell a restart from a first start.
+   *
+   * @internal
+   */
+  readonly recoveryTicks?: number
   /** The substitute that the runtime sends to this process for a message above `messageBytes`. Models ignore it. */
   readonly whenTooLarge?: (message: Tagged, reason: string) => Tagged
   /**
