@@ -8,8 +8,9 @@
  *
  * **Guarantees** that no two candidates believe that they lead, and that another can take over when the leader fails.
  *
- * **Assumes** known bounds on message delay and clock drift, and that no leader is paused. A leader whose renewal gets
- * no response then steps down before another can take over.
+ * **Assumes** known bounds on message delay and clock drift, and that no candidate is paused. A leader whose renewal
+ * gets no response then steps down before another can take over. A partition may lose a response, but must not deliver
+ * it late. A takeover also needs the store to recover from its crashes.
  *
  * **Does not guarantee** a single leader without these assumptions, as the package's documentation also states. A
  * leader's actions on other systems need a fencing token, and the record's version can serve as one.
@@ -19,14 +20,14 @@
  * | `retryPeriod`: the interval at which each candidate polls the record | at least 1 |
  * | `renewDeadline`: how long a leader tries to renew, starting one `retryPeriod` after the last renewal | more than 1.2 × `retryPeriod`, and more than four message delays |
  * | `duration`: how long the record must be unchanged before another candidate may lead | more than the sum of `retryPeriod`, `renewDeadline` and the maximum delay: {@link minDuration} |
- * | `timeout`: how long a candidate waits for the store before polling again | at least 1; less than a round trip wastes messages |
+ * | `timeout`: how long a candidate waits for the store before polling again | more than a round trip; on FIFO channels less will do, if the `renewDeadline` exceeds six message delays |
  *
  * | client-go | result | shown by |
  * |---|---|---|
  * | a leader waits for `RetryPeriod` after a renewal, and only then counts `RenewDeadline` | confirmed: it leads for the sum of both | `in-time-2`; with a shorter lease, `wait-forgotten-2` |
  * | when a leader fails, another takes over | confirmed, eventually | `elected-again-2`; otherwise `sabotage-never-over` |
  * | `LeaseDuration` must be greater than `RenewDeadline` | insufficient: the retry period and the delay must be added | `no-margin-2` |
- * | `RenewDeadline` must be greater than 1.2 × `RetryPeriod`, or it is rejected | a warning here, or an error with `strict` | `healthy-1`; otherwise `too-short-to-renew-1` |
+ * | `RenewDeadline` must be greater than 1.2 × `RetryPeriod`, or it is rejected | insufficient: a renewal must also fit. Either mistake is a warning here, or an error with `strict` | `healthy-1`; otherwise `too-short-to-renew-1`, `renewal-too-slow-1`, `timeout-too-short-1` |
  * | the defaults are 15, 10 and 2 seconds | safe if a message takes less than 3 seconds | |
  * | a candidate uses only its own clock to decide that a lease has expired | confirmed to be necessary | `stamp-with-skew-2`, `stamp-store-crashes-2` |
  *
@@ -34,6 +35,10 @@
  * machine's clock. A candidate counts on its own clock from the moment it sees the record change. That is after the
  * actual change, so the candidate can be late but never early. Comparing the timestamp with the local clock requires
  * synchronised clocks and a store that is always up: while the store is down, a pending update's timestamp grows stale.
+ *
+ * **A restarted candidate first drains old responses.** They have waited for it, so they may be older than the maximum
+ * delay (`restarts-after-timeout-2`; otherwise `sabotage-accepts-old-response`). In client-go they die with the
+ * connection.
  *
  * **Costs** 4 messages in 4 rounds per renewal, and 2 messages per poll.
  *
@@ -54,11 +59,13 @@ import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
 import { type ElectionLease, leaderElectionCandidate, type LeaderLease } from "./leader-election/candidate.ts"
+import { renewalProblems } from "./leader-election/renewal.ts"
 import { leaderElectionStore } from "./leader-election/store.ts"
 import { minLeaseGranted } from "./semaphore/lease.ts"
 
 export { type ElectionLease, leaderElectionCandidate, type LeaderLease } from "./leader-election/candidate.ts"
 export { LeaderElectionMessage } from "./leader-election/message.ts"
+export { NoTimeToRenew } from "./leader-election/renewal.ts"
 export { leaderElectionStore } from "./leader-election/store.ts"
 
 /**
@@ -79,21 +86,6 @@ export class NoTimeToStepDown extends Data.TaggedError("NoTimeToStepDown")<{
       `may have expired for others; ${
         this.least === Infinity ? "no duration is safe with these clocks" : `give a duration of ${this.least} or more`
       }, or set mayOverlap to allow it`
-  }
-}
-
-/**
- * The `renewDeadline` is too short for a renewal, so a leader steps down although nothing has failed.
- *
- * @category Errors
- */
-export class NoTimeToRenew extends Data.TaggedError("NoTimeToRenew")<{
-  readonly renewDeadline: number
-  readonly retryPeriod: number
-}> {
-  override get message(): string {
-    return `a leader steps down although nothing fails: it tries to renew its lease for ${this.renewDeadline} ticks, and polls the record every ` +
-      `${this.retryPeriod}; give a renewDeadline of more than 1.2 × the retryPeriod, as client-go requires`
   }
 }
 
@@ -140,8 +132,8 @@ export const minDuration = (
  * @param definition - `candidates`: their number; the `lease`; `mayOverlap` allows a lease that leaves no time to step
  *   down; `updates`: the maximum updates of the record per candidate; the `network`, with a bounded delay; the `clock`;
  *   optional `faults`. `strict` rejects every lease that allows two leaders or makes a healthy leader step down.
- *   Without it, a duration that only omits the `retryPeriod`, or a `renewDeadline` that is too short, gives a warning
- *   in the report.
+ *   Without it, a duration that only omits the `retryPeriod`, or a `renewDeadline` or `timeout` that is too short,
+ *   gives a warning in the report. For `drainsAfterRestart`, see {@link leaderElectionCandidate}.
  * @throws {@link NoTimeToStepDown}; {@link NoTimeToRenew} if it is `strict`.
  *
  * @category Leader election
@@ -167,36 +159,48 @@ export const leaderElection = <O extends Order, C extends Clock>(
     readonly lease: ElectionLease | LeaderLease
     readonly mayOverlap?: boolean
     readonly strict?: boolean
+    readonly drainsAfterRestart?: boolean
     readonly updates: Budget
     readonly network: Network<O, Ticks>
     readonly clock: C
     readonly faults?: Faults
   },
 ) => {
-  const { candidates, clock, faults = {}, lease, mayOverlap = false, network, strict = false, updates } = knownOptions(
+  const {
+    candidates,
+    clock,
+    drainsAfterRestart,
+    faults = {},
+    lease,
+    mayOverlap = false,
+    network,
+    strict = false,
+    updates,
+  } = knownOptions(
     "leaderElection",
     definition,
-    ["candidates", "lease", "mayOverlap", "strict", "updates", "network", "clock", "faults"],
+    ["candidates", "lease", "mayOverlap", "strict", "drainsAfterRestart", "updates", "network", "clock", "faults"],
   )
   const overlaps = new NoTimeToStepDown({ ...lease, least: minDuration(lease, clock, network.delay) })
   // For backward compatibility, a duration that only omits the retry period gets a warning instead of an error.
   const omitsOnlyRetryPeriod = lease.duration >= minDuration({ ...lease, retryPeriod: 0 }, clock, network.delay)
   const tooShort = lease.duration < overlaps.least && !mayOverlap
   if (tooShort && (strict || !omitsOnlyRetryPeriod)) throw overlaps
-  const deadlineTooShort = lease.renewDeadline <= 1.2 * lease.retryPeriod
-  const renewalError = new NoTimeToRenew(lease)
-  if (deadlineTooShort && strict) throw renewalError
+  const problems = renewalProblems(lease, clock, network)
+  if (strict && problems.length > 0) throw problems[0]
   return system({
     options: definition,
     name: "leader election by lease",
     processes: [
       named("store", leaderElectionStore()),
-      ...names("c", candidates).map((name) => named(name, leaderElectionCandidate(name, "store", lease, updates))),
+      ...names("c", candidates).map((name) =>
+        named(name, leaderElectionCandidate(name, "store", lease, updates, { drainsAfterRestart }))
+      ),
     ],
     network,
     clock,
     faults,
     symmetric: [names("c", candidates)],
-    remarks: [...tooShort ? [overlaps.message] : [], ...deadlineTooShort ? [renewalError.message] : []],
+    remarks: [...tooShort ? [overlaps.message] : [], ...problems.map(({ message }) => message)],
   })
 }

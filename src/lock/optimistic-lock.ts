@@ -13,7 +13,8 @@
  * **Assumes** that the store compares and writes atomically, persists the record, and never reuses a version. If writes
  * are never duplicated, messages may be lost and any process may crash. If they can be duplicated, the acknowledgement
  * must arrive first, so it must not be overtaken, lost, or left unsent by a crash of the store: the duplicate is rejected
- * because of the original, and a client that sees only the rejection applies its update again.
+ * because of the original, and a client that sees only the rejection applies its update again. So does a client that
+ * restarts without knowing that it has run before. A client has no timeout, so it finishes only if it gets a response.
  *
  * **Does not guarantee** that a given client ever succeeds. One whose reads are always stale by the time it writes
  * *starves*, and more contention wastes more work. If the response to a write is lost, the client does not know whether

@@ -36,7 +36,11 @@
  * | operation | the client's term starts |
  * |---|---|
  * | acquiring the lock | when it sends `Acquire` |
- * | extending the lease | when it sends `Extend`; until the response arrives, it relies on the previous lease |
+ * | extending the lease | when it first sends `Extend`; until the response arrives, it relies on the previous lease |
+ *
+ * A holder should extend several times per term. While an extension is unconfirmed, `extend` retransmits it, so a lost
+ * message does not cost the lock (`extension-lost-1`; otherwise `sabotage-extends-once`), provided that the holder
+ * reaches the server within its term.
  *
  * **Costs** 2 messages in 2 rounds each to acquire, extend and release the lock. The server forces a write for each
  * change of owner.
@@ -52,8 +56,8 @@ import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/environment/clock.ts"
 import type { AnyNetwork } from "../system/environment/network.ts"
-import type { Budget } from "../system/faults/budget.ts"
-import type { Faults } from "../system/faults/fault.ts"
+import { atMost, type Budget } from "../system/faults/budget.ts"
+import { type Faults, plan } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
 import { type Lease, LEASE_KEYS, validateLease } from "./lease.ts"
 import { pessimisticLockClient } from "./pessimistic-lock/client.ts"
@@ -67,7 +71,7 @@ export { pessimisticLockServer } from "./pessimistic-lock/server.ts"
 export const pessimisticLockProcesses = <N extends string>(
   clients: ReadonlyArray<N>,
   { lease, term }: Lease,
-  limits: { readonly requests: Budget; readonly extensions: Budget },
+  limits: Parameters<typeof pessimisticLockClient>[2],
 ) =>
   [
     named("server", pessimisticLockServer(lease)),
@@ -78,7 +82,9 @@ export const pessimisticLockProcesses = <N extends string>(
  * A system that uses the pessimistic lock: a `server`, and clients `c1`, `c2`, ….
  *
  * @param definition - `clients`: their number; the `lease`, with the `term` for which a client relies on it; `requests`
- *   per client, and `extensions` per request; the `network`; the `clock`; optional `faults`.
+ *   per client, and `extensions` per request; the `network`; the `clock`; optional `faults`. With `resendsExtend`
+ *   (the default), the input `extend` retransmits an unconfirmed extension. Bounded `extensions` also bound the
+ *   retransmissions of a request, as does the number of messages that the `network` and the `faults` can lose.
  * @throws LeaseTooShort when, with these clocks, the lease can expire at the server while a client still relies on it.
  *
  * @category Leases
@@ -105,24 +111,32 @@ export const pessimisticLock = <N extends AnyNetwork>(
     readonly lease: Lease
     readonly requests: Budget
     readonly extensions: Budget
+    readonly resendsExtend?: boolean
     readonly network: N
     readonly clock: Clock
     readonly faults?: Faults
   },
 ) => {
-  const { clients, clock, extensions, faults = {}, lease, network, requests } = knownOptions(
+  const { clients, clock, extensions, faults = {}, lease, network, requests, resendsExtend } = knownOptions(
     "pessimisticLock",
     definition,
-    ["clients", "lease", "requests", "extensions", "network", "clock", "faults"],
+    ["clients", "lease", "requests", "extensions", "resendsExtend", "network", "clock", "faults"],
     { lease: LEASE_KEYS },
   )
   const checked = validateLease(lease, clock)
+  const all = names("c", clients)
+  // Each retransmission multiplies the states of a bounded model, and more of them than losses achieve nothing.
+  const restarts = plan(faults, ["server", ...all])
+    .filter(({ kind, of }) => kind === "crashRecovery" && of.includes("server"))
+  const losses = [network.loss, network.disconnects ?? 0, ...restarts.map(({ total }) => total)]
+    .reduce<number>((sum, budget) => sum + atMost("losses", budget), 0)
+  const retransmissions = extensions === "unbounded" ? extensions : Math.min(extensions, losses)
   return system({
     name: "pessimistic lock",
-    processes: pessimisticLockProcesses(names("c", clients), checked, { requests, extensions }),
+    processes: pessimisticLockProcesses(all, checked, { requests, extensions, retransmissions, resendsExtend }),
     network,
     clock,
     faults,
-    symmetric: [names("c", clients)],
+    symmetric: [all],
   })
 }

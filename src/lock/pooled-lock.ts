@@ -27,7 +27,8 @@
  * immediately, although another client holds it. A `transaction` lock that is acquired outside a transaction ends with
  * the statement.
  *
- * **Assumes** that no process fails. See {@link databaseLock} for dropped connections.
+ * **Assumes** that no process fails, and that every message is delivered exactly once. See {@link databaseLock} for
+ * dropped connections.
  *
  * **Costs** 2 messages to lock and 2 to release. A session is unavailable to others while its client waits for the lock
  * or keeps it, so waiting clients can exhaust the pool.

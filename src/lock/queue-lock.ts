@@ -7,13 +7,14 @@
  * systems* (USENIX ATC 2010, section 2.4, locks without herd effect), and *ZooKeeper Recipes and Solutions*.
  *
  * **Guarantees.** At most one client holds the lock, in sequence order. When a client fails, its session expires and
- * the next client gets the lock. Deleting a node notifies at most one client, so there is no *herd effect*.
+ * the next client gets the lock; one that restarts before the expiry closes its old session itself. Deleting a node
+ * notifies at most one client, so there is no *herd effect*.
  *
  * **Assumes** that a session expires only if its client is down. A real ensemble cannot know that: it relies on
  * heartbeats, and also expires a client that is paused or partitioned for long enough. That client holds the lock until
  * it learns of the expiry, so there can be two holders. For safety, the resource must check the node's number as a
  * fencing token; see {@link fencedLease}. The ensemble is a single process here, which recovers from its disk;
- * ZooKeeper replicates it.
+ * ZooKeeper replicates it. A client that restarts knows that it has run before.
  *
  * **Does not guarantee** a bound on how long a client waits for a live holder.
  *
@@ -26,6 +27,7 @@
  * | waits | lists the children again |
  * | holds the lock | is *suspended*, since it no longer knows whether it holds the lock, and lists the children again. It resumes if its node is still the lowest |
  * | deletes its node | deletes it again |
+ * | closes its old session | closes it again |
  *
  * A waiting client thus sets its watch again after the ensemble restarts and loses all watches.
  *
@@ -35,14 +37,15 @@
  * | a client whose session has expired has certainly lost the lock | confirmed, once it learns of the expiry | `one-expires-3`; otherwise `sabotage-deaf-to-expiry` |
  * | a waiting client gets the lock when its predecessors are gone | confirmed: no client starves, if holders release the lock and the sessions of crashed clients expire | `served-2`, `served-although-one-stops-2`; otherwise `never-released`, `never-expires` |
  * | until a client learns of the expiry, two may hold the lock (*Tech Note 10*) | confirmed | `expired-too-early` |
- * | the identifier must name the session, since an earlier session's node may still exist (CURATOR-498) | each client has one session, and the identifier contains its name | |
+ * | the identifier must name the session, since an earlier session's node may still exist (CURATOR-498) | a restarted client first closes its old session, and the identifier contains its name | `client-restarts-2`; otherwise `sabotage-session-inherited` |
  * | a lagging server may omit a new node, which leaves two nodes of one session and no leader (CURATOR-264) | the single ensemble process never lags. With ZooKeeper, call `sync` first | `sabotage-stale-list` |
  *
  * Without the identifier, a client that loses the response to its create request creates a second node. It then waits
  * forever for its own first node, which lives as long as the session.
  *
  * **Differences from the recipe.** The number of requests per client is bounded, to keep the state space finite. A
- * client whose session has expired makes no further request; a real one would open a new session.
+ * client whose session has expired makes no further request; a real one would open a new session. Sessions are named
+ * after their clients, so that of a restarted client stays alive until it is closed; in ZooKeeper it would also expire.
  *
  * @module
  */
@@ -54,8 +57,10 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Detector, DetectorKind } from "../system/faults/detector.ts"
 import type { Faults } from "../system/faults/fault.ts"
-import { ignore } from "../system/process/process.ts"
+import { type AnyProcess, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { resolveSettings } from "../system/rules/settings.ts"
+import { withSettings } from "../system/rules/with-settings.ts"
 import { system } from "../system/system.ts"
 import { LockPhase } from "./phase.ts"
 
@@ -110,7 +115,9 @@ export const QueueLockMessage = Schema.TaggedUnion({
   NodeDeleted: {},
   /** Deletes a node. */
   Delete: { number: Schema.Int },
-  /** The node no longer exists. */
+  /** A restarted client ends its old session, and continues with an empty one. */
+  CloseSession: {},
+  /** The node, or every node of the closed session, no longer exists. */
   Deleted: {},
   /** The session has expired: its nodes are deleted. */
   Expired: {},
@@ -168,11 +175,15 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
   const isExpired = (state: State, client: string) => state.expired.includes(client)
   const expired = (state: State, client: string) => next(state, send(client, { _tag: "Expired" }))
 
-  const expire = (client: string) => (state: State) => {
-    const { notifications, state: after } = deleting(
+  /** Drops the watch of a client's session, and deletes its nodes. */
+  const endingSession = (state: State, client: string) =>
+    deleting(
       { ...state, watches: state.watches.filter(({ watcher }) => watcher !== client) },
       ({ session }) => session === client,
     )
+
+  const expire = (client: string) => (state: State) => {
+    const { notifications, state: after } = endingSession(state, client)
     return next(
       { ...after, expired: [...after.expired, client].toSorted() },
       notifications,
@@ -220,6 +231,12 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
         const { notifications, state: after } = deleting(state, (node) => node.number === number)
         return next(after, notifications, send(from, { _tag: "Deleted" }))
       },
+      /** Drop the sender's watch, delete its nodes, notify their watchers, and respond `Deleted`. */
+      CloseSession: (state, _, { from }) => {
+        if (isExpired(state, from)) return expired(state, from)
+        const { notifications, state: after } = endingSession(state, from)
+        return next(after, notifications, send(from, { _tag: "Deleted" }))
+      },
     },
     /** Expire the client's session: drop its watch, delete its nodes, notify their watchers, and send it `Expired`. */
     timers: Object.fromEntries(clients.map((name) => [name, expire(name)])),
@@ -231,7 +248,7 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
  *
  * @param self - its name, from which it builds its identifiers.
  * @param options - `entries`: the number of times that it requests the lock; `identifies`: whether it puts an
- *   identifier in the names of its nodes.
+ *   identifier in the names of its nodes; `closesOldSession`: whether it closes its session after a restart (default: true).
  *
  * @category Queue lock
  * @example
@@ -250,9 +267,10 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
 export const queueClient = (
   self: string,
   ensemble: string,
-  options: { readonly entries: number; readonly identifies: boolean },
+  options: { readonly entries: number; readonly identifies: boolean; readonly closesOldSession?: boolean | undefined },
 ) => {
-  const { entries, identifies } = knownOptions("queueClient", options, ["entries", "identifies"])
+  const { entries, identifies } = knownOptions("queueClient", options, ["entries", "identifies", "closesOldSession"])
+  const settings = resolveSettings("queueClient", options)
   const client = machine({
     volatile: {
       /** Its own view of the lock. */
@@ -274,8 +292,12 @@ export const queueClient = (
   const list = (state: State) => next({ ...state, watches: false }, send(ensemble, { _tag: "GetChildren" }))
   const remove = (state: State, number: number) =>
     next({ ...state, phase: "releasing" }, send(ensemble, { _tag: "Delete", number }))
-  return process({
+  const closeSession = (state: State) =>
+    next({ ...state, phase: "releasing" }, send(ensemble, { _tag: "CloseSession" }))
+  const rules = process({
     initial: { phase: "idle", watches: false, number: null, entries },
+    /** Send `CloseSession`, and wait for `Deleted`: a node from before the crash would block the queue forever. */
+    restart: (state) => settings.rules.closesOldSession ? closeSession(state) : next(state),
     inputs: {
       /** If idle with `entries` left, send `Create` and wait. With `identifies`, the node gets a unique identifier. */
       acquire: input((state) =>
@@ -315,19 +337,20 @@ export const queueClient = (
       Expired: () => next({ phase: "idle", watches: false, number: null, entries: 0 }),
     },
     /**
-     * If releasing, resend `Delete`. If holding, become `suspended` and send `GetChildren`. If waiting, send
-     * `GetChildren`; but with neither a `number` nor an identifier, send `Create` again.
+     * If releasing, resend `Delete` or `CloseSession`. If holding, become `suspended` and send `GetChildren`. If
+     * waiting, send `GetChildren`; but with neither a `number` nor an identifier, send `Create` again.
      */
     closed: (state, { from }) => {
       // Clients also have connections to each other, which are unused.
       if (from !== ensemble) return ignore
-      if (state.phase === "releasing" && state.number !== null) return remove(state, state.number)
+      if (state.phase === "releasing") return state.number === null ? closeSession(state) : remove(state, state.number)
       if (state.phase === "idle") return ignore
       if (state.phase === "holding") return list({ ...state, phase: "suspended" })
       return state.number === null && !identifies ? create(state) : list(state)
     },
     observed: ["phase"],
   })
+  return withSettings(rules, settings, (earlier): AnyProcess => queueClient(self, ensemble, { ...options, ...earlier }))
 }
 
 /**
@@ -335,7 +358,8 @@ export const queueClient = (
  *
  * @param definition - `clients`: their number; `entries`: lock requests per client; `identifies`: whether clients put
  *   an identifier in their node names, as they should; the `network`, of `connections`; the `faults`; the `detector`,
- *   which decides when a session expires (default: only if its client is down).
+ *   which decides when a session expires (default: only if its client is down); `closesOldSession`: whether a
+ *   restarted client closes its old session, as it should.
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when `clients` or `entries` is not a positive
  *   integer.
  *
@@ -354,16 +378,18 @@ export const queueLock = <N extends Network>(
     readonly clients: number
     readonly entries: number
     readonly identifies?: boolean
+    readonly closesOldSession?: boolean
     readonly network: N
     readonly faults?: Faults
     readonly detector?: Detector | DetectorKind
   },
 ) => {
-  const { clients, detector = "perfect", entries, faults = {}, identifies = true, network } = knownOptions(
-    "queueLock",
-    definition,
-    ["clients", "entries", "identifies", "network", "faults", "detector"],
-  )
+  const { clients, closesOldSession, detector = "perfect", entries, faults = {}, identifies = true, network } =
+    knownOptions(
+      "queueLock",
+      definition,
+      ["clients", "entries", "identifies", "closesOldSession", "network", "faults", "detector"],
+    )
   if (!Number.isSafeInteger(clients) || clients < 1) {
     throw new InvalidDefinition({ reason: `clients is ${clients}; a queue lock needs at least one` })
   }
@@ -375,7 +401,7 @@ export const queueLock = <N extends Network>(
     name: "queue lock",
     processes: [
       named("ensemble", queueEnsemble(all)),
-      ...all.map((name) => named(name, queueClient(name, "ensemble", { entries, identifies }))),
+      ...all.map((name) => named(name, queueClient(name, "ensemble", { entries, identifies, closesOldSession }))),
     ],
     network,
     faults,

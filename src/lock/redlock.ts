@@ -28,7 +28,7 @@
  * | Kleppmann | a delayed message breaks it | refuted for the lock itself; a request to a resource can still be delayed | `slow-3` |
  * | Antirez | the acquisition time is subtracted, so delays are harmless | confirmed | `slow-3` |
  * | Antirez | clocks need not agree, only run at about the same rate | confirmed, if the margin is large enough | `clocks-run-apart-3`; `margin-too-small-3` |
- * | Antirez | a node that has lost its key must stay out for one lease | confirmed | `delayed-restart-3`; otherwise `restarts-at-once-3` |
+ * | Antirez | a node that has lost its key must stay out for one lease | confirmed | `delayed-restart-3`; otherwise `restarts-at-once-3`, `restart-unnoticed-3` |
  *
  * **Costs** `2q` messages in `2q` rounds to acquire a free lock with a quorum of `q` nodes, and `q` messages in 1 round
  * to release it. Nodes that persist the key force a write for each of the two. Each node that is down adds a message

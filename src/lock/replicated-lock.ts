@@ -15,8 +15,10 @@
  * **Guarantees**, with synchronous replication, that no two clients believe that they hold the lock, even if a slow
  * primary is wrongly suspected.
  *
- * **Assumes** FIFO channels, and that the replica does not fail. The servers keep the lock in memory, so one that
- * restarts after a crash no longer serves.
+ * **Assumes** reliable FIFO channels, that the replica does not fail (`replica-restarts-2`), and that a restarted client
+ * knows that it has run before. The servers keep the lock in memory, so one that restarts after a crash no longer
+ * serves, and progress needs all processes to suspect it. A primary that is replaced by a blank one does serve, so the
+ * replica takes over when it sees a second grant (`primary-replaced-2`; otherwise `sabotage-copies-second-grant`).
  *
  * **Does not guarantee** anything with asynchronous replication. In either mode, the lock stays taken if its holder
  * fails: there is no lease here, because the failure shown does not depend on time. A wrongly suspected primary may be

@@ -10,7 +10,7 @@
  *
  * **Assumes** known bounds on message delay and clock drift, and that a live client checks its clock in time. The
  * server's state survives crashes. After a restart it renews the current leases and resends their grants, which the
- * crash may have lost.
+ * crash may have lost. The network loses no message and the server recovers, since a waiting client does not retry.
  *
  * **Does not guarantee** the limit if a client is *paused*: when it resumes, it believes that it has a permit that was
  * reassigned. Permits do not protect a resource against this; see {@link fencedLease}.

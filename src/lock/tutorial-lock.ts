@@ -8,7 +8,8 @@
  *
  * **Guarantees** nothing if a process or a message is slow. With all fixes, no two clients hold the lock concurrently,
  * provided that each finishes its work within one lease of its request's arrival. That depends on the machines and the
- * network, not on the lock.
+ * network, not on the lock. Messages name no request and the key is in memory, so no process may restart, and no message
+ * may be duplicated. A client has no timeout, and waits forever for a lost response.
  *
  * | option | as taught | fixed |
  * |---|---|---|

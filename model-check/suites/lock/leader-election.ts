@@ -41,19 +41,33 @@ interface Scenario extends Timing {
   readonly missing?: number
   readonly renewDeadline?: number
   readonly retryPeriod?: number
+  readonly timeout?: number
+  readonly minDelay?: number
+  readonly drainsAfterRestart?: boolean
 }
 
 /** A message takes at most one tick. The lease has the minimum safe length, less `missing`. */
 const elections = (
   { candidates, updates }: Constants,
-  { clock = {}, faults = {}, expiryBy = "change", missing = 0, renewDeadline = 2, retryPeriod = 1 }: Scenario,
+  {
+    clock = {},
+    drainsAfterRestart = true,
+    minDelay = 0,
+    timeout = 3,
+    faults = {},
+    expiryBy = "change",
+    missing = 0,
+    renewDeadline = 2,
+    retryPeriod = 1,
+  }: Scenario,
 ) => {
-  const network = unordered({ delay: { min: 0, max: 1 } })
+  const network = unordered({ delay: { min: minDelay, max: 1 } })
   const deadline = { renewDeadline, retryPeriod, expiryBy }
   const duration = minDuration(deadline, clock, network.delay) - missing
   return leaderElection({
     candidates,
-    lease: { ...deadline, duration, timeout: 3 },
+    lease: { ...deadline, duration, timeout },
+    drainsAfterRestart,
     mayOverlap: missing > 0,
     updates,
     network,
@@ -94,6 +108,14 @@ const leaderStops = claiming({ faults: { crashStop: { total: 1, of: ["c1"] } } }
 
 /** A candidate crashes and recovers. */
 const crashes = claiming({ faults: { crashRecovery: { total: 1, of: ["c1", "c2"] } } }, allProperties(1))
+
+/** A candidate polls twice, so a second record is in flight ahead of the confirmation of its update when it crashes. */
+const restartsAfterTimeout: Scenario = {
+  ...SHORT,
+  minDelay: 1,
+  timeout: 2,
+  faults: { crashRecovery: { total: 1, of: ["c1"] } },
+}
 
 /** The store or the only candidate crashes. The horizon bounds the messages that accumulate while the store is down. */
 const anyProcessCrashes = claiming({ clock: { horizon: 7 }, faults: { crashRecovery: 1 } }, allProperties(1))
@@ -168,6 +190,11 @@ export const leaderElectionSuite: Suite = suite({
     holds("leader-stops-2", base, leaderStops),
     holds("elected-again-2", base, reelection(() => ({}))),
     { ...holds("crashes-2", base, crashes), long: true },
+    holds(
+      "restarts-after-timeout-2",
+      { ...base, updates: 2 },
+      claiming(restartsAfterTimeout, mutualExclusion, leaderElectionWaits),
+    ),
     holds("anybody-crashes-1", { candidates: 1, updates: 2 }, anyProcessCrashes),
     holds("store-crashes-2", base, claiming(storeCrashes(4), allProperties())),
     holds("stamp-without-skew-2", base, stampWithoutSkew),
@@ -186,6 +213,15 @@ export const leaderElectionSuite: Suite = suite({
     violating("no-margin-2", base, "exclusive", 21, { missing: 1 }),
     // There is no time to renew, so a leader steps down although nothing fails. client-go rejects such settings.
     violating("too-short-to-renew-1", { candidates: 1, updates: 2 }, "leadsOn", 8, { renewDeadline: 1 }),
+    // client-go accepts this deadline, but the four messages of a renewal can take as long.
+    violating("renewal-too-slow-1", { candidates: 1, updates: 3 }, "leadsOn", 14, { renewDeadline: 4 }),
+    // A leader polls again too early, and each new record overtakes the confirmation of the last renewal.
+    violating("timeout-too-short-1", { candidates: 1, updates: 4 }, "leadsOn", 19, { renewDeadline: 5, timeout: 2 }),
+    // A restarted candidate accepts the confirmation of a lease that expired while it was down.
+    violating("sabotage-accepts-old-response", { ...base, updates: 2 }, "exclusive", 37, {
+      ...restartsAfterTimeout,
+      drainsAfterRestart: false,
+    }),
     // A leader is paused, and still acts as the leader when it resumes.
     violating("paused-2", base, "exclusive", 21, { faults: { pause: { total: 1, of: ["c1"] } } }),
     // An update waits while the store is down, so its timestamp is stale. Other candidates see the lease as expired as

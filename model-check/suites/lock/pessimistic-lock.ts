@@ -30,6 +30,7 @@ import { acquires, becomes, somewhere } from "../progress.ts"
 import { afterEachStep, due, next, sabotaged, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { pessimisticLockPage } from "./pessimistic-lock/page.ts"
+import { keepsLock, renewingLock } from "./pessimistic-lock/renewal.ts"
 import {
   pessimisticLockClientSabotage as clientSabotage,
   pessimisticLockSabotage as sabotage,
@@ -127,6 +128,14 @@ const starves = (constants: Constants): Model<any> => {
   return system.model({ starvationFree: starvationFree(system) })
 }
 
+/** The holder extends periodically. One message is lost, and the others take at most a tick. */
+const renewing = (resendsExtend: boolean) => (constants: Constants): Model<any> => {
+  const network = unordered({ loss: 1, delay: { min: 0, max: 1 } })
+  const system = renewingLock({ ...constants, resendsExtend, network })
+  return system.model({ ...mutualExclusion(system), ...keepsLock(system, constants.extensions) })
+}
+const watchdog = { clients: 1, term: 11, requests: 1, extensions: 3 }
+
 const base = { clients: 2, term: 1, requests: 1, extensions: 0 }
 const extending = { ...base, extensions: 1 }
 
@@ -163,6 +172,7 @@ export const pessimisticLockSuite: Suite = suite({
     holds("slow-2", { ...base, requests: 2 }, slow),
     holds("extended-2", extending, slow),
     holds("paused-client-2", extending, pausedClient),
+    holds("extension-lost-1", watchdog, renewing(true)),
     holds("extended-twice-2", { ...base, extensions: 2 }, slow),
     covering(holds("loses-2", extending, claiming({ loss: 1 }, allProperties)), "extension + loss"),
     covering(
@@ -248,6 +258,8 @@ export const pessimisticLockSuite: Suite = suite({
     pausedBeforeHolding(
       broken("sabotage-no-check", base, "exclusive", 11, "c", clientSabotage.noCheck, clientPauses),
     ),
+    // A holder does not retransmit an unconfirmed extension.
+    violated("sabotage-extends-once", watchdog, renewing(false), "keepsLock", 18),
     // A client never times out while waiting for a response.
     broken("sabotage-waits-for-ever", base, "noDeadlock", 9, "c", {
       timers: { even: (usual, state) => state.phase === "waiting" ? next(state) : usual() },

@@ -71,6 +71,9 @@ const served = claiming({}, { starvationFree })
 /** The ensemble crashes, and recovers its durable state. */
 const restarting = claiming({ faults: { crashRecovery: { total: 1, of: ["ensemble"] } } }, allProperties)
 
+/** A client restarts, possibly before its session has expired. */
+const clientRestarts: Scenario = { faults: { crashRecovery: { total: 1, of: ["c1"] } } }
+
 /** A live client's session expires. */
 const expires: Scenario = { detector: { kind: "eventuallyPerfect", wrongSuspicions: 1 } }
 
@@ -115,6 +118,11 @@ export const queueLockSuite: Suite = suite({
     holds("disconnected-2", { ...base, disconnects: 2 }, queued),
     holds("disconnected-and-stops-2", { ...base, disconnects: 1, stops: 1 }, queued),
     holds("ensemble-restarts-2", { ...base, stops: 1 }, restarting),
+    holds(
+      "client-restarts-2",
+      { ...base, disconnects: 1 },
+      claiming(clientRestarts, allProperties, { starvationFree }),
+    ),
     fuzzed("all-faults-5", { ...base, clients: 5, entries: 2, disconnects: 1, stops: 1 }, allFaults, {
       walks: 50,
       depth: 160,
@@ -164,6 +172,16 @@ export const queueLockSuite: Suite = suite({
     broken("sabotage-silent-expiry", { ...base, stops: 1 }, "noDeadlock", 13, "ensemble", {
       timers: (usual) => without(usual(), () => true),
     }),
+    // A restarted client keeps its old session alive, and with it a node that it has forgotten.
+    broken(
+      "sabotage-session-inherited",
+      base,
+      "noDeadlock",
+      20,
+      "c",
+      { restart: (_, state) => next(state) },
+      clientRestarts,
+    ),
     // A client creates a second node although it finds its own.
     broken("sabotage-two-nodes", alone, "oneNodeEach", 8, "c", {
       receive: {

@@ -19,6 +19,7 @@ import { acquires } from "../progress.ts"
 import { afterEachStep, type Change, changed, next, sabotaged } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { readerWriterLockPage } from "./reader-writer-lock/page.ts"
+import { everyRequestIsNew } from "./semaphore/sabotage.ts"
 
 const constants = {
   readers: atLeast(0, "readers"),
@@ -99,7 +100,8 @@ const unboundedRequests = (server: Change) => (constants: Constants): Model<any>
   const looping = sabotaged(
     { definition: { ...definition, network: fifo({ delay: DELAY }) } },
     "asked for again and again",
-    (process, name) => name === "server" ? changed(process, server) : reusingNumbers(process),
+    (process, name) =>
+      name === "server" ? changed(changed(process, everyRequestIsNew), server) : reusingNumbers(process),
   )
   return looping.model({ starvationFree: starvationFree(looping) })
 }

@@ -213,7 +213,11 @@ export const redlockSuite: Suite = suite({
   pairwise: {
     features: { delayedRestart: somewhere(({ silent }) => silent === true) },
     progress: acquires,
-    excluded: { pause: { violated: "paused-3" }, jumps: { violated: "clock-jumps-3" } },
+    excluded: {
+      replacement: { violated: "restart-unnoticed-3" },
+      pause: { violated: "paused-3" },
+      jumps: { violated: "clock-jumps-3" },
+    },
   },
   configurations: [
     {
@@ -257,6 +261,11 @@ export const redlockSuite: Suite = suite({
     ),
     // A node crashes, loses its key, and serves again immediately.
     violating("restarts-at-once-3", base, "exclusive", 14, nodeCrashes("memory")),
+    // A node takes a restart in a new folder for its first start, and so does not stay out. The runtime prevents that.
+    violating("restart-unnoticed-3", base, "exclusive", 14, {
+      persistence: "delayedRestart",
+      faults: { replacement: { total: 1, of: ["n2"] } },
+    }),
     // A client is paused after its clock check, while it holds the lock.
     violating("paused-3", base, "exclusive", 15, pause),
     // A node's clock jumps forward, and its key expires early. The lease is long enough only for clocks that never

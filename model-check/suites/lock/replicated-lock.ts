@@ -74,13 +74,23 @@ const restarting = claiming(({ clients }) => ({
   return { ...properties, nobodyWaits }
 })
 
+/** The primary loses its memory, and starts as if it were new. */
+const replaced: Scenario = {
+  detector: { kind: "perfect", recovered: "suspected" },
+  faults: { replacement: { total: 1, each: 1, of: ["primary"] } },
+}
+
 const base = { clients: 2, requests: 1 }
 
-/** Every kind of fault, with a failure detector that can be wrong. */
-const allFaults = claiming({
+/** Every kind of fault except a restart of the replica, with a failure detector that can be wrong. */
+const allFaults = claiming(({ clients }) => ({
   detector: { kind: "eventuallyPerfect", wrongSuspicions: 2 },
-  faults: { crashStop: 1, crashRecovery: 2 },
-}, mutualExclusion)
+  faults: {
+    crashStop: 1,
+    crashRecovery: { total: 2, of: ["primary", ...names("c", clients)] },
+    replacement: { total: 1, of: ["primary"] },
+  },
+}), mutualExclusion)
 
 /** The suite `lock/replicated-lock`. */
 export const replicatedLockSuite: Suite = suite({
@@ -99,12 +109,13 @@ export const replicatedLockSuite: Suite = suite({
     holds("fails-over-2", { ...base, requests: 2 }, claiming({}, allProperties)),
     holds("wrongly-suspected-2", { ...base, requests: 2 }, suspected),
     holds("restarts-2", base, restarting),
+    holds("primary-replaced-2", base, claiming(replaced, mutualExclusion, replicatedLockWaits)),
     fuzzed(
       "all-faults-5",
       { clients: 5, requests: 2 },
       allFaults,
       { walks: 150, depth: 100 },
-      "failover + crashStop + crashRecovery + wrongSuspicions",
+      "failover + crashStop + crashRecovery + replacement + wrongSuspicions",
     ),
     // The primary responds immediately, and crashes before replicating the grant.
     violating("lost-in-failover-2", base, "exclusive", 9, { answers: "atOnce" }),
@@ -114,13 +125,22 @@ export const replicatedLockSuite: Suite = suite({
       detector: { kind: "eventuallyPerfect", wrongSuspicions: 2 },
       faults: {},
     }),
+    // The replica takes over from a slow primary, restarts, and acknowledges that primary's grant.
+    violating("replica-restarts-2", base, "exclusive", 12, {
+      detector: "unreliable",
+      faults: { crashRecovery: { total: 1, of: ["replica"] } },
+    }),
     // The replica accepts replication messages after it has taken over.
     broken("sabotage-late-copy", base, "exclusive", 12, "replica", {
       receive: {
         Copy: (usual, state) =>
-          andThen(usual({ ...state, serves: false }), (after) => next({ ...after, serves: state.serves })),
+          andThen(usual({ ...state, owner: null, serves: false }), (after) => next({ ...after, serves: state.serves })),
       },
     }),
+    // The replica stores a second grant from a primary that has forgotten the first.
+    broken("sabotage-copies-second-grant", base, "exclusive", 12, "replica", {
+      receive: { Copy: (usual, state) => usual({ ...state, owner: null }) },
+    }, replaced),
     // A client that has failed over still accepts the primary's rejection, and so misses the replica's grant.
     broken("sabotage-listens-to-both", base, "serversEnd", 14, "c", {
       receive: { Refused: (_, state) => state.phase === "waiting" ? next({ ...state, phase: "idle" }) : ignore },

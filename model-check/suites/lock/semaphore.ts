@@ -8,16 +8,17 @@ import { noDeadlock, starvationFree } from "../../../spec/lock/mutual-exclusion.
 import { notOvertaken, permitsHeld } from "../../../spec/lock/shared-lock.ts"
 import { sharedLockWaits } from "../../../spec/lock/timer-discipline.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
-import { type Clock, type Faults, fifo, type Model, names } from "../../../src/index.ts"
+import { type Clock, type Faults, fifo, type Model, names, unordered } from "../../../src/index.ts"
 import { minLeaseGranted, semaphore } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
-import { afterEachStep, next, sabotaged, without } from "../sabotage.ts"
+import { afterEachStep, changed, next, sabotage, sabotaged, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { semaphorePage } from "./semaphore/page.ts"
+import { everyRequestIsNew } from "./semaphore/sabotage.ts"
 
 const constants = {
   permits: atLeast(1, "permits"),
@@ -85,9 +86,19 @@ const unboundedRequests = (constants: Constants): Model<any> => {
   const looping = sabotaged(
     { definition: { ...definition, network: fifo({ delay: DELAY }) } },
     "asked for again and again",
-    (process, name) => name === "server" ? process : reusingNumbers(process),
+    (process, name) => name === "server" ? changed(process, everyRequestIsNew) : reusingNumbers(process),
   )
   return looping.model({ starvationFree: starvationFree(looping) })
+}
+
+/** Seeded bug: a duplicated request ends the lease of its first copy. */
+const duplicateEndsLease = (constants: Constants): Model<any> => {
+  const { definition } = semaphores(constants, {})
+  return sabotage(
+    { definition: { ...definition, network: unordered({ delay: definition.network.delay, duplication: 1 }) } },
+    { who: "server", change: everyRequestIsNew, property: "atMost" },
+    (system) => safety(system, constants),
+  )
 }
 
 const base = { permits: 1, clients: 2, requests: 1 }
@@ -145,7 +156,7 @@ export const semaphoreSuite: Suite = suite({
       "sabotage-request-forgotten",
       { ...base, requests: 2 },
       "atMost",
-      10,
+      13,
       "c",
       { forgets: ["request"] },
       recovers("c1"),
@@ -175,6 +186,7 @@ export const semaphoreSuite: Suite = suite({
           usual({ ...state, held: state.held.filter(({ client }: { readonly client: string }) => client !== from) }),
       },
     }, recovers("c1")),
+    violated("sabotage-duplicate-ends-lease", base, duplicateEndsLease, "atMost", 7),
     // The server serves the queue in LIFO order.
     broken("sabotage-last-first", { ...base, clients: 3 }, "notOvertaken", 9, "server", {
       receive: { Release: (usual, state) => usual({ ...state, queue: state.queue.toReversed() }) },

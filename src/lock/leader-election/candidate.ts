@@ -3,13 +3,16 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Schema, Struct } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { withCurrentNames } from "../../model/validation/renamed-options.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
-import { ignore } from "../../system/process/process.ts"
+import { recoveringWithin } from "../../system/process/data-loss.ts"
+import { type AnyProcess, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { LockPhase } from "../phase.ts"
 import { LeaderElectionMessage } from "./message.ts"
 
@@ -48,6 +51,9 @@ export interface LeaderLease extends Omit<ElectionLease, "expiryBy"> {
  * expired. While it leads, its phase is `holding`, and it updates the record to renew the lease.
  *
  * @param updates - the maximum number of acquisitions and renewals together. Default: unbounded.
+ * @param rules - `drainsAfterRestart` (default: true): whether a restarted candidate ignores responses for the margin
+ *   of the lease, `duration - retryPeriod - renewDeadline`. A deployed candidate does so after every start, unless it
+ *   records a trace.
  * @throws InvalidDefinition when a time is not a positive integer, and InvalidBudget when `updates` is not a valid
  *   budget.
  *
@@ -70,6 +76,7 @@ export const leaderElectionCandidate = (
   store: string,
   options: ElectionLease | LeaderLease,
   updates: Budget = "unbounded",
+  rules: { readonly drainsAfterRestart?: boolean | undefined } = {},
 ) => {
   const { duration, expiryBy, renewDeadline, retryPeriod, timeout } = knownOptions(
     "leaderElectionCandidate",
@@ -81,6 +88,11 @@ export const leaderElectionCandidate = (
   wholeTicks("the retryPeriod of a lease", retryPeriod, 1)
   wholeTicks("the timeout of a lease", timeout, 1)
   const maxUpdates = atMost("updates", updates)
+  knownOptions("leaderElectionCandidate", rules, ["drainsAfterRestart"])
+  const settings = resolveSettings("leaderElectionCandidate", rules)
+  const { drainsAfterRestart } = settings.rules
+  // The margin of a safe lease exceeds the maximum delay of a message.
+  const margin = Math.max(1, duration - retryPeriod - renewDeadline)
   const candidate = machine({
     volatile: {
       /** `holding` while it leads, and otherwise `waiting`. */
@@ -93,6 +105,8 @@ export const leaderElectionCandidate = (
       asked: Schema.NullOr(Schema.Int),
       /** The number of its update attempts so far. */
       updates: Schema.Int,
+      /** Present after a restart, while responses from before the crash may still arrive. */
+      isDraining: Schema.optionalKey(Schema.Literal(true)),
     },
     messages: LeaderElectionMessage,
     timers: ["retry", "over", "deadline"],
@@ -105,7 +119,7 @@ export const leaderElectionCandidate = (
   const poll = request({ _tag: "Get" })
   const scheduleRetry = setTimer("retry", retryPeriod)
   const mayUpdate = (state: State) => state.updates < maxUpdates
-  return process({
+  const polling = process({
     initial: { phase: "waiting", version: 0, isOver: false, asked: null, updates: 0 },
     /** Send `Get`, and set `retry` to `timeout`. */
     start: (state) => next(state, poll),
@@ -113,9 +127,11 @@ export const leaderElectionCandidate = (
       /**
        * Ignore an older version; for a newer one, clear `isOver` and set `over` to `duration`. If the record has no
        * leader, names this candidate or has expired, send `Update` for this version, with a timeout. Otherwise poll
-       * again after `retryPeriod`. Expiry is `isOver`, or the age of `stamp`, according to `expiryBy`.
+       * again after `retryPeriod`. Expiry is `isOver`, or the age of `stamp`, according to `expiryBy`. While
+       * `isDraining`, ignore every record.
        */
       Record: (state, { leader, stamp, version }, context) => {
+        if (state.isDraining) return ignore
         // A stale response: the candidate has already seen a newer version.
         if (version < state.version) return ignore
         const isNew = version !== state.version
@@ -145,20 +161,29 @@ export const leaderElectionCandidate = (
             scheduleRetry,
           )
           : ignore,
-      /** Poll again after `retryPeriod`. */
-      Conflict: (state) => next(state, scheduleRetry),
+      /** Unless `isDraining`, poll again after `retryPeriod`. */
+      Conflict: (state) => state.isDraining ? ignore : next(state, scheduleRetry),
     },
     timers: {
-      /** Send `Get`, and set `retry` to `timeout`. */
-      retry: (state) => next(state, poll),
+      /** Clear `isDraining`, send `Get`, and set `retry` to `timeout`. */
+      retry: (state) => next(Struct.omit(state, ["isDraining"]), poll),
       /** Set `isOver`: the record has been unchanged for a whole lease. */
       over: (state) => next({ ...state, isOver: true }),
       /** Stop leading: the lease was not renewed in time. */
       deadline: (state) => next({ ...state, phase: "waiting" }),
     },
-    /** Poll as at the start. Confirmations of updates from before the crash are not awaited. */
-    restart: (state) => next(state, poll),
+    /**
+     * Set `isDraining`, and poll only after the margin of the lease. Otherwise an old `Record` could make it repeat an
+     * update, and the old `Updated` would then confirm a lease that expired while it was down.
+     */
+    restart: (state) =>
+      drainsAfterRestart ? next({ ...state, isDraining: true }, setTimer("retry", margin)) : next(state, poll),
     exhausted: (state) => state.phase !== "holding" && !mayUpdate(state),
     observed: ["phase"],
   })
+  return withSettings(
+    drainsAfterRestart ? recoveringWithin(polling, margin) : polling,
+    settings,
+    (earlier): AnyProcess => leaderElectionCandidate(self, store, options, updates, { ...rules, ...earlier }),
+  )
 }

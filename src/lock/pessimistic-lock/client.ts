@@ -7,8 +7,10 @@ import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
-import { ignore } from "../../system/process/process.ts"
+import { type AnyProcess, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { LockPhase } from "../phase.ts"
 import { PessimisticLockMessage } from "./message.ts"
 
@@ -20,7 +22,9 @@ import { PessimisticLockMessage } from "./message.ts"
  * keeps running while an extension is pending, so it measures two terms with two alternating timers.
  *
  * @param term - how long it relies on a lease, in ticks of its own clock.
- * @param limits - the maximum number of `requests`, and of `extensions` per request.
+ * @param limits - the maximum number of `requests`, and of `extensions` per request. With `resendsExtend` (the
+ *   default), `extend` retransmits an unconfirmed extension, up to `retransmissions` times per request (default:
+ *   `extensions`).
  * @throws InvalidDefinition when the term is not a positive integer, and InvalidBudget when a limit is not a valid
  *   budget.
  *
@@ -40,15 +44,24 @@ import { PessimisticLockMessage } from "./message.ts"
 export const pessimisticLockClient = (
   server: string,
   term: number,
-  limits: { readonly requests: Budget; readonly extensions: Budget } = {
+  limits: {
+    readonly requests: Budget
+    readonly extensions: Budget
+    readonly retransmissions?: Budget
+    readonly resendsExtend?: boolean | undefined
+  } = {
     requests: "unbounded",
     extensions: "unbounded",
   },
 ) => {
-  knownOptions("pessimisticLockClient", limits, ["requests", "extensions"])
+  knownOptions("pessimisticLockClient", limits, ["requests", "extensions", "retransmissions", "resendsExtend"])
+  const settings = resolveSettings("pessimisticLockClient", limits)
   wholeTicks("the term of a lease", term, 1)
   const requests = atMost("requests", limits.requests)
   const extensions = atMost("extensions", limits.extensions)
+  const maxResent = settings.rules.resendsExtend
+    ? atMost("retransmissions", limits.retransmissions ?? limits.extensions)
+    : 0
   const client = machine({
     durable: {
       /** The number of its requests so far. It is durable, so that no number is reused after a crash. */
@@ -61,6 +74,8 @@ export const pessimisticLockClient = (
       extension: Schema.Int,
       /** The last extension that it has requested. */
       asked: Schema.Int,
+      /** The number of its retransmissions of `Extend` under this request, if there were any. */
+      resent: Schema.optionalKey(Schema.Int),
     },
     messages: PessimisticLockMessage,
     timers: ["even", "odd"],
@@ -70,7 +85,7 @@ export const pessimisticLockClient = (
 
   const timerOf = (extension: number) => extension % 2 === 0 ? "even" : "odd"
   const cancelTimers = [cancelTimer("even"), cancelTimer("odd")]
-  const idle = (state: State): State => ({ ...state, phase: "idle", extension: 0, asked: 0 })
+  const idle = (state: State): State => ({ requests: state.requests, phase: "idle", extension: 0, asked: 0 })
   /**
    * Releases the lock. Also used if a grant arrives after its term has ended, which happens when a paused client
    * receives it before its timers fire.
@@ -79,7 +94,7 @@ export const pessimisticLockClient = (
     next(idle(state), cancelTimers, send(server, { _tag: "Release", request: state.requests }))
   /** Become idle and cancel both timers. If the term of an unconfirmed extension has ended, so has the current one. */
   const onTermEnd = (state: State) => next(idle(state), cancelTimers)
-  return process({
+  const rules = process({
     initial: { requests: 0, phase: "idle", extension: 0, asked: 0 },
     inputs: {
       /** If idle, increment `requests`, send `Acquire` with that number, and set `even` to `term` ticks. */
@@ -92,10 +107,21 @@ export const pessimisticLockClient = (
           setTimer("even", term),
         )
       }),
-      /** If holding with no extension pending, increment `asked`, send `Extend`, and set the other timer to `term`. */
+      /**
+       * If holding with no extension pending, increment `asked`, send `Extend`, and set the other timer to `term`. If
+       * one is pending, send its `Extend` again.
+       */
       extend: input((state) => {
         const { asked, extension, phase, requests: request } = state
-        if (phase !== "holding" || asked > extension || asked >= extensions) return ignore
+        if (phase !== "holding") return ignore
+        if (asked > extension) {
+          const resent = state.resent ?? 0
+          // The response may be to the first copy, so the term still counts from that one.
+          return resent < maxResent
+            ? next({ ...state, resent: resent + 1 }, send(server, { _tag: "Extend", request, extension: asked }))
+            : ignore
+        }
+        if (asked >= extensions) return ignore
         return next(
           { ...state, asked: asked + 1 },
           send(server, { _tag: "Extend", request, extension: asked + 1 }),
@@ -133,4 +159,9 @@ export const pessimisticLockClient = (
     timers: { even: onTermEnd, odd: onTermEnd },
     observed: ["phase"],
   })
+  return withSettings(
+    rules,
+    settings,
+    (earlier): AnyProcess => pessimisticLockClient(server, term, { ...limits, ...earlier }),
+  )
 }

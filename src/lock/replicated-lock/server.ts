@@ -6,6 +6,8 @@
 import { Schema } from "effect"
 import { defer, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { ReplicatedLockMessage } from "./message.ts"
 
 /**
@@ -58,7 +60,7 @@ export const replicatedLockServer = (
   })
   type State = MachineState<typeof server>
 
-  const { next, process, send, setTimer } = server
+  const { cancelTimer, next, process, send, setTimer } = server
   const copy = (owner: string | null) => isPrimary ? [send(other, { _tag: "Copy", owner })] : []
   const waits = isPrimary && answers === "afterCopy"
   type Copied = Pick<State, "owner">
@@ -68,11 +70,20 @@ export const replicatedLockServer = (
       waits && owner !== null ? next(state, send(owner, { _tag: "Granted" })) : ignore,
   }
   const replica = {
-    /** At the replica, unless it `serves`: store the owner, and respond `Copied`. */
-    Copy: (state: State, { owner }: Copied) =>
-      state.serves ? ignore : next({ ...state, owner }, send(other, { _tag: "Copied", owner })),
+    /**
+     * At the replica, unless it `serves`: store the owner, and respond `Copied`. But if another client still owns the
+     * lock, keep that owner and start serving.
+     */
+    Copy: (state: State, { owner }: Copied) => {
+      if (state.serves) return ignore
+      // A release is copied before the next grant, so this primary has lost its memory without knowing it.
+      const isGrantedTwice = state.owner !== null && owner !== null && owner !== state.owner
+      return isGrantedTwice
+        ? next({ ...state, serves: true }, cancelTimer(other))
+        : next({ ...state, owner }, send(other, { _tag: "Copied", owner }))
+    },
   }
-  return process({
+  const rules = process({
     initial: { owner: null, serves: isPrimary },
     /** The replica sets the timer that suspects the primary. */
     start: (state) => next(state, isPrimary ? [] : setTimer(other)),
@@ -104,4 +115,5 @@ export const replicatedLockServer = (
       [other]: (state) => next({ ...state, serves: true }),
     },
   })
+  return withSettings(rules, resolveSettings("replicatedLockServer"))
 }

@@ -7,6 +7,8 @@ import { Schema } from "effect"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { andThen, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { SharedLockMessage, SharedLockMode } from "./message.ts"
 
 const SharedRequest = Schema.Struct({ client: Schema.String, request: Schema.Int, mode: SharedLockMode })
@@ -72,18 +74,22 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
     ...state,
     held: state.held.filter((one) => one.client !== client),
   })
-  return process({
+  const rules = process({
     initial: { held: [], queue: [] },
     receive: {
       /**
        * Unless a later request of the sender is held or queued, drop its earlier one, and append this one to `queue`.
        * Then, while it `admits` the head of the queue, move that to `held`, send `Granted`, and set the client's timer
-       * to `lease` ticks.
+       * to `lease` ticks. A duplicate keeps its place in `queue`; if it is `held`, its grant is renewed.
        */
       Acquire: (state, { mode, request }, { from }) => {
         // A request from before a crash of the client may arrive after a later one.
         const isStale = [...state.held, ...state.queue].some((one) => one.client === from && one.request > request)
         if (isStale) return ignore
+        // The client may rely on the first copy's lease, so a duplicate must not end it.
+        const isSame = (one: typeof SharedRequest.Type) => one.client === from && one.request === request
+        if (state.held.some(isSame)) return next(state, send(from, { _tag: "Granted", request }), setTimer(from, lease))
+        if (state.queue.some(isSame)) return next(state)
         // A new request replaces the client's earlier lease or queued request.
         const others = state.queue.filter((one) => one.client !== from)
         const queue = [...others, { client: from, request, mode }]
@@ -109,4 +115,5 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
         ) => [send(client, { _tag: "Granted", request }), setTimer(client, lease)]),
       ),
   })
+  return withSettings(rules, resolveSettings("sharedLockServer"))
 }

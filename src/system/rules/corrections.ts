@@ -19,7 +19,16 @@ export const CORRECTIONS = {
     description: "an acceptor that has accepted aborted accepts prepared in a higher ballot",
   }],
   // Locks
-
+  sharedLockServer: [{
+    after: "0.6.0",
+    handlers: ["Acquire"],
+    description: "a duplicated request keeps its lease, or its place in the queue",
+  }],
+  replicatedLockServer: [{
+    after: "0.6.0",
+    handlers: ["Copy"],
+    description: "the replica takes over when a primary that has lost its memory grants the lock a second time",
+  }],
   // Raft
 
   // Services and balancers

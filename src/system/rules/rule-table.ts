@@ -33,6 +33,9 @@ export const RULE_TABLE = {
   },
 
   // Locks
+  leaderElectionCandidate: { drainsAfterRestart: { full: true, "0.6.0": false } },
+  pessimisticLockClient: { resendsExtend: { full: true, "0.6.0": false } },
+  queueClient: { closesOldSession: { full: true, "0.6.0": false } },
 
   // Raft
   raftServer: {

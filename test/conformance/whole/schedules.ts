@@ -39,6 +39,7 @@ export const unobservable: { readonly [configuration: string]: string } = {
   "lock/pessimistic-lock/sabotage-no-expiry-after-crash": "the lock stays locked, as it may",
   "lock/pessimistic-lock/sabotage-no-lease": "the lock stays locked, as it may",
   "lock/pessimistic-lock/sabotage-revived": "a client unknowingly reacquires the lock, which only delays others",
+  "lock/pessimistic-lock/sabotage-extends-once": "a holder loses the lock at the end of its term, as it may",
   "lock/pessimistic-lock/sabotage-waits-for-ever": "a client waits forever for a response",
   "service/shop/sabotage-no-recovery": "a book stays reserved for a customer that no longer waits for an answer",
   "service/shop/one-service": "customers wait forever for a response",

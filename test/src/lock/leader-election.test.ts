@@ -1,7 +1,7 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
-import { type Clock, InvalidBudget, InvalidDefinition, unordered } from "../../../src/index.ts"
+import { type Clock, fifo, InvalidBudget, InvalidDefinition, unordered } from "../../../src/index.ts"
 import {
   type ElectionLease,
   leaderElection,
@@ -72,8 +72,13 @@ describe("leader election by lease", () => {
     run.deliverAll()
     run.crash("c1")
     run.restart("c1")
-    expect(run.dispatch("c1", { _tag: "Message", message: { _tag: "Updated" } }, "store")).toBe(false)
-    expect(phases(run)).toEqual(["waiting", "waiting"])
+    const old = [{ _tag: "Record", leader: null, version: 0, stamp: 0 }, { _tag: "Conflict" }, {
+      _tag: "Updated",
+      version: 1,
+    }]
+    for (const message of old) expect(run.dispatch("c1", { _tag: "Message", message }, "store")).toBe(false)
+    expect([phases(run), run.after.get("c1: retry")]).toEqual([["waiting", "waiting"], 2])
+    run.timeout("c1", "retry")
     run.deliverAll()
     expect(phases(run)).toEqual(["holding", "waiting"])
   })
@@ -134,20 +139,48 @@ describe("leader election by lease", () => {
         const system = make(times)
         return Effect.runSync(check(system.model())).remarks ?? []
       }
-      expect(remarks({})).toEqual([])
+      const healthy = { duration: 8, renewDeadline: 5 }
+      expect(remarks(healthy)).toEqual([])
       // As with client-go, LeaseDuration 16, RenewDeadline 14 and RetryPeriod 5: the leader may lead for 19.
-      const forgotten = { duration: 4 }
-      expect(remarks(forgotten)).toEqual([expect.stringContaining("give a duration of 5 or more")])
+      const forgotten = { ...healthy, duration: 7 }
+      expect(remarks(forgotten)).toEqual([expect.stringContaining("give a duration of 8 or more")])
       expect(remarks({ duration: 13, renewDeadline: 6, retryPeriod: 5 })).toEqual([expect.stringContaining("1.2 ×")])
       const hasty = { duration: 4, renewDeadline: 1 }
       expect(remarks(hasty)).toEqual([
         expect.stringContaining("give a renewDeadline of more than 1.2 × the retryPeriod"),
+        expect.stringContaining("give a renewDeadline of 5 or more"),
       ])
       expect(() => make(forgotten, { strict: true })).toThrow(NoTimeToStepDown)
       expect(() => make(hasty, { strict: true })).toThrow(NoTimeToRenew)
-      expect(() => make({}, { strict: true })).not.toThrow()
+      expect(() => make(healthy, { strict: true })).not.toThrow()
     },
   )
+
+  const ordered = fifo({ delay: network.delay })
+  it.each([
+    ["four messages", network, 3, {}, 5],
+    ["a late timer", network, 3, { late: 1 }, 6],
+    ["a fast clock", network, 5, { rate: { min: 1, max: 2 } }, 10],
+    ["the conflict of a repeated update", ordered, 2, {}, 7],
+  ])("if strict, needs a renewDeadline that allows for %s", (_, network, timeout, clock, least) => {
+    const strict = (renewDeadline: number) => () =>
+      leaderElection({
+        candidates: 1,
+        lease: { ...lease, duration: 40, retryPeriod: 2, renewDeadline, timeout },
+        strict: true,
+        updates: 1,
+        network,
+        clock,
+      })
+    expect(strict(least)).not.toThrow()
+    expect(strict(least - 1)).toThrow(`a renewal can take ${least - 1}; give a renewDeadline of ${least} or more`)
+  })
+
+  it("if strict, needs a timeout above a round trip on an unordered network", () => {
+    expect(() => make({ duration: 40, renewDeadline: 20, timeout: 2 }, { strict: true })).toThrow(
+      "give a timeout of 3 or more",
+    )
+  })
 
   it("rejects a lease that leaves no time to step down, and invalid durations", () => {
     expect(() => make({ duration: 3 })).toThrow(NoTimeToStepDown)

@@ -89,6 +89,25 @@ describe("the pessimistic lock", () => {
     expect([phases(run), [...run.timers]]).toEqual([["idle", "idle"], ["server: expire"]])
   })
 
+  it.each(
+    [
+      { extensions: "unbounded", network: unordered(), resent: 3 },
+      { extensions: 2, network: unordered({ loss: "unbounded" }), resent: 2 },
+      { extensions: 9, network: unordered({ loss: 1 }), faults: { crashRecovery: 1 }, resent: 2 },
+    ] as const,
+  )("retransmits one of $extensions extensions, and counts its term from the first copy", ({ resent, ...options }) => {
+    const lock = pessimisticLock({ clients: 1, lease: { term: 2, lease: 3 }, requests: 1, clock: {}, ...options })
+    const run = new HandDriven(lock.definition)
+    perform(run, "c1", "acquire")
+    applyInput(run, "c1", "extend")
+    run.loseAll()
+    run.after.clear()
+    expect([1, 2, 3].filter(() => applyInput(run, "c1", "extend"))).toHaveLength(resent)
+    expect(run.after.size).toBe(0)
+    run.deliverAll()
+    expect(run.states.get("c1")).toMatchObject({ phase: "holding", extension: 1 })
+  })
+
   it("is lost when the term of an unconfirmed extension ends", () => {
     const run = start()
     perform(run, "c1", "acquire")

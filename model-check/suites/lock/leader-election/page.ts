@@ -20,7 +20,7 @@ export const leaderElectionPage: ProtocolPage = {
   surprise: "A leader that was paused keeps acting alongside its successor.",
   promises:
     "At most one candidate believes that it leads, provided that the assumptions hold. When the leader fails, another takes over.",
-  assumes: "Message delay and clock drift have known bounds, and no leader is paused.",
+  assumes: "Message delay and clock drift have known bounds, and no candidate is paused.",
   doesNotPromise: "There can be two leaders after a pause. A leader's actions on other systems need a fencing token.",
   costs: "4 messages per renewal, and 2 each time another candidate polls the record.",
   good: {
@@ -66,6 +66,9 @@ export const leaderElectionPage: ProtocolPage = {
     electsAgain: "another candidate takes over when the leader fails",
   },
   configurations: {
+    "restarts-after-timeout-2": { fails: "A candidate restarts with several responses in flight" },
+    "renewal-too-slow-1": { fails: "The renew deadline is no longer than a renewal" },
+    "timeout-too-short-1": { fails: "The timeout is no longer than a round trip" },
     "all-faults-5": { fails: "Five candidates; crashes and recoveries" },
     "in-time-2": { fails: "No faults" },
     "leader-stops-2": { fails: "The leader crashes permanently" },

@@ -59,6 +59,7 @@ export const pessimisticLockPage: ProtocolPage = {
   },
   claims: {
     exclusive: "at most one client believes that it holds the lock",
+    keepsLock: "a holder that extends periodically keeps the lock",
     becomesFree: "the lock becomes free",
     onlyTheOwnerReleases: "only the owner releases the lock",
     starvationFree: "every waiting client eventually gets the lock",
@@ -69,6 +70,7 @@ export const pessimisticLockPage: ProtocolPage = {
     serverEnds: "in a terminal state, the server has no lease left",
   },
   configurations: {
+    "extension-lost-1": { fails: "A message is lost while the holder extends periodically" },
     "all-faults-5": { fails: "Five clients under every kind of fault except pauses" },
     "asks-again-1": { fails: "Delayed messages, with one client" },
     "slow-2": { fails: "Delayed messages" },

@@ -69,6 +69,7 @@ export const queueLockPage: ProtocolPage = {
     Absent: ({ process }) => `That node is gone. ${process} lists the queue again.`,
     NodeDeleted: ({ process }) => `${process} learns that its predecessor is deleted.`,
     Delete: ({ message }) => `Number ${message.number} leaves the queue.`,
+    CloseSession: ({ from }) => `The ensemble closes the old session of ${from}.`,
     Deleted: ({ process }) => `${process} is done.`,
     Expired: ({ process }) => `${process} learns that its session has expired.`,
     timeout: ({ timer }) => `The ensemble expires the session of ${timer}.`,
@@ -90,6 +91,7 @@ export const queueLockPage: ProtocolPage = {
     ensembleEnds: "in a terminal state, no node or watch is left",
   },
   configurations: {
+    "client-restarts-2": { fails: "A client restarts, and a connection breaks" },
     "all-faults-5": { fails: "Five clients under every kind of fault" },
     "ask-twice-2": { fails: "No faults" },
     "served-2": { fails: "No faults" },

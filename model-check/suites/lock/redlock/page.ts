@@ -88,6 +88,7 @@ export const redlockPage: ProtocolPage = {
     nodesEnd: "in a terminal state, no live node holds a lock",
   },
   configurations: {
+    "restart-unnoticed-3": { fails: "A server takes a restart for its first start, and does not stay out" },
     "stop-and-delayed-restart-5": { fails: "One of five nodes crashes permanently, and another restarts with a delay" },
     "all-faults-5": { fails: "Five nodes; crashes, delayed restarts and drifting clocks" },
     "paused-before-check-3": { fails: "A client is paused before its clock check" },

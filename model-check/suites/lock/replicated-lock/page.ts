@@ -61,10 +61,12 @@ export const replicatedLockPage: ProtocolPage = {
     nobodyWaits: "in a terminal state, no live client waits",
   },
   configurations: {
+    "primary-replaced-2": { fails: "A blank server replaces the primary" },
     "all-faults-5": { fails: "Five clients under every kind of fault" },
     "fails-over-2": { fails: "The primary crashes permanently" },
     "wrongly-suspected-2": { fails: "The primary is slow, and wrongly suspected" },
-    "restarts-2": { fails: "Any process crashes and recovers" },
+    "restarts-2": { fails: "The primary and the clients crash and recover" },
+    "replica-restarts-2": { fails: "The replica restarts after it has taken over from a slow primary" },
     "lost-in-failover-2": {
       fails: "Asynchronous replication, and the primary crashes",
       story: {
