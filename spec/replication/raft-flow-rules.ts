@@ -8,11 +8,21 @@
  */
 import type { GhostStep, StateOf } from "../../src/index.ts"
 import type { RaftLimits, RaftMessage, raftServer, ServiceMessage } from "../../src/replication/index.ts"
-import { lastIndex, learnersOf, membersOf } from "./raft-cluster.ts"
+import { lastIndex, learnersOf, membersOf, termAt } from "./raft-cluster.ts"
 import { receivedIn, type Rules, sentIn } from "./step-rules.ts"
 
 type Server = StateOf<ReturnType<typeof raftServer>>
 type Message = typeof RaftMessage.Type | typeof ServiceMessage.Type
+
+/** The data in a message: its entries with their indexes, a snapshot, or a chunk. */
+export const payloadOf = (message: Message): ReadonlyArray<unknown> => {
+  if (message._tag === "AppendEntries") {
+    return message.entries.map((entry, at) => [message.prevLogIndex + at + 1, entry])
+  }
+  return message._tag === "InstallSnapshot" || (message._tag === "SnapshotChunk" && message.data !== "")
+    ? [message]
+    : []
+}
 
 /** The batches of entries that a step sends, with their receivers. */
 const batchesIn = ({ reaction }: GhostStep<Server>) =>
@@ -31,6 +41,7 @@ const firstKept = (server: Server): number => (server.retained ?? server).snapsh
  * | rule | meaning |
  * |---|---|
  * | `sendsEntriesOnce` | with `pipelining`, neither a request nor an acknowledgement makes a leader resend an entry |
+ * | `heartbeatsAreEmpty` | a heartbeat carries neither entries nor snapshot data |
  * | `windowIsBounded` | a follower has at most `batchesInFlight` unacknowledged batches |
  * | `logIsBounded` | fewer than `snapshotEntries` applied entries stay in the log; only a leader retains more, for at most `retention` intervals |
  * | `retainsForFollowers` | within that limit, an automatic snapshot discards no entry that a follower which is behind needs |
@@ -51,6 +62,9 @@ export const flowRules = (
     return received?._tag !== "Appended" || !received.success ||
       batchesIn(step).every(({ prevLogIndex, to }) => prevLogIndex >= (role.inFlight?.[to]?.at(-1) ?? 0))
   },
+  heartbeatsAreEmpty: (step) =>
+    step.event._tag !== "Timer" || step.event.timer !== "heartbeat" ||
+    sentIn<Message>(step).every((sent) => payloadOf(sent).length === 0),
   windowIsBounded: ({ reaction: { state: { role } } }) =>
     role._tag !== "Leader" || Object.values(role.inFlight ?? {}).every(({ length }) => length <= batchesInFlight),
   logIsBounded: ({ reaction: { state } }) =>
@@ -68,11 +82,12 @@ export const flowRules = (
 })
 
 /**
- * A rule for each step of a server with `maxSessions`.
+ * Rules for each step of a server with `maxSessions`.
  *
  * | rule | meaning |
  * |---|---|
  * | `reportsLiveSessions` | a client without a session learns a sequence number at least as high as that of every live one; otherwise the next eviction would expire its first request |
+ * | `reportsCurrentSessions` | a leader answers a probe only when it has applied all entries of earlier terms, which may evict sessions |
  */
 export const sessionRules: Rules<Server> = {
   reportsLiveSessions: (step) =>
@@ -80,4 +95,10 @@ export const sessionRules: Rules<Server> = {
       sent._tag !== "SessionExpired" ||
       Object.values(step.before.sessions.answers).every(({ sequence }) => sequence <= (sent.highest ?? sent.upTo))
     ),
+  reportsCurrentSessions: (step) => {
+    const { before } = step
+    const received = receivedIn<Message>(step)
+    if (received?._tag !== "Request" || received.sequence !== 0 || before.role._tag !== "Leader") return true
+    return (termAt(before, before.commitIndex + 1) ?? before.currentTerm) === before.currentTerm
+  },
 }

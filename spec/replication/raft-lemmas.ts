@@ -56,6 +56,7 @@ type Message = typeof RaftMessage.Type | typeof ServiceMessage.Type
  * | `snapshotsAreApplied` | a running server has applied its snapshot, and nothing beyond its log | `∀ s : up(s) ⇒ lastIncludedIndex[s] ≤ commitIndex[s] ≤ lastIndex(s)` |
  * | `termsRise` | terms never decrease along a log | `∀ s, i : log[s][i].term ≤ log[s][i + 1].term` |
  * | `commitsInOwnTerm` | a leader commits only up to an entry of its own term: section 5.4.2 | `∀ l : leader(l)′ ∧ commitIndex′[l] > commitIndex[l] ⇒ log′[l][commitIndex′[l]].term = currentTerm′[l]` |
+ * | `commitsWithMajority` | a leader commits only entries that a majority of the members store; a learner does not count, nor does a leader that has removed itself | `∀ l : leader(l) ∧ commitIndex′[l] > commitIndex[l] ⇒ Majority({s ∈ members(l) : log′[s][commitIndex′[l]].term = currentTerm[l]})` |
  * | `changesInTurn` | a leader changes the membership only after the previous change and an entry of its own term are committed, and never to the empty set | |
  * | `onceInTerm` | a leader appends a request once, however often it is retried | `∀ s, i ≠ j : log[s][i].request ≠ null ⇒ log[s][i] ≠ log[s][j]` |
  */
@@ -102,6 +103,18 @@ export const raftLemmas = (
     return later.role._tag !== "Leader" || later.commitIndex <= earlier.commitIndex ||
       termAt(later, later.commitIndex) === later.currentTerm
   }),
+  commitsWithMajority: step({ leader: servers }, (before, after, { leader }) => {
+    const [earlier, later] = [before.state[leader] as Server, after.state[leader] as Server]
+    const { commitIndex, currentTerm } = later
+    const isOwnCommit = earlier.role._tag === "Leader" && earlier.currentTerm === currentTerm
+    if (!(isOwnCommit || later.role._tag === "Leader") || commitIndex <= earlier.commitIndex) return true
+    const storing = servers.filter((name) => {
+      const other = after.state[name] as Server
+      return commitIndex < other.snapshot.lastIncludedIndex || termAt(other, commitIndex) === currentTerm
+    })
+    // One step may commit both before and after it appends a configuration.
+    return isMajorityOf(earlier, storing) || isMajorityOf(later, storing)
+  }),
   changesInTurn: always({ leader: servers }, ({ state }, { leader }) => {
     const own = state[leader] as Server
     const open = range(own.commitIndex + 1, lastIndex(own)).flatMap((index) => entryAt(own, index) ?? [])
@@ -139,9 +152,11 @@ const entryTermsOf = (message: Message | undefined): ReadonlyMap<number, number>
  * |---|---|
  * | `fencesThePast` | a message of an earlier term changes no state, resets no timer, and gets no positive response |
  * | `speaksInItsTerm` | every message to another server carries the sender's current term |
+ * | `countsCurrentVotes` | each election starts with the server's own vote alone, and gains only granted votes of its term and phase |
  * | `followsItsLeader` | after a message from the current leader, or after granting a vote, a server is a follower and restarts its election timer |
  * | `confirmsWhatItHas` | a follower acknowledges entries exactly if it stores them, including duplicates |
  * | `keepsWhatAgrees` | a follower deletes entries only from a conflict with the leader's log onwards |
+ * | `keepsMatchingSuffix` | a follower that installs a snapshot keeps the later entries if its log has the snapshot's last entry, and otherwise none |
  * | `compactsFaithfully` | a snapshot replaces exactly the applied entries, and preserves the last index, the terms and the configuration |
  * | `tellsCommitted` | `AppendEntries` carries the leader's commit index |
  * | `leadsUntilRemoved` | a leader steps down within its term only when its removal is committed, or its quorum check fails |
@@ -156,6 +171,17 @@ export const raftRules: Rules<Server> = {
   },
   speaksInItsTerm: (step) =>
     sentIn<Message>(step).every((sent) => !("term" in sent) || sent.term === step.reaction.state.currentTerm),
+  countsCurrentVotes: (step) => {
+    const [{ currentTerm, role: earlier }, { state }] = [step.before, step.reaction]
+    const { role: later } = state
+    const isSameElection = earlier._tag === later._tag && currentTerm === state.currentTerm
+    if (!isSameElection && "votes" in later && later.votes.length > 1) return false
+    const received = receivedIn<Message>(step)
+    if (received === undefined || !("votes" in earlier) || later._tag === "Follower") return true
+    if (encode(later) === encode(earlier)) return true
+    const expected = earlier._tag === "Candidate" ? "Vote" : "PreVote"
+    return encode(received) === encode({ _tag: expected, term: currentTerm, voteGranted: true })
+  },
   followsItsLeader: (step) => {
     const { commands, state } = step.reaction
     const received = receivedIn<Message>(step)
@@ -183,6 +209,16 @@ export const raftRules: Rules<Server> = {
     )
     const kept = Math.min(lastIndex(before), ...conflicts)
     return kept <= lastIndex(state) && isSameUpTo(kept, before, state)
+  },
+  keepsMatchingSuffix: (step) => {
+    const { before, reaction: { state } } = step
+    const { lastIncludedIndex: index, lastIncludedTerm } = state.snapshot
+    const tag = receivedIn<Message>(step)?._tag
+    if ((tag !== "InstallSnapshot" && tag !== "SnapshotChunk") || index === before.snapshot.lastIncludedIndex) {
+      return true
+    }
+    const suffix = range(index + 1, lastIndex(before)).map((at) => entryAt(before, at))
+    return encode(state.log) === encode(termAt(before, index) === lastIncludedTerm ? suffix : [])
   },
   compactsFaithfully: ({ before, event, reaction: { state } }) => {
     if (event._tag !== "Input" || event.input !== "compact") return true

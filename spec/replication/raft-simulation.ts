@@ -141,7 +141,8 @@ export type SimulatedVariables = Pick<CommonVariables<Processes>, "state"> & {
  *
  * @param language - the constructors of properties over the variables of a cluster that has the ghost {@link
  *   simulatedRaft}.
- * @param bounds - the `servers`, at most three; the number of `terms`; the maximum number of `entries` in a log.
+ * @param bounds - the `servers`, at most three; the number of `terms`; the maximum number of `entries` in a log,
+ *   apart from the no-op that each leader after the first may append.
  * @category Raft
  */
 export const refinesRaft = (
@@ -153,7 +154,13 @@ export const refinesRaft = (
   },
 ): Properties => {
   const [first] = servers
-  const abstract = Raft({ servers: servers.length, members: servers.length, terms, entries, changes: false })
+  const abstract = Raft({
+    servers: servers.length,
+    members: servers.length,
+    terms,
+    entries: entries + Math.max(terms - 1, 0),
+    changes: false,
+  })
   const abstractEntries = ({ leaders }: Simulated, log: Server["log"]) =>
     log.map(({ term }) => ({ term: 1 + leaders.findIndex((leader) => leader.term === term), members: null }))
   return {

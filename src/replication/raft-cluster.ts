@@ -14,6 +14,7 @@
  * | figure 2 | function or handler | in `raft-cluster/` |
  * |---|---|---|
  * | State | `server` | `state.ts` |
+ * | State on leaders: `nextIndex`, `matchIndex` | `Progress` | `progress.ts` |
  * | AppendEntries, receiver steps 1 to 5 | `AppendEntries` | `replication.ts` |
  * | RequestVote, receiver steps 1 and 2 | `RequestVote`, `isUpToDate` | `election.ts` |
  * | all servers: apply committed entries | `commitTo` | `replication.ts` |
@@ -24,7 +25,7 @@
  * | candidates: yield to a leader | `follow` | `election.ts` |
  * | leaders: initial and periodic heartbeats | `becomeLeader`, timer `heartbeat` | `replication.ts` |
  * | leaders: append a client's command | `Request`, `propose` | `replication.ts` |
- * | leaders: send entries from `nextIndex` | `sendAppend`, `sendNewEntry` | `flow-control.ts` |
+ * | leaders: send entries from `nextIndex` | `appendAndSend`, `sendFromNextIndex` | `flow-control.ts` |
  * | leaders: advance on success, retry on failure | `acknowledged`, `rejected` | `replication.ts` |
  * | leaders: advance `commitIndex` | `commit` | `replication.ts` |
  *
@@ -37,9 +38,11 @@
  * | check-quorum | 6.2 | `checkQuorum`, on by default |
  * | leader hints for clients | 6.2 | `seeking` |
  * | client sessions, with expiry | 6.3 | `maxSessions` |
+ * | a new leader commits the entries of earlier terms with a no-op | 6.4 | `leaderNoOp`, on by default |
  * | ReadIndex and lease reads | 6.4 | `reads` |
  * | pre-vote | 9.6 | `preVote`, on by default |
  * | pipelining and batching | 10.2.2 | `pipelining`, on with the `profile` `full` |
+ * | data is resent only when a follower reports it missing | | `emptyHeartbeats`, on with the `profile` `full` |
  *
  * **Safety.** All servers apply the same entries in the same order, and the service is linearizable, under any message
  * loss, duplication, reordering or delay, and any number of crashes. Each request is executed once even if the client
@@ -55,6 +58,10 @@
  * | the term is durable | two leaders in one term | `sabotage-term-forgotten` |
  * | the log is durable | a leader lacks a committed entry | `sabotage-log-forgotten` |
  * | a server votes only for an up-to-date log | a leader lacks a committed entry | `sabotage-any-log-wins` |
+ * | only votes of the current term count | two leaders in one term | `sabotage-stale-vote-counted`, `sabotage-votes-kept` |
+ * | a learner does not count towards a commit | an acknowledged write is lost | `sabotage-learner-counted` |
+ * | installing a snapshot keeps the matching entries after it | an acknowledged write is lost | `sabotage-suffix-dropped` |
+ * | a new leader appends a no-op | after a restart of the cluster, it applies nothing | `sabotage-no-op-omitted` |
  * | a follower checks the preceding entry | two servers apply different entries | `sabotage-not-consistent` |
  * | the leader responds only after the commit | an acknowledged write is lost | `sabotage-answered-early` |
  * | sessions deduplicate requests | a request is executed twice | `sabotage-applied-twice` |
@@ -68,6 +75,8 @@
  * | election timeouts are randomized | every election is a split vote | `sabotage-equal-timeouts` |
  * | a new server catches up first | adding an unreachable server blocks all writes | `sabotage-no-catch-up` |
  * | messages are bounded | a lagging follower never catches up | `sabotage-unbounded-messages` |
+ * | heartbeats carry no data | copies congest a slow link | `sabotage-heartbeat-resends`, `sabotage-heartbeat-resends-snapshot` |
+ * | the leader probes before it resends | one loss causes many copies | `sabotage-probe-skipped` |
  * | a rejection restarts the pipeline | a follower never catches up | `sabotage-gap-ignored` |
  * | a rejection overrides `matchIndex` | a wiped server never catches up | `sabotage-match-index-kept` |
  * | the leader retains entries for lagging followers | each snapshot restarts the transfer | `sabotage-no-retention` |
@@ -82,7 +91,8 @@
  * under a new name. With the profile `full`, it may keep its name after all members have committed its removal
  * (`disk-replaced`), if it never was the only member and other removed servers stay stopped.
  * A client has one request outstanding. `maxSessions` never changes during the life of a cluster.
- * Safety needs no clocks, except with a lease.
+ * Safety needs no clocks, except with a lease. Progress needs a majority of the members to be up or to recover, and links
+ * that transmit one batch (`limits.batchBytes`) well within an election timeout.
  *
  * **Reads** go through the log by default. With `reads`, the leader has a majority confirm its leadership and answers
  * from its state machine, without a write. With a `lease`, it skips that round for a while, which assumes bounded clock
@@ -117,6 +127,7 @@
  * separate messages. A follower stays loyal until its own election timer fires, not just for the minimum timeout. With
  * a clock, that timer is drawn from a hash of the server's name and term; without one, the runtime draws it. `terms`
  * exists only to keep a model finite. A later term restarts the election timer even if no vote is granted.
+ * Without `reads` or `changes`, a new leader omits its no-op if it has applied its whole log already.
  *
  * **Not implemented:** joint consensus, and leadership transfer.
  *
@@ -267,7 +278,7 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
   const hasLearners = (options.changes ?? 0) !== 0 && options.learners !== false
   const ruleOf = (name: string) =>
     servers.includes(name)
-      ? obsoleteAtRaftServer(hasLearners || resetsMatchIndex(options, rules))
+      ? obsoleteAtRaftServer(hasLearners || rules.emptyHeartbeats || resetsMatchIndex(options, rules))
       : seeking === undefined
       ? obsoleteAtClient(maxSessions !== undefined)
       : undefined

@@ -19,6 +19,7 @@ import {
   deafLeader,
   extended,
   inLockstep,
+  lagging,
   longTimeouts,
   removedServer,
   tinyMessages,
@@ -27,7 +28,7 @@ import {
 import {
   answers,
   awaitingLeader,
-  basicRaft,
+  basicElections,
   bounded,
   broken,
   catchesUp,
@@ -50,6 +51,7 @@ import {
   retrying,
   safe,
   safeIfSkipped,
+  type Scenario,
   served,
   settled,
   simulated,
@@ -60,6 +62,7 @@ import {
   violating,
   watched,
 } from "./raft-cluster/service.ts"
+import { withSlowLinks } from "./raft-cluster/slow-links.ts"
 
 const sabotage = raftSabotage(counter)
 
@@ -70,6 +73,8 @@ const changing = { ...base, terms: [1, 2, 0] }
 const withoutClients = { ...changing, clients: 0, requests: 0 }
 /** All servers may lead, without clients. */
 const elections = { terms: [1, 1, 1], clients: 0, requests: 0, crashes: 0 }
+/** With four servers, a candidate can have another server's vote and still time out. */
+const twoElections = { ...elections, terms: [2, 0, 0, 0] }
 
 /** A crash skips the reserved sequence numbers, so clients reserve one at a time. */
 const seeking = { numbers: 1 }
@@ -97,17 +102,25 @@ const compacted: InitialDisks = {
 /** The second server has missed two terms. */
 const ahead = { term: 2, votedFor: "s1", log: [] }
 
-/** s1 has a snapshot of two entries, and s2 an empty log. */
-const lagging: InitialDisks = {
-  s1: { term: 1, votedFor: "s1", log: [1, 1, 1], compacted: 2 },
-  s2: { term: 1, votedFor: "s1", log: [] },
-}
+/**
+ * A leader drops a silent learner on a timeout, and may then be asked to add it again. With unrestricted election
+ * timers, that would fill the channels without bound.
+ */
+const withoutLearners = { options: { learners: false } }
 
 /** Message sizes are limited, and a monitored server rule checks the limits. */
 const limited = { isWatched: true, bounds: tinyMessages, options: { limits: tinyMessages } }
 
+/**
+ * With unbounded duplication, each rejection stays in the network, and restarts replication in every later state. So
+ * these configurations omit the two rules under which reordering causes rejections. `entries-repeated`,
+ * `slow-link-reordered` and the fuzzed configurations check those with duplication.
+ */
+const resending = { pipelining: false, emptyHeartbeats: false }
+const repeating: Scenario = { ...duplicating, options: resending }
+
 /** Any server may crash, and no timer is restricted. Only the reduction of obsolete messages makes this tractable. */
-const duplicatingAndCrashing = crashing({ ...duplicating, obsolete: true, timers: (model) => model })
+const duplicatingAndCrashing = crashing({ ...repeating, obsolete: true, timers: (model) => model })
 
 const mayPreVote = ({ role }: any) => role?._tag === "PreCandidate" && role.votes.length === 1
 const mayGetChunks = ({ role }: any) => role?.incoming?.data.length > tinyMessages.batchBytes / 3
@@ -161,14 +174,14 @@ export const raftClusterSuite: Suite = suite({
   },
   pairwise: { features, progress, excluded: { replacement: { violated: "disk-lost" } } },
   configurations: [
-    holds("one-leader", { ...base, requests: 2 }, claiming(duplicating, safe)),
-    holds("answered-in-the-end", base, claiming(duplicating, answers)),
-    holds("client-seeks", { ...base, terms: [1, 2] }, claiming({ ...duplicating, seeking }, safe, leaderDiscovery)),
+    holds("one-leader", { ...base, requests: 2 }, claiming(repeating, safe)),
+    holds("answered-in-the-end", base, claiming(repeating, answers)),
+    holds("client-seeks", { ...base, terms: [1, 2] }, claiming({ ...repeating, seeking }, safe, leaderDiscovery)),
     // The client starts with s1, but s2 leads.
     holds(
       "client-asks-another",
       { ...base, terms: [0, 1] },
-      claiming({ ...duplicating, seeking }, safe, leaderDiscovery),
+      claiming({ ...duplicating, options: extended, seeking }, safe, leaderDiscovery),
     ),
     // A request from before the crash may arrive after a later one, and is then skipped.
     holds(
@@ -215,7 +228,7 @@ export const raftClusterSuite: Suite = suite({
         catchesUp,
       ),
     ),
-    holds("repeated", { ...base, terms: [1, 2] }, claiming({ ...duplicating, isWatched: true }, safe, lemmas)),
+    holds("repeated", { ...base, terms: [1, 2] }, claiming({ ...repeating, isWatched: true }, safe, lemmas)),
     holds(
       "later-log-leads",
       { ...base, terms: [4, 0, 0] },
@@ -239,22 +252,27 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "crash-repeated",
       { ...base, terms: [2, 0], crashes: 1 },
-      claiming(crashing({ ...duplicating, isWatched: true, of: ["s1"], timers: (model) => model }), safe, lemmas),
+      claiming(crashing({ ...repeating, isWatched: true, of: ["s1"], timers: (model) => model }), safe, lemmas),
     ),
     holds(
       "answer-lost",
       { ...base, terms: [1] },
-      claiming({ network: fifo({ loss: 1 }), seeking, timers: retrying }, linearizability, leaderDiscovery, answers),
+      claiming(
+        { options: extended, network: fifo({ loss: 1 }), seeking, timers: retrying },
+        linearizability,
+        leaderDiscovery,
+        answers,
+      ),
     ),
     holds(
       "snapshot-repeated",
       { ...base, terms: [3, 0, 0] },
-      claiming({ ...duplicating, isWatched: true, takesSnapshots: true, past: compacted }, safe, lemmas),
+      claiming({ ...repeating, isWatched: true, takesSnapshots: true, past: compacted }, safe, lemmas),
     ),
     holds(
       "snapshot-late",
       { ...withoutClients, terms: [3, 4, 0] },
-      claiming({ ...duplicating, isWatched: true, past: compacted }, safe, lemmas),
+      claiming({ ...repeating, isWatched: true, past: compacted }, safe, lemmas),
     ),
     holds(
       "entries-repeated",
@@ -270,7 +288,7 @@ export const raftClusterSuite: Suite = suite({
       "members-compacted",
       { ...withoutClients, terms: [2, 2] },
       claiming(
-        { ...watched, members: ["s1"], changes: 2, takesSnapshots: true, timers: changingTwice },
+        { ...watched, ...withoutLearners, members: ["s1"], changes: 2, takesSnapshots: true, timers: changingTwice },
         safe,
         lemmas,
         changes,
@@ -280,7 +298,7 @@ export const raftClusterSuite: Suite = suite({
       "client-waits",
       { ...base, terms: [1], requests: 3 },
       claiming(
-        { ...duplicating, isWatched: true, clock: {}, seeking: { numbers: 2, retryTimeout: 3 } },
+        { ...duplicating, options: extended, isWatched: true, clock: {}, seeking: { numbers: 2, retryTimeout: 3 } },
         linearizability,
         leaderDiscovery,
         patience,
@@ -304,15 +322,29 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "joins",
       base,
-      claiming({ ...watched, members: ["s1", "s2"], changes: 1 }, safe, lemmas, changes, makesProgress),
+      claiming(
+        { ...watched, ...withoutLearners, members: ["s1", "s2"], changes: 1 },
+        safe,
+        lemmas,
+        changes,
+        makesProgress,
+      ),
     ),
     holds(
       "leaves",
       { ...withoutClients, terms: [1, 0, 0] },
-      claiming({ ...watched, changes: 2 }, safe, lemmas, changes, makesProgress),
+      claiming({ ...watched, ...withoutLearners, changes: 2 }, safe, lemmas, changes, makesProgress),
     ),
-    holds("every-tick", { ...withoutClients, terms: [1] }, claiming({ clock: {} }, safe, timerDurations)),
-    holds("members-change", withoutClients, claiming({ changes: 2, timers: lazyHeartbeats }, safe, changes)),
+    holds(
+      "every-tick",
+      { ...withoutClients, terms: [1] },
+      claiming({ options: extended, clock: {} }, safe, timerDurations),
+    ),
+    holds(
+      "members-change",
+      withoutClients,
+      claiming({ ...withoutLearners, changes: 2, timers: lazyHeartbeats }, safe, changes),
+    ),
     covering(
       holds(
         "leader-crashes",
@@ -390,7 +422,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "pre-vote-logs-differ",
       { ...withoutClients, terms: [4, 4, 4] },
-      claiming({ isWatched: true, past: diverged, options: { preVote: true }, timers: longTimeouts }, safe, lemmas),
+      claiming({ isWatched: true, past: diverged, options: extended, timers: longTimeouts }, safe, lemmas),
     ),
     holds(
       "removed-server",
@@ -442,7 +474,13 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "chunks-repeated",
       { ...withoutClients, terms: [2, 0] },
-      claiming({ ...duplicating, ...limited, past: lagging }, safe, lemmas, bounded, reaching({ mayGetChunks })),
+      claiming(
+        { ...duplicating, ...limited, options: { ...limited.options, ...resending }, past: lagging },
+        safe,
+        lemmas,
+        bounded,
+        reaching({ mayGetChunks }),
+      ),
     ),
     holds(
       "chunks-crash",
@@ -484,7 +522,7 @@ export const raftClusterSuite: Suite = suite({
       holds(
         "session-expires",
         { ...base, terms: [1], clients: 2 },
-        claiming({ ...duplicating, seeking, options: { maxSessions: 1 } }, safeIfSkipped),
+        claiming({ ...duplicating, seeking, options: { ...extended, maxSessions: 1 } }, safeIfSkipped),
       ),
       "sessionExpiry",
     ),
@@ -493,7 +531,7 @@ export const raftClusterSuite: Suite = suite({
       "announced-client-crashes",
       { ...base, terms: [1], crashes: 1 },
       claiming(
-        crashing({ ...duplicating, of: ["c1"] }),
+        crashing({ ...duplicating, options: extended, of: ["c1"] }),
         safeIfSkipped,
         reaching({
           mayAskAfterRestart: ({ asked, session, waiting }) => session !== undefined && asked !== null && !waiting,
@@ -512,7 +550,7 @@ export const raftClusterSuite: Suite = suite({
     ),
     violating("sabotage-removed-disrupts", { ...withoutClients, terms: [1, 0, 2] }, "leaderStays", 14, {
       ...removedServer,
-      options: basicRaft,
+      options: basicElections,
     }),
     violating("sabotage-no-check-quorum", changing, "nobodyWaits", 16, {
       ...deafLeader,
@@ -533,7 +571,7 @@ export const raftClusterSuite: Suite = suite({
       8,
       "s",
       sabotage.changesAtOnce,
-      { changes: 2 },
+      { ...withoutLearners, changes: 2 },
     ),
     broken(
       "sabotage-vote-forgotten",
@@ -549,7 +587,7 @@ export const raftClusterSuite: Suite = suite({
       "sabotage-not-consistent",
       { ...base, terms: [2, 0], crashes: 1 },
       "stateMachineSafety",
-      21,
+      19,
       "s",
       sabotage.notConsistent,
       crashing({ of: ["s1"] }),
@@ -559,14 +597,14 @@ export const raftClusterSuite: Suite = suite({
       "sabotage-earlier-term-committed",
       { ...base, terms: [2, 0], crashes: 1 },
       "committedThere",
-      15,
+      17,
       "s",
       sabotage.earlierTermCommitted,
       crashing({ of: ["s1"], timers: simulated }),
     ),
     broken("sabotage-answered-early", { ...changing, requests: 2 }, "linearizable", 14, "s", sabotage.answeredEarly),
     broken("sabotage-nobody-told", base, "answers", 7, "s", sabotage.nobodyTold, duplicating),
-    broken("sabotage-applied-twice", { ...base, terms: [1, 2] }, "runsOnce", 21, "s", sabotage.appliedTwice),
+    broken("sabotage-applied-twice", { ...base, terms: [1, 2] }, "runsOnce", 19, "s", sabotage.appliedTwice),
     broken(
       "sabotage-snapshot-without-answers",
       { ...base, terms: [1, 2], crashes: 1 },
@@ -595,6 +633,18 @@ export const raftClusterSuite: Suite = suite({
       crashing({ of: ["s3"] }),
     ),
     violating("disk-lost", elections, "electionSafety", 8, { faults: { replacement: { total: 1, of: ["s3"] } } }),
+    holds("four-servers-vote", twoElections, claiming(watched, safe, lemmas)),
+    broken(
+      "sabotage-stale-vote-counted",
+      twoElections,
+      "countsCurrentVotes",
+      4,
+      "s",
+      sabotage.staleVoteCounted,
+      watched,
+    ),
+    broken("sabotage-votes-kept", twoElections, "countsCurrentVotes", 4, "s", sabotage.votesKept, watched),
     ...withDefaultOptions,
+    ...withSlowLinks,
   ],
 })

@@ -47,7 +47,7 @@ import { suite } from "../shipped-suite.ts"
 import { withMembershipInputs } from "./raft-cluster/membership-inputs.ts"
 import { atSomeServer, leaderChange, membership, progress } from "./raft-cluster/pairwise.ts"
 import { extended } from "./raft-cluster/scenarios.ts"
-import { basicRaft } from "./raft-cluster/service.ts"
+import { basicElections } from "./raft-cluster/service.ts"
 import { dropping, stepsWhen } from "./raft-cluster/steps-when.ts"
 import { raftReadsPage } from "./raft-reads/page.ts"
 import { raftReadsSabotage } from "./raft-reads/sabotage.ts"
@@ -73,7 +73,7 @@ interface Scenario extends Timing {
   /** Whether a ghost records the rules that servers break. */
   readonly isWatched?: boolean
   readonly faults?: Faults
-  /** Options that override {@link basicRaft}. */
+  /** Options that override {@link basicElections}. */
   readonly options?: Partial<RaftOptions>
 }
 
@@ -103,7 +103,8 @@ const clusters = (
     ],
     reads: { isRead, ...lease !== undefined && { lease } },
     timing: { heartbeat: 1, election, jitter: 0 },
-    ...basicRaft,
+    profile: "full",
+    ...basicElections,
     ...options,
     faults,
     allowUnsafeTiming: true,
@@ -358,7 +359,7 @@ export const raftReadsSuite: Suite = suite({
     holds(
       "alone",
       { terms: [1], writes: 0, reads: 2 },
-      claiming({ clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress),
+      claiming({ options: extended, clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress),
     ),
     holds(
       "two-readers",

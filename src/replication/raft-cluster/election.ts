@@ -149,7 +149,8 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
         },
         /**
          * As a candidate of this `term`, count a granted vote. With a majority, become the leader: set each `nextIndex`
-         * past the log and each `matchIndex` to 0, and send heartbeats. With `reads` or `changes`, append a no-op.
+         * past the log and each `matchIndex` to 0, and send heartbeats. If `log` has unapplied entries, and always
+         * with `reads` or `changes`, append a no-op.
          */
         Vote: count("Candidate"),
         /**

@@ -1,177 +1,173 @@
 /**
- * Flow control: a leader sends entries in bounded batches, and its snapshot in chunks (figure 13 of the paper).
+ * Flow control: the messages that a leader sends to a follower, given its progress (`progress.ts`).
  *
- * With `pipelining` (dissertation, 10.2.2), it sends each entry once, without waiting for earlier acknowledgements.
- * When `batchesInFlight` messages are unacknowledged, new entries accumulate, and leave together as the next batch. A
- * rejection restarts the pipeline at `nextIndex` (go-back-N). Without pipelining, every message starts at `nextIndex`.
+ * | event | `replicate` | `probe` | `snapshot` |
+ * |---|---|---|---|
+ * | new entry | send it, if the window has room | | |
+ * | heartbeat | no entries, after the last one sent | repeat the probe | an empty chunk |
+ * | success | fill the window | send entries | send the next chunk, or entries |
+ * | rejection | probe | probe further back, or send the snapshot | probe |
  *
- * A follower with unsent entries is `behind`. It gets the next message when it acknowledges one, or with a heartbeat,
- * but not with each new entry. So a slow or failed follower does not slow down writes.
+ * Data is resent only when the follower reports it missing, never because time has passed: on a slow link, the copies
+ * would delay the next data, which would be copied in turn. One loss makes the follower reject every message after it,
+ * so the leader probes first. On a FIFO link, the response to the probe follows all those rejections, and the data is
+ * resent once (go-back-N).
+ *
+ * With `pipelining` (dissertation, 10.2.2), the window is `batchesInFlight` batches. When it is full, new entries
+ * accumulate and leave together, so a slow or failed follower does not slow down writes.
+ *
+ * Without `pipelining` and `emptyHeartbeats`, every message comes from `sendFromNextIndex`, as in figure 2 of the paper.
  *
  * @module
  */
-import { isDeeperThan, MAX_MESSAGE_DEPTH } from "../../model/values/nesting.ts"
-import { fitting } from "../../system/process/message-size.ts"
 import { andThen } from "../../system/process/process.ts"
 import { followersOf } from "./members.ts"
+import type { RaftLogEntry } from "./message.ts"
 import type { Settings } from "./options.ts"
-import { logAfter, outgoingSnapshot } from "./retention.ts"
-import { snapshotText } from "./snapshot-text.ts"
-import {
-  entriesAfter,
-  including,
-  isLagging,
-  lastIndex,
-  type Leader,
-  server,
-  type State,
-  type Step,
-  termAt,
-  withField,
-} from "./state.ts"
+import { batchAfter, chunkFor, snapshotFor } from "./payload.ts"
+import { isLagging, needsSnapshot, type Progress, progressOf, withProgress } from "./progress.ts"
+import { outgoingSnapshot } from "./retention.ts"
+import { lastIndex, server, type State, type Step } from "./state.ts"
 
 const { next, send, setTimer } = server
 
-/** The snapshot data in a heartbeat: enough to resume a transfer after a loss, too little to congest a slow link. */
+/** Without `emptyHeartbeats`, the snapshot data in a heartbeat: enough to resume a transfer after a loss. */
 const HEARTBEAT_CHUNK = 1_024
 
-/** Sets or removes the value of one follower. An empty record is absent. */
-const withFollower = <V>(
-  record: { readonly [follower: string]: V } | undefined,
-  name: string,
-  value: V | undefined,
-) => {
-  const after = withField(record ?? {}, name, value)
-  return Object.keys(after).length > 0 ? after : undefined
+/** A removed server may be wiped and added again. Its acknowledgement of a later entry would then count wrongly. */
+const isRemoved = ({ resetsMatchIndex, self }: Settings, state: State, { follower }: Progress): boolean =>
+  resetsMatchIndex && !followersOf(state, self).includes(follower)
+
+/** The index of the last entry that a follower has been sent. */
+const lastSent = ({ inFlight, nextIndex }: Progress): number => inFlight.at(-1) ?? nextIndex - 1
+
+/** Enters `probe`, and asks whether the follower has the entry before `nextIndex`, or else the snapshot's last one. */
+export const sendProbe = (settings: Settings, state: State, progress: Progress): Step => {
+  const { follower, nextIndex } = progress
+  const index = needsSnapshot(state, nextIndex) ? outgoingSnapshot(state).lastIncludedIndex : nextIndex - 1
+  return next(
+    withProgress(state, { ...progress, mode: "probe", inFlight: [], isBehind: true }),
+    isRemoved(settings, state, progress) ? [] : [send(follower, batchAfter(settings, state, index, 0))],
+  )
 }
 
-/** Records whether a follower is behind, and its pipeline if it has one. */
-const withProgress = (
+/** Enters `snapshot`, and sends the snapshot or its next chunk. */
+const sendSnapshot = (settings: Settings, state: State, progress: Progress, maxChunk: number): Step => {
+  const { batchEntries, emptyHeartbeats, pipelining } = settings
+  const message = snapshotFor(settings, state, progress, maxChunk)
+  // Under the rules of figure 2, a small snapshot is resent with each new entry, like a short run of entries.
+  const isBehind = emptyHeartbeats || pipelining || message._tag === "SnapshotChunk" ||
+    lastIndex(state) >= progress.nextIndex + batchEntries
+  return next(
+    withProgress(state, { ...progress, mode: isBehind ? "snapshot" : "replicate", inFlight: [], isBehind }),
+    send(progress.follower, message),
+  )
+}
+
+/** Enters `replicate` with one batch from `nextIndex` on. The window opens when the follower acknowledges it. */
+const sendFirstBatch = (settings: Settings, state: State, progress: Progress): Step => {
+  const batch = batchAfter(settings, state, progress.nextIndex - 1)
+  const last = batch.prevLogIndex + batch.entries.length
+  // A batch that each heartbeat resends needs no record.
+  const inFlight = settings.emptyHeartbeats ? [last] : []
+  return next(
+    withProgress(state, { ...progress, mode: "replicate", inFlight, isBehind: last < lastIndex(state) }),
+    send(progress.follower, batch),
+  )
+}
+
+/** Sends one message with the log from `nextIndex` on, and forgets any others in flight. */
+export const sendFromNextIndex = (
+  settings: Settings,
   state: State,
-  role: Leader,
-  follower: string,
-  isBehind: boolean,
-  inFlight?: ReadonlyArray<number>,
-): State => {
-  const { behind: before = [] } = role
-  if (before.includes(follower) === isBehind && role.inFlight?.[follower] === inFlight) return state
-  const behind = isBehind ? including(before, follower) : before.filter((name) => name !== follower)
-  const marked = withField(role, "behind", behind.length > 0 ? behind : undefined)
-  return { ...state, role: withField(marked, "inFlight", withFollower(role.inFlight, follower, inFlight)) }
+  progress: Progress,
+  maxChunk: number = Infinity,
+): Step => {
+  if (isRemoved(settings, state, progress)) return next(withProgress(state, progress))
+  return needsSnapshot(state, progress.nextIndex)
+    ? sendSnapshot(settings, state, progress, maxChunk)
+    : sendFirstBatch(settings, state, progress)
 }
 
-/** Records the offset that a follower needs next, or with `undefined` that its transfer is over. */
-export const withTransfer = (
-  role: Leader,
-  follower: string,
-  transfer: NonNullable<Leader["transfers"]>[string] | undefined,
-): Leader => withField(role, "transfers", withFollower(role.transfers, follower, transfer))
+/** Starts again at `nextIndex` after a rejection. The mode `snapshot` ignores further rejections, so it needs no probe. */
+export const retry = (settings: Settings, state: State, progress: Progress): Step =>
+  settings.emptyHeartbeats && !needsSnapshot(state, progress.nextIndex)
+    ? sendProbe(settings, state, progress)
+    : sendFromNextIndex(settings, state, progress)
 
-/** The message with the entries after an index, unless they were discarded. */
-const batchAfter = (settings: Settings, state: State, prevLogIndex: number, maxEntries = settings.batchEntries) => {
-  const log = logAfter(state, prevLogIndex)
-  if (log === undefined) return undefined
-  return {
-    _tag: "AppendEntries" as const,
-    term: state.currentTerm,
-    prevLogIndex,
-    prevLogTerm: termAt(log, prevLogIndex),
-    entries: fitting(entriesAfter(log, prevLogIndex, prevLogIndex + maxEntries), settings.batchBytes),
-    leaderCommit: state.commitIndex,
-  }
-}
+/** Enters `replicate`, and sends the unsent entries until the window is full. */
+const fillWindow = (settings: Settings, state: State, progress: Progress): Step => {
+  const { batchesInFlight, emptyHeartbeats, pipelining } = settings
+  if (isRemoved(settings, state, progress)) return next(state)
+  let inFlight = pipelining ? progress.inFlight.filter((index) => index >= progress.nextIndex) : []
+  let last = lastSent({ ...progress, inFlight })
+  const isDiscarded = inFlight.length < batchesInFlight && needsSnapshot(state, last + 1)
+  // Only a rejection starts a transfer, or the acknowledgement of each batch in flight would start another.
+  if (isDiscarded && emptyHeartbeats) return sendProbe(settings, state, progress)
+  if (isDiscarded || !pipelining) return sendFromNextIndex(settings, state, progress)
 
-/** The snapshot if it fits into one message, or else the chunk that a follower needs next. */
-const snapshotFor = (settings: Settings, state: State, role: Leader, follower: string, maxChunk: number) => {
-  const { currentTerm: term } = state
-  const snapshot = outgoingSnapshot(state)
-  const { lastIncludedIndex, lastIncludedTerm } = snapshot
-  // A UTF-16 unit of the text takes up to three bytes in a message.
-  const [text, size] = [snapshotText(settings, snapshot), Math.floor(settings.batchBytes / 3)]
-  // A chunk is flat, however deeply the object is nested.
-  if (text.length <= size && !isDeeperThan(MAX_MESSAGE_DEPTH - 1, snapshot)) {
-    return { _tag: "InstallSnapshot", term, snapshot } as const
-  }
-  // If the leader no longer retains the snapshot of a transfer, it starts again with a newer one.
-  const transfer = role.transfers?.[follower] ?? { lastIncludedIndex, offset: 0 }
-  const offset = transfer.lastIncludedIndex === lastIncludedIndex ? transfer.offset : 0
-  const end = offset + Math.min(size, maxChunk)
-  const [data, done] = [text.slice(offset, end), end >= text.length]
-  return { _tag: "SnapshotChunk", term, lastIncludedIndex, lastIncludedTerm, offset, data, done } as const
-}
-
-/** Sends a follower one message from its `nextIndex` on: entries, snapshot data, or an empty heartbeat. */
-export const sendAppend = (settings: Settings, state: State, follower: string, maxChunk = Infinity): Step => {
-  const { role } = state
-  if (role._tag !== "Leader") return next(state)
-  // A removed server may be wiped and added again. Its acknowledgement of a later entry would then count wrongly.
-  if (settings.resetsMatchIndex && !followersOf(state, settings.self).includes(follower)) return next(state)
-  const prevLogIndex = role.nextIndex[follower]! - 1
-  const missing = lastIndex(state) - prevLogIndex
-  const message = batchAfter(settings, state, prevLogIndex) ?? snapshotFor(settings, state, role, follower, maxChunk)
-  const isBehind = message._tag === "AppendEntries"
-    ? message.entries.length < missing
-    // Without pipelining, a small snapshot is resent with each new entry, like a short run of entries.
-    : settings.pipelining || message._tag === "SnapshotChunk" || missing > settings.batchEntries
-  return next(withProgress(state, role, follower, isBehind), send(follower, message))
-}
-
-/**
- * Sends a follower its unsent entries, until the window is full.
- *
- * @param sent - the last index that was sent to it, if it has no `inFlight` record.
- */
-const fillWindow = (settings: Settings, state: State, follower: string, sent: number): Step => {
-  const { role } = state
-  if (!settings.pipelining) return sendAppend(settings, state, follower)
-  if (role._tag !== "Leader" || !followersOf(state, settings.self).includes(follower)) return next(state)
-  const nextIndex = role.nextIndex[follower]!
-  const inFlight = (role.inFlight?.[follower] ?? [sent]).filter((index) => index >= nextIndex)
   const commands: Array<Step["commands"][number]> = []
-  let last = inFlight.at(-1) ?? nextIndex - 1
-  while (last < lastIndex(state) && inFlight.length < settings.batchesInFlight) {
+  while (last < lastIndex(state) && inFlight.length < batchesInFlight) {
     const batch = batchAfter(settings, state, last)
-    if (batch === undefined) return sendAppend(settings, state, follower)
     last += batch.entries.length
-    inFlight.push(last)
-    commands.push(send(follower, batch))
+    inFlight = [...inFlight, last]
+    commands.push(send(progress.follower, batch))
   }
   const isBehind = last < lastIndex(state)
-  return next(
-    withProgress(state, role, follower, isBehind, isBehind || inFlight.length > 1 ? inFlight : undefined),
-    commands,
-  )
+  return next(withProgress(state, { ...progress, mode: "replicate", inFlight, isBehind }), commands)
 }
 
-/** A follower has acknowledged entries up to an index, which makes room for more. */
-export const sendMore = (settings: Settings, state: State, follower: string, index: number): Step =>
-  state.role._tag === "Leader" && isLagging(state.role, follower)
-    ? fillWindow(settings, state, follower, index)
-    : next(state)
-
-/** A pipeline is not retransmitted, since it may only be slow. If it has a gap, the follower rejects the heartbeat. */
-const sendHeartbeat = (settings: Settings, state: State, follower: string): Step => {
-  const sent = state.role._tag === "Leader" ? state.role.inFlight?.[follower]?.at(-1) : undefined
-  const heartbeat = sent === undefined ? undefined : batchAfter(settings, state, sent, 0)
-  if (heartbeat !== undefined) return next(state, send(follower, heartbeat))
-  return sendAppend(settings, state, follower, settings.pipelining ? HEARTBEAT_CHUNK : Infinity)
+/** A follower has acknowledged entries or a snapshot, which makes room for more. */
+export const sendMore = (settings: Settings, state: State, follower: string): Step => {
+  if (state.role._tag !== "Leader") return next(state)
+  const progress = progressOf(state, state.role, follower)
+  return isLagging(progress) ? fillWindow(settings, state, progress) : next(state)
 }
 
-/** Sends to all followers, which also recovers from lost messages. */
-export const sendHeartbeats = (settings: Settings, state: State): Step =>
-  andThen(
+/** Sends an empty message after the data in flight. The follower rejects it if that data was lost. */
+const sendEmptyHeartbeat = (settings: Settings, state: State, progress: Progress): Step => {
+  const { follower, isBehind, mode, nextIndex } = progress
+  if (mode === "snapshot") return next(state, send(follower, chunkFor(settings, state, progress, 0)))
+  const last = lastSent(progress)
+  // A server that was removed and added again may have unsent entries, and no batch whose response would release them.
+  const isStalled = isBehind && last < nextIndex
+  return mode === "probe" || isStalled || needsSnapshot(state, last + 1)
+    ? sendProbe(settings, state, progress)
+    : next(state, send(follower, batchAfter(settings, state, last, 0)))
+}
+
+/** Without `emptyHeartbeats`, a heartbeat resends the unacknowledged data, unless that is a whole pipeline. */
+const sendRepeatingHeartbeat = (settings: Settings, state: State, progress: Progress): Step => {
+  const last = lastSent(progress)
+  return isLagging(progress) && progress.inFlight.length > 0 && !needsSnapshot(state, last + 1)
+    ? next(state, send(progress.follower, batchAfter(settings, state, last, 0)))
+    : sendFromNextIndex(settings, state, progress, settings.pipelining ? HEARTBEAT_CHUNK : Infinity)
+}
+
+/** Sends each follower a heartbeat, and restarts the timer. */
+export const sendHeartbeats = (settings: Settings, state: State): Step => {
+  const { role } = state
+  if (role._tag !== "Leader") return next(state)
+  const sendHeartbeat = settings.emptyHeartbeats ? sendEmptyHeartbeat : sendRepeatingHeartbeat
+  return andThen(
     next(state, setTimer("heartbeat", settings.heartbeat)),
-    ...followersOf(state, settings.self).map((name) => (state: State) => sendHeartbeat(settings, state, name)),
+    ...followersOf(state, settings.self)
+      .map((name) => (current: State) => sendHeartbeat(settings, current, progressOf(state, role, name))),
   )
+}
 
-/** Sends a new entry to the followers that are not behind. */
-export const sendNewEntry = (settings: Settings, state: State): Step => {
-  const behind = state.role._tag === "Leader" ? state.role.behind : undefined
-  const followers = followersOf(state, settings.self)
+/** Appends an entry to the leader's log, and sends it to the followers that are not behind. */
+export const appendAndSend = (settings: Settings, state: State, entry: RaftLogEntry): Step => {
+  const { role } = state
+  if (role._tag !== "Leader") return next(state)
+  const appended: State = { ...state, log: [...state.log, entry] }
+  const followers = followersOf(appended, settings.self)
   const step = andThen<State, Step["commands"][number]>(
-    next(state),
-    ...followers.filter((name) => !behind?.includes(name))
-      .map((name) => (state: State) => fillWindow(settings, state, name, lastIndex(state) - 1)),
+    next(appended),
+    ...followers.map((name) => (current: State) => {
+      const progress = progressOf(state, role, name)
+      return progress.isBehind ? next(current) : fillWindow(settings, current, progress)
+    }),
   )
   // The entry replaces a heartbeat only if it goes to all followers. Otherwise one might never get a message.
   if (step.commands.length < followers.length) return step

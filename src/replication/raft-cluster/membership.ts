@@ -10,9 +10,10 @@
  */
 import type { MachineRole } from "../../system/composition/role.ts"
 import { andThen, ignore } from "../../system/process/process.ts"
-import { sendAppend } from "./flow-control.ts"
+import { sendFromNextIndex } from "./flow-control.ts"
 import { hasOpenChange, membersOf } from "./members.ts"
 import type { Settings } from "./options.ts"
+import { progressOf } from "./progress.ts"
 import { reconfirmReads } from "./reads.ts"
 import { propose } from "./replication.ts"
 import {
@@ -109,7 +110,8 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
       return members.length === 1 ? ignore : reconfigure(state, role, members.filter((name) => name !== server))
     }
     if (!learners) return add(state, role, server)
-    return andThen(sendAppend(settings, startRound(state, role, server, 1), server), timed)
+    const learning = startRound(state, role, server, 1)
+    return andThen(sendFromNextIndex(settings, learning, progressOf(state, role, server)), timed)
   }
 
   return {

@@ -74,7 +74,10 @@ export const RaftMessage = Schema.TaggedUnion({
   RequestPreVote: { term: Schema.Int, lastLogIndex: Schema.Int, lastLogTerm: Schema.Int },
   /** The response to `RequestPreVote`. It does not bind the sender. */
   PreVote: { term: Schema.Int, voteGranted: Schema.Boolean },
-  /** A part of a larger snapshot: its JSON text from `offset` on. `done` marks the last chunk. */
+  /**
+   * A part of a larger snapshot: its JSON text from `offset` on. `done` marks the last chunk. Without `data`, this is a
+   * heartbeat that follows the chunk at `offset`.
+   */
   SnapshotChunk: {
     term: Schema.Int,
     lastIncludedIndex: Schema.Int,
@@ -83,8 +86,16 @@ export const RaftMessage = Schema.TaggedUnion({
     data: Schema.String,
     done: Schema.Boolean,
   },
-  /** The response to a chunk that does not complete the snapshot: the `offset` that the follower needs next. */
-  ChunkReceived: { term: Schema.Int, lastIncludedIndex: Schema.Int, offset: Schema.Int },
+  /**
+   * The response to a chunk that does not complete the snapshot: the `offset` that the follower needs next. `isMissing`
+   * rejects a heartbeat: the chunk before it has not arrived.
+   */
+  ChunkReceived: {
+    term: Schema.Int,
+    lastIncludedIndex: Schema.Int,
+    offset: Schema.Int,
+    isMissing: Schema.optionalKey(Schema.Literal(true)),
+  },
 })
 
 /** A follower's response to a client's request: the server that it believes to be the leader. */

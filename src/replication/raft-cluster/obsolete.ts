@@ -13,7 +13,8 @@ import type { State } from "./state.ts"
  * The rule for a server. It survives a crash: the term is durable, and a follower cannot become a candidate or the leader
  * without a new term.
  *
- * @param usesDuplicates - whether old responses matter: as a learner's sign of life, or after `matchIndex` is reset.
+ * @param usesDuplicates - whether old responses matter: as a learner's sign of life, as the response to a probe, or
+ *   after `matchIndex` is reset.
  */
 export const obsoleteAtRaftServer =
   (usesDuplicates: boolean): ObsoleteRule<State, typeof RaftClusterMessage.Type> =>

@@ -99,6 +99,17 @@ export interface RaftOptions extends SessionLimit, SessionRules {
    * the profile `full`.
    */
   readonly pipelining?: boolean
+  /**
+   * Whether heartbeats carry no data, and a leader resends entries and snapshots only when a follower reports them
+   * missing. Otherwise, data that takes longer than a heartbeat interval to transmit congests its link. Default: true
+   * with the profile `full`.
+   */
+  readonly emptyHeartbeats?: boolean
+  /**
+   * Whether a new leader that has unapplied entries appends a no-op, which commits them (6.4). Otherwise they wait for
+   * the next write. With `reads` or `changes`, every new leader appends one regardless. Default: true.
+   */
+  readonly leaderNoOp?: boolean
   /** Serves read-only operations without appending them to the log. By default they are logged like any other. */
   readonly reads?: RaftReads
   /** The timeouts, which matter only in a system with a clock. Default: `{ heartbeat: 1, election: 2 }`. */
@@ -123,6 +134,8 @@ export const RAFT_KEYS = [
   "checkQuorum",
   "stickyLeader",
   "pipelining",
+  "emptyHeartbeats",
+  "leaderNoOp",
   "reads",
   "timing",
   "takesSnapshots",
@@ -192,6 +205,8 @@ export const settingsOf = (options: ServerOptions, rules: RulesOf<"raftServer">)
     checkQuorum: rules.checkQuorum,
     stickyLeader: rules.stickyLeader,
     pipelining: rules.pipelining,
+    emptyHeartbeats: rules.emptyHeartbeats,
+    leaderNoOp: rules.leaderNoOp,
     resetsMatchIndex: resetsMatchIndex(options, rules),
     idempotentChanges: rules.idempotentChanges,
     reportsHighestSequence: rules.reportsHighestSequence,

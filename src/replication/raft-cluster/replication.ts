@@ -6,12 +6,13 @@
 import { isServedAsRead } from "../../history/failed-operation.ts"
 import { range } from "../../model/variables/domain.ts"
 import type { MachineRole } from "../../system/composition/role.ts"
-import { andThen, ignore } from "../../system/process/process.ts"
-import { type ClientRequest, isApplied, responseTo } from "../sessions.ts"
-import { sendAppend, sendHeartbeats, sendMore, sendNewEntry, withTransfer } from "./flow-control.ts"
+import { andThen, defer, ignore } from "../../system/process/process.ts"
+import { type ClientRequest, isApplied, PROBE, responseTo } from "../sessions.ts"
+import { appendAndSend, retry, sendFromNextIndex, sendHeartbeats, sendMore } from "./flow-control.ts"
 import { hasOpenChange, isMajority, membersOf } from "./members.ts"
 import type { RaftLogEntry } from "./message.ts"
 import type { Settings } from "./options.ts"
+import { isLagging, needsSnapshot, type Progress, progressOf, withProgress } from "./progress.ts"
 import { compactIfDue } from "./snapshots.ts"
 import { applyRequest } from "./state-machine.ts"
 import { entriesAfter, lastIndex, type Leader, server, type State, type Step, termAt } from "./state.ts"
@@ -63,13 +64,17 @@ const commit = (settings: Settings, state: State): Step => {
 /** The leader appends an entry and replicates it. If it is the only member, that commits the entry. */
 export const propose = (settings: Settings, state: State, entry: Pick<RaftLogEntry, "request" | "members">): Step =>
   andThen(
-    sendNewEntry(settings, { ...state, log: [...state.log, { term: state.currentTerm, ...entry }] }),
+    appendAndSend(settings, state, { term: state.currentTerm, ...entry }),
     (state) => commit(settings, state),
   )
 
+/** Whether a leader has entries of earlier terms that it has not applied. They may well be committed. */
+const hasInheritedEntries = (state: State): boolean =>
+  state.commitIndex < lastIndex(state) && termAt(state, state.commitIndex + 1) < state.currentTerm
+
 /** A candidate has won its election. */
 export const becomeLeader = (settings: Settings, state: State): Step => {
-  const { changes, checkQuorum, clients, isRead, self, servers } = settings
+  const { changes, checkQuorum, clients, isRead, leaderNoOp, self, servers } = settings
   const all = (index: number) => Object.fromEntries(servers.flatMap((name) => name === self ? [] : [[name, index]]))
   const role: Leader = {
     _tag: "Leader",
@@ -82,8 +87,9 @@ export const becomeLeader = (settings: Settings, state: State): Step => {
     ...checkQuorum && { active: [self] },
   }
   const view = { number: state.currentTerm, members: [self], complete: [self] }
-  // Reads and membership changes wait for a committed entry of this term, and no client may ever supply one.
-  const needsNoOp = isRead !== undefined || changes > 0
+  // Inherited entries, reads and membership changes all wait for a committed entry of this term, and no client may ever
+  // supply one (section 8).
+  const needsNoOp = (leaderNoOp && hasInheritedEntries(state)) || isRead !== undefined || changes > 0
   return andThen(
     next({ ...state, role }, broadcast(clients, { _tag: "NewView", view })),
     (state) => resetElectionTimer(settings, state),
@@ -92,38 +98,40 @@ export const becomeLeader = (settings: Settings, state: State): Step => {
 }
 
 /** A follower's log matches the leader's up to an index. */
-const acknowledged = (settings: Settings, state: State, role: Leader, follower: string, index: number) => {
-  // The response is a duplicate, or was overtaken.
-  if (index <= role.matchIndex[follower]!) return ignore
-  const matchIndex = { ...role.matchIndex, [follower]: index }
-  const nextIndex = { ...role.nextIndex, [follower]: Math.max(role.nextIndex[follower]!, index + 1) }
-  return andThen(
-    commit(settings, { ...state, role: withTransfer({ ...role, matchIndex, nextIndex }, follower, undefined) }),
-    (state) => sendMore(settings, state, follower, index),
-  )
+const acknowledged = (settings: Settings, state: State, progress: Progress, index: number) => {
+  const { follower, matchIndex, mode, nextIndex } = progress
+  if (index <= matchIndex) {
+    // Unless it answers a probe, the response is a duplicate, or was overtaken.
+    return mode === "probe" && index + 1 === nextIndex ? sendFromNextIndex(settings, state, progress) : ignore
+  }
+  const advanced = { ...progress, matchIndex: index, nextIndex: Math.max(nextIndex, index + 1), transfer: undefined }
+  return andThen(commit(settings, withProgress(state, advanced)), (state) => sendMore(settings, state, follower))
 }
 
 /** A follower has no matching entry at an index, so the leader retries from an earlier one. */
 const rejected = (
   settings: Settings,
   state: State,
-  role: Leader,
-  follower: string,
+  progress: Progress,
   index: number,
   lastLogIndex: number = index - 1,
 ) => {
-  // A pipelined batch was lost or overtaken.
-  if (role.inFlight?.[follower]?.includes(index)) return sendAppend(settings, state, follower)
+  const { emptyHeartbeats, resetsMatchIndex } = settings
+  const { inFlight, matchIndex, mode, nextIndex } = progress
+  // The rejected message was sent before the transfer started.
+  if (mode === "snapshot" && emptyHeartbeats) return ignore
+  // A batch was lost or overtaken. Without `emptyHeartbeats`, the next heartbeat resends a single one anyway.
+  if (inFlight.includes(index) && (emptyHeartbeats || isLagging(progress))) return retry(settings, state, progress)
+  // The probe was for the snapshot's last entry.
+  if (mode === "probe" && index >= nextIndex && needsSnapshot(state, nextIndex)) return retry(settings, state, progress)
   // Only the rejection of the latest attempt moves `nextIndex`. Every log matches at index 0.
-  if (index + 1 !== role.nextIndex[follower] || index === 0) return ignore
+  if (index + 1 !== nextIndex || index === 0) return ignore
   // The follower has acknowledged this entry: either the rejection was overtaken, or its disk was replaced since.
   // Forgetting an acknowledgement is always safe, and costs only a retransmission.
-  const isDenied = index === role.matchIndex[follower]
-  if (isDenied && !settings.resetsMatchIndex) return ignore
-  const matched = isDenied ? 0 : role.matchIndex[follower]!
-  const matchIndex = { ...role.matchIndex, [follower]: matched }
-  const nextIndex = { ...role.nextIndex, [follower]: Math.max(lastLogIndex, matched) + 1 }
-  return sendAppend(settings, { ...state, role: { ...role, matchIndex, nextIndex } }, follower)
+  const isDenied = index === matchIndex
+  if (isDenied && !resetsMatchIndex) return ignore
+  const matched = isDenied ? 0 : matchIndex
+  return retry(settings, state, { ...progress, matchIndex: matched, nextIndex: Math.max(lastLogIndex, matched) + 1 })
 }
 
 /** The rules for requests and entries, as a leader and as a follower. */
@@ -132,6 +140,7 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
     /**
      * As the leader, repeat the response to an applied request. Append any other to `log` and send it to the followers,
      * unless it is pending in this term or bypasses the log. As a follower that knows the leader, reply `NotLeader`.
+     * Defer a request numbered 0, which opens a session, until the entries of earlier terms are applied.
      */
     Request: (state, { operation, sequence }, { from: client }) => {
       const { commitIndex, currentTerm, role, sessions } = state
@@ -140,6 +149,8 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
         return next(state, send(client, { _tag: "NotLeader", sequence, leader: role.leader }))
       }
       if (role._tag !== "Leader" || isServedAsRead(settings.isRead, operation)) return ignore
+      // An outdated session table would give the client a sequence number that has expired already.
+      if (sequence === PROBE && settings.leaderNoOp && hasInheritedEntries(state)) return defer
       const request = { client, sequence, operation }
       // The response was lost, so the session repeats it.
       if (isApplied(sessions, request)) {
@@ -186,21 +197,23 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
     /**
      * As the leader of this `term`, on success, advance `matchIndex` and `nextIndex`, and send any unsent entries.
      * Commit up to the last entry of this term that a majority stores, apply, and respond to the clients. If the entry
-     * before `nextIndex` is rejected, lower `nextIndex` and retry; if a pipelined batch is, retry from `nextIndex`.
+     * before `nextIndex` is rejected, lower `nextIndex`. Then, or if a batch in flight is rejected, probe with an empty
+     * `AppendEntries`, and resend the entries when that succeeds. If they are discarded, send the snapshot.
      */
     Appended: (state, { index, lastLogIndex, success, term }, { from: follower }) => {
       const { currentTerm, role } = state
       // A response from an earlier term describes a log that may have been overwritten since.
       if (role._tag !== "Leader" || term < currentTerm) return ignore
+      const progress = progressOf(state, role, follower)
       return success
-        ? acknowledged(settings, state, role, follower, index)
-        : rejected(settings, state, role, follower, index, lastLogIndex)
+        ? acknowledged(settings, state, progress, index)
+        : rejected(settings, state, progress, index, lastLogIndex)
     },
   },
   timers: {
     /**
-     * Send each follower its entries from `nextIndex` on, or the snapshot if they are discarded. If it has a pipeline,
-     * send an empty `AppendEntries` after that instead. Restart the timer.
+     * Send each follower an empty `AppendEntries` after the last entry sent, or an empty chunk during a snapshot
+     * transfer (without `emptyHeartbeats`, its unacknowledged data). Restart the timer.
      */
     heartbeat: (state) => sendHeartbeats(settings, state),
   },

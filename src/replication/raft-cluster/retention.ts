@@ -9,11 +9,8 @@
 import { followersOf } from "./members.ts"
 import type { RaftSnapshot } from "./message.ts"
 import type { Settings } from "./options.ts"
-import { entriesAfter, isLagging, type Log, type State, termAt } from "./state.ts"
-
-/** The log or the retained entries, whichever continues after an index; `undefined` if that entry was discarded. */
-export const logAfter = (state: State, index: number): Log | undefined =>
-  [state, state.retained].find((log) => log !== undefined && index >= log.snapshot.lastIncludedIndex)
+import { isLagging, progressOf } from "./progress.ts"
+import { entriesAfter, type State, termAt } from "./state.ts"
 
 /** The snapshot for followers that need discarded entries. The leader has all entries after it. */
 export const outgoingSnapshot = ({ retained, snapshot }: State): RaftSnapshot => retained?.outgoing ?? snapshot
@@ -23,8 +20,8 @@ export const retain = ({ self }: Settings, state: State, maxEntries: number): St
   const { commitIndex, retained, role } = state
   if (role._tag !== "Leader") return undefined
   // Any other follower lacks at most one message, which is in flight.
-  const lagging = followersOf(state, self).filter((name) => isLagging(role, name))
-  const needed = Math.min(...lagging.map((name) => role.nextIndex[name]! - 1))
+  const lagging = followersOf(state, self).map((name) => progressOf(state, role, name)).filter(isLagging)
+  const needed = Math.min(...lagging.map(({ nextIndex }) => nextIndex - 1))
   const whole = retained === undefined ? state : { ...retained, log: retained.log.concat(state.log) }
   const start = Math.max(needed, whole.snapshot.lastIncludedIndex, commitIndex - maxEntries)
   if (start >= commitIndex) return undefined

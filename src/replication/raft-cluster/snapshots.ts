@@ -7,10 +7,11 @@
 import { parseExact } from "../../model/values/exact-json.ts"
 import type { MachineRole } from "../../system/composition/role.ts"
 import { ignore } from "../../system/process/process.ts"
-import { sendAppend, withTransfer } from "./flow-control.ts"
+import { sendFromNextIndex, sendProbe } from "./flow-control.ts"
 import { committedMembers } from "./members.ts"
 import type { RaftSnapshot } from "./message.ts"
 import type { Settings } from "./options.ts"
+import { progressOf } from "./progress.ts"
 import { retain } from "./retention.ts"
 import { snapshotText } from "./snapshot-text.ts"
 import { raftObject } from "./state-machine.ts"
@@ -86,7 +87,7 @@ export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
     /**
      * Reject an earlier `term`, and reply `Appended` if the snapshot's last entry is already stored. Otherwise add the
      * chunk to `incoming` if it is the next one. If that completes the snapshot, install it and reply `Appended`; if
-     * not, reply `ChunkReceived` with the next offset.
+     * not, reply `ChunkReceived` with the next offset, and for an empty chunk, whether its data `isMissing`.
      */
     SnapshotChunk: (state, { data, done, lastIncludedIndex, lastIncludedTerm, offset, term }, { from: leader }) => {
       const { commitIndex, currentTerm, role } = state
@@ -99,27 +100,35 @@ export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
       // A delayed chunk of an older snapshot must not discard the progress on a newer one.
       if (lastIncludedIndex < incoming.lastIncludedIndex) return ignore
       const received = lastIncludedIndex === incoming.lastIncludedIndex ? incoming.data : ""
-      const needs = (offset: number) => send(leader, { _tag: "ChunkReceived", term, lastIncludedIndex, offset })
+      const response = { _tag: "ChunkReceived", term, lastIncludedIndex, offset: received.length } as const
+      // A heartbeat follows the chunk at its offset, so that chunk was lost or overtaken.
+      if (data === "" && offset >= received.length) return next(state, send(leader, { ...response, isMissing: true }))
       // The chunk is a duplicate, or the follower has lost the earlier ones in a crash.
-      if (offset !== received.length) return next(state, needs(received.length))
+      if (offset !== received.length) return next(state, send(leader, response))
       const text = received + data
       return done
         ? install({ ...state, role: withField(role, "incoming", undefined) }, parseExact(text), leader)
-        : next({ ...state, role: { ...role, incoming: { lastIncludedIndex, data: text } } }, needs(text.length))
+        : next(
+          { ...state, role: { ...role, incoming: { lastIncludedIndex, data: text } } },
+          send(leader, { ...response, offset: text.length }),
+        )
     },
-    /** As the leader of this `term`, if `offset` is new for the current transfer, record it, and send that chunk. */
-    ChunkReceived: (state, { lastIncludedIndex, offset, term }, { from: follower }) => {
+    /**
+     * As the leader of this `term`, if `offset` is new for the current transfer, record it, and send that chunk. If the
+     * chunk in flight `isMissing`, probe the follower instead.
+     */
+    ChunkReceived: (state, { isMissing, lastIncludedIndex, offset, term }, { from: follower }) => {
       const { currentTerm, role } = state
       if (role._tag !== "Leader" || term !== currentTerm) return ignore
+      const progress = progressOf(state, role, follower)
+      const transfer = progress.transfer ?? { lastIncludedIndex, offset: 0 }
       // The response is from a transfer that has finished, or from one that a later transfer has replaced.
-      const transfer = role.transfers?.[follower] ?? { lastIncludedIndex, offset: 0 }
-      if (lastIncludedIndex <= role.matchIndex[follower]! || lastIncludedIndex < transfer.lastIncludedIndex) {
-        return ignore
-      }
+      if (lastIncludedIndex <= progress.matchIndex || lastIncludedIndex < transfer.lastIncludedIndex) return ignore
+      // Every heartbeat after a lost chunk reports it, and only the first report counts.
+      if (isMissing) return progress.mode === "snapshot" ? sendProbe(settings, state, progress) : ignore
       // Answering duplicates too would multiply the chunks in flight.
       if (lastIncludedIndex === transfer.lastIncludedIndex && offset === transfer.offset) return ignore
-      const after = withTransfer(role, follower, { lastIncludedIndex, offset })
-      return sendAppend(settings, { ...state, role: after }, follower)
+      return sendFromNextIndex(settings, state, { ...progress, transfer: { lastIncludedIndex, offset } })
     },
   },
 })

@@ -36,10 +36,13 @@ const Role = Schema.TaggedUnion({
   PreCandidate: { votes: Servers },
   Candidate: { votes: Servers },
   Leader: {
+    // The followers' progress, which `progress.ts` reads and writes.
     /** Per follower, the first unacknowledged entry to send. `matchIndex < nextIndex ≤ lastIndex + 1`. */
     nextIndex: Schema.Record(Schema.String, Schema.Int),
     /** Per follower, the index up to which its log is known to match. It is reset if the follower denies that. */
     matchIndex: Schema.Record(Schema.String, Schema.Int),
+    /** The followers that get only empty messages, until a response shows where their logs match. */
+    probing: Schema.optionalKey(Servers),
     /** The followers that need more than one message to catch up. */
     behind: Schema.optionalKey(Servers),
     /** Per follower, the last index of each pipelined batch. Absent if one message covers the rest of the log. */
@@ -121,6 +124,7 @@ export type Step = Next<State, ReturnType<typeof server.next>["commands"][number
 
 /** A copy with an optional field set, or removed if the value is `undefined`. */
 export const withField = <R extends object, K extends keyof R>(record: R, key: K, value: R[K] | undefined): R => {
+  if (record[key] === value) return record
   const { [key]: _, ...others } = record
   return (value === undefined ? others : { ...others, [key]: value }) as R
 }
@@ -129,12 +133,8 @@ export const withField = <R extends object, K extends keyof R>(record: R, key: K
 export const including = (servers: ReadonlyArray<string>, name: string): ReadonlyArray<string> =>
   servers.includes(name) ? servers : [...servers, name].toSorted()
 
-/** Whether a follower has unsent entries, or more than one batch in flight. */
-export const isLagging = ({ behind, inFlight }: Leader, follower: string): boolean =>
-  behind?.includes(follower) === true || inFlight?.[follower] !== undefined
-
 /** Consecutive entries, with the index and term of the one before them. */
-export type Log = Pick<typeof Retained.Type, "log" | "snapshot">
+type Log = Pick<typeof Retained.Type, "log" | "snapshot">
 
 /** The index of the last entry. */
 export const lastIndex = ({ log, snapshot }: Log): number => snapshot.lastIncludedIndex + log.length
@@ -142,6 +142,10 @@ export const lastIndex = ({ log, snapshot }: Log): number => snapshot.lastInclud
 /** The entries after `index`, up to `last` or the end of the log. `index` must not be inside the snapshot. */
 export const entriesAfter = ({ log, snapshot }: Log, index: number, last?: number) =>
   log.slice(index - snapshot.lastIncludedIndex, last === undefined ? undefined : last - snapshot.lastIncludedIndex)
+
+/** The log or the retained entries, whichever continues after an index; `undefined` if that entry was discarded. */
+export const logAfter = (state: State, index: number): Log | undefined =>
+  [state, state.retained].find((log) => log !== undefined && index >= log.snapshot.lastIncludedIndex)
 
 /** The term of the entry at an index; 0 if there is no such entry, or it was discarded. */
 export const termAt = ({ log, snapshot }: Log, index: number): number =>

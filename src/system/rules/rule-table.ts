@@ -45,6 +45,8 @@ export const RULE_TABLE = {
     checkQuorum: { full: true },
     stickyLeader: { full: true },
     pipelining: { full: true, core: false, "0.5.0": false },
+    emptyHeartbeats: { full: true, core: false, "0.6.0": false },
+    leaderNoOp: { full: true, "0.6.0": false },
     "limits.retention": { full: 16, core: 0, "0.5.0": 0 },
     idempotentChanges: { full: true, core: false, "0.5.0": false },
     catchesUpReplacedDisk: { full: true, core: false, "0.5.0": false },

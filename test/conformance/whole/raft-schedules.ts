@@ -150,6 +150,82 @@ const leasing = {
 export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   "replication/raft-cluster/sabotage-vote-forgotten": votesTwice(rules.voteForgotten),
   "replication/raft-cluster/sabotage-term-forgotten": votesTwice(rules.termForgotten),
+  // The third server's vote of term 1 makes the first one a second leader of term 2.
+  "replication/raft-cluster/sabotage-stale-vote-counted": {
+    ...store(["s1", "s2"], { change: rules.staleVoteCounted }),
+    script: async (run) => {
+      run.lose(among("s1", (name) => name === "s2"))
+      const arrive = run.hold(({ from, to }) => from === "s3" && to === "s1")
+      await run.advanceClock("s1")
+      await run.until("s3", ({ votedFor }) => votedFor === "s1")
+      await elect(run, "s2", 2)
+      await run.advanceClock("s1")
+      await run.until("s1", ({ currentTerm }) => currentTerm === 2)
+      arrive()
+      await elect(run, "s1", 2)
+      await put(run, "c1")
+      await get(run, "c2")
+    },
+  },
+  // The same with five servers, and a vote that has arrived in time.
+  "replication/raft-cluster/sabotage-votes-kept": {
+    ...store(["s1", "s2"], { change: rules.votesKept, servers: 5 }),
+    script: async (run) => {
+      run.lose(among("s1", (name) => name === "s2" || name === "s4"))
+      run.lose(among("s2", (name) => name === "s5"))
+      run.lose(({ message, to }) => to === "s5" && message["term"] === 1)
+      await run.advanceClock("s1")
+      await run.until("s1", ({ role }) => role.votes?.includes("s3"))
+      await elect(run, "s2", 2)
+      await elect(run, "s1", 2)
+      await put(run, "c1")
+      await get(run, "c2")
+    },
+  },
+  // Only the leader and its learner have the write.
+  "replication/raft-cluster/sabotage-learner-counted": {
+    ...store(["s1", "s2"], {
+      change: rules.learnerCounted,
+      servers: 4,
+      members: names("s", 3),
+      changes: 1,
+      learners: true,
+    }),
+    script: async (run) => {
+      await elect(run, "s1", 1)
+      await run.until("s1", ({ role }) => role.matchIndex.s2 === 1 && role.matchIndex.s3 === 1)
+      run.lose(among("s1", (name) => name === "s2" || name === "s3"))
+      const written = put(run, "c1")
+      await run.until("s1", ({ log }) => log.length === 2)
+      await run.call("s1", "choose", "change", { server: "s4" })
+      await written
+      await elect(run, "s2", 2)
+      await get(run, "c2")
+    },
+  },
+  // The third server acknowledges the write, and then installs a snapshot that ends just before it.
+  "replication/raft-cluster/sabotage-suffix-dropped": {
+    ...store(["s1", "s2", "s1"], { change: rules.suffixDropped }),
+    script: async (run) => {
+      await elect(run, "s1", 1)
+      const [fromSecond, fromThird] = ["s2", "s3"].map((server) => run.hold(({ from }) => from === server))
+      const first = get(run, "c3")
+      await run.until("s2", ({ log }) => log.length === 1)
+      run.lose(({ from, to }) => from === "s1" && to === "s2")
+      const written = put(run, "c1")
+      await run.until("s3", ({ log }) => log.length === 2)
+      fromSecond()
+      await first
+      await run.call("s1", "choose", "compact")
+      await run.advanceClock("s1")
+      await run.until("s3", ({ snapshot }) => snapshot.lastIncludedIndex === 1)
+      fromThird()
+      await written
+      run.lose(among("s1"))
+      await elect(run, "s2", 2)
+      await get(run, "c2")
+    },
+  },
   "replication/raft-cluster/sabotage-log-forgotten": {
     ...store(["s1", "s2"], { change: rules.logForgotten }),
     script: changesLeader(2, (run) => run.restart("s3")),

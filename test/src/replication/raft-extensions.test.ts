@@ -100,6 +100,41 @@ describe("Raft's elections", () => {
   })
 })
 
+describe.each(["full", "core"] as const)("a leader after a restart of the cluster, with the profile %s", (profile) => {
+  /** The second write has evicted the session of the first. */
+  const restarted = () => {
+    const made = led(3, { maxSessions: 1, seeking: {}, profile })
+    for (const client of ["c1", "c2"]) {
+      made.ask(client, { _tag: "Put", key: "x", value: client })
+      made.run.deliverAll()
+    }
+    for (const server of names("s", 3)) {
+      made.run.crash(server)
+      made.run.restart(server)
+    }
+    return made
+  }
+
+  it("applies its log without a request", () => {
+    const { fire, state } = restarted()
+    fire("s1", "election")
+    expect(raftObject(state("s1"))).toEqual({ x: "c2" })
+  })
+
+  it("serves a new client that arrives before the no-op is committed", () => {
+    const { ask, fire, run } = restarted()
+    fire("s1", "election", ({ message }) => message._tag === "AppendEntries")
+    ask("c3", { _tag: "Get", key: "x" })
+    const early = [...run.inTransit]
+    run.deliverAll()
+    fire("s1", "heartbeat")
+    // A runtime would hold the deferred message.
+    run.inTransit = early
+    run.deliverAll()
+    expect(run.answers.at(-1)).toEqual({ _tag: "GetOk", value: "c2" })
+  })
+})
+
 describe("a learner", () => {
   const joining = () => {
     const made = led(2, { members: ["s1"], changes: 1 })
@@ -127,6 +162,7 @@ describe("a learner", () => {
 
   it("is dropped after ten rounds that each take longer than an election timeout", () => {
     const { fire, put, run, state } = joining()
+    run.deliver()
     const isFromLearner = ({ from }: Envelope) => from === "s2"
     for (const round of range(1, 10)) {
       expect(state("s1").role.learner.round).toBe(round)
@@ -225,7 +261,8 @@ describe("a follower that is far behind", () => {
       rejections += Number((message as { readonly success?: boolean }).success === false)
       return from === "s1" || to === "s1"
     })
-    expect([rejections, state("s3").log.length]).toEqual([1, 40])
+    // The last entry is the new leader's no-op.
+    expect([rejections, state("s3").log.length]).toEqual([1, 41])
   })
 })
 

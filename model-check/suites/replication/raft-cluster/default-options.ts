@@ -6,6 +6,7 @@
  */
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { lastIndex, membersOf } from "../../../../spec/replication/raft-cluster.ts"
+import { sessionRules } from "../../../../spec/replication/raft-flow-rules.ts"
 import { fifo, isQuiet, type Model, unordered } from "../../../../src/index.ts"
 import { raftClient } from "../../../../src/replication/index.ts"
 import { holds } from "../../../suite-definition/suite.ts"
@@ -15,11 +16,13 @@ import { acceptingDataLoss } from "../../data-loss.ts"
 import { raftSabotage } from "./sabotage.ts"
 import { extended, longTimeouts, tinyMessages } from "./scenarios.ts"
 import {
+  appliesLog,
   broken,
   changes,
   claiming,
   crashing,
   followersCatchUp,
+  furtherRules,
   joinsOnce,
   lazyHeartbeats,
   lemmas,
@@ -93,6 +96,36 @@ const compacting = (retention: number): Scenario => ({
   options: { ...extended, limits: { ...tinyMessages, snapshotEntries: 1, retention } },
   timers: adding("s2"),
 })
+
+/** With three members, the leader and its learner are as many as a majority, but are none. */
+const joiningThree: Scenario = { ...defaults, members: ["s1", "s2", "s3"], changes: 1, timers: adding("s4") }
+const ofFour = { ...base, terms: [1, 0, 0, 0] }
+const mayReachOnlyLearner = ({ commitIndex, log, role }: any) =>
+  role?.matchIndex?.s4 > commitIndex && log[commitIndex].request !== null
+
+/** A late rejection makes s1 send its snapshot to s2, which has the entry after it by then. */
+const overtakenSnapshot: Scenario = {
+  ...defaults,
+  network: unordered({ duplication: 1 }),
+  takesSnapshots: true,
+  timers: (model) =>
+    stepsWhen(writingInOrder(model), "s1 compacts", "only s1 compacts its log", { "s2.compact": () => false }),
+}
+const twoWrites = { ...base, clients: 2 }
+
+/** Both servers may restart, and so forget what is committed. */
+const restart = { ...base, terms: [2, 0], crashes: 2 }
+const mayApplyInherited = ({ commitIndex, log, role }: any) =>
+  role?._tag === "Leader" && commitIndex === 2 && log[1].request === null
+
+/** A client opens its session while a new leader has an unapplied entry. */
+const openingSession: Scenario = {
+  ...defaults,
+  rules: sessionRules,
+  options: { ...extended, maxSessions: 1 },
+  past: { s1: { term: 1, votedFor: "s1", log: [1] }, s2: { term: 1, votedFor: "s1", log: [1] } },
+}
+const secondTerm = { ...base, terms: [2, 0] }
 
 /** A server that was not a founding member may lead, remove itself, and crash. */
 const joining = (preVote: boolean) =>
@@ -294,6 +327,44 @@ export const withDefaultOptions = [
       safeIfSkipped,
       reaching({ mayWriteAgain: ({ sessions }) => sessions?.object === 2 }),
     ),
+  ),
+  holds(
+    "learner-joins-three",
+    ofFour,
+    claiming(joiningThree, safe, lemmas, changes, makesProgress, reaching({ mayReachOnlyLearner })),
+  ),
+  holds("snapshot-overtaken", twoWrites, claiming(overtakenSnapshot, safe, lemmas, makesProgress)),
+  holds(
+    "cluster-restarts",
+    restart,
+    claiming(crashing(defaults), safe, lemmas, appliesLog, reaching({ mayApplyInherited })),
+  ),
+  holds("session-after-restart", secondTerm, claiming(openingSession, safe, furtherRules, makesProgress)),
+  broken("sabotage-learner-counted", ofFour, "commitsWithMajority", 13, "s", sabotage.learnerCounted, joiningThree),
+  broken(
+    "sabotage-suffix-dropped",
+    twoWrites,
+    "keepsMatchingSuffix",
+    20,
+    "s",
+    sabotage.suffixDropped,
+    overtakenSnapshot,
+  ),
+  violating(
+    "sabotage-no-op-omitted",
+    restart,
+    "leaderAppliesLog",
+    24,
+    crashing({ ...defaults, options: { ...extended, leaderNoOp: false } }),
+  ),
+  broken(
+    "sabotage-session-opened-early",
+    secondTerm,
+    "reportsCurrentSessions",
+    8,
+    "s",
+    sabotage.probeAnsweredEarly,
+    openingSession,
   ),
   violating("sabotage-client-disk-blank", base, "linearizable", 17, losingClientDisk({})),
   broken(

@@ -70,7 +70,7 @@ const withProgress = (model: Model<any>, { clients, terms }: Constants, { option
 /** All features, with every kind of fault that Raft tolerates, except as `given`. */
 const allFeatures = (given: Scenario) => (constants: Constants): Scenario => {
   const { clients, crashes, terms: { length } } = constants
-  const { pipelining = false } = given.options ?? {}
+  const { pipelining = true } = given.options ?? {}
   const bounds = { ...limits, ...given.options?.limits } as typeof limits
   const client = raftClient({ servers: [], operations: [], requests: 0, numbers: 2 })
   const [{ process: blank }] = withBug([named("c1", client)] as const, given.bug?.who === "c" ? given.bug : undefined)

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { andThen, type SequentialObject } from "../../../../src/index.ts"
+import { andThen, ignore, type SequentialObject } from "../../../../src/index.ts"
 import { applyOnce, type ClientRequest, type RaftLogEntry, type Sessions } from "../../../../src/replication/index.ts"
 import { committedMembers, membersOf } from "../../../../src/replication/raft-cluster/members.ts"
 import { type Change, type HandlerOverride, next, send, without } from "../../sabotage.ts"
@@ -141,6 +141,64 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
           !message.success && state.role.inFlight?.[from]?.includes(message.index)
             ? usual(state, { ...message, index: 0 })
             : usual(),
+      },
+    },
+    /** A leader takes the rejection of a batch for the response to a probe, and so resends it after each rejection. */
+    probeSkipped: {
+      receive: {
+        Appended: (usual, _, message, { from }) =>
+          andThen(usual(), (state: any) =>
+            state.role.probing?.includes(from) && state.role.matchIndex[from] + 1 === state.role.nextIndex[from]
+              ? usual(state, { ...message, success: true, index: state.role.matchIndex[from] })
+              : next(state)),
+      },
+    },
+    /** A leader ignores the report of a missing chunk. */
+    missingChunkIgnored: {
+      receive: {
+        ChunkReceived: (usual, _, { isMissing }) =>
+          isMissing ? ignore : usual(),
+      },
+    },
+    /** A leader counts its learner's acknowledgement towards a commit, in place of a member's. */
+    learnerCounted: {
+      receive: {
+        Appended: (usual, state, message, { from }) => {
+          const { role } = state
+          const member = membersOf(state).find((name) =>
+            role.matchIndex?.[name] < message.index
+          )
+          return role.learner?.server === from && message.success && member !== undefined
+            ? andThen(usual(state, message, { from: member }), (after: any) => usual({ ...after, role }))
+            : usual()
+        },
+      },
+    },
+    /** A follower that installs a snapshot discards its whole log, including entries that it has acknowledged. */
+    suffixDropped: {
+      receive: {
+        InstallSnapshot: (usual, before) =>
+          andThen(usual(), (state: any) => next(state.snapshot === before.snapshot ? state : { ...state, log: [] })),
+      },
+    },
+    /** A candidate counts the votes of earlier terms. */
+    staleVoteCounted: {
+      receive: {
+        Vote: (usual, state, message) => usual(state, { ...message, term: Math.max(message.term, state.currentTerm) }),
+      },
+    },
+    /** A candidate keeps its votes when it starts another election. */
+    votesKept: {
+      timers: {
+        election: (usual, { role }) =>
+          andThen(usual(), (state: any) => next(role._tag === "Candidate" ? { ...state, role } : state)),
+      },
+    },
+    /** A new leader answers a client's probe before it has applied the entries of earlier terms. */
+    probeAnsweredEarly: {
+      receive: {
+        Request: (usual, { log, ...state }, { sequence }) =>
+          sequence === 0 ? andThen(usual({ ...state, log: [] }), (after: any) => next({ ...after, log })) : usual(),
       },
     },
   }) satisfies { readonly [rule: string]: Change }

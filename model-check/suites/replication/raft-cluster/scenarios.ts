@@ -5,18 +5,12 @@
  */
 import { fifo, isQuiet, type Model } from "../../../../src/index.ts"
 import { withTiming } from "../../consensus/timers.ts"
+import type { InitialDisks } from "./initial-disks.ts"
 import { awaitingLeader, lazyHeartbeats, type Scenario } from "./service.ts"
 import { dropping, stepsWhen } from "./steps-when.ts"
 
-/** The defaults of a deployed `raftCluster`. */
-export const extended = {
-  preVote: true,
-  checkQuorum: true,
-  stickyLeader: true,
-  learners: true,
-  pipelining: true,
-  profile: "full",
-} as const
+/** The elections of a deployed `raftCluster`. With these, a configuration has no rule off. */
+export const extended = { preVote: true, checkQuorum: true, stickyLeader: true } as const
 
 const leads = (s: any, server: string): boolean => s.state[server].role._tag === "Leader"
 
@@ -110,3 +104,9 @@ export const unreachableJoiner = (learners: boolean): Scenario => ({
 
 /** One entry per message, and three chunks per snapshot. */
 export const tinyMessages = { batchEntries: 1, batchBytes: 150 }
+
+/** s1 has a snapshot of two entries, and s2 an empty log. */
+export const lagging: InitialDisks = {
+  s1: { term: 1, votedFor: "s1", log: [1, 1, 1], compacted: 2 },
+  s2: { term: 1, votedFor: "s1", log: [] },
+}

@@ -19,6 +19,7 @@ import {
   simulatingRaft,
 } from "../../../../spec/replication/index.ts"
 import { lastIndex, membersOf } from "../../../../spec/replication/raft-cluster.ts"
+import { payloadOf } from "../../../../spec/replication/raft-flow-rules.ts"
 import { clientRules, raftLemmas, raftRules, settles, sizeRules } from "../../../../spec/replication/raft-lemmas.ts"
 import { noPendingOperations } from "../../../../spec/replication/replicated-service.ts"
 import { ruleInvariants, type Rules, ruleViolations } from "../../../../spec/replication/step-rules.ts"
@@ -68,13 +69,20 @@ export const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-/** Raft as in figure 2 of the paper. Most configurations check these rules alone, which keeps them small. */
+/**
+ * Elections as in figure 2 of the paper; all other rules are those of a deployment. With pre-vote and check-quorum, a
+ * server may time out any number of times in one term, so a configuration that has them must restrict its timers or be
+ * very small. Without them, the bound on terms lets elections start at any moment.
+ */
+export const basicElections = { preVote: false, checkQuorum: false, stickyLeader: false } as const
+
+/** Raft as in figure 2 of the paper. */
 export const basicRaft = {
-  preVote: false,
-  checkQuorum: false,
-  stickyLeader: false,
+  ...basicElections,
   learners: false,
   pipelining: false,
+  emptyHeartbeats: false,
+  leaderNoOp: false,
 } as const
 
 /** The faults, the network and the options of a cluster. */
@@ -96,7 +104,7 @@ export interface Scenario extends Timing {
   readonly isWatched?: boolean
   /** Further rules of the servers. With these, the ghost watches the servers in any case. */
   readonly rules?: Rules<Server>
-  /** Options that override {@link basicRaft}. With `reads`, clients also read the counter. */
+  /** Options that override {@link basicElections}. With `reads`, clients also read the counter. */
   readonly options?: Partial<RaftOptions>
   /** The operations of clients, if `options` has another object than the counter. */
   readonly operations?: ReadonlyArray<Schema.Json>
@@ -152,7 +160,8 @@ const clusters = (
     obsolete,
     ...takesSnapshots && { takesSnapshots },
     changes,
-    ...basicRaft,
+    profile: "full",
+    ...basicElections,
     timing: { heartbeat: 1, election: 2, jitter: 0 },
     ...members !== undefined && { members },
     ...clock !== undefined && { clock },
@@ -292,13 +301,24 @@ export const joinsOnce: PropertySet = ({ step }) => ({
   ),
 })
 
-/** Without faults, no entry is in flight from s1 to s2 twice. */
+/** No entry, snapshot or chunk is in the FIFO channel from s1 to s2 twice. */
 export const sendsOnce: PropertySet = ({ always }) => ({
   entriesAreSentOnce: always(({ channels }: any) => {
-    const entries = channels["s1 → s2"].flatMap(({ entries = [] }) => entries.map((entry) => encode(entry)))
-    return new Set(entries).size === entries.length
+    const data = channels["s1 → s2"].flatMap(payloadOf).map((item: unknown) => encode(item))
+    return new Set(data).size === data.length
   }),
 })
+
+/** In a terminal state, a leader has applied its whole log, even if no client has written in its term. */
+export const appliesLog: PropertySet = ({ deadlockFree }, constants) => ({
+  leaderAppliesLog: deadlockFree(({ state }) =>
+    serversOf(constants).map((name) => state[name] as Server)
+      .every((server) => server.role._tag !== "Leader" || server.commitIndex === lastIndex(server))
+  ),
+})
+
+/** The scenario's further `rules`. */
+export const furtherRules: PropertySet = (system, _, { rules = {} }) => ruleInvariants(system, rules)
 
 /** Witnesses: some process reaches a local state that satisfies each predicate. */
 export const reaching = (witnesses: { readonly [name: string]: (local: any) => boolean }): PropertySet => (system) =>
@@ -332,6 +352,9 @@ export const { broken, claiming, violating } = configurationRows(
     followersCatchUp,
     joinsOnce,
     sendsOnce,
+    appliesLog,
+    lemmas,
+    furtherRules,
     clientConduct,
   ],
   {},
