@@ -29,6 +29,7 @@ import {
   answers,
   awaitingLeader,
   basicElections,
+  basicRaft,
   bounded,
   broken,
   catchesUp,
@@ -372,7 +373,8 @@ export const raftClusterSuite: Suite = suite({
       ...holds(
         "three-terms-crash-two-candidates",
         { ...base, terms: [3, 1, 0], requests: 2, crashes: 1 },
-        claiming(crashing(), safe, makesProgress, usesAll),
+        // The largest search has only the rules of figure 2, which keep it within the nightly run.
+        claiming(crashing({ options: basicRaft }), safe, makesProgress, usesAll),
       ),
       long: true,
     },

@@ -110,7 +110,7 @@ const fillWindow = (settings: Settings, state: State, progress: Progress): Step 
   while (last < lastIndex(state) && inFlight.length < batchesInFlight) {
     const batch = batchAfter(settings, state, last)
     last += batch.entries.length
-    inFlight = [...inFlight, last]
+    inFlight = inFlight.concat([last])
     commands.push(send(progress.follower, batch))
   }
   const isBehind = last < lastIndex(state)

@@ -11,7 +11,7 @@ import { keyValueStore } from "../../../model-check/oracle/index.ts"
 import { raftSabotage } from "../../../model-check/suites/replication/raft-cluster/sabotage.ts"
 import { basicRaft } from "../../../model-check/suites/replication/raft-cluster/service.ts"
 import { raftReadsSabotage } from "../../../model-check/suites/replication/raft-reads/sabotage.ts"
-import { type Change, changed } from "../../../model-check/suites/sabotage.ts"
+import { type Change, type SeededChange, withBug } from "../../../model-check/suites/sabotage.ts"
 import { named, names, sampled, unordered } from "../../../src/index.ts"
 import { raftClient, raftCluster } from "../../../src/replication/index.ts"
 import type { Schedule } from "./schedule.ts"
@@ -37,7 +37,12 @@ type Options = Partial<Omit<Parameters<typeof raftCluster>[0], "servers">>
 const store = (
   contacts: ReadonlyArray<string>,
   { change, mistake = {}, servers = 3, who = "s", ...options }:
-    & { readonly change?: Change; readonly mistake?: Options; readonly servers?: number; readonly who?: string }
+    & {
+      readonly change?: SeededChange["change"]
+      readonly mistake?: Options
+      readonly servers?: number
+      readonly who?: string
+    }
     & Options = {},
 ): Pick<Schedule, "system" | "object" | "processes"> => ({
   object,
@@ -61,9 +66,11 @@ const store = (
       const own = name.startsWith("c")
         ? raftClient({ operations, requests: "unbounded", servers: [server] })
         : process
-      return named(name, isBroken && change !== undefined && name.startsWith(who) ? changed(own, change) : own)
+      return named(name, own)
     })
-    return { definition: { ...definition, processes } }
+    return {
+      definition: { ...definition, processes: withBug(processes, isBroken && change ? { who, change } : undefined) },
+    }
   },
 })
 
@@ -309,6 +316,17 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await get(run, "c1")
       await put(run, "c2")
       await run.restart("c1")
+      await get(run, "c1")
+    },
+  },
+  // The same after the loss of its disk, if it does not take its numbers from the clock.
+  "replication/raft-cluster/sabotage-client-disk-blank": {
+    ...store(["s1", "s1"], { change: () => ({ afterDataLoss: (state: unknown) => state }), who: "c" }),
+    script: async (run) => {
+      await elect(run, "s1", 1)
+      await get(run, "c1")
+      await put(run, "c2")
+      await run.restart("c1", { losesDisk: true })
       await get(run, "c1")
     },
   },
