@@ -215,7 +215,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "fifo-1-F1": [83103, 403797, 24],
     "ends-1-F1": [23457, 59565, 25],
     "ballot-given-up-2-F0": [2028, 3799, 18],
-    "ballot-given-up-1-F1": [4578349, 13213679, 36],
+    "ballot-given-up-1-F1": [4583533, 13227119, 36],
     "ballot-given-up-by-other-fifo-1-F1": [359549, 1675859, 34],
     "ballot-given-up-fifo-1-F1": [92422, 492048, 29],
     "step-lemmas-2-F0": [25051, 90208, 20],
