@@ -78,6 +78,8 @@ export interface HealthChecked<S extends Membership, C> {
   readonly percent: number
   /** The panic threshold: if a lower percentage of the backends is available, all are candidates. */
   readonly panic: number
+  /** Selects the candidates, given the available backends. Defaults to `panicBelow(panic)`. */
+  readonly candidates?: ReturnType<typeof panicBelow>
 }
 
 /**
@@ -129,7 +131,19 @@ export const withHealthChecks = <S extends Membership, C>(definition: HealthChec
   knownOptions(
     "withHealthChecks",
     definition,
-    ["balancer", "backends", "inFlight", "check", "fall", "rise", "ejection", "failures", "percent", "panic"],
+    [
+      "balancer",
+      "backends",
+      "inFlight",
+      "check",
+      "fall",
+      "rise",
+      "ejection",
+      "failures",
+      "percent",
+      "panic",
+      "candidates",
+    ],
   )
   const { backends, check, ejection, failures, fall, inFlight, panic, rise } = definition
   /** The model never inspects the balancer's state, so its type is erased. */
@@ -145,7 +159,7 @@ export const withHealthChecks = <S extends Membership, C>(definition: HealthChec
     refused: Schema.Boolean,
   })
   const { action } = language
-  const candidates = panicBelow(panic)
+  const candidates = definition.candidates ?? panicBelow(panic)
   const start = balancer.start(backends)
   const key = "k"
   const maxOutcomes = outcomes(balancer, start, { key, candidates: backends }).length
@@ -230,8 +244,9 @@ export const healthy = ({ always, definition, reachable, step }: HealthCheckedSy
   const names = backends.map(({ name }) => name)
   const maxEjected = Math.max(Math.min(1, names.length - 1), Math.floor((names.length * percent) / 100))
   const healthOf = (s: Observed, backend: string): Health => s.health[backend] as Health
-  const availableCount = (s: Observed): number => names.filter((name) => isAvailable(s, name)).length
-  const panics = (s: Observed): boolean => availableCount(s) * 100 < panic * names.length
+  const serving = backends.filter(({ weight }) => weight > 0).map(({ name }) => name)
+  const availableCount = (s: Observed): number => serving.filter((name) => isAvailable(s, name)).length
+  const panics = (s: Observed): boolean => availableCount(s) * 100 < panic * serving.length
   const isRoutedTo = (before: Observed, after: Observed, backend: string): boolean =>
     (after.load[backend] as number) > (before.load[backend] as number)
   const isAnswered = (before: Observed, after: Observed, backend: string): boolean =>

@@ -16,6 +16,7 @@
  */
 import { Data, type Schema } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
+import { releaseNothing } from "./release.ts"
 
 /**
  * A server that can be selected.
@@ -254,7 +255,7 @@ export const balancer = <S extends Membership, C = null>(
         ? chosen
         : reject(`${chosen.backend} was chosen but is not a candidate; give a choice that is among the chances`)
     },
-    release: algorithm.release ?? ((state) => state),
+    release: algorithm.release ?? releaseNothing,
   }
 }
 

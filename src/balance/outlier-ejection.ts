@@ -9,7 +9,8 @@
  * originally did and now does with `always_eject_one_host`, unless it is the only member.
  *
  * **Guarantees** that a member is ejected immediately after `failures` consecutive failures, unless the cap is reached,
- * and that at most `mostEjected`(members) are ejected at any time. The caller decides how long an ejection lasts.
+ * and that no ejection takes their number above `mostEjected`(members). The caller decides how long an ejection
+ * lasts.
  *
  * | Envoy | result | shown by |
  * |---|---|---|
@@ -27,7 +28,7 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Record, Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
 
@@ -56,7 +57,7 @@ export type Ejections = typeof Ejections.Type
 export interface OutlierEjection {
   /** The initial state, with no failures. */
   readonly start: (members: ReadonlyArray<string>) => Ejections
-  /** Records a member's response to a request. */
+  /** Records a backend's response to a request. A new backend becomes a member with its first response. */
   readonly answered: (state: Ejections, backend: string, succeeded: boolean) => Ejections
   /** Ends a member's ejection. */
   readonly readmit: (state: Ejections, backend: string) => Ejections
@@ -85,7 +86,10 @@ export interface OutlierEjection {
  */
 export const outlierEjection = (
   options: { readonly failures: number; readonly percent: number },
-): OutlierEjection => {
+): OutlierEjection & {
+  /** Forgets a backend that has left, so that it no longer counts for the cap. Call it after its last response. */
+  readonly leave: (state: Ejections, backend: string) => Ejections
+} => {
   const { failures: threshold, percent } = knownOptions("outlierEjection", options, ["failures", "percent"])
   if (!Number.isSafeInteger(threshold) || threshold < 1) {
     throw new InvalidDefinition({ reason: `ejection after ${threshold} failures; give a whole number from 1` })
@@ -99,15 +103,21 @@ export const outlierEjection = (
     mostEjected,
     start: (members) => ({ failures: Object.fromEntries(members.map((member) => [member, 0])), ejected: [] }),
     answered: ({ ejected, failures }, backend, succeeded) => {
+      const before = Object.hasOwn(failures, backend) ? failures[backend] : 0
       // The count saturates at the threshold: while the cap prevents ejection, further failures change nothing.
-      const consecutive = succeeded ? 0 : Math.min(threshold, (failures[backend] as number) + 1)
+      const consecutive = succeeded ? 0 : Math.min(threshold, before + 1)
       const next = { ...failures, [backend]: consecutive }
       const shouldEject = consecutive === threshold && !ejected.includes(backend) &&
-        ejected.length < mostEjected(Object.keys(failures).length)
+        ejected.length < mostEjected(Object.keys(next).length)
       return { failures: next, ejected: shouldEject ? [...ejected, backend].toSorted() : ejected }
     },
+    leave: ({ ejected, failures }, backend) => ({
+      failures: Record.remove(failures, backend),
+      ejected: ejected.filter((name) => name !== backend),
+    }),
     readmit: ({ ejected, failures }, backend) => ({
-      failures: { ...failures, [backend]: 0 },
+      // The backend may have left during its ejection.
+      failures: Object.hasOwn(failures, backend) ? { ...failures, [backend]: 0 } : failures,
       ejected: ejected.filter((name) => name !== backend),
     }),
   }

@@ -7,7 +7,7 @@
  *
  * **Guarantees** that the candidates are the healthy members if they make up at least `percent` of all, and otherwise
  * all members. With a positive threshold there is always a candidate, and no backend receives more than 100/`percent`
- * times its usual share.
+ * times its usual share. A draining member, whose weight is 0, takes no requests, so it counts in neither number.
  *
  * | Envoy | result | shown by |
  * |---|---|---|
@@ -21,6 +21,8 @@
  */
 import { InvalidDefinition } from "../model/errors.ts"
 import type { Backend } from "./balancer.ts"
+
+const countServing = (backends: ReadonlyArray<Backend>): number => backends.filter(({ weight }) => weight > 0).length
 
 /**
  * Creates a function that selects the candidates, with a panic threshold.
@@ -47,6 +49,6 @@ export const panicBelow = (
   }
   return (members, healthy) => {
     const healthyMembers = members.filter(({ name }) => healthy.includes(name))
-    return healthyMembers.length * 100 < percent * members.length ? members : healthyMembers
+    return countServing(healthyMembers) * 100 < percent * countServing(members) ? members : healthyMembers
   }
 }

@@ -3,16 +3,13 @@
  *
  * @module
  */
-import { type HealthCheckedSystem, healthy, withHealthChecks } from "../../../spec/balance/unhealthy.ts"
 import {
-  backends,
-  type Health,
-  type HealthCheck,
-  healthCheck,
-  type OutlierEjection,
-  outlierEjection,
-  roundRobin,
-} from "../../../src/balance/index.ts"
+  type HealthChecked,
+  type HealthCheckedSystem,
+  healthy,
+  withHealthChecks,
+} from "../../../spec/balance/unhealthy.ts"
+import { backends, type Health, healthCheck, outlierEjection, roundRobin } from "../../../src/balance/index.ts"
 import { type Model, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite, violated } from "../../suite-definition/suite.ts"
@@ -33,9 +30,11 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
+type Variation = Partial<Pick<HealthChecked<any, null>, "backends" | "candidates" | "check" | "ejection">>
+
 const checked = (
   { backends: count, failures, fall, panic, percent, rise }: Constants,
-  change: { readonly check?: HealthCheck; readonly ejection?: OutlierEjection } = {},
+  change: Variation = {},
 ): HealthCheckedSystem =>
   withHealthChecks({
     balancer: roundRobin,
@@ -72,7 +71,7 @@ const unhealthySelected = (constants: Constants): Model<any> => {
 
 const broken = (
   property: string,
-  change: (constants: Constants) => { readonly check?: HealthCheck; readonly ejection?: OutlierEjection },
+  change: (constants: Constants) => Variation,
 ) =>
 (constants: Constants): Model<any> => {
   const system = checked(constants, change(constants))
@@ -129,6 +128,42 @@ const withoutEffect = (constants: Constants): Model<any> => {
   )
 }
 
+const holding = (change: (constants: Constants) => Variation) => (constants: Constants): Model<any> => {
+  const system = checked(constants, change(constants))
+  return system.model(healthy(system))
+}
+
+/** The first backend drains. */
+const draining = (constants: Constants): Variation => ({
+  backends: names("b", constants.backends).map((name, index) => ({ name, weight: Math.min(index, 1) })),
+})
+
+/** A healthy backend prevents panic mode although it drains. */
+const drainingCounts = broken("neverRefused", (constants) => ({
+  ...draining(constants),
+  candidates: (all, available) =>
+    available.length * 100 < constants.panic * all.length ? all : all.filter(({ name }) => available.includes(name)),
+}))
+
+/** The first backend has joined after the ejection policy started. */
+const joined = ({ failures, percent }: Constants): Required<Pick<Variation, "ejection">> => {
+  const ejection = outlierEjection({ failures, percent })
+  return { ejection: { ...ejection, start: (members) => ejection.start(members.slice(1)) } }
+}
+
+/** Only the failures of the original members count. */
+const joinerNotCounted = broken("ejectedAtOnce", (constants) => {
+  const { ejection } = joined(constants)
+  return {
+    ejection: {
+      ...ejection,
+      answered: (state, backend, succeeded) =>
+        backend in state.failures ? ejection.answered(state, backend, succeeded) : state,
+    },
+  }
+})
+
+const pair = { backends: 2, fall: 1, rise: 1, failures: 1, percent: 100, panic: 50 } as const
 const three = { backends: 3, fall: 2, rise: 1, failures: 2, percent: 50, panic: 50 } as const
 
 /** The suite `health-check`. */
@@ -156,6 +191,10 @@ export const healthCheckSuite: Suite = suite({
       holds("three", { ...three, failures: 1 }, arbitraryResults),
       "failedProbes + ejection + panic",
     ),
+    holds("draining", pair, holding(draining)),
+    holds("joined", pair, holding(joined)),
+    violated("sabotage-draining-counts", pair, drainingCounts, "neverRefused", 2),
+    violated("sabotage-joiner-not-counted", pair, joinerNotCounted, "ejectedAtOnce", 2),
     violated("nobody-left", { ...three, panic: 0 }, noCandidates, "neverRefused", 7),
     violated("sick-chosen", three, unhealthySelected, "onlyAble", 5),
     violated("sabotage-hasty", three, hasty, "patient", 1),

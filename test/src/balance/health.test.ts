@@ -105,6 +105,18 @@ describe("outlier ejection", () => {
     expect(answered(readmitted, "b3", false).ejected).toEqual(["b1", "b3"])
   })
 
+  it.each(["b5", "constructor"])("ejects the backend %s, which has joined later", (joiner) => {
+    const { answered, start } = outlierEjection({ failures: 2, percent: 50 })
+    const once = answered(start(members), joiner, false)
+    expect([once.ejected, answered(once, joiner, false).ejected]).toEqual([[], [joiner]])
+  })
+
+  it("computes the cap without the backends that have left", () => {
+    const { answered, leave, readmit, start } = outlierEjection({ failures: 1, percent: 50 })
+    const three = readmit(leave(answered(start(members), "b1", false), "b1"), "b1")
+    expect(answered(answered(three, "b2", false), "b3", false).ejected).toEqual(["b2"])
+  })
+
   it("ignores late failures of a backend that is already ejected", () => {
     const { answered, start } = outlierEjection({ failures: 1, percent: 100 })
     const once = answered(start(members), "b1", false)
@@ -142,6 +154,12 @@ describe("panic", () => {
     expect(candidates(all, [])).toEqual(all)
     // Two thirds are a little less than 67 %.
     expect(panicBelow(67)(all.slice(0, 3), ["a", "b"]).length).toBe(3)
+  })
+
+  it("counts draining backends neither as healthy nor as unhealthy", () => {
+    const members = backends({ a: 0, b: 0, c: 1, d: 1 })
+    expect(panicBelow(50)(members, ["a", "b"])).toEqual(members)
+    expect(panicBelow(50)(members, ["c"])).toEqual(backends({ c: 1 }))
   })
 
   it("never starts at 0 %, and starts with one unhealthy backend at 100 percent", () => {

@@ -59,6 +59,10 @@ export const healthCheckPage: ProtocolPage = {
     neverRefused: "no request is rejected",
   },
   configurations: {
+    draining: { fails: "One backend drains" },
+    joined: { fails: "One backend has joined later" },
+    "sabotage-draining-counts": { fails: "A draining backend counts as healthy, and prevents panic mode" },
+    "sabotage-joiner-not-counted": { fails: "The failures of a backend that has joined later are not counted" },
     two: { fails: "Arbitrary results, with two servers" },
     three: { fails: "Arbitrary results, with three servers" },
     calm: { fails: "Arbitrary results, without panic mode" },
