@@ -150,7 +150,7 @@ export const stabilizing = (
         return { ...update, stableTime, ...lastGoal !== s.lastGoal && { lastGoal, goalSince: s.stableTime } }
       }
     }
-    const [, input] = name.split(".")
+    const input = name.split(".").slice(1).at(-1)
     if (fault !== undefined || (input !== undefined && !inputs.includes(input))) return () => false
     if (input === undefined || maxInputs === Infinity) return run
     return (s, args) => {

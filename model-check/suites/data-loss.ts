@@ -19,12 +19,17 @@ export const isAfterDataLoss = ({ sequence = 0 }: { readonly sequence?: number }
  * Starts each replaced client `c1`, `c2`, … as the runtime does. The budget of replacements must be finite.
  *
  * @param client - any client of the system. Without an `afterDataLoss`, the replacement stays blank.
+ * @param isClient - selects the clients, if they have other names.
  */
-export const acceptingDataLoss = (model: Model<any>, client: Pick<AnyProcess, "afterDataLoss">): Model<any> => {
+export const acceptingDataLoss = (
+  model: Model<any>,
+  client: Pick<AnyProcess, "afterDataLoss">,
+  isClient = (name: string): boolean => name.startsWith("c"),
+): Model<any> => {
   const usual = model.actions["replace"]!
   const run = (s: AnyState, args: AnyState) => {
     const update = usual.run(s, args) as Update | false
-    if (!update || !args.process.startsWith("c") || client.afterDataLoss === undefined) return update
+    if (!update || !isClient(args.process) || client.afterDataLoss === undefined) return update
     // The remaining budget serves as the clock: each loss comes later than the one before.
     const started = client.afterDataLoss(update["state"][args.process], LATEST - INTERVAL * s.left.replacement)
     return { ...update, state: { [args.process]: started } }

@@ -6,7 +6,8 @@
  * @module
  */
 import type { CommonVariables, Language, Processes, Properties } from "../../src/index.ts"
-import type { KeyedAnswer, OrderResult, Reservations, ShopOrder } from "../../src/service/index.ts"
+import type { KeyedAnswer, OrderResult, ShopOrder } from "../../src/service/index.ts"
+import { copyOf, retainsCommit, serversOf, stateOf } from "./shop-stores.ts"
 
 /**
  * The variables that these properties read: the states of the stores' servers and of the customers.
@@ -43,23 +44,8 @@ const resultOf = ({ state }: any, customer: string): Outcome | undefined => {
   return answer?._tag === "Completed" ? answer.result as Outcome : undefined
 }
 
-/** The servers of a store that have its state. */
-const serversOf = ({ definition: { processes } }: Shop, store: "inventory" | "payment"): ReadonlyArray<string> =>
-  processes.filter(({ name, process: { durable, volatile } }) =>
-    name.startsWith(`${store}.`) && ("sessions" in durable || "sessions" in volatile)
-  ).map(({ name }) => name)
-
 /**
- * A server's items and transactions, or `undefined` if it has no state or is not up. Unreplicated updates on a crashed
- * server were never acknowledged, so they do not count.
- */
-const copyOf = ({ state, status }: any, server: string): Reservations | undefined =>
-  status[server] === "up" ? state[server].sessions?.object : undefined
-
-const stateOf = (copy: Reservations | undefined, transaction: string) => copy?.transactions[transaction]?.state
-
-/**
- * The invariants of a shop. Only running servers are considered.
+ * The invariants of a shop. Except in `keepsOrders`, only running servers are considered.
  *
  * | property | meaning | formula |
  * |---|---|---|
@@ -67,10 +53,11 @@ const stateOf = (copy: Reservations | undefined, transaction: string) => copy?.t
  * | `neverNegative` | nothing is oversold | `∀ inventory server, item : left[item] ≥ 0` |
  * | `nothingIsLost` | quantities are conserved | `∀ server, item : left[item] + prepared[item] + committed[item] = initial[item]` |
  * | `agree` | no order is committed in one store and aborted in the other | `∀ o : {inventory[o], payment[o]} ≠ {committed, aborted}` |
- * | `keepsOrders` | a confirmed order is committed on a running server of each store | `∀ o, store : told[o] = ordered ⇒ ∃ running server of store : state[o] = committed` |
+ * | `keepsOrders` | in each store, a server that has not stopped has the commit of a confirmed order | `∀ o, store : told[o] = ordered ⇒ ∃ surviving server of store : state[o] = committed ∨ Commit(o) ∈ unapplied log` |
  * | `refusedIsFree` | a rejected order is not charged | `∀ o : told[o] = refused ⇒ payment[o] ≠ committed` |
  *
  * @param initial - the initial quantity of each item, and the initial balance of each card.
+ * @throws InvalidDefinition when no server of a store keeps its state as the shipped services do.
  *
  * @category Shop
  */
@@ -104,7 +91,7 @@ export const shopProperties = (system: Shop, orders: Orders, initial: InitialQua
       { customer, store: [inventory, payment] },
       (s, { customer, store }) =>
         resultOf(s, customer) !== "ordered" ||
-        store.some((server) => stateOf(copyOf(s, server), keyOf(customer)) === "committed"),
+        store.some((server) => retainsCommit(s, server, keyOf(customer))),
     ),
     refusedIsFree: always(
       { customer, server: payment },
@@ -182,8 +169,9 @@ export const ordersFinish = (
   orders: Orders,
 ): Properties => {
   const keys = orders.map((_, index) => keyOf(`c${index + 1}`))
-  const has = (s: unknown, store: "inventory" | "payment", key: string, state: ReturnType<typeof stateOf>): boolean =>
-    serversOf(system, store).some((server) => stateOf(copyOf(s, server), key) === state)
+  const servers = { inventory: serversOf(system, "inventory"), payment: serversOf(system, "payment") }
+  const has = (s: object, store: "inventory" | "payment", key: string, state: ReturnType<typeof stateOf>): boolean =>
+    servers[store].some((server) => stateOf(copyOf(s, server), key) === state)
   return {
     neverBlocked: system.deadlockFree((s) =>
       !keys.some((key) => has(s, "inventory", key, "prepared") || has(s, "payment", key, "prepared"))

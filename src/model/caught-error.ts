@@ -10,7 +10,7 @@ import { abandonIfPromise } from "./user-code.ts"
 import { showThrown } from "./values/show.ts"
 
 /** The kinds of {@link CaughtError}, the most serious first. */
-export const CAUGHT_KINDS = ["programming-error", "dropped-update", "exception"] as const
+export const CAUGHT_KINDS = ["programming-error", "dropped-update", "dropped-input", "exception"] as const
 
 /**
  * An error in one of your callbacks that a shipped protocol has caught and survived.
@@ -22,9 +22,10 @@ export interface CaughtError {
    * - `programming-error`: a `TypeError`, a `ReferenceError`, a stack overflow, or an invalid return value. It fails a
    *   check, unless the model is {@link expectingFailures};
    * - `dropped-update`: an operation that is declared read-only returned a changed state, which was discarded;
+   * - `dropped-input`: a wire of a composed process called an input that its role ignored, so the reply was lost;
    * - `exception`: anything else that was thrown, such as the rejection of an overdraft.
    */
-  readonly kind: "programming-error" | "dropped-update" | "exception"
+  readonly kind: "programming-error" | "dropped-update" | "dropped-input" | "exception"
   /** The name of the callback, such as `apply`. */
   readonly callback: string
   /** The text of the error. */
@@ -91,4 +92,6 @@ export const synchronous = <A>(callback: string, returned: A): A => {
 
 /** Describes a caught error in one sentence. */
 export const describeCaught = ({ callback, error, kind }: CaughtError): string =>
-  kind === "dropped-update" ? `${callback} ${error}` : `${callback} threw, and the protocol continued: ${error}`
+  kind === "dropped-update" || kind === "dropped-input"
+    ? `${callback} ${error}`
+    : `${callback} threw, and the protocol continued: ${error}`

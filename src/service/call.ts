@@ -4,12 +4,13 @@
  * @module
  */
 import { Schema } from "effect"
+import { tryCallback } from "../model/caught-error.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { atMost, type Budget } from "../system/faults/budget.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 
-/** Identifies a call by its `caller` and that caller's `id`. */
+/** Identifies a call by its `caller` and that caller's `id`, which increases with each call. */
 const call = { caller: Schema.String, id: Schema.Int }
 
 /**
@@ -168,7 +169,7 @@ export const caller = (
  * eventually ends it with `recover`.
  *
  * @param definition - the maximum number of `outages`, and `answer`, which computes the result of a request (default:
- *   `null`).
+ *   `null`). If it throws, the call fails.
  * @throws InvalidBudget
  *
  * @example
@@ -206,15 +207,12 @@ export const fallibleService = (definition: {
   return process({
     initial: { isWell: true, outages: 0 },
     receive: {
-      /** Respond `Answer` if healthy, and `Failed` otherwise. */
-      Call: (state, { caller, id, request }, { from }) =>
-        next(
-          state,
-          send(
-            from,
-            state.isWell ? { _tag: "Answer", caller, id, result: answer(request) } : { _tag: "Failed", caller, id },
-          ),
-        ),
+      /** Respond `Answer` if healthy, and `Failed` during an outage or if `answer` throws. */
+      Call: (state, { caller, id, request }, { from }) => {
+        const failed = (): CallOutcome => ({ _tag: "Failed", caller, id })
+        const answered = (): CallOutcome => ({ _tag: "Answer", caller, id, result: answer(request) })
+        return next(state, send(from, state.isWell ? tryCallback("answer", answered, failed) : failed()))
+      },
     },
     inputs: {
       /** If healthy, start an outage, as long as the budget allows. */

@@ -13,6 +13,7 @@
  * | a restarted service republishes its events, as an outbox does | a crash after a step loses its event, and the saga stays partly executed | `sabotage-event-lost` |
  * | a service deduplicates events | the step is executed twice | `sabotage-done-twice` |
  * | a service records its compensations | a duplicate event runs the step after the saga has ended | `sabotage-done-after-all` |
+ * | on ordered channels, a waiting event moves to an inbox | it blocks the event of the saga for which it waits | `sabotage-waiting-blocks-channel` |
  * | every service subscribes to the failure of the next step | the step is never compensated | `sabotage-nobody-listens` |
  *
  * **Liveness.** Every saga ends if each compensation eventually succeeds and crashed services restart. A publisher and
@@ -29,26 +30,43 @@
  *
  * @module
  */
-import type { Schema } from "effect"
+import { Schema, Struct } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
 import { withCurrentNames } from "../model/validation/renamed-options.ts"
+import { encode } from "../model/values/encoding.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Faults } from "../system/faults/fault.ts"
-import { andThen, ignore } from "../system/process/process.ts"
-import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { andThen, defer, ignore, type Next, type Reaction } from "../system/process/process.ts"
+import { machine, type MachineCommand, type MachineState } from "../system/process/shipped-machine.ts"
+import { resolveSettings } from "../system/rules/settings.ts"
+import { withSettings } from "../system/rules/with-settings.ts"
 import { system } from "../system/system.ts"
 import { SagaMessage, SagaOutcome } from "./saga/message.ts"
 import { doStep, namedStep, participantLog, stepOf, undoStep } from "./saga/participant.ts"
 import { InvalidSaga, ownSteps, type SagaStep, sagaSteps, validateServices } from "./saga/step.ts"
 
-const participant = machine({ durable: participantLog, messages: SagaMessage, replies: SagaOutcome })
+/** The execution or the compensation of the step with the index `at`. */
+const Task = Schema.Struct({ saga: Schema.String, at: Schema.Int, action: Schema.Literals(["do", "undo"]) })
+type Task = typeof Task.Type
+
+const participant = machine({
+  durable: {
+    ...participantLog,
+    /** The steps and compensations that must be tried again, oldest first. Absent if there are none. */
+    inbox: Schema.optionalKey(Schema.Array(Task)),
+  },
+  messages: SagaMessage,
+  replies: SagaOutcome,
+})
 
 /**
  * A service that takes part in choreographed sagas. If a saga starts with one of its steps, the input `begin({ saga })`
  * starts it. If a saga ends at this service, it replies with the outcome.
  *
- * @param definition - its name `self`; its `initialData`; and the steps of all `sagas` by name.
+ * @param definition - its name `self`; its `initialData`; and the steps of all `sagas` by name. Set `storesWaiting` if
+ *   the channels are ordered: the service then moves an event whose step must wait into a durable inbox. By default it
+ *   defers the event, which would block the events of other sagas behind it.
  * @throws InvalidSaga when steps do not form a valid saga, or two of its steps have the same name.
  *
  * @example
@@ -72,16 +90,17 @@ export const choreographedParticipant = (
     & {
       readonly self: string
       readonly sagas: { readonly [saga: string]: ReadonlyArray<SagaStep> }
+      readonly storesWaiting?: boolean
     }
     & ({ readonly initialData: Schema.Json } | {
       /** @deprecated Use `initialData`. */
       readonly keeps: Schema.Json
     }),
 ) => {
-  const { initialData, sagas, self } = knownOptions(
+  const { initialData, sagas, self, storesWaiting = false } = knownOptions(
     "choreographedParticipant",
     withCurrentNames("choreographedParticipant", definition, { keeps: "initialData" }),
-    ["self", "initialData", "sagas"],
+    ["self", "initialData", "sagas", "storesWaiting"],
   )
   ownSteps(self, Object.values(sagas).flatMap(sagaSteps))
   const { input, next, process, reply, send } = participant
@@ -112,43 +131,65 @@ export const choreographedParticipant = (
     )
   }
 
+  const attempt = (log: Log, { action, at, saga }: Task) =>
+    (action === "do" ? doStep : undoStep)(log, saga, stepsOf(saga)[at])
+
+  /** Completes the oldest task in the inbox that can run, and repeats, since that task may have enabled others. */
+  const drainInbox = (log: Log): Next<Log, MachineCommand<typeof participant>> => {
+    const { inbox = [] } = log
+    for (const task of inbox) {
+      const after = attempt(log, task)
+      if (typeof after === "string") continue
+      const others = inbox.filter((other) => other !== task)
+      const updated = { ...Struct.pick(after, ["kept", "steps"]), ...others.length > 0 && { inbox: others } }
+      return andThen(publish(task.saga, task.at)(updated), drainInbox)
+    }
+    return next(log)
+  }
+
   /** Executes or compensates a step, and publishes its new status. Duplicates are ignored. */
-  const change = (log: Log, saga: string, at: number, by: typeof doStep) => {
-    const step = stepsOf(saga)[at]!
-    const after = by(log, saga, step)
-    if ("_tag" in after) return after
-    const name = stepOf(saga, step)
-    return after.steps[name] === log.steps[name] ? ignore : publish(saga, at)(after)
+  const change = (log: Log, task: Task, mayDefer: boolean = !storesWaiting): Reaction<Log> => {
+    const { inbox = [] } = log
+    if (inbox.some((other) => encode(other) === encode(task))) return ignore
+    const after = attempt(log, task)
+    if (after === "waits" && mayDefer) return defer
+    // No process sends the event again, so the service must remember it.
+    if (typeof after === "string") return next({ ...log, inbox: [...inbox, task] })
+    const { at, saga } = task
+    const name = stepOf(saga, stepsOf(saga)[at])
+    return after.steps[name] === log.steps[name] ? ignore : andThen(publish(saga, at)({ ...log, ...after }), drainInbox)
   }
 
   const stepIndex = (saga: string, name: string): number => stepsOf(saga).indexOf(namedStep(saga, stepsOf(saga), name))
   const publishAll = Object.entries(sagas).flatMap(([saga, steps]) => steps.map((_, at) => publish(saga, at)))
   const initiated = Object.keys(sagas).filter((saga) => sagas[saga]?.[0]?.service === self)
-  return process({
+  const handlers = process({
     initial: { kept: initialData, steps: {} },
-    /** Publish the status of every logged step again, since a crash may have lost the events. */
-    start: (log) => andThen(next(log), ...publishAll),
+    /** Publish the status of every logged step again, since a crash may have lost the events. Retry the `inbox`. */
+    start: (log) => andThen(next(log), ...publishAll, drainInbox),
     ...initiated.length > 0 &&
       {
         inputs: {
-          /** Execute the saga's first step, and publish its status, as for `StepDone`. */
-          begin: input({ saga: initiated }, (log, { saga }) => change(log, saga, 0, doStep)),
+          /** Execute the saga's first step, and publish its status, as for `StepDone`. It may wait in the `inbox`. */
+          begin: input({ saga: initiated }, (log, { saga }) => change(log, { saga, at: 0, action: "do" }, false)),
         },
       },
     receive: {
       /**
        * Execute the following step, unless it is logged. On success, send `StepDone` to the next step's service; on
        * rejection, `StepUndone` to the previous one's. At either end of the saga, reply to the client instead.
+       * Then retry the `inbox`.
        */
-      StepDone: (log, { saga, step }) => change(log, saga, stepIndex(saga, step) + 1, doStep),
+      StepDone: (log, { saga, step }) => change(log, { saga, at: stepIndex(saga, step) + 1, action: "do" }),
       /**
        * Compensate the preceding step, once. Send `StepUndone` further back, or after the first step reply to the
-       * client.
+       * client. A compensation that throws waits in the `inbox`.
        */
-      StepUndone: (log, { saga, step }) => change(log, saga, stepIndex(saga, step) - 1, undoStep),
+      StepUndone: (log, { saga, step }) => change(log, { saga, at: stepIndex(saga, step) - 1, action: "undo" }),
     },
     observed: ["kept", "steps"],
   })
+  return withSettings(handlers, resolveSettings("choreographedParticipant"))
 }
 
 /**
@@ -191,7 +232,7 @@ export const choreographedSaga = (definition: {
   return system({
     name: "choreographed saga",
     processes: Object.entries(services).map(([self, initialData]) =>
-      named(self, choreographedParticipant({ self, initialData, sagas }))
+      named(self, choreographedParticipant({ self, initialData, sagas, storesWaiting: network.order !== "unordered" }))
     ),
     network,
     faults,

@@ -19,13 +19,15 @@
  * | there is only one probe | all callers hit a service that has only just restarted | `sabotage-many-probes` |
  * | calls forwarded in an earlier state do not count | a late response closes the breaker although the service is down again | `sabotage-late-answer-counts` |
  * | a failed probe restarts the cool-down | the breaker stays open forever | `sabotage-no-second-rest` |
+ * | a delayed call does not replace a later one | a restarted caller waits forever | `sabotage-overtaken-call` |
  * | a restarted caller uses new call ids | it accepts the response to an earlier call | `sabotage-ids-reused` |
  *
  * **Liveness.** The breaker eventually closes if the service stays healthy *and calls keep coming*. It learns only from
  * calls, so without them it stays half-open (`nobody-calls`).
  *
- * **Assumes** that each caller has one outstanding call and that calls are not duplicated, since another call replaces
- * the outstanding one. The breaker's state is in memory, so it restarts closed.
+ * **Assumes** that each caller has one outstanding call and that calls are not duplicated, since a later call replaces
+ * the outstanding one. The breaker's state is in memory, so it restarts closed. A caller has no timeout of its own, so
+ * it waits forever if the breaker crashes during its call, or a message between the two is lost.
  *
  * **Not guaranteed.** The breaker may open although the service is healthy, since it cannot distinguish a slow service
  * from a failed one (`only-slow`). A failed call may still have been executed, so a caller that retries needs an
@@ -52,8 +54,11 @@ import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { andThen, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { resolveSettings } from "../system/rules/settings.ts"
+import { withSettings } from "../system/rules/with-settings.ts"
 import { system } from "../system/system.ts"
 import { caller, CallMessage, type CallOutcome, type Calls, callTimer, fallibleService } from "./call.ts"
+import { isOvertaken } from "./overtaken-call.ts"
 
 /**
  * The thresholds of a circuit breaker. Each defaults to 1.
@@ -173,17 +178,18 @@ export const circuitBreaker = (
     return call.counts ? andThen(forwarded, outcome._tag === "Answer" ? succeeded : failed) : forwarded
   }
 
-  return process({
+  const handlers = process({
     initial: { circuit: "closed", failures: 0, underWay: {} },
     receive: {
       /**
-       * If open, or half-open with a probe in flight, respond `Refused`. Otherwise record the call, forward it, and set
-       * its timer to `timeout` ticks.
+       * If open, half-open with a probe in flight, or waiting for a later call of this caller, respond `Refused`.
+       * Otherwise record the call, forward it, and set its timer to `timeout` ticks.
        */
       Call: (state, call, { from }) => {
         const { caller, id } = call
         const isProbed = Object.values(state.underWay).some(({ counts }) => counts)
-        if (state.circuit === "open" || (state.circuit === "half-open" && isProbed)) {
+        const isBlocked = state.circuit === "open" || (state.circuit === "half-open" && isProbed)
+        if (isBlocked || isOvertaken(call, state.underWay[caller])) {
           return next(state, send(from, { _tag: "Refused", caller, id }))
         }
         const underWay = { ...state.underWay, [caller]: { id, from, counts: true } }
@@ -191,6 +197,7 @@ export const circuitBreaker = (
       },
       Answer: end,
       Failed: end,
+      Refused: end,
     },
     timers: {
       /** Become half-open. */
@@ -205,6 +212,7 @@ export const circuitBreaker = (
     },
     observed: ["circuit"],
   })
+  return withSettings(handlers, resolveSettings("circuitBreaker"))
 }
 
 /**

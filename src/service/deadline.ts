@@ -15,7 +15,8 @@
  * | a service stops at its deadline | it keeps working for no caller | `sabotage-never-stops` |
  *
  * **Assumes** that message delay has a known bound, and that clocks run at the same rate. They need not be
- * synchronised, because a call carries a duration and not a timestamp.
+ * synchronised, because a call carries a duration and not a timestamp. Calls are not duplicated, and no process crashes
+ * while it waits: nothing cancels its call, which then runs until the deadline.
  *
  * **Not guaranteed.** A call may get no response. Work that was done before the timeout is not undone: see
  * {@link saga}.
@@ -36,8 +37,11 @@ import type { Network, Order } from "../system/environment/network.ts"
 import { type Ticks, wholeTicks } from "../system/environment/ticks.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { resolveSettings } from "../system/rules/settings.ts"
+import { withSettings } from "../system/rules/with-settings.ts"
 import { system } from "../system/system.ts"
 import { CallMessage, callTimer } from "./call.ts"
+import { isOvertaken } from "./overtaken-call.ts"
 
 /**
  * A call that carries the number of ticks `left` until its deadline.
@@ -230,12 +234,18 @@ export const timedService = (definition: {
       : ignore
   }
 
-  return process({
+  const handlers = process({
     initial: { underWay: {} },
     receive: {
-      /** Record the call with the deadline `now + left`, and set its timer to `left` ticks. */
+      /**
+       * If a later call of this caller is outstanding, respond `Failed`. Otherwise record the call with the deadline
+       * `now + left`, and set its timer to `left` ticks.
+       */
       TimedCall: ({ underWay }, call, { from, now }) => {
-        const { caller, left } = call
+        const { caller, id, left } = call
+        if (isOvertaken(call, underWay[caller]?.call)) {
+          return next({ underWay }, send(from, { _tag: "Failed", caller, id }))
+        }
         const pending = { call, from, until: now + left, isPassedOn: false }
         return next({ underWay: { ...underWay, [caller]: pending } }, setTimer(callTimer(caller), left))
       },
@@ -268,6 +278,7 @@ export const timedService = (definition: {
     ),
     observed: ["underWay"],
   })
+  return withSettings(handlers, resolveSettings("timedService"))
 }
 
 /** Throws if a service would get more time for a call than its caller has left. */

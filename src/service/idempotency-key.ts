@@ -25,6 +25,7 @@
  * | it compares the request with the stored one | a client receives the confirmation of a different order | `sabotage-not-compared` |
  * | keys are scoped to the client | a client receives another client's result | `sabotage-keys-not-scoped` |
  * | a crash releases the claim, like a session-level lock | the key stays in progress forever | `sabotage-claim-outlives-crash` |
+ * | an operation that throws gets a result too, `OperationFailed` | its client retries forever | `sabotage-failure-unanswered` |
  * | a key lives at least {@link minKeyLifetime} | it expires before the last retry, which takes effect again | `forgotten-too-soon` |
  * | no client retries later than that | a retry after a long downtime takes effect again | `client-down-too-long` |
  *
@@ -42,7 +43,8 @@
  *
  * @module
  */
-import { Data, Schema } from "effect"
+import { Data, Predicate, Schema } from "effect"
+import { tryApply } from "../history/failed-operation.ts"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { withCurrentNames } from "../model/validation/renamed-options.ts"
@@ -122,7 +124,9 @@ const Done = Schema.Struct({
  * @param definition - the `object`, whose state must be JSON; the `life` of a key in ticks after its request completes
  *   (default: forever); the `keyScope` (default: `"client"`); and `immediate`, which executes a request in the step in
  *   which it arrives. By default the service claims the key first and works later, so other requests can arrive in
- *   between.
+ *   between. An operation that throws has no effect. With `storesFailures`, its result is
+ *   `{ _tag: "OperationFailed", error }`, which retries receive too. Without it, the service does not respond, and
+ *   executes the next retry, as a consumer of events must. It is on by default, unless the service is `immediate`.
  * @throws InvalidDefinition when the life is not a positive integer, or the scope is unknown.
  *
  * @example
@@ -147,18 +151,20 @@ export const keyedService = (
     readonly object: SequentialObject<any, any, any>
     readonly life?: number
     readonly immediate?: boolean
+    readonly storesFailures?: boolean
     /** @deprecated Use `immediate`. */
     readonly atOnce?: boolean
     readonly keyScope?: KeyScope
   },
 ) => {
-  const { immediate = false, keyScope = "client", life, object } = knownOptions(
+  const { immediate = false, keyScope = "client", life, object, storesFailures = !immediate } = knownOptions(
     "keyedService",
     withCurrentNames("keyedService", definition, { atOnce: "immediate" }),
     [
       "object",
       "life",
       "immediate",
+      "storesFailures",
       "keyScope",
     ],
   )
@@ -187,7 +193,9 @@ export const keyedService = (
 
   /** The effect and its key are written in one step: one transaction. */
   const perform = (state: State, { client, key, request }: typeof Claim.Type, context: Context) => {
-    const [after, result] = object.apply(state.object, request)
+    const [after, result] = tryApply(object, state.object, request)
+    // Reporting a failure without storing it would be wrong, since a duplicate of the request could still succeed.
+    if (!storesFailures && after === state.object && Predicate.isTagged(result, "OperationFailed")) return next(state)
     const until = life === undefined ? null : context.now + life
     return next(
       {

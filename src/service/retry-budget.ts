@@ -13,13 +13,16 @@
  * |---|---|---|
  * | there is a budget | one call becomes 4, or 27 | `multiplied`, `three-services` |
  * | each retry consumes budget | retries multiply again | `sabotage-retries-for-free` |
+ * | only a failed call is retried | the timer of an earlier call repeats a call that succeeds | `sabotage-stale-timer` |
+ * | a delayed call does not replace a later one | a restarted caller waits forever | `sabotage-overtaken-call` |
  * | a service that gives up reports the failure | the caller waits forever | `sabotage-gives-up-in-silence` |
  *
  * **Liveness.** Every call eventually gets an outcome.
  *
  * **Assumes** that a call may be executed twice, so give it an {@link idempotencyKey}; that failed calls are reported,
  * as a {@link circuitBreaker} does after a timeout; and that messages are not duplicated. A rejected call is not
- * retried, because a breaker rejects it in order to shed load.
+ * retried, because a breaker rejects it in order to shed load. Outstanding calls are in memory, so a crash of the
+ * retrier leaves them without an outcome.
  *
  * **Not guaranteed.** A failed call may not be retried. When many calls fail, most are not.
  *
@@ -43,9 +46,12 @@ import type { Budget } from "../system/faults/budget.ts"
 import { backOff } from "../system/process/back-off.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { resolveSettings } from "../system/rules/settings.ts"
+import { withSettings } from "../system/rules/with-settings.ts"
 import { system } from "../system/system.ts"
 import { caller, CallMessage, type CallOutcome, type Calls, callTimer, fallibleService } from "./call.ts"
 import { type BreakerThresholds, circuitBreaker } from "./circuit-breaker.ts"
+import { isOvertaken } from "./overtaken-call.ts"
 
 /**
  * A token bucket for retries: it holds at most `reserve` retries, and earns one for every `callsPerRetry` calls.
@@ -186,18 +192,23 @@ export const retrier = (
     return tried?.call.id === outcome.id ? next({ ...state, underWay }, send(tried.from, outcome)) : ignore
   }
 
-  return process({
+  const handlers = process({
     initial: { credit: maxCredit, underWay: {} },
     receive: {
-      /** Add 1 to `credit`, up to `reserve × callsPerRetry`. Record the call, and forward it. */
+      /**
+       * If a later call of this caller is outstanding, respond `Refused`. Otherwise add 1 to `credit`, up to
+       * `reserve × callsPerRetry`, record the call, and forward it.
+       */
       Call: ({ credit, underWay }, call, { from }) =>
-        next(
-          {
-            credit: Math.min(maxCredit, credit + 1),
-            underWay: { ...underWay, [call.caller]: { call, from, attempt: 1 } },
-          },
-          send(service, call),
-        ),
+        isOvertaken(call, underWay[call.caller]?.call)
+          ? next({ credit, underWay }, send(from, { _tag: "Refused", caller: call.caller, id: call.id }))
+          : next(
+            {
+              credit: Math.min(maxCredit, credit + 1),
+              underWay: { ...underWay, [call.caller]: { call, from, attempt: 1 } },
+            },
+            send(service, call),
+          ),
       Answer: end,
       Refused: end,
       /**
@@ -212,17 +223,19 @@ export const retrier = (
         return next({ credit: state.credit - price, underWay }, setTimer(callTimer(caller), wait(tried.attempt)))
       },
     },
-    /** After the back-off, send the call again if it is still outstanding. */
+    /** After the back-off, send the call again if it is still outstanding and has failed. */
     timers: Object.fromEntries(
       callers.map((caller) => [
         callTimer(caller),
         (state: RetrierState) => {
           const tried = state.underWay[caller]
-          return tried === undefined ? ignore : next(state, send(service, tried.call))
+          // A call in its first attempt has set no timer, so this one belongs to an earlier call.
+          return tried === undefined || tried.attempt === 1 ? ignore : next(state, send(service, tried.call))
         },
       ]),
     ),
   })
+  return withSettings(handlers, resolveSettings("retrier"))
 }
 
 /**

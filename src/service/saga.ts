@@ -19,6 +19,8 @@
  * | every executed step is compensated | the saga is reported as undone, but a step remains in effect | `sabotage-never-undone` |
  * | compensations are idempotent | the customer is refunded twice | `sabotage-undone-twice` |
  * | a service records a compensation even if its step never ran | the compensation overtakes its step, which then runs; Seata calls this [*hanging*](https://seata.apache.org/docs/user/mode/saga/) | `sabotage-hanging` |
+ * | a step that throws is rejected | the earlier steps are never compensated | `sabotage-exception-drops-request` |
+ * | on ordered channels, a waiting request is dropped | it blocks the compensation that the deadline sends | `sabotage-waiting-blocks-channel` |
  * | a service records its rejections | a duplicate request runs the step after the saga has ended | `sabotage-refusal-forgotten` |
  *
  * **Liveness.** Every saga ends if *each compensation eventually succeeds*; otherwise it stays partly compensated
@@ -47,8 +49,10 @@ import type { Clock } from "../system/environment/clock.ts"
 import type { AnyNetwork } from "../system/environment/network.ts"
 import { wholeTicks } from "../system/environment/ticks.ts"
 import type { Faults } from "../system/faults/fault.ts"
-import { andThen, ignore, type MessageContext } from "../system/process/process.ts"
+import { andThen, defer, ignore, type MessageContext } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { resolveSettings } from "../system/rules/settings.ts"
+import { withSettings } from "../system/rules/with-settings.ts"
 import { system } from "../system/system.ts"
 import { SagaMessage, SagaOutcome } from "./saga/message.ts"
 import { doStep, namedStep, participantLog, stepOf, undoStep } from "./saga/participant.ts"
@@ -172,7 +176,9 @@ const participant = machine({ durable: participantLog, messages: SagaMessage })
  * repeats its response to a duplicate request.
  *
  * @param definition - its name `self`; its `initialData`; and the `steps` of the sagas, of which it executes
- *   its own.
+ *   its own. Set `dropsWaiting` if the channels are ordered and a saga has a deadline: the service then drops the
+ *   request for a step that must wait, and relies on the orchestrator's retries. By default it defers the request,
+ *   which would block the compensation behind it.
  * @throws InvalidSaga when two of its steps have the same name.
  *
  * @example
@@ -202,16 +208,17 @@ export const sagaParticipant = (
     & {
       readonly self: string
       readonly steps: ReadonlyArray<SagaStep>
+      readonly dropsWaiting?: boolean
     }
     & ({ readonly initialData: Schema.Json } | {
       /** @deprecated Use `initialData`. */
       readonly keeps: Schema.Json
     }),
 ) => {
-  const { initialData, self, steps } = knownOptions(
+  const { dropsWaiting = false, initialData, self, steps } = knownOptions(
     "sagaParticipant",
     withCurrentNames("sagaParticipant", definition, { keeps: "initialData" }),
-    ["self", "initialData", "steps"],
+    ["self", "initialData", "steps", "dropsWaiting"],
     {
       steps: STEP_KEYS,
     },
@@ -226,16 +233,18 @@ export const sagaParticipant = (
   ) => {
     const step = namedStep(self, own, name)
     const after = change(log, saga, step)
-    if ("_tag" in after) return after
+    if (after === "waits") return dropsWaiting ? ignore : defer
+    // The orchestrator retries. Deferring would store each retry for as long as the error lasts.
+    if (after === "threw") return next(log)
     const isDone = after.steps[stepOf(saga, step)] === "done"
     return next(after, send(from, { _tag: isDone ? "StepDone" : otherwise, saga, step: name }))
   }
-  return process({
+  const handlers = process({
     initial: { kept: initialData, steps: {} },
     receive: {
       /**
        * Unless the step is logged, execute it, and log its effect and status atomically. Respond `StepDone` if it is
-       * done, and `StepRefused` otherwise. A retriable step waits instead of failing.
+       * done, and `StepRefused` otherwise, also if it throws. A retriable step waits instead of failing.
        */
       DoStep: answering(doStep, "StepRefused"),
       /**
@@ -246,6 +255,7 @@ export const sagaParticipant = (
     },
     observed: ["kept", "steps"],
   })
+  return withSettings(handlers, resolveSettings("sagaParticipant"))
 }
 
 /**
@@ -290,6 +300,7 @@ export const saga = (definition: {
   ])
   const all = Object.values(sagas).flat()
   validateServices(all, Object.keys(services))
+  const dropsWaiting = deadline !== undefined && network.order !== "unordered"
   return system({
     options: definition,
     name: "saga",
@@ -298,7 +309,7 @@ export const saga = (definition: {
         named(saga, sagaOrchestrator({ saga, steps, ...deadline !== undefined && { deadline } }))
       ),
       ...Object.entries(services).map(([self, initialData]) =>
-        named(self, sagaParticipant({ self, initialData, steps: all }))
+        named(self, sagaParticipant({ self, initialData, steps: all, dropsWaiting }))
       ),
     ],
     network,

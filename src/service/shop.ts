@@ -36,12 +36,19 @@
  * | the balancer moves on to another service | it keeps choosing the stopped one | `sticky-balancer` |
  * | customers retry | an order sent to a stopped service gets no result | `sabotage-asks-once` |
  * | the balancer recovers unfinished orders | a reservation is blocked forever when its service stops and its customer gives up | `sabotage-no-recovery` |
+ * | recovery starts again after a restart | a crash undoes the last recovery, and the reservation is blocked | `recovery-spent` |
+ * | only a yes vote lets an order proceed | an order whose payment throws is confirmed | `sabotage-failure-is-yes` |
+ * | after a failure, the service obtains a vote with `Veto` | one service rejects an order that another charges | `sabotage-failure-is-no` |
+ * | a restarted service first awaits the results of its earlier requests | it takes them for those of the next order | `sabotage-stale-result` |
+ * | the balancer releases a finished request | the load that its algorithm counts only grows | `sabotage-never-released` |
  *
  * Recovery repeats an order's work just as a retry does. To keep them small, the suite's configurations that are not
  * about recovery turn it off.
  *
- * **Assumes** that the balancer does not stop permanently, that an order service which loses its disk comes back under
- * a new name, and that each customer has one order.
+ * **Assumes** that the balancer does not stop permanently, that the stores and their clients tolerate the faults, and
+ * that each customer has one order. With a bounded number of recoveries, an order service that loses its disk counts as
+ * stopped. A store may throw on a reservation, which rejects the order. If it throws on a veto, a commit or an abort,
+ * the order stays unanswered until a retry or a recovery succeeds.
  *
  * **Costs** 13 sequential messages for an accepted order, one more to report it to the balancer, and the replication
  * within the stores. The balancer forces two writes per order.
@@ -57,19 +64,21 @@
  */
 import { Data } from "effect"
 import type { Balancer } from "../balance/balancer.ts"
+import { countsRequests } from "../balance/release.ts"
 import { roundRobin } from "../balance/round-robin.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { names } from "../model/variables/domain.ts"
 import type { ServiceDefinition } from "../replication/atomic-service.ts"
 import { named, type SystemDefinition } from "../system/blueprint.ts"
-import { composedProcess } from "../system/composition/composed-process.ts"
 import { composedSystem } from "../system/composition/composed-system.ts"
 import { subsystem } from "../system/composition/subsystem.ts"
 import type { Network } from "../system/environment/network.ts"
+import { atMost } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import type { AnyProcess } from "../system/process/process.ts"
 import { type Attempts, keyedClient } from "./idempotency-key.ts"
 import { loadBalancer, type OrderRecovery } from "./shop/load-balancer.ts"
+import { orderService } from "./shop/order-service.ts"
 import { type OrderTaking, orderTaking, type ShopOrder } from "./shop/order-taking.ts"
 import { reservations } from "./shop/reservations.ts"
 
@@ -108,7 +117,7 @@ export type ReplicatedStore = (service: ServiceDefinition) => SystemDefinition<a
  *   `stock`, and the `money` on each card; the number of order `services`; the replication protocols of `inventory` and
  *   `payment`; the `balancer` (default: {@link roundRobin}); the {@link OrderTaking} options; the {@link OrderRecovery}
  *   options; the `network`; and `faults` in addition to those of the stores. By default, `recoveries` gives every
- *   service one turn, and one more for each message that the network may lose.
+ *   service one turn, and one more for each message that the network may lose, and starts again after each restart.
  * @throws {@link UnknownItem} when an order names an unknown item or card.
  *
  * @example
@@ -158,6 +167,7 @@ export const shop = (
     payment,
     recoverAfter,
     recoveries: givenRecoveries,
+    renewsRecoveries: givenRenewal,
     services,
     stock,
     transactionOf = "order",
@@ -170,6 +180,7 @@ export const shop = (
       "backOff",
       "recoveries",
       "recoverAfter",
+      "renewsRecoveries",
       "transactionOf",
       "goods",
       "commitment",
@@ -189,23 +200,32 @@ export const shop = (
     if (!Object.hasOwn(money, card)) throw new UnknownItem({ store: "payment", item: card, known: Object.keys(money) })
   }
   const servers = names("o", services)
+  const losses = network.disconnects === "unbounded" ? Infinity : atMost("loss", network.loss)
   // Every service gets a turn, and one more for each message that may be lost.
-  const { loss } = network
-  const recoveries = givenRecoveries ?? (loss === "unbounded" ? loss : Math.max(0, (loss + 1) * services - 1))
+  const turns = Math.max(0, (losses + 1) * services - 1)
+  const recoveries = givenRecoveries ?? (turns === Infinity ? "unbounded" : turns)
+  // A sole service has no other to recover its orders, but can finish them after a restart.
+  const renewsRecoveries = givenRenewal ??
+    (givenRecoveries === undefined && (turns > 0 || Boolean(faults.crashRecovery)))
+  const isRenewed = renewsRecoveries && recoveries !== "unbounded"
+  const reportsFinished = recoveries !== 0 || countsRequests(balancer)
+  const taking = {
+    commitment,
+    goods,
+    transactionOf,
+    ...reportsFinished && { balancer: "balancer" },
+    ...isRenewed && { restartNotices: { to: "balancer", copies: losses === Infinity ? 1 : losses + 1 } },
+  }
   // The store clients have no workload of their own: the order service supplies their operations.
   const clients = servers.map(() => ({ operations: [], requests: "unbounded" as const }))
   const roleBindings = Object.fromEntries(names("c", services).map((client, index) => [client, servers[index]!]))
   const goodsStore = subsystem("inventory", inventory({ object: reservations(stock), clients, network }), roleBindings)
   const moneyStore = subsystem("payment", payment({ object: reservations(money), clients, network }), roleBindings)
-  const orderService = (self: string, client: string): AnyProcess =>
-    composedProcess({
-      orders: orderTaking(self, { commitment, goods, transactionOf, ...recoveries !== 0 && { balancer: "balancer" } }),
+  const serviceOf = (self: string, client: string): AnyProcess =>
+    orderService({
+      orders: orderTaking(self, taking),
       inventory: goodsStore.roles[client] as AnyProcess,
       payment: moneyStore.roles[client] as AnyProcess,
-    }, {
-      "inventory.ask": { orders: ({ operation, store }) => store === "inventory" ? { operation } : undefined },
-      "payment.ask": { orders: ({ operation, store }) => store === "payment" ? { operation } : undefined },
-      "orders.answered": { inventory: (result) => ({ result }), payment: (result) => ({ result }) },
     })
   return composedSystem({
     options: definition,
@@ -214,9 +234,14 @@ export const shop = (
     processes: [
       named(
         "balancer",
-        loadBalancer(servers, balancer, { recoveries, ...recoverAfter !== undefined && { recoverAfter } }),
+        loadBalancer(servers, balancer, {
+          recoveries,
+          renewsRecoveries,
+          releasesFinished: reportsFinished,
+          ...recoverAfter !== undefined && { recoverAfter },
+        }),
       ),
-      ...servers.map((self, index) => named(self, orderService(self, `c${index + 1}`))),
+      ...servers.map((self, index) => named(self, serviceOf(self, `c${index + 1}`))),
       ...names("c", orders.length).map((name, index) =>
         named(name, keyedClient({ service: "balancer", key: `order of ${name}`, request: orders[index]!, ...attempts }))
       ),

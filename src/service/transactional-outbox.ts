@@ -21,7 +21,8 @@
  * | it stores the id in the same transaction as the effect | an event takes effect twice after a crash | `sabotage-mark-apart` |
  *
  * **Liveness.** The event of every committed order eventually takes effect, if the relay keeps polling, retransmitted
- * messages eventually arrive, and neither the service nor the consumer stops permanently.
+ * messages eventually arrive, and neither the service nor the consumer stops permanently. An event on which the
+ * consumer throws stays in the outbox, and is sent again; it does not delay the others.
  *
  * **Assumes** that event ids are never reused, as with a database sequence, which skips the ids of rolled-back
  * transactions.
@@ -34,6 +35,7 @@
  */
 import { Schema } from "effect"
 import type { SequentialObject } from "../history/sequential-object.ts"
+import { tryCallback } from "../model/caught-error.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { encode } from "../model/values/encoding.ts"
 import { named } from "../system/blueprint.ts"
@@ -126,16 +128,21 @@ export const outboxService = (
         const id = state.lastId + 1
         return next({ ...state, lastId: id, open: [...state.open, { id, order }] })
       }),
-      /** If the order is open, append it to `committed` and its event to `outbox`, atomically. */
+      /**
+       * If the order is open, append it to `committed` and its event to `outbox`, atomically. If `eventOf` throws,
+       * roll the transaction back.
+       */
       commit: due(input({ order: orders }, (state, { order }) => {
         const transaction = state.open.find((open) => isSame(open.order, order))
         if (transaction === undefined) return ignore
-        return next({
-          ...state,
-          committed: [...state.committed, order],
-          outbox: [...state.outbox, { id: transaction.id, event: eventOf(order), isSent: false }],
-          open: state.open.filter((open) => open !== transaction),
-        })
+        const open = state.open.filter((other) => other !== transaction)
+        const row = tryCallback(
+          "eventOf",
+          () => ({ id: transaction.id, event: eventOf(order), isSent: false }),
+          () => null,
+        )
+        if (row === null) return next({ ...state, open })
+        return next({ ...state, committed: [...state.committed, order], outbox: [...state.outbox, row], open })
       })),
     },
     timers: {

@@ -44,7 +44,9 @@ const build = (matrix: FaultMatrix, cell: Cell): ReadonlyArray<CellModel> => {
       }
     }
     const client = processes.find(({ process }) => process.afterDataLoss !== undefined)?.process
-    const model = client && "replace" in declared.actions ? acceptingDataLoss(declared, client) : declared
+    const isClient = (name: string): boolean =>
+      processes.some((one) => one.name === name && one.process.afterDataLoss !== undefined)
+    const model = client && "replace" in declared.actions ? acceptingDataLoss(declared, client, isClient) : declared
     return {
       // The suites audit the same handlers for a dependence on insertion order.
       model: orderIndependent({ ...model, properties: { ...model.properties, ...witnesses } }),

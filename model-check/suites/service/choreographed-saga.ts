@@ -3,13 +3,14 @@
  *
  * @module
  */
-import { sagaEnds, sagaProperties } from "../../../spec/service/index.ts"
-import { type Faults, ignore, type Network, unordered } from "../../../src/index.ts"
+import { sagaEnds, sagaProperties, withJournal } from "../../../spec/service/index.ts"
+import { type Faults, fifo, ignore, type Network, system, unordered } from "../../../src/index.ts"
 import { choreographedSaga } from "../../../src/service/index.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
+import { contending } from "./choreographed-saga/contending.ts"
 import { choreographedSagaPage } from "./choreographed-saga/page.ts"
 import {
   accepted,
@@ -48,6 +49,13 @@ const { broken, claiming, violating } = configurationRows(shop, [safety, ends], 
 /** Services crash and recover without bound, one at a time. */
 const crashes: Scenario = { faults: { crashRecovery: { total: "unbounded", maxConcurrent: 1 } } }
 
+/** Two sagas compete for a lock on ordered channels, with the services that are built for a network. */
+const lockOnFifo = (builtFor: Network) => () => {
+  const { sagas, services } = withJournal(contending(false))
+  const ordered = system({ ...choreographedSaga({ sagas, services, network: builtFor }).definition, network: fifo() })
+  return ordered.model({ ...sagaProperties(ordered, sagas), ends: sagaEnds(ordered, sagas) })
+}
+
 /** The suite `service/choreographed-saga`. */
 export const choreographedSagaSuite: Suite = suite({
   name: "service/choreographed-saga",
@@ -69,6 +77,15 @@ export const choreographedSagaSuite: Suite = suite({
       { walks: 60, depth: 150 },
       "compensation + duplication + crashRecovery",
     ),
+    holds("step-throws", refused, claiming({ ...crashes, throws: true }, safety, ends)),
+    holds<OrderConstants>("lock-on-fifo", { ...accepted, orders: 2 }, lockOnFifo(fifo())),
+    violated<OrderConstants>(
+      "sabotage-waiting-blocks-channel",
+      { ...accepted, orders: 2 },
+      lockOnFifo(unordered()),
+      "ends",
+      4,
+    ),
     // Whenever one of two services is up, the other is down.
     violating("never-up-together", rejectedEarly, "ends", 6, { faults: { crashRecovery: "unbounded" } }),
     // A service does not republish events that a crash may have lost.
@@ -89,7 +106,6 @@ export const choreographedSagaSuite: Suite = suite({
     broken("sabotage-nobody-listens", rejectedEarly, "ends", 2, "payment", { receive: { StepUndone: () => ignore } }),
   ],
   unreachable: {
-    "payment receives StepDone": "payment is the first step",
     "shipping receives StepUndone": "shipping is the last step",
   },
 })

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Record, Schema } from "effect"
 import {
   boundedOutages,
   breakerProperties,
@@ -138,6 +138,13 @@ const callerRestarts = (bug: Change = {}) => ({ failures }: Constants) => {
   })
 }
 
+/** A proxy lets any call replace the outstanding one, even an earlier call that was delayed. */
+export const overtakenCall: Change = {
+  receive: { Call: (usual, state, { caller }) => usual({ ...state, underWay: Record.remove(state.underWay, caller) }) },
+}
+
+const restarting: Scenario = { faults: { crashRecovery: { total: 1, of: ["c1"] } } }
+
 /** For pairwise coverage: a caller receives the outcome of its call. */
 export const callEnded = (before: AnyState, after: AnyState): boolean =>
   Object.keys(after.waits).some((name) => before.waits[name] && !after.waits[name])
@@ -178,6 +185,8 @@ export const circuitBreakerSuite: Suite = suite({
       "probe + outage + loss + crashRecovery",
     ),
     violated("sabotage-ids-reused", base, callerRestarts({ restart: (_, state) => next(state) }), "ownAnswer", 8),
+    holds("call-overtaken", { ...base, calls: 1 }, claiming(restarting, ends)),
+    broken("sabotage-overtaken-call", { ...base, calls: 1 }, "callsEnd", 11, "breaker", overtakenCall, restarting),
     // The service is healthy, but no call arrives to close the breaker.
     violating("nobody-calls", base, "closes", 7, {}),
     violating("only-slow", base, "opensForAReason", 3, {}),
@@ -207,4 +216,5 @@ export const circuitBreakerSuite: Suite = suite({
       },
     }),
   ],
+  unreachable: { "breaker receives Refused": "only another proxy rejects calls" },
 })

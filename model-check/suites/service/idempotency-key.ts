@@ -48,17 +48,26 @@ interface Scenario extends Timing {
   readonly faults?: Faults
   /** Defaults to `global`: the clients are instances of one application. */
   readonly keyScope?: KeyScope
+  /** Whether every operation throws. */
+  readonly throws?: boolean
 }
 
 /** The value that each client appends to the log. */
 const appends = ({ clients }: Constants, { reused = false }: Scenario) =>
   names("c", clients).map((client) => ({ client, value: reused ? `order of ${client}` : "order" }))
 
+const fullLog = {
+  initial: [],
+  apply: (): never => {
+    throw new Error("the log is full")
+  },
+}
+
 const keyed = (constants: Constants, scenario: Scenario) => {
   const { attempts = constants.attempts, duplication = 0, faults, forgotten, keyScope = "global", loss = 0 } = scenario
   const retries: Attempts = { attempts, backOff: { min: 1, max: 2 } }
   return idempotencyKey({
-    object: appendLog(),
+    object: scenario.throws ? fullLog : appendLog(),
     requests: appends(constants, scenario).map(({ value }) => ({ key: "k", request: { _tag: "Append", value } })),
     ...retries,
     keyScope,
@@ -162,6 +171,11 @@ export const idempotencyKeySuite: Suite = suite({
       { walks: 100, depth: 150 },
       "retry + clientScope + expiry + loss + duplication + crashRecovery",
     ),
+    holds("operation-throws", singleClient, claiming({ ...lossy, throws: true }, liveness)),
+    // An exception abandons the request, without a result.
+    broken("sabotage-failure-unanswered", singleClient, "inTheEnd", 4, "service", {
+      timers: { work: (_, state) => next({ ...state, working: [] }) },
+    }, { ...lossy, throws: true }),
     // Unrelated clients share one namespace of keys, as in release 0.3.0.
     violating("sabotage-keys-not-scoped", base, "ownResult", 5, {}),
     violating("forgotten-too-soon", singleClient, "once", 8, { forgotten: { ...exact, missing: 1 } }),

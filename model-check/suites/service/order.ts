@@ -35,12 +35,14 @@ export interface ShopVariant {
   readonly hasOneItem?: boolean
   /** The second order's stock step is retried until the first order holds no item. */
   readonly isPatient?: boolean
+  /** A step throws where it would be rejected. */
+  readonly throws?: boolean
 }
 
 /** The steps of each order, shared by all orders. Each step increments its service's counter. */
 export const ordersOf = (
   { orders, refused, steps }: OrderConstants,
-  { hasOneItem = false, hasPivot = false, isPatient = false, isStuck = false }: ShopVariant = {},
+  { hasOneItem = false, hasPivot = false, isPatient = false, isStuck = false, throws = false }: ShopVariant = {},
 ): Sagas => {
   const all = SERVICES.slice(0, steps).map((service, index): SagaStep<number> => ({
     name: ["charge", "take", "ship"][index] as string,
@@ -48,7 +50,9 @@ export const ordersOf = (
     does: (count, saga) => {
       const isSoldOut = service === "stock" &&
         ((hasOneItem && count === 1) || (isPatient && saga === "order2" && count > 0))
-      return isSoldOut || (saga === "order1" && index + 1 === refused) ? undefined : count + 1
+      const isRejected = isSoldOut || (saga === "order1" && index + 1 === refused)
+      if (isRejected && throws) throw new Error(`${service} rejects the order`)
+      return isRejected ? undefined : count + 1
     },
     ...isPatient && service === "stock" && { isRetriable: true },
     ...!(hasPivot && index + 1 === steps) && { undoes: (count) => isStuck && index === 0 ? defer : count - 1 },

@@ -10,10 +10,11 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
-import { without } from "../sabotage.ts"
+import { next, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { callEnded } from "./circuit-breaker.ts"
+import { callEnded, overtakenCall } from "./circuit-breaker.ts"
 import { retryBudgetPage } from "./retry-budget/page.ts"
+import { countingSurplus, onlyFailedRepeated } from "./retry-budget/surplus.ts"
 
 const constants = {
   callers: atLeast(1, "callers"),
@@ -59,6 +60,20 @@ const ends = (system: Chain, { callers }: Constants) => ({
 })
 
 const { broken, claiming, violating } = configurationRows(chain, [load, addUp, ends], {})
+
+/** A caller restarts, and makes a new call while the previous one is outstanding. */
+const restartingCaller = (constants: Constants) => {
+  const { callers, calls, services } = constants
+  return countingSurplus(
+    retriesInChain({ callers, calls, services, ...retriesOf(constants), outages: 1, network: unordered() }),
+    { crashRecovery: { total: 1, of: ["c1"] } },
+  )
+}
+const afterRestart = (system: ReturnType<typeof restartingCaller>) => ({
+  onlyFailedRepeated: onlyFailedRepeated(system),
+  callsEnd: callsEnd(system, ["c1"]),
+})
+const restarting = configurationRows(restartingCaller, [afterRestart], {})
 
 const base = { callers: 1, calls: 1, services: 2, attempts: 2, reserve: 0, callsPerRetry: 10 }
 const budgeted = { ...base, services: 3, attempts: 3, reserve: 1 }
@@ -108,6 +123,15 @@ export const retryBudgetSuite: Suite = suite({
       { walks: 100, depth: 150 },
       "retry + budgetSpent + breakerOpen",
     ),
+    holds("caller-restarts", { ...base, services: 1 }, restarting.claiming({}, afterRestart)),
+    // The timer repeats whichever call is outstanding.
+    restarting.broken("sabotage-stale-timer", { ...base, services: 1 }, "onlyFailedRepeated", 10, "s", {
+      timers: {
+        "call-c1": (usual, state: RetrierState) =>
+          "c1" in state.underWay ? next(state, send("service", state.underWay["c1"].call)) : usual(),
+      },
+    }),
+    restarting.broken("sabotage-overtaken-call", { ...base, services: 1 }, "callsEnd", 11, "s", overtakenCall),
     violating("multiplied", base, "addUp", 16, {}),
     broken("sabotage-retries-for-free", { ...base, attempts: 3, reserve: 1 }, "bounded", 16, "s", {
       receive: { Failed: (usual, state: RetrierState) => usual({ ...state, credit: 10 }) },
@@ -116,4 +140,5 @@ export const retryBudgetSuite: Suite = suite({
       receive: { Failed: (usual) => without(usual(), ({ _tag }) => _tag === "Send") },
     }),
   ],
+  unreachable: { "breaker receives Refused": "only another proxy rejects calls" },
 })

@@ -6,7 +6,17 @@
 import { failStop } from "../../../spec/commit/fail-stop.ts"
 import { orchestratorsWait, sagaEnds, sagaProperties } from "../../../spec/service/index.ts"
 import { lasts } from "../../../spec/timer-discipline.ts"
-import { type AnyNetwork, type Clock, type Faults, ignore, unordered } from "../../../src/index.ts"
+import {
+  type AnyNetwork,
+  type Clock,
+  defer,
+  type Faults,
+  fifo,
+  ignore,
+  isQuiet,
+  timersWhen,
+  unordered,
+} from "../../../src/index.ts"
 import { saga } from "../../../src/service/index.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
@@ -67,6 +77,19 @@ const lossy: Scenario = { network: unordered({ duplication: "unbounded", loss: "
 /** Processes crash and recover without bound, one at a time. */
 const crashes: Scenario = { faults: { crashRecovery: { total: "unbounded", maxConcurrent: 1 } } }
 
+/** The stock step waits forever on an ordered channel. Early retries would fill that channel. */
+const waitsOnFifo: Scenario = {
+  network: fifo(),
+  deadline: true,
+  isPatient: true,
+  timers: (model) =>
+    timersWhen(
+      model,
+      "a request is repeated only when no message is in flight",
+      (s, { timer }) => timer !== "retry" || isQuiet(s),
+    ),
+}
+
 /** The suite `service/saga`. */
 export const sagaSuite: Suite = suite({
   name: "service/saga",
@@ -119,6 +142,27 @@ export const sagaSuite: Suite = suite({
       { walks: 300, depth: 150, scheduler: "profiles" },
       "compensation + deadline + loss + duplication + crashRecovery",
     ),
+    holds("step-throws", rejectedEarly, claiming({ throws: true }, safety, ends)),
+    holds("deadline-fifo", rejectedEarly, claiming(waitsOnFifo, safety, ends)),
+    // An exception in a step drops its request, as the runtime does for any handler that throws.
+    broken(
+      "sabotage-exception-drops-request",
+      rejectedEarly,
+      "ends",
+      3,
+      "stock",
+      { receive: { DoStep: () => ignore } },
+      { throws: true },
+    ),
+    // A request that must wait stays at the head of its channel.
+    broken("sabotage-waiting-blocks-channel", rejectedEarly, "ends", 4, "stock", {
+      receive: {
+        DoStep: (usual) => {
+          const reaction = usual()
+          return reaction._tag === "Ignored" ? defer : reaction
+        },
+      },
+    }, waitsOnFifo),
     // The compensation of the first step never succeeds.
     violating("cannot-be-undone", rejectedEarly, "ends", 5, { isStuck: true }),
     // The orchestrator has its log in memory only.

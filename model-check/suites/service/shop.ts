@@ -12,8 +12,8 @@ import {
   rejectionReleasesStock,
   shopProperties,
 } from "../../../spec/service/index.ts"
-import { rendezvous, roundRobin } from "../../../src/balance/index.ts"
-import { andThen, ignore, names, range, standsFor, unordered } from "../../../src/index.ts"
+import { consistentHashing, rendezvous, roundRobin } from "../../../src/balance/index.ts"
+import { andThen, ignore, names, range, standsFor, timersWhen, unordered } from "../../../src/index.ts"
 import { atomicService, primaryBackup } from "../../../src/replication/index.ts"
 import { type ReplicatedStore, shop } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
@@ -25,6 +25,7 @@ import { afterEachStep, type Change, next, sabotaged, send } from "../sabotage.t
 import { suite } from "../shipped-suite.ts"
 import { shopPage } from "./shop/page.ts"
 import { shopSabotage } from "./shop/sabotage.ts"
+import { paxosStore, throwingWhenEmpty } from "./shop/stores.ts"
 
 const constants = {
   orders: atLeast(1, "customers, each ordering one book"),
@@ -61,13 +62,18 @@ interface Scenario extends Timing {
   readonly recovers?: boolean
   /** Whether an order service also restarts, and two messages are duplicated. */
   readonly isHarsh?: boolean
+  /** Options of the shop that replace those derived from the constants. */
+  readonly options?: Partial<Parameters<typeof shop>[0]>
 }
 
 /** The atomic specification, substituted for a replicated store that is checked to implement it. */
-const specified = standsFor(atomicService, shown(primaryBackupSuite, "stops-repeated", "linearizable", "answers"))
+export const atomicStore = standsFor(
+  atomicService,
+  shown(primaryBackupSuite, "stops-repeated", "linearizable", "answers"),
+)
 
 const store = (servers: number): ReplicatedStore => (service) => {
-  if (servers === 0) return specified(service)
+  if (servers === 0) return atomicStore(service)
   const all = names("s", servers)
   const faults = { crashStop: { total: 1, of: all } }
   return primaryBackup({ ...service, servers: all, detector: "perfect", faults }).definition
@@ -83,7 +89,7 @@ const moneyOf = (constants: Constants): { readonly [card: string]: number } =>
 /** Resets a customer's attempt counter after each step, which keeps the state space finite. */
 const uncounted = afterEachStep((state) => next({ ...state, attempts: 1 }))
 
-const shopOf = (constants: Constants, { isHarsh = false, patience, recovers = false }: Scenario) => {
+const shopOf = (constants: Constants, { isHarsh = false, options, patience, recovers = false }: Scenario) => {
   const { attempts, balancer, commitment, goods, inventory, payment, services, stops, transactionOf } = constants
   const orders = ordersOf(constants)
   const original = shop({
@@ -104,6 +110,7 @@ const shopOf = (constants: Constants, { isHarsh = false, patience, recovers = fa
       crashStop: { total: stops, of: names("o", services) },
       ...isHarsh && { crashRecovery: { total: 1, of: names("o", services) } },
     },
+    ...options,
   })
   return patience === "endless"
     ? sabotaged(
@@ -131,9 +138,45 @@ const liveness = (system: Shop, constants: Constants) => ({ answered: ordersAnsw
 
 const finishes = (system: Shop, constants: Constants) => ordersFinish(system, ordersOf(constants))
 
-const { broken, claiming, violating } = configurationRows(shopOf, [safe, liveness, finishes], {})
+const releasesLoad = ({ deadlockFree }: Shop) => ({
+  loadIsReleased: deadlockFree(({ state }: any) =>
+    Object.values(state.balancer.balancing.connections).every((count) => count === 0)
+  ),
+})
+
+const { broken, claiming, violating } = configurationRows(shopOf, [
+  safe,
+  liveness,
+  finishes,
+  releasesLoad,
+  releasesReservations,
+], {})
 
 const unboundedRetries: Scenario = { patience: "endless" }
+
+const paymentThrows: Scenario = { options: { payment: throwingWhenEmpty(atomicStore) } }
+
+const boundedLoad: Scenario = { options: { balancer: consistentHashing({ percent: 125, points: 1 }) } }
+
+/** One order service stops, and the other one or the balancer restarts. */
+const stopAndRestart = (renewsRecoveries: boolean): Scenario => ({
+  recovers: true,
+  options: {
+    renewsRecoveries,
+    faults: { crashStop: { total: 1, of: ["o1"] }, crashRecovery: { total: 1, of: ["balancer", "o2"] } },
+  },
+})
+
+/** The order service restarts, and its Multi-Paxos client repeats a request. */
+const restartOnPaxos: Scenario = {
+  options: { payment: paxosStore(1), faults: { crashRecovery: { total: 1, of: ["o1"] } } },
+  timers: (model) =>
+    timersWhen(
+      model,
+      "the payment store elects its leader once, and only the customer retries",
+      ({ state }: any, { process, timer }) => process === "c1" || (timer === "election" && state[process].begun === 0),
+    ),
+}
 
 const base = {
   orders: 1,
@@ -226,6 +269,34 @@ export const shopSuite: Suite = suite({
       { walks: 25, depth: 300 },
       "retry + recovery + duplication + crashStop + crashRecovery",
     ),
+    holds("stop-and-restart", abandoned, claiming(stopAndRestart(true), safe, finishes)),
+    holds("payment-throws", { ...base, money: 0 }, claiming(paymentThrows, safe, releasesReservations, finishes)),
+    holds("payment-throws-on-retry", base, claiming(paymentThrows, safe, finishes)),
+    holds("restart-on-paxos", { ...base, services: 1, money: 0 }, claiming(restartOnPaxos, safe, releasesReservations)),
+    holds("bounded-load", base, claiming(boundedLoad, safe, releasesLoad)),
+    violating("recovery-spent", abandoned, "neverBlocked", 8, stopAndRestart(false)),
+    broken(
+      "sabotage-failure-is-yes",
+      { ...base, attempts: 1, money: 0 },
+      "keepsOrders",
+      13,
+      "o",
+      shopSabotage.failureIsYes,
+      paymentThrows,
+    ),
+    broken("sabotage-failure-is-no", base, "refusedIsFree", 23, "o", shopSabotage.failureIsNo, paymentThrows),
+    broken(
+      "sabotage-stale-result",
+      { ...base, services: 1, money: 0 },
+      "refusedIsGivenBack",
+      16,
+      "o",
+      shopSabotage.staleResult,
+      restartOnPaxos,
+    ),
+    broken("sabotage-never-released", { ...base, attempts: 1 }, "loadIsReleased", 14, "balancer", {
+      receive: { Finished: () => ignore },
+    }, boundedLoad),
     violating("sabotage-no-recovery", abandoned, "neverBlocked", 6, {}),
     violating("key-of-attempt", { ...base, books: 2, money: 2, transactionOf: "attempt" }, "chargedOnce", 23, {}),
     violating("no-version", { ...base, orders: 2, attempts: 1, goods: "always" }, "neverNegative", 10, {}),

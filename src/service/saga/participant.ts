@@ -7,7 +7,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { defer, type Deferred } from "../../system/process/process.ts"
+import { tryCallback } from "../../model/caught-error.ts"
+import { defer } from "../../system/process/process.ts"
 import { InvalidSaga, type SagaStep } from "./step.ts"
 
 /** The durable state of a participant. */
@@ -27,16 +28,20 @@ export interface ParticipantLog {
 /** The key of a saga's step in the log. */
 export const stepOf = (saga: string, { name }: Pick<SagaStep, "name">): string => `${saga}: ${name}`
 
-/** The participant's updated log, or `defer` if the request must wait. */
-type StepResult = ParticipantLog | Deferred
+/** The participant's updated log, or the reason why the request must be tried again. */
+type StepResult = ParticipantLog | "waits" | "threw"
+
+const THREW: unique symbol = Symbol("threw")
 
 /** Executes a step, unless it was executed, rejected or compensated before. */
 export const doStep = (log: ParticipantLog, saga: string, step: SagaStep): StepResult => {
   const name = stepOf(saga, step)
   if (log.steps[name] !== undefined) return log
-  const kept = step.does(log.kept, saga)
-  if (kept === defer || (kept === undefined && step.isRetriable === true)) return defer
-  return kept === undefined
+  const kept = tryCallback(`${step.name}.does`, () => step.does(log.kept, saga), () => THREW)
+  if (kept === defer) return "waits"
+  const hasFailed = kept === undefined || kept === THREW
+  if (hasFailed && step.isRetriable === true) return kept === THREW ? "threw" : "waits"
+  return hasFailed
     ? { ...log, steps: { ...log.steps, [name]: "undone" } }
     : { kept, steps: { ...log.steps, [name]: "done" } }
 }
@@ -53,8 +58,9 @@ export const undoStep = (log: ParticipantLog, saga: string, step: SagaStep): Ste
   if (step.undoes === undefined) {
     throw new InvalidSaga({ reason: `${step.service} cannot undo ${step.name}; give the step a compensation (undoes)` })
   }
-  const kept = step.undoes(log.kept, saga)
-  return kept === defer ? defer : { kept, steps }
+  const kept = tryCallback(`${step.name}.undoes`, () => step.undoes!(log.kept, saga), () => THREW)
+  if (kept === defer) return "waits"
+  return kept === THREW ? "threw" : { kept, steps }
 }
 
 /**

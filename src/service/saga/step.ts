@@ -29,9 +29,12 @@ export class InvalidSaga extends Data.TaggedError("InvalidSaga")<{ readonly reas
 export interface SagaStep<S = any> {
   readonly name: string
   readonly service: string
-  /** Returns the service's new data, `undefined` to reject the step, or `defer` to make the request wait. */
+  /**
+   * Returns the service's new data, `undefined` to reject the step, or `defer` to make the request wait. An exception
+   * rejects the step too.
+   */
   readonly does: (kept: S, saga: string) => S | Deferred | undefined
-  /** The compensation, which returns the service's new data. It cannot fail, but may wait (`defer`). */
+  /** The compensation, which returns the service's new data. It is tried again if it returns `defer` or throws. */
   readonly undoes?: (kept: S, saga: string) => S | Deferred
   /** Whether the step eventually succeeds when retried. The service never rejects such a step. */
   readonly isRetriable?: boolean

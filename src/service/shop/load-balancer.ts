@@ -6,11 +6,14 @@
  */
 import { Schema } from "effect"
 import { backends, type Balancer } from "../../balance/balancer.ts"
+import { countsRequests } from "../../balance/release.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
-import { andThen } from "../../system/process/process.ts"
+import { andThen, type AnyProcess } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { KeyedMessage } from "../idempotency-key.ts"
 
 /**
@@ -23,6 +26,8 @@ export const RoutedMessage = Schema.TaggedUnion({
   Routed: { client: Schema.String, key: Schema.String, request: Schema.Json },
   /** A server tells the balancer that it has finished a request. */
   Finished: { client: Schema.String, key: Schema.String },
+  /** A server tells the balancer that it has restarted, and has forgotten any request in progress. */
+  Restarted: {},
 })
 
 /**
@@ -35,6 +40,12 @@ export interface OrderRecovery {
   readonly recoveries?: Budget
   /** The interval between recovery rounds, in ticks. Defaults to 10. A round that comes too early only repeats work. */
   readonly recoverAfter?: number
+  /**
+   * Whether a bounded number of `recoveries` starts again whenever the balancer or a server restarts. Otherwise the
+   * balancer forgets a request after its last recovery, which a crash can undo. In a `shop`, it is on unless
+   * `recoveries` is given, or there is only one service and no fault restarts a process.
+   */
+  readonly renewsRecoveries?: boolean
 }
 
 /** A request that no server has reported as finished, and the server that received it last. */
@@ -47,6 +58,10 @@ const Unfinished = Schema.Struct({
 })
 type Unfinished = typeof Unfinished.Type
 
+/** A request that the balancing algorithm counts as load on a server. */
+const Active = Schema.Struct({ client: Schema.String, key: Schema.String, server: Schema.String })
+
+const active = Schema.optionalKey(Schema.Array(Active))
 const unfinished = Schema.optionalKey(Schema.Array(Unfinished))
 
 /**
@@ -55,7 +70,9 @@ const unfinished = Schema.optionalKey(Schema.Array(Unfinished))
  *
  * @param servers - the servers to route to.
  * @param balancer - a deterministic algorithm, such as `roundRobin` or `rendezvous`.
- * @param recovery - off by default.
+ * @param recovery - off by default. With `releasesFinished`, an algorithm that counts active requests, such as
+ *   bounded-load hashing, releases each one on `Finished`. That is the default with recovery; without it, set the
+ *   option if the servers send `Finished`.
  * @throws InvalidBudget; InvalidDefinition when `recoverAfter` is not a positive integer.
  *
  * @example
@@ -76,20 +93,28 @@ const unfinished = Schema.optionalKey(Schema.Array(Unfinished))
 export const loadBalancer = (
   servers: ReadonlyArray<string>,
   balancer: Balancer<any, null>,
-  recovery: OrderRecovery = {},
+  recovery: OrderRecovery & { readonly releasesFinished?: boolean } = {},
 ) => {
-  const { recoverAfter = 10, recoveries = 0 } = knownOptions("loadBalancer", recovery, ["recoveries", "recoverAfter"])
+  const { recoverAfter = 10, recoveries = 0, releasesFinished = recoveries !== 0, renewsRecoveries = false } =
+    knownOptions("loadBalancer", recovery, ["recoveries", "recoverAfter", "renewsRecoveries", "releasesFinished"])
   const maxRecoveries = atMost("recoveries", recoveries)
   wholeTicks("recoverAfter", recoverAfter, 1)
+  const renews = renewsRecoveries && maxRecoveries < Infinity
+  const persists = maxRecoveries > 0 || renews
+  const releases = releasesFinished && countsRequests(balancer)
   // Without recovery the balancer has nothing to persist, so it may restart with an empty disk.
   const router = machine({
-    durable: (maxRecoveries === 0 ? {} : {
+    durable: (!persists ? {} : {
       /** With recovery, the requests that no server has reported as finished. */
       unfinished,
     }) as { readonly unfinished: typeof unfinished },
     volatile: {
       /** The state of the balancing algorithm. */
       balancing: balancer.state as Schema.Schema<any> as Schema.Top,
+      ...(releases && {
+        /** The requests that the algorithm counts, once for each time that it has routed them. */
+        active,
+      }) as { readonly active: typeof active },
     },
     messages: Schema.Union([KeyedMessage, RoutedMessage]),
     timers: maxRecoveries === 0 ? [] : ["recover"],
@@ -101,54 +126,93 @@ export const loadBalancer = (
   const route = (server: string, { client, key, request }: Omit<Unfinished, "server" | "recoveries">) =>
     send(server, { _tag: "Routed", client, key, request })
 
-  const watch = (state: State) =>
-    next(state, state.unfinished?.length ? setTimer("recover", recoverAfter) : cancelTimer("recover"))
+  const hasRecoveriesLeft = ({ recoveries }: Unfinished): boolean => recoveries < maxRecoveries
 
-  /** Sends each unfinished request to the next server, whatever the balancing algorithm would choose. */
+  const startRounds = () => maxRecoveries === 0 ? [] : setTimer("recover", recoverAfter)
+  const stopRounds = () => maxRecoveries === 0 ? [] : cancelTimer("recover")
+
+  const watch = (state: State) => next(state, state.unfinished?.some(hasRecoveriesLeft) ? startRounds() : stopRounds())
+
+  /** Sends each unfinished request that has recoveries left to the next server, whatever the algorithm would choose. */
   const recover = (state: State) => {
-    const moved = (state.unfinished ?? []).map((open) => ({
+    const { unfinished: before = [] } = state
+    const moved = before.filter(hasRecoveriesLeft).map((open) => ({
       ...open,
       server: servers[(servers.indexOf(open.server) + 1) % servers.length]!,
       recoveries: maxRecoveries === Infinity ? 0 : open.recoveries + 1,
     }))
-    const unfinished = moved.filter(({ recoveries }) => recoveries < maxRecoveries)
+    const unfinished = renews
+      ? [...before.filter((open) => !hasRecoveriesLeft(open)), ...moved]
+      : moved.filter(hasRecoveriesLeft)
     return andThen<State>(next({ ...state, unfinished }, moved.map((open) => route(open.server, open))), watch)
   }
 
-  return process({
-    initial: { balancing: balancer.start(candidates), ...maxRecoveries > 0 && { unfinished: [] } },
+  /** Send each unfinished request to its server again, restore its recoveries, and set `recover`. */
+  const renew = (state: State) => {
+    const unfinished = (state.unfinished ?? []).map((open) => ({ ...open, recoveries: 0 }))
+    return andThen<State>(next({ ...state, unfinished }, unfinished.map((open) => route(open.server, open))), watch)
+  }
+
+  const release = (state: State, isFinished: (request: typeof Active.Type) => boolean): State => {
+    const { active, balancing } = state
+    return active === undefined ? state : {
+      ...state,
+      active: active.filter((request) => !isFinished(request)),
+      balancing: active.filter(isFinished).reduce((before, { server }) => balancer.release(before, server), balancing),
+    }
+  }
+
+  const handlers = process({
+    initial: {
+      balancing: balancer.start(candidates),
+      ...persists && { unfinished: [] },
+      ...releases && { active: [] },
+    },
     receive: {
       /**
        * Send `Routed` to the server that the algorithm chooses. With recovery, add a new request to `unfinished`, and
-       * set `recover` if it is the only one.
+       * set `recover` unless it is set.
        */
       KeyedRequest: (state, { key, request }, { from: client }) => {
         const { backend: server, state: balancing } = balancer.choose(state.balancing, { key, candidates }, null)
         if (server === null) return next({ ...state, balancing })
         const routed = route(server, { client, key, request })
-        const { unfinished = [] } = state
-        if (maxRecoveries === 0 || unfinished.some((open) => open.client === client && open.key === key)) {
-          return next({ ...state, balancing }, routed)
+        const { active = [], unfinished = [] } = state
+        const counted = { ...state, balancing, ...releases && { active: [...active, { client, key, server }] } }
+        if (!persists || unfinished.some((open) => open.client === client && open.key === key)) {
+          return next(counted, routed)
         }
         return next(
-          { balancing, unfinished: [...unfinished, { client, key, request, server, recoveries: 0 }] },
+          { ...counted, unfinished: [...unfinished, { client, key, request, server, recoveries: 0 }] },
           routed,
           // A steady stream of new requests must not postpone the recovery of an old one.
-          unfinished.length === 0 ? setTimer("recover", recoverAfter) : [],
+          unfinished.some(hasRecoveriesLeft) ? [] : startRounds(),
         )
       },
-      ...maxRecoveries > 0 && {
-        /** Remove the request from `unfinished`. After the last one, cancel `recover`. */
+      ...(persists || releasesFinished) && {
+        /** Release the request in the algorithm, and remove it from `unfinished`. After the last one, cancel `recover`. */
         Finished: (state, { client, key }) => {
-          const unfinished = (state.unfinished ?? []).filter((open) => open.client !== client || open.key !== key)
-          return next({ ...state, unfinished }, unfinished.length === 0 ? cancelTimer("recover") : [])
+          const isFinished = (request: typeof Active.Type): boolean => request.client === client && request.key === key
+          const released = release(state, isFinished)
+          if (!persists) return next(released)
+          const unfinished = (state.unfinished ?? []).filter((open) => !isFinished(open))
+          return next({ ...released, unfinished }, unfinished.some(hasRecoveriesLeft) ? [] : stopRounds())
         },
       },
+      ...renews && { Restarted: renew },
     },
-    ...maxRecoveries > 0 && {
-      /** Set `recover` if any request is `unfinished`. */
-      restart: watch,
+    ...persists && {
+      /** Set `recover` if any request is `unfinished`. If recoveries are renewed, first act as on `Restarted`. */
+      restart: (state: State) => renews ? renew(state) : watch(state),
     },
     timers: (maxRecoveries === 0 ? {} : { recover }) as { readonly recover: typeof recover },
   })
+  // The rule is off only where that matters: for a bounded number of recoveries.
+  const isBounded = 0 < maxRecoveries && maxRecoveries < Infinity
+  const settings = resolveSettings("loadBalancer", isBounded && !renews ? { renewsRecoveries } : {})
+  return withSettings(
+    handlers,
+    settings,
+    (earlier): AnyProcess => loadBalancer(servers, balancer, { ...recovery, ...earlier }),
+  )
 }

@@ -3,10 +3,12 @@
  *
  * @module
  */
-import { Predicate, Schema } from "effect"
+import { Predicate, Schema, Struct } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
-import { defer, ignore } from "../../system/process/process.ts"
+import { type AnyProcess, defer, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { KeyedMessage } from "../idempotency-key.ts"
 import { isPerClient, type KeyScope } from "../key-scope.ts"
 import { RoutedMessage } from "./load-balancer.ts"
@@ -65,11 +67,20 @@ const STEPS: { readonly [commitment in OrderTaking["commitment"]]: ReadonlyArray
   onePhase: ["look", "reserveGoods", "takeGoods", "reserveMoney", "takeMoney"],
 }
 
+const isStock: (result: unknown) => result is Stock = Schema.is(Stock)
+
 const taking = machine({
   volatile: {
     /** The order in progress, and its current step. */
     working: Schema.NullOr(
-      Schema.Struct({ client: Schema.String, key: Schema.String, order: ShopOrder, step: Step }),
+      Schema.Struct({
+        client: Schema.String,
+        key: Schema.String,
+        order: ShopOrder,
+        step: Step,
+        /** Set if the step's reservation has failed without a vote, and `Veto` has taken its place. */
+        isVetoing: Schema.optionalKey(Schema.Literal(true)),
+      }),
     ),
     /** The results of the orders that it has finished. */
     told: Schema.Record(Schema.String, OrderResult),
@@ -88,7 +99,9 @@ const taking = machine({
  * @param self - the name of the service.
  * @param how - the {@link OrderTaking} options; the `balancer` to which it reports finished orders, if that recovers
  *   them; and the `keyScope` (default: `"client"`). Release 0.3.0 used the `"global"` scope: keep that while stores
- *   hold unfinished orders from it, unless their keys are those of {@link shop}.
+ *   hold unfinished orders from it, unless their keys are those of {@link shop}. `restartNotices` names a
+ *   balancer that renews its recoveries: the service reports to it too, and sends it some `copies` of `Restarted`
+ *   after a crash. `announcesRestart: false` turns that off.
  *
  * @example
  * ```ts
@@ -110,19 +123,30 @@ export const orderTaking = (
   how: OrderTaking & {
     readonly balancer?: string
     readonly keyScope?: KeyScope
+    readonly restartNotices?: { readonly to: string; readonly copies: number }
+    readonly announcesRestart?: boolean
   },
 ) => {
-  const { balancer, commitment, goods, keyScope = "client", transactionOf } = knownOptions("orderTaking", how, [
-    "transactionOf",
-    "goods",
-    "commitment",
-    "balancer",
-    "keyScope",
-  ])
+  const { balancer, commitment, goods, keyScope = "client", restartNotices, transactionOf } = knownOptions(
+    "orderTaking",
+    how,
+    [
+      "transactionOf",
+      "goods",
+      "commitment",
+      "balancer",
+      "keyScope",
+      "restartNotices",
+      "announcesRestart",
+    ],
+  )
   const { input, next, process, reply, send } = taking
   type State = MachineState<typeof taking>
   type Work = NonNullable<State["working"]>
 
+  const settings = resolveSettings("orderTaking", how)
+  const notices = settings.rules.announcesRestart ? restartNotices : undefined
+  const reportsTo = balancer ?? notices?.to
   const steps = STEPS[commitment]
   const isScoped = isPerClient(keyScope)
 
@@ -139,12 +163,13 @@ export const orderTaking = (
 
   /** Starts a step by sending its operation to the responsible store. */
   const startStep = (state: State, working: Work, seen?: Stock) => {
-    const { order: { card, item }, step } = working
+    const { isVetoing, order: { card, item }, step } = working
     const id = idOf(working)
     const transaction = transactionOf === "order" ? id : `${id} at ${self}`
     const inventory = (operation: Reservation) => reply({ store: "inventory", operation })
     const payment = (operation: Reservation) => reply({ store: "payment", operation })
     const storeRequest = () => {
+      if (isVetoing) return (step === "reserveGoods" ? inventory : payment)({ _tag: "Veto", transaction })
       switch (step) {
         case "look":
           return inventory({ _tag: "Look", item })
@@ -164,13 +189,18 @@ export const orderTaking = (
   }
   const report = ({ client, key }: Pick<Work, "client" | "key">, result: typeof OrderResult.Type) => [
     send(client, { _tag: "Completed", key, result }),
-    ...balancer === undefined ? [] : [send(balancer, { _tag: "Finished", client, key })],
+    ...reportsTo === undefined ? [] : [send(reportsTo, { _tag: "Finished", client, key })],
   ]
   const finish = ({ told }: State, working: Work, result: typeof OrderResult.Type) =>
     next({ working: null, told: { ...told, [idOf(working)]: result } }, report(working, result))
 
-  return process({
+  const handlers = process({
     initial: { working: null, told: {} },
+    ...notices !== undefined && {
+      /** Send `Restarted` to the balancer, since the crash may have interrupted an order. */
+      restart: (state: State) =>
+        next(state, Array.from({ length: notices.copies }, () => send(notices.to, { _tag: "Restarted" }))),
+    },
     receive: {
       /**
        * If the order is finished, report its result again. Ignore a duplicate of the order in progress, and let any
@@ -187,23 +217,42 @@ export const orderTaking = (
       /**
        * On a store's result, start the next step: by default reserve the goods, reserve the money, and commit each.
        * Reject the order if a reservation fails, after releasing any reserved goods. Repeat a step whose session
-       * expired. At the end, store the result, and report it to the client and any balancer.
+       * expired. If a reservation throws, obtain a vote with `Veto`. If a veto, commit or abort fails, leave the order
+       * to a retry or to recovery. At the end, store the result, and report it to the client and any balancer.
        */
       answered: input({ result: [true, false] as ReadonlyArray<boolean | Stock> }, (state, { result }) => {
         const { working } = state
         if (working === null) return ignore
         // The store may not have executed the operation. Each one is idempotent, so it is safe to repeat.
         if (Predicate.isTagged(result, "SessionExpired")) return startStep(state, working)
-        const { step } = working
-        if (step === "giveBack" || (step === "reserveGoods" && result === false)) {
-          return finish(state, working, "refused")
+        const { isVetoing, step } = working
+        const proceed = (following: Step | undefined, seen?: Stock) =>
+          following === undefined
+            ? finish(state, working, "ordered")
+            : startStep(state, { ...Struct.omit(working, ["isVetoing"]), step: following }, seen)
+        const following = steps.at(steps.indexOf(step) + 1)
+        const abandoned = next({ ...state, working: null })
+        switch (step) {
+          case "look":
+            return proceed(following, isStock(result) ? result : undefined)
+          case "reserveGoods":
+          case "reserveMoney":
+            if (result === true) return proceed(following)
+            if (result === false) {
+              return step === "reserveGoods"
+                ? finish(state, working, "refused")
+                : proceed("giveBack")
+            }
+            // A failure is not a vote: the same reservation may succeed for another service, earlier or later.
+            return isVetoing ? abandoned : startStep(state, { ...working, isVetoing: true })
+          case "takeGoods":
+          case "takeMoney":
+            return result === true ? proceed(following) : abandoned
+          case "giveBack":
+            return typeof result === "boolean" ? finish(state, working, "refused") : abandoned
         }
-        if (step === "reserveMoney" && result === false) return startStep(state, { ...working, step: "giveBack" })
-        const following = steps[steps.indexOf(step) + 1]
-        return following === undefined
-          ? finish(state, working, "ordered")
-          : startStep(state, { ...working, step: following }, typeof result === "object" ? result : undefined)
       }),
     },
   })
+  return withSettings(handlers, settings, (earlier): AnyProcess => orderTaking(self, { ...how, ...earlier }))
 }

@@ -35,6 +35,8 @@ export const Reservation = Schema.TaggedUnion({
   Look: { item: Schema.String },
   /** Reserves one unit of an item for a transaction. */
   Prepare: { transaction: Schema.String, item: Schema.String, condition: StockCondition },
+  /** Votes no, unless the store has already voted. Unlike `Abort`, it never releases a reservation. */
+  Veto: { transaction: Schema.String },
   /** Makes the reservation permanent. */
   Commit: { transaction: Schema.String },
   /** Releases the reservation, and rejects any later `Prepare` of the transaction. */
@@ -144,6 +146,10 @@ export const reservations = (
           ? [transition("prepared", item, -1), true]
           : [transition("aborted", null, 0), false]
       }
+      case "Veto":
+        return known === undefined
+          ? [transition("aborted", null, 0), false]
+          : [{ items, transactions }, known.state !== "aborted"]
       case "Commit":
         return known?.state === "prepared"
           ? [transition("committed", known.item, 0), true]

@@ -10,7 +10,10 @@
  * @module
  */
 import { Data, Schema } from "effect"
+import { type CaughtError, describeCaught, recordCaught } from "../../model/caught-error.ts"
 import { InvalidDefinition, InvalidReaction } from "../../model/errors.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { warn } from "../../model/validation/warning.ts"
 import { encode } from "../../model/values/encoding.ts"
 import { show } from "../../model/values/show.ts"
 import { untyped } from "../process/machine.ts"
@@ -19,6 +22,7 @@ import {
   awaitedBy,
   type Command,
   type Context,
+  defer,
   type Event,
   type Fields,
   fieldsOf,
@@ -168,6 +172,18 @@ const wiredInputs = (roles: ProcessRoles, wires: { readonly [input: string]: Wir
     return { role, input, wire }
   })
 
+/** Reports a lost reply in the result of a check, and on the console, since a deployment has no report. */
+const reportDropped = (from: string, input: string): void => {
+  const dropped: CaughtError = {
+    kind: "dropped-input",
+    callback: `the wire from ${from} to ${input}`,
+    error:
+      "lost a reply, because that input was ignored; defer the message that causes the reply, or list the input under mayIgnore",
+  }
+  recordCaught(dropped)
+  warn(describeCaught(dropped))
+}
+
 /**
  * Composes several processes into one, in which each plays a role and keeps its own state. Use it for a service that
  * embeds the clients of several protocols.
@@ -178,9 +194,11 @@ const wiredInputs = (roles: ProcessRoles, wires: { readonly [input: string]: Wir
  * persists the earlier writes of the others.
  *
  * `wires` turn a reply of one role into an input of another, within the same step. The environment can no longer choose
- * a wired input. If the target role ignores the input, the reply is dropped. A reply that no wire takes goes to the
- * environment.
+ * a wired input. A reply that no wire takes goes to the environment. If the target role ignores the input, the reply is
+ * lost: the process prints a warning, and a check lists it under `caught`.
  *
+ * @param options - `mayIgnore` lists the wired inputs that are meant to ignore some replies, such as duplicates.
+ *   `defers` makes a message wait, given the state of all roles: for example, while the target of a wire is busy.
  * @throws {@link SharedMessage} if two roles handle the same message from the same sender.
  * @throws {@link InvalidDefinition} if a wire names an unknown role or input, or takes a reply that a role gives on
  *   start, or a role name contains a dot.
@@ -219,13 +237,20 @@ const wiredInputs = (roles: ProcessRoles, wires: { readonly [input: string]: Wir
 export const composedProcess = <const R extends ProcessRoles>(
   roles: R,
   wires: Partial<Wires<R>> = {},
+  options: {
+    readonly mayIgnore?: ReadonlyArray<keyof Wires<R>>
+    readonly defers?: (state: ComposedState<R>, message: MessageOf<R[keyof R]>) => boolean
+  } = {},
 ): ComposedProcess<R> =>
   derivedProcess(
     Object.values(roles),
-    (parts) => compose(Object.fromEntries(Object.keys(roles).map((role, at) => [role, parts[at]])) as R, wires),
+    (parts) =>
+      compose(Object.fromEntries(Object.keys(roles).map((role, at) => [role, parts[at]])) as R, wires, options),
   )
 
-const compose = <R extends ProcessRoles>(roles: R, wires: Partial<Wires<R>>): ComposedProcess<R> => {
+const compose = <R extends ProcessRoles>(
+  ...[roles, wires = {}, options = {}]: Parameters<typeof composedProcess<R>>
+): ComposedProcess<R> => {
   const all = Object.entries(roles)
   const dotted = all.find(([role]) => role.includes("."))
   if (dotted !== undefined) {
@@ -234,6 +259,12 @@ const compose = <R extends ProcessRoles>(roles: R, wires: Partial<Wires<R>>): Co
     })
   }
   const wired = wiredInputs(roles, wires as { readonly [input: string]: Wired["wire"] })
+  const { defers, mayIgnore = [] } = knownOptions("composedProcess", options, ["mayIgnore", "defers"])
+  const unwired = mayIgnore.find((input) => !Object.hasOwn(wires, input))
+  if (unwired !== undefined) {
+    const known = Object.keys(wires).join(", ") || "none"
+    throw new InvalidDefinition({ reason: `mayIgnore lists ${unwired}, which has no wire; expected one of: ${known}` })
+  }
   const rolesByTag = listeners(all)
   const of = (role: string) => roles[role] as AnyProcess
   const prefixed = (role: string, things: object) =>
@@ -295,7 +326,10 @@ const compose = <R extends ProcessRoles>(roles: R, wires: Partial<Wires<R>>): Co
         const taken = triggeredInputs(role, command.value, before.state)
         return taken.length === 0 ? and(command) : taken.reduce((before, [to, event]) => {
           const then = reaction(to, before.state, event, context, inputs + 1)
-          return then._tag === "Next" ? { ...then, commands: [...before.commands, ...then.commands] } : before
+          if (then._tag === "Next") return { ...then, commands: [...before.commands, ...then.commands] }
+          const input = `${to}.${event.input}`
+          if (!mayIgnore.some((listed) => listed === input)) reportDropped(role, input)
+          return before
         }, before)
       }
     }
@@ -305,7 +339,7 @@ const compose = <R extends ProcessRoles>(roles: R, wires: Partial<Wires<R>>): Co
     from: string,
     reply: unknown,
     state: unknown,
-  ): ReadonlyArray<readonly [role: string, input: Event]> =>
+  ): ReadonlyArray<readonly [role: string, input: Extract<Event, { readonly _tag: "Input" }>]> =>
     wired.flatMap(({ input, role, wire }) => {
       const args = Object.hasOwn(wire, from) ? wire[from]?.(reply, state) : undefined
       if (args === undefined) return []
@@ -353,6 +387,7 @@ const compose = <R extends ProcessRoles>(roles: R, wires: Partial<Wires<R>>): Co
     start: untyped.next(initial, commands),
     receive: Object.fromEntries(
       Array.from(rolesByTag, ([tag, listening]) => [tag, (state: any, message: any, context: MessageContext) => {
+        if (defers?.(state, message)) return defer
         const [role, other] = listening.filter((role) => acceptsFrom(of(role), context.from))
         if (role !== undefined && other !== undefined) throw new SharedMessage({ tag, roles: [role, other] })
         if (role !== undefined) return reaction(role, state, { _tag: "Message", message }, context)
@@ -395,7 +430,7 @@ const compose = <R extends ProcessRoles>(roles: R, wires: Partial<Wires<R>>): Co
         context,
       ),
     restart,
-    wrapped: { roles, wires },
+    wrapped: { roles, wires, defers },
     timerRules: all.flatMap(([role, { timerRules = [] }]) =>
       timerRules.map((rule) => ({ ...rule, shorter: `${role}.${rule.shorter}`, longer: `${role}.${rule.longer}` }))
     ),
@@ -425,6 +460,21 @@ const compose = <R extends ProcessRoles>(roles: R, wires: Partial<Wires<R>>): Co
         const obsolete = role === undefined ? undefined : of(role).obsolete
         return obsolete !== undefined && obsolete(own(role as string, state), message, context)
       },
+    },
+    ...all.some(([, { afterDataLoss }]) => afterDataLoss !== undefined) && {
+      afterDataLoss: (blank, time) =>
+        all.reduce(
+          (state, [role, { afterDataLoss }]) =>
+            afterDataLoss === undefined ? state : withRole(role, state, afterDataLoss(own(role, state), time)),
+          blank,
+        ),
+    },
+    ...all.some(([, { whenTooLarge }]) => whenTooLarge !== undefined) && {
+      whenTooLarge: (message, reason) =>
+        (rolesByTag.get(message._tag) ?? []).reduce(
+          (sent, role) => of(role).whenTooLarge?.(sent, reason) ?? sent,
+          message,
+        ),
     },
     unwatched: all.flatMap(([role, { unwatched = [] }]) => unwatched.map((timer) => `${role}.${timer}`)),
     awaits: Object.fromEntries(

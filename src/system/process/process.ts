@@ -340,6 +340,7 @@ export interface Process<
     readonly start?: Function | undefined
     readonly closed?: Function | undefined
     readonly wires?: object
+    readonly defers?: Function | undefined
     readonly roles?: { readonly [role: string]: AnyProcess }
   }
 }

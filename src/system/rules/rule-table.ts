@@ -56,6 +56,8 @@ export const RULE_TABLE = {
   },
 
   // Services and balancers
+  loadBalancer: { renewsRecoveries: { full: true, "0.6.0": false } },
+  orderTaking: { announcesRestart: { full: true, "0.6.0": false } },
 
   // Other replicated services
   primaryBackupServer: REPLICA,

@@ -48,6 +48,8 @@ export const unobservable: { readonly [configuration: string]: string } = {
   "lock/pessimistic-lock/sabotage-extends-once": "a holder loses the lock at the end of its term, as it may",
   "lock/pessimistic-lock/sabotage-waits-for-ever": "a client waits forever for a response",
   "service/shop/sabotage-no-recovery": "a book stays reserved for a customer that no longer waits for an answer",
+  "service/shop/recovery-spent": "a book stays reserved for a customer that no longer waits for an answer",
+  "service/shop/sabotage-never-released": "orders go to other services, which give the same results",
   "service/shop/one-service": "customers wait forever for a response",
   "service/shop/sticky-balancer": "customers wait forever for a response",
   "service/shop/sabotage-asks-once": "a customer waits forever for a response",

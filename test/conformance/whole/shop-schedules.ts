@@ -5,8 +5,9 @@
  */
 import { raftSabotage } from "../../../model-check/suites/replication/raft-cluster/sabotage.ts"
 import { basicRaft } from "../../../model-check/suites/replication/raft-cluster/service.ts"
-import { type Change, changed } from "../../../model-check/suites/sabotage.ts"
+import { type Change, changed, type SeededChange, withBug } from "../../../model-check/suites/sabotage.ts"
 import { shopSabotage } from "../../../model-check/suites/service/shop/sabotage.ts"
+import { paxosStore, throwingWhenEmpty } from "../../../model-check/suites/service/shop/stores.ts"
 import { named, names, type NondeterministicObject, unordered } from "../../../src/index.ts"
 import { raftCluster } from "../../../src/replication/index.ts"
 import { type ReplicatedStore, shop } from "../../../src/service/index.ts"
@@ -63,13 +64,14 @@ const store = (servers: number, change?: Change): ReplicatedStore => (service) =
  * `change` to the order services.
  */
 const bookshop = (
-  { books = 1, change, inventory = 1, mistake = {}, money = 1 }: {
+  { books = 1, change, inventory = 1, mistake = {}, money = 1, payment = store(1) }: {
     readonly books?: number
     readonly money?: number
     /** The number of inventory servers. */
     readonly inventory?: number
     readonly mistake?: Partial<Parameters<typeof shop>[0]>
-    readonly change?: Change
+    readonly change?: SeededChange["change"]
+    readonly payment?: ReplicatedStore
   },
 ): Pick<Schedule, "system" | "object" | "processes"> => ({
   object: sale({ books, money: customers.length * money }),
@@ -81,14 +83,12 @@ const bookshop = (
       money: Object.fromEntries(customers.map((card) => [card, money])),
       services: 2,
       inventory: store(inventory),
-      payment: store(1),
+      payment,
       attempts: "unbounded",
       network,
       ...isBroken && mistake,
     })
-    const processes = definition.processes.map(({ name, process }) =>
-      named(name, isBroken && change !== undefined && name.startsWith("o") ? changed(process, change) : process)
-    )
+    const processes = withBug(definition.processes, isBroken && change ? { who: "o", change } : undefined)
     return { definition: { ...definition, processes } }
   },
 })
@@ -109,7 +109,7 @@ const count = (run: ScheduledRun): Promise<unknown> =>
   run.record("the owner", { _tag: "Count" }, async () => {
     for (const service of ["o1", "o2"]) await run.until(service, (state) => state["orders.working"] === null)
     const left = async (store: string): Promise<number> => {
-      const { sessions } = await run.call(store, "state")
+      const { applied, sessions = applied } = await run.call(store, "state")
       return Object.values<{ readonly left: number }>(sessions.object.items).reduce((sum, { left }) => sum + left, 0)
     }
     return { _tag: "CountOk", books: await left("inventory.s1"), money: await left("payment.s1") }
@@ -168,6 +168,47 @@ export const shopSchedules: { readonly [configuration: string]: Schedule } = {
       await run.advanceClock("c1")
       await ordered
       arrive()
+      await count(run)
+    },
+  },
+  // The payment throws, and the customer gets the book all the same.
+  "service/shop/sabotage-failure-is-yes": {
+    ...bookshop({ money: 0, payment: throwingWhenEmpty(store(1)), change: shopSabotage.failureIsYes }),
+    script: async (run) => {
+      await open(run)
+      await order(run, "c1")
+    },
+  },
+  // The confirmation is lost. The card is now empty, so the payment throws on the retry, which is rejected.
+  "service/shop/sabotage-failure-is-no": {
+    ...bookshop({ payment: throwingWhenEmpty(store(1)), change: shopSabotage.failureIsNo }),
+    script: async (run) => {
+      await open(run)
+      run.lose(({ from, to }) => from === "o1" && to === "c1")
+      const ordered = order(run, "c1")
+      await run.until("o1", (state) => Object.keys(state["orders.told"]).length === 1)
+      await run.advanceClock("c1")
+      await ordered
+      await count(run)
+    },
+  },
+  // A restarted service takes the result of the first order's payment for the vote on the second, and commits the book.
+  "service/shop/sabotage-stale-result": {
+    ...bookshop({ books: 2, payment: paxosStore(1), change: shopSabotage.staleResult }),
+    script: async (run) => {
+      await elect(run, "inventory.s1", 1)
+      await run.advanceClock("payment.s1")
+      await run.until("payment.s1", ({ role }) => role._tag === "Leader")
+      await order(run, "c1")
+      await run.until("balancer", ({ unfinished }) => unfinished.length === 0)
+      const arrive = run.hold(({ from }) => from === "payment.s1")
+      // The balancer starts again with o1.
+      await Promise.all([run.restart("o1"), run.restart("balancer")])
+      const second = order(run, "c2")
+      if (run.isBroken) await reaches(run, "o1", "reserveMoney")
+      arrive()
+      // With the bug the payment's commit fails, so the order gets no result.
+      if (!run.isBroken) await second
       await count(run)
     },
   },

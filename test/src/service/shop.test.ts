@@ -1,10 +1,17 @@
+import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
+import { check } from "../../../model-check/check/check.ts"
 import { shown } from "../../../model-check/index.ts"
 import { primaryBackupSuite } from "../../../model-check/suites/replication/primary-backup.ts"
-import { fifo, react, standsFor } from "../../../src/index.ts"
+import { paxosStore } from "../../../model-check/suites/service/shop/stores.ts"
+import { ordersFinish, shopProperties } from "../../../spec/service/index.ts"
+import { retainsCommit } from "../../../spec/service/shop-stores.ts"
+import { consistentHashing } from "../../../src/balance/index.ts"
+import { type AnyProcess, fifo, named, react, standsFor } from "../../../src/index.ts"
 import { atomicService } from "../../../src/replication/index.ts"
 import {
   orderTaking,
+  type ReplicatedStore,
   type Reservation,
   type Reservations,
   reservations,
@@ -149,6 +156,24 @@ describe("the balancer's recovery", () => {
     expect([states(), run.timers]).toEqual([["committed", "committed"], new Set()])
   })
 
+  it.each(["balancer", "o2"])("starts again if a crash of %s undoes the last recovery", (crashed) => {
+    const { run, states } = abandoned()
+    run.timeout("balancer", "recover")
+    run.loseAll()
+    run.crash(crashed)
+    run.restart(crashed)
+    run.deliverAll(["o1"])
+    expect([states(), run.timers]).toEqual([["committed", "committed"], new Set()])
+  })
+
+  it("lets a sole service finish its order after a restart", () => {
+    const { run, states } = abandoned({ services: 1, faults: { crashRecovery: 1 } })
+    run.crash("o1")
+    run.restart("o1")
+    run.settle()
+    expect(states()).toEqual(["committed", "committed"])
+  })
+
   it("rejects invalid options", () => {
     expect(() => abandoned({ recoveries: -1 })).toThrow("recoveries")
     expect(() => abandoned({ recoverAfter: 0 })).toThrow("recoverAfter")
@@ -258,4 +283,97 @@ it("a specification can replace a protocol only with evidence from a suite", () 
   // @ts-expect-error a specification without evidence is not a store
   const unshown: Parameters<typeof shop>[0]["inventory"] = atomicService
   expect(typeof unshown).toBe("object")
+})
+
+it.each([0, 1])("a balancer with %i recoveries releases every attempt of a finished order", (recoveries) => {
+  const balancer = consistentHashing({ percent: 100, points: 1 })
+  const run = new HandDriven(shop({ ...small, orders: [book], services: 2, balancer, recoveries }).definition)
+  const load = (): unknown => run.states.get("balancer").balancing.connections
+  run.timeout("c1", "retry")
+  run.deliver()
+  expect(load()).toEqual({ o1: 1, o2: 1 })
+  run.settle()
+  expect(load()).toEqual({ o1: 0, o2: 0 })
+})
+
+it.each([
+  ["inventory", ["Look"], 1, "ordered", "ordered", 0],
+  ["inventory", ["Prepare"], 1, "refused", "refused", 1],
+  ["payment", ["Prepare"], 1, "refused", "refused", 1],
+  ["payment", ["Prepare", "Veto"], 1, undefined, "ordered", 0],
+  ["inventory", ["Commit"], 1, undefined, "ordered", 0],
+  ["payment", ["Commit"], 1, undefined, "ordered", 0],
+  ["inventory", ["Abort"], 0, undefined, "refused", 1],
+])(
+  "if the %s store throws on %j, an order with money %i is %s, and after a retry %s",
+  (name, tags, money, first, last, left) => {
+    const failing = new Set(tags)
+    const throwing: ReplicatedStore = ({ object, ...service }) => {
+      const apply = (state: Reservations, operation: Reservation) => {
+        if (failing.delete(operation._tag)) throw new Error("unavailable")
+        return object.apply(state, operation)
+      }
+      return store({ ...service, object: { ...object, apply } })
+    }
+    const run = new HandDriven(
+      shop({ ...small, orders: [book], money: { "Ann's": money }, [name]: throwing }).definition,
+    )
+    run.settle()
+    expect(run.states.get("c1").answer?.result).toBe(first)
+    run.timeout("c1", "retry")
+    run.settle()
+    expect(run.states.get("c1").answer.result).toBe(last)
+    expect(run.states.get("inventory.server").sessions.object.items.book.left).toBe(left)
+  },
+)
+
+describe("a shop with a store on Multi-Paxos", () => {
+  const onPaxos = shop({ ...small, orders: [book], payment: paxosStore(3) })
+  const elected = (): HandDriven => {
+    const run = new HandDriven(onPaxos.definition)
+    run.timeout("payment.s1", "election")
+    return run
+  }
+
+  it("starts no order before a restarted service has the result of its earlier request", () => {
+    const run = elected()
+    run.settle()
+    run.crash("o1")
+    run.restart("o1")
+    expect(run.dispatch("o1", order("k"), "balancer")).toBe(false)
+    run.settle()
+    expect(run.dispatch("o1", order("k"), "balancer")).toBe(true)
+  })
+
+  it("has properties that read that store", () => {
+    const { nothingIsLost } = shopProperties(onPaxos, [book], { book: 1, "Ann's": 2 })
+    expect(Effect.runSync(check(onPaxos.model({ nothingIsLost }), { maxStates: 10 })).verdict).toBe("violated")
+  })
+
+  it("retains a commit on a follower that has voted for it, but has not applied it", () => {
+    const run = elected()
+    const retains = (): boolean =>
+      retainsCommit({ state: Object.fromEntries(run.states), status: {} }, "payment.s2", "order of c1")
+    run.settle(retains)
+    expect(run.states.get("o1")["orders.working"].step).toBe("takeMoney")
+    expect(run.states.get("payment.s2").applied.object.transactions["order of c1"]?.state).not.toBe("committed")
+  })
+
+  it("gives the store's client a new range of numbers after data loss, and reports an oversized result to it", () => {
+    const service: AnyProcess = onPaxos.definition.processes.find(({ name }) => name === "o1")!.process
+    expect(service.afterDataLoss?.(service.start.state, 500)).toMatchObject({ "payment.floor": 500 })
+    expect(service.whenTooLarge?.({ _tag: "Response" }, "it is large")).toMatchObject({
+      result: { _tag: "ResultTooLarge" },
+    })
+  })
+})
+
+it("the properties of a shop reject a store that they cannot read", () => {
+  const system = shop({ ...small, orders: [book] })
+  const processes = system.definition.processes.map(({ name, process }) =>
+    named(name, name === "payment.server" ? { ...process, durable: {} } : process)
+  )
+  const opaque = { ...system, definition: { processes } }
+  expect(() => shopProperties(opaque, [book], {})).toThrow("cannot read its payment store")
+  expect(() => ordersFinish(opaque, [book])).toThrow("cannot read its payment store")
 })

@@ -55,6 +55,9 @@ export const choreographedSagaPage: ProtocolPage = {
   },
   claims: sagaPage.claims ?? {},
   configurations: {
+    "step-throws": { fails: "The last step throws, and services crash" },
+    "lock-on-fifo": { fails: "Two sagas compete for a semantic lock on ordered channels" },
+    "sabotage-waiting-blocks-channel": { fails: "A waiting event stays at the head of an ordered channel" },
     "all-done": { fails: "No faults" },
     crashes: { fails: "The last step is rejected, and services crash repeatedly" },
     "crashes-accepted": { fails: "Services crash repeatedly" },

@@ -103,6 +103,8 @@ export const circuitBreakerPage: ProtocolPage = {
     oneAtATime: "a caller has at most one open call, and reports its outcome once",
   },
   configurations: {
+    "call-overtaken": { fails: "A caller restarts, and its new call overtakes the old one" },
+    "sabotage-overtaken-call": { fails: "A delayed call replaces a later one" },
     "somebody-calls": { fails: "The service crashes repeatedly" },
     "two-callers": { fails: "Any call may time out" },
     "two-failures": {

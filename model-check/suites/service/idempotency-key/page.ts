@@ -92,6 +92,8 @@ export const idempotencyKeyPage: ProtocolPage = {
     inTheEnd: "every client eventually gets a result",
   },
   configurations: {
+    "operation-throws": { fails: "The operation throws, and messages are lost" },
+    "sabotage-failure-unanswered": { fails: "An operation that throws gets no result" },
     "asked-twice": { fails: "No faults; two instances of one client share a key" },
     crashes: { fails: "One crash, one lost message and one duplicate" },
     lossy: { fails: "Messages are lost and duplicated without limit" },

@@ -74,6 +74,7 @@ export const retryBudgetPage: ProtocolPage = {
     timeout: ({ process }) => process === "breaker" ? "A timer of the breaker fires." : `${process} retries.`,
   },
   claims: {
+    onlyFailedRepeated: "only a call that has failed is repeated",
     bounded: "the last service receives at most the computed number of calls",
     reached: "that bound is reached",
     addUp: "retries add up instead of multiplying",
@@ -81,6 +82,9 @@ export const retryBudgetPage: ProtocolPage = {
     oneAtATime: "a caller has at most one open call, and reports its outcome once",
   },
   configurations: {
+    "caller-restarts": { fails: "A caller restarts while its call is outstanding" },
+    "sabotage-stale-timer": { fails: "The timer of an earlier call repeats the current one" },
+    "sabotage-overtaken-call": { fails: "A delayed call replaces a later one" },
     budget: { fails: "The last service fails; three services have three attempts each, and a budget" },
     "budget-grows": { fails: "Every two calls earn one retry" },
     "two-callers": { fails: "Two callers share the budgets" },

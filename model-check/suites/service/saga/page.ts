@@ -117,6 +117,10 @@ export const sagaPage: ProtocolPage = {
     ends: "every saga eventually reports an outcome",
   },
   configurations: {
+    "step-throws": { fails: "The second step throws" },
+    "deadline-fifo": { fails: "A step waits on an ordered channel until the deadline" },
+    "sabotage-exception-drops-request": { fails: "A service drops the request for a step that throws" },
+    "sabotage-waiting-blocks-channel": { fails: "A waiting request stays at the head of an ordered channel" },
     "all-done": { fails: "No faults" },
     refused: { fails: "The last step is rejected, and messages are duplicated" },
     "refused-at-once": { fails: "The first step is rejected" },

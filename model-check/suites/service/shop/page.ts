@@ -20,7 +20,8 @@ const displayName = (process: string): string => {
 }
 
 /** The reservations on a store server. */
-const reservationsOf = (s: any, process: string): Reservations | undefined => s.state[process].sessions?.object
+const reservationsOf = (s: any, process: string): Reservations | undefined =>
+  (s.state[process].sessions ?? s.state[process].applied)?.object
 
 const leftAt = (s: any, process: string): string =>
   Object.entries(reservationsOf(s, process)?.items ?? {}).map(([item, { left }]) => `${item}: ${left}`).join(", ")
@@ -43,6 +44,7 @@ const narrateStore = ({ after, before, message, process }: StepDetails): string 
   if (operation._tag === "Look") return `${store} reports the stock and its version.`
   const stateIn = (s: any) => reservationsOf(s, process)?.transactions[operation.transaction]?.state
   const [reserves, takes] = RESERVES[process.split(".")[0] ?? ""] ?? []
+  if (stateIn(after) === undefined) return `${store} has not recorded the order.`
   if (stateIn(before) === stateIn(after)) return `${store} repeats its earlier result.`
   switch (stateIn(after)) {
     case "prepared":
@@ -59,6 +61,7 @@ const narrateOrderService = ({ after, before, process }: StepDetails): string =>
   const [previous, current] = [before.state[process]["orders.working"], after.state[process]["orders.working"]]
   if (previous === current) return `${process} has already handled this.`
   if (current === null) return `${process} sends the result to the customer.`
+  if (current.isVetoing) return `${process} learns that the reservation has failed, and asks the store for its vote.`
   switch (current.step) {
     case "look":
       return `${process} starts the order and reads the stock.`
@@ -127,6 +130,7 @@ export const shopPage: ProtocolPage = {
       message.result === "ordered"
         ? `${process} receives the confirmation of its order.`
         : `${process} learns that its order is rejected.`,
+    Restarted: () => "The balancer learns that a service has restarted, and sends the unfinished orders again.",
     Copy: ({ process }) => `${displayName(process)} applies the replicated request.`,
     Copied: ({ process }) => `${displayName(process)} receives the confirmation of its backup.`,
     NewView: ({ process }) => `${displayName(process)} receives the new view.`,
@@ -149,10 +153,21 @@ export const shopPage: ProtocolPage = {
     keepsOrders: "a confirmed order stays committed",
     refusedIsFree: "a rejected order is not charged",
     answered: "every order eventually gets a result",
+    loadIsReleased: "the balancer counts no load once all orders are finished",
     nothingIsLost: "quantities are conserved",
     refusedIsGivenBack: "a rejected order holds no reservation",
   },
   configurations: {
+    "stop-and-restart": { fails: "An order service stops, and the other one or the balancer restarts" },
+    "payment-throws": { fails: "The payment store throws on an empty card" },
+    "payment-throws-on-retry": { fails: "The payment store votes yes to one service, and throws for the other" },
+    "restart-on-paxos": { fails: "The order service restarts, and its Multi-Paxos client repeats a request" },
+    "bounded-load": { fails: "No faults; the balancer counts active requests" },
+    "recovery-spent": { fails: "A restart undoes the last recovery, and recoveries are not renewed" },
+    "sabotage-failure-is-yes": { fails: "An order service takes a failed payment for a yes vote" },
+    "sabotage-failure-is-no": { fails: "An order service takes a failed payment for a no vote" },
+    "sabotage-stale-result": { fails: "A restarted order service does not await its earlier request" },
+    "sabotage-never-released": { fails: "The balancer never releases a finished request" },
     "one-order": { fails: "No faults; the customer may retry prematurely" },
     "last-book": { fails: "Two customers compete for the last book, with retries" },
     "no-money": { fails: "The cards have no funds" },

@@ -314,7 +314,7 @@ describe("a process that plays several roles", () => {
   })
   const clerk = composedProcess({ taker, payer }, {
     "payer.charge": { taker: ({ price }) => price > 0 ? { price } : undefined },
-  })
+  }, { mayIgnore: ["payer.charge"] })
   const deliver = (message: typeof Message.Type, from = "ann", state = clerk.start.state) =>
     react("clerk", clerk, state, { _tag: "Message", message }, { now: 0, from })
 

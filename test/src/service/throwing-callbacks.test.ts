@@ -1,0 +1,141 @@
+import { Effect } from "effect"
+import { describe, expect, it } from "vitest"
+import { check } from "../../../model-check/check/check.ts"
+import { named, unordered } from "../../../src/index.ts"
+import {
+  choreographedSaga,
+  fallibleService,
+  idempotencyKey,
+  saga,
+  type SagaStep,
+  transactionalOutbox,
+} from "../../../src/service/index.ts"
+import { HandDriven } from "../hand-driven.ts"
+
+const network = unordered()
+
+const fail = (): never => {
+  throw new Error("declined")
+}
+
+const choose = (run: HandDriven, process: string, input: string, args = {}): void => {
+  run.dispatch(process, { _tag: "Input", input, args })
+  run.settle()
+}
+
+/** An account that throws on an overdraft. */
+const account = {
+  initial: 0,
+  apply: (balance: number, amount: number) => [balance + amount < 0 ? fail() : balance + amount, "ok"] as const,
+}
+
+describe("a service with idempotency keys", () => {
+  it("stores the failure of an operation, and serves the next client", () => {
+    const requests = [{ key: "debit", request: -1 }, { key: "credit", request: 5 }]
+    const run = new HandDriven(idempotencyKey({ object: account, requests, network }).definition)
+    run.settle()
+    while (run.timeout("service", "work")) run.loseAll()
+    // The debit would succeed by now.
+    run.timeout("c1", "retry")
+    run.settle()
+    expect(run.states.get("c1").answer.result).toMatchObject({ _tag: "OperationFailed" })
+    expect(run.states.get("service").object).toBe(5)
+  })
+
+  it("stores the original request, although apply changes its argument", () => {
+    const object = { initial: 0, apply: (_: number, items: Array<number>) => [items.pop(), null] as const }
+    const run = new HandDriven(idempotencyKey({ object, requests: [{ key: "k", request: [7] }], network }).definition)
+    run.settle()
+    run.timeout("service", "work")
+    expect(run.states.get("service")).toMatchObject({ object: 7, done: [{ request: [7] }] })
+  })
+})
+
+describe("an outbox", () => {
+  const committing = (...orders: ReadonlyArray<number>): HandDriven => {
+    const run = new HandDriven(
+      transactionalOutbox({ orders, eventOf: (order) => order || fail(), object: account, network }).definition,
+    )
+    for (const order of orders) for (const input of ["begin", "commit"]) choose(run, "service", input, { order })
+    return run
+  }
+
+  it("rolls back an order whose event cannot be created", () => {
+    expect(committing(0, 1).states.get("service")).toMatchObject({ committed: [1], outbox: [{ event: 1 }], open: [] })
+  })
+
+  it("sends an event again until the consumer no longer throws", () => {
+    const run = committing(-1, 5)
+    const relay = (): number => {
+      run.timeout("service", "relay")
+      run.settle()
+      return run.states.get("consumer").object
+    }
+    expect([relay(), relay(), relay()]).toEqual([5, 4, 4])
+  })
+})
+
+it("a call fails if the service's answer throws", () => {
+  const run = new HandDriven({ processes: [named("s", fallibleService({ outages: 0, answer: fail }))] })
+  const message = { _tag: "Call", caller: "c1", id: 1, request: null }
+  run.dispatch("s", { _tag: "Message", message }, "c1")
+  expect(run.inTransit).toMatchObject([{ to: "c1", message: { _tag: "Failed", id: 1 } }])
+})
+
+describe.each([
+  {
+    name: "an orchestrated saga",
+    systemOf: saga,
+    begin: (run: HandDriven, saga: string) => choose(run, saga, "begin"),
+  },
+  {
+    name: "a choreographed saga",
+    systemOf: choreographedSaga,
+    begin: (run: HandDriven, saga: string) => choose(run, "stock", "begin", { saga }),
+  },
+])("$name", ({ begin, systemOf }) => {
+  const take: SagaStep<number> = {
+    name: "take",
+    service: "stock",
+    does: (left) => left - 1,
+    undoes: (left) => left + 1,
+  }
+  const charge: SagaStep<number> = { name: "charge", service: "payment", does: fail }
+  const restock: SagaStep<number> = { name: "restock", service: "stock", does: (left) => left + 10 }
+  const shopOf = (...order: ReadonlyArray<SagaStep<number>>) =>
+    systemOf({
+      sagas: { order, delivery: [restock] },
+      services: { stock: 1, payment: 1 },
+      network: unordered({ duplication: "unbounded" }),
+    })
+
+  it("compensates the steps before one that throws", () => {
+    const run = new HandDriven(shopOf(take, charge).definition)
+    begin(run, "order")
+    expect([run.answers, run.states.get("stock").kept]).toEqual([[{ saga: "order", outcome: "undone" }], 1])
+  })
+
+  const unlessLow = (left: number): number => left < 5 ? fail() : left + 1
+
+  it.each([
+    ["compensation", [{ ...take, undoes: unlessLow }, charge], "undone", 11],
+    ["retriable step", [{ ...take, does: unlessLow, isRetriable: true }], "done", 12],
+  ])("tries a %s that has thrown again", (_, steps, outcome, left) => {
+    const run = new HandDriven(shopOf(...steps).definition)
+    begin(run, "order")
+    expect(run.answers).toEqual([])
+    run.crash("stock")
+    run.restart("stock")
+    run.loseAll()
+    begin(run, "delivery")
+    run.timeout("order", "retry")
+    run.settle()
+    expect([run.answers.at(-1), run.states.get("stock").kept]).toEqual([{ saga: "order", outcome }, left])
+  })
+
+  it("lists a step's exception in a check, and fails the check on a programming error", () => {
+    const checking = (does: SagaStep["does"]) => Effect.runSync(check<any>(shopOf(take, { ...charge, does }).model()))
+    expect(checking(fail).caught).toMatchObject([{ kind: "exception", callback: "charge.does" }])
+    expect(() => checking((kept) => kept.account.balance)).toThrow("TypeError")
+  })
+})
