@@ -1,0 +1,68 @@
+import { acquires } from "../../../model-check/suites/progress.ts"
+import { leaderElectionWaits, mutualExclusion } from "../../../spec/lock/index.ts"
+import { leaderElection } from "../../../src/lock/index.ts"
+import { faultMatrix, WITNESS } from "../declaration.ts"
+import { CLIENTS } from "./shared.ts"
+
+export const matrices = [faultMatrix({
+  title: "Two candidates, whose timeout is one round trip",
+  roles: { store: ["store"], candidate: CLIENTS },
+  networks: ["unordered"],
+  delay: { min: 1, max: 1 },
+  limits: { safety: { maxStates: 80_000, walks: 10 }, progress: { maxStates: 3_000, walks: 5 } },
+  system: ({ faults, network }) =>
+    leaderElection({
+      candidates: 2,
+      lease: { duration: 4, renewDeadline: 1, retryPeriod: 1, timeout: 2, expiryBy: "change" },
+      updates: 1,
+      network,
+      clock: {},
+      faults,
+    }),
+  safety: (system) => ({
+    exclusive: mutualExclusion(system).exclusive,
+    // Unlike `exclusive`, this does not depend on the other candidate having an update left.
+    leaseOutlastsLeader: system.always(
+      { leader: CLIENTS, other: CLIENTS },
+      (s, { leader, other }) =>
+        leader === other || s.phase[leader] !== "holding" || s.status[leader] === "stopped" || !s.state[other].isOver ||
+        s.state[other].version < s.state.store.version,
+    ),
+    ...leaderElectionWaits(system),
+  }),
+  progress: ({ leadsTo, model }) =>
+    model({
+      // Renewals are bounded, so every lease expires, and each candidate must then try to take the record.
+      takesOver: leadsTo({ c: CLIENTS }, (s, { c }) =>
+        s.state[c].updates === 0, (s, { c }) =>
+        s.state[c].updates > 0 || s.status[c] === "stopped"),
+    }),
+  completes: acquires,
+  assumptions: [
+    {
+      text: "No candidate is paused.",
+      brokenBy: ["pause of candidate"],
+      forfeits: ["exclusive", "leaseOutlastsLeader"],
+    },
+    {
+      text: "Message delay is bounded.",
+      brokenBy: ["partitions", "links"],
+      forfeits: ["exclusive", "leaseOutlastsLeader"],
+    },
+    {
+      text: "A restarted candidate drains old responses, as the runtime ensures in a new folder too.",
+      brokenBy: ["replacement of candidate"],
+      forfeits: ["exclusive", "leaseOutlastsLeader"],
+    },
+    {
+      text: "The store recovers from every crash.",
+      brokenBy: ["crashStop of store"],
+      forfeits: ["takesOver"],
+    },
+    {
+      text: "Some candidate survives.",
+      brokenBy: ["crashStop of candidate + crashStop of candidate"],
+      forfeits: [WITNESS],
+    },
+  ],
+})]
