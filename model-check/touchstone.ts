@@ -72,6 +72,7 @@ export type {
   Report,
   StateGraph,
   Stopped,
+  Unaudited,
   Vacuous,
   Verdict,
 } from "./engine/report.ts"

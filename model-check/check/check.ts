@@ -24,10 +24,10 @@ import { rulesOf, withRules } from "./checkpoint-rules.ts"
 import { withFewestFaults } from "./fewest-faults.ts"
 import { withObligations } from "./obligations.ts"
 import { type CheckOptions, validateOptions } from "./options.ts"
+import { OrderReview } from "./order-review.ts"
 import { usedMemory } from "./process-memory.ts"
 import { profiledSearch } from "./profiled-search.ts"
 import { modelForReplay } from "./replay-rules.ts"
-import { runPlan } from "./run-plan.ts"
 
 export type { CheckOptions, CheckpointOptions, ThreadOptions } from "./options.ts"
 
@@ -225,6 +225,15 @@ const runViewAudit = Effect.fnUntraced(function*(model: Model<any>, { generated 
   while (options.signal?.aborted !== true && !(yield* attempt(model, runAuditSlice, report))) yield* Effect.yieldNow
 })
 
+/** Runs the review of insertion orders. If it finds an error, no verdict of the search is reported. */
+const runReview = Effect.fnUntraced(function*(model: Model<any>, review: Generator<void, Report>) {
+  for (;;) {
+    const { done, value } = yield* attempt(model, () => review.next(), () => emptyReport(model))
+    if (done === true) return value
+    yield* Effect.yieldNow
+  }
+})
+
 /** Returns a function that runs follow-up searches: the same strategy, on another model and with other limits. */
 const followUpSearch = (options: CheckOptions, budget: Budget) => {
   const { checkpoint: _, cluster: __, onProgress: ___, threads: ____, ...same } = options
@@ -260,7 +269,8 @@ export const startCheck = Effect.fnUntraced(function*(requested: Model<any>, opt
   const rules = yield* setUp(() => rulesOf(requested, limited))
   const planned = yield* setUp(() => modelForReplay(requested, limited))
   const model = yield* setUp(() => modelUnder(planned, rules))
-  const search = yield* setUp(() => profiledSearch(planned, withRules(limited, rules), runPlan))
+  const review = new OrderReview()
+  const search = yield* setUp(() => profiledSearch(planned, withRules(limited, rules), review.runPlan))
   const next = Effect.gen(function*() {
     if (!(yield* runSlice(model, search, budget, slice))) {
       // A cluster keeps searching between slices.
@@ -269,7 +279,8 @@ export const startCheck = Effect.fnUntraced(function*(requested: Model<any>, opt
     }
     if (shared !== undefined) return search.report()
     budget.pause()
-    const report = withGrowth(model, search)
+    const report = yield* runReview(model, review.run(model, withGrowth(model, search), options, budget))
+    budget.pause()
     // After a complete exploration the safety properties have verdicts, even if the liveness check was cut short.
     const isExplored = report.stopped !== undefined && report.vacuous !== undefined
     const isAborted = ABORT_REASONS.has(report.stopped)

@@ -195,7 +195,7 @@ const OPTIONS: ReadonlyArray<keyof CheckOptions> = [
 
 /** The options that are passed on to an exhaustive search. */
 export const engineOptions = (options: CheckOptions): Omit<EngineOptions, "search"> =>
-  Struct.pick(options, ENGINE_OPTIONS)
+  Struct.pick(options, [...ENGINE_OPTIONS, "varying"])
 
 /** Validates the `threads` option: its type, for JavaScript callers, and the range of `count`. */
 const validateThreads = (threads: unknown): void => {

@@ -4,7 +4,7 @@
  * @module
  */
 import { type CaughtError, describeCaught } from "../../src/model/caught-error.ts"
-import type { Remark, Report } from "./report.ts"
+import type { Remark, Report, Unaudited } from "./report.ts"
 
 /** The number of caught errors that get a sentence. An error's text may contain values, so there can be thousands. */
 const DESCRIBED_ERRORS = 5
@@ -18,14 +18,35 @@ export const caughtSentences = (caught: ReadonlyArray<CaughtError>): ReadonlyArr
   ...caught.length > DESCRIBED_ERRORS ? [`the result's \`caught\` lists all ${caught.length} distinct errors`] : [],
 ]
 
+const count = (states: number): string => states.toLocaleString("en-US")
+
+/** The remark on an audit that covered only a sample. */
+export const unauditedRemark = (unaudited: Unaudited): Remark => ({
+  kind: "unaudited",
+  unaudited,
+  text: unaudited.kind === "checkpoint"
+    ? `only a sample of the checkpoint was compared with the model (${count(unaudited.audited)} of ` +
+      `${count(unaudited.states)} states); if code or data that the model uses has changed, use a new folder`
+    : `the insertion order of ${unaudited.variables.join(", ")} varies, and only a sample of the calls was tested ` +
+      "for a dependence on it; to rule one out, store the entries in a sorted array",
+})
+
 /** The fields of a report that hold these remarks, each once. */
-export const remarkFields = (remarks: ReadonlyArray<Remark>): Pick<Report, "caught" | "remarks" | "typedRemarks"> => {
+export const remarkFields = (
+  remarks: ReadonlyArray<Remark>,
+): Pick<Report, "caught" | "remarks" | "typedRemarks" | "unaudited"> => {
   const byText = new Map(remarks.map((remark) => [remark.text, remark]))
   if (byText.size === 0) return {}
   const typedRemarks = [...byText.values()]
   const caught = typedRemarks.flatMap((remark) => remark.kind === "caught" ? [remark.error] : [])
   const others = typedRemarks.flatMap(({ kind, text }) => kind === "caught" ? [] : [text])
-  return { remarks: [...others, ...caughtSentences(caught)], typedRemarks, ...(caught.length > 0 && { caught }) }
+  const unaudited = typedRemarks.flatMap((remark) => remark.kind === "unaudited" ? [remark.unaudited] : [])
+  return {
+    remarks: [...others, ...caughtSentences(caught)],
+    typedRemarks,
+    ...(caught.length > 0 && { caught }),
+    ...(unaudited.length > 0 && { unaudited }),
+  }
 }
 
 /** Appends remarks to a report. */

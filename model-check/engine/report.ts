@@ -201,6 +201,17 @@ export interface Progress {
   readonly seconds: number
 }
 
+/**
+ * An audit that covered only a sample, so that a mistake in the model may have gone unnoticed.
+ *
+ * @category Reports
+ */
+export type Unaudited =
+  /** The search resumed from a checkpoint of `states` states, and compared only `audited` of them with the model. */
+  | { readonly kind: "checkpoint"; readonly states: number; readonly audited: number }
+  /** The insertion order of these variables varies, and a limit ended the audit of the calls that came before that. */
+  | { readonly kind: "order"; readonly variables: ReadonlyArray<string> }
+
 /** A note on a run. */
 export type Remark =
   | {
@@ -213,6 +224,7 @@ export type Remark =
   }
   /** On the obligation at this index of the model's `obligations`. */
   | { readonly kind: "obligation"; readonly text: string; readonly index: number }
+  | { readonly kind: "unaudited"; readonly text: string; readonly unaudited: Unaudited }
   | { readonly kind: "caught"; readonly text: string; readonly error: CaughtError }
 
 /**
@@ -245,6 +257,8 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   readonly reached?: ReadonlyArray<string>
   /** The properties that symbolic search cannot decide. They are `incomplete`, and a remark gives each reason. */
   readonly undecided?: ReadonlyArray<string>
+  /** The audits that covered only a sample; a remark explains each. Absent if there are none. */
+  readonly unaudited?: ReadonlyArray<Unaudited>
   /** Notes on the run, one sentence each; see {@link touchstone!Model.remarks}. Absent if there are none. */
   readonly remarks?: ReadonlyArray<string>
   /**

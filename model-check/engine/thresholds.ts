@@ -284,6 +284,9 @@ export const VIEW_AUDIT_SHARE = 0.1
 export const VIEW_AUDIT_MIN = 60_000
 export const VIEW_AUDIT_MAX = 1_000_000
 export const VIEW_AUDIT_DEPTH = 1_000
+/** The review of insertion orders repeats a search up to this many states, and random walks up to this many calls. */
+export const REVIEWED_STATES = 2 ** 20
+export const REVIEWED_WALK_CALLS = 2 ** 12
 /** The inference of symmetric names compares at most this many pairs. */
 export const PAIR_BUDGET = 64
 /**

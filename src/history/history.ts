@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { withGuardedObject } from "./guarded-object.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import { Transitions } from "./transitions.ts"
 import { type Entry, WitnessSearch } from "./witness.ts"
@@ -199,11 +200,12 @@ const threadsOf = (history: History, realTime: boolean): ReadonlyArray<ReadonlyA
 }
 
 /** @param realTime - whether an operation that returned before another was invoked must precede it. */
-const hasWitness = <S>(object: SequentialObject<S, any, any>, history: History, realTime: boolean): boolean => {
-  const search = new WitnessSearch(new Transitions(object), threadsOf(history, realTime))
-  search.run()
-  return search.ending === "found"
-}
+const hasWitness = <S>(object: SequentialObject<S, any, any>, history: History, realTime: boolean): boolean =>
+  withGuardedObject(object, (guarded) => {
+    const search = new WitnessSearch(new Transitions(guarded), threadsOf(history, realTime))
+    search.run()
+    return search.ending === "found"
+  })
 
 /**
  * Tests a history for linearizability: every operation appears to take effect atomically at some point between its

@@ -5,8 +5,9 @@
  */
 import { Data } from "effect"
 import { show } from "../model/values/show.ts"
+import { QueryChangesState } from "./object-errors.ts"
 import type { SequentialObject } from "./sequential-object.ts"
-import { ANY_RESULT, QueryChangesState } from "./transitions.ts"
+import { ANY_RESULT } from "./transitions.ts"
 import { ValueInterner } from "./value-interner.ts"
 import type { Entry } from "./witness.ts"
 

@@ -4,11 +4,11 @@
  *
  * @module
  */
-import { Data } from "effect"
 import { ChildTable } from "../model/values/child-table.ts"
 import { minimum } from "../model/values/extremes.ts"
-import { show } from "../model/values/show.ts"
-import type { Answer, During, NondeterministicObject, SequentialObject } from "./sequential-object.ts"
+import type { GuardedObject } from "./guarded-object.ts"
+import { NoAnswer, QueryChangesState } from "./object-errors.ts"
+import type { Answer, During } from "./sequential-object.ts"
 import { ValueInterner } from "./value-interner.ts"
 
 /** The placeholder result of an operation that must take effect, but may return anything. */
@@ -22,22 +22,6 @@ export interface Recorded {
   readonly during?: During | undefined
 }
 
-/** An operation that the object declares read-only (`isQuery`) changes the state. */
-export class QueryChangesState extends Data.TaggedError("QueryChangesState")<{ readonly operation: unknown }> {
-  override get message(): string {
-    return `isQuery is true for ${show(this.operation)}, but it changes the state of the object`
-  }
-}
-
-/** The object's `apply` did not return a state and a result. */
-class NoAnswer extends Data.TaggedError("NoAnswer")<{ readonly operation: unknown; readonly returned: unknown }> {
-  override get message(): string {
-    return `the object's apply returns ${show(this.returned)} for ${
-      show(this.operation)
-    }; it must return [state, result]. Does it handle this operation?`
-  }
-}
-
 /** Stands for a missing successor state. */
 export const NONE = -1
 
@@ -49,7 +33,7 @@ type PartStates = { readonly [part: string]: number }
  * state.
  */
 export class Transitions {
-  readonly #object: SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
+  readonly #object: GuardedObject
   readonly #interner = new ValueInterner()
   readonly #kinds: Array<Recorded> = []
   readonly #isQuery: Array<boolean> = []
@@ -68,7 +52,7 @@ export class Transitions {
   /** The initial state. */
   readonly initial: number
 
-  constructor(object: SequentialObject<any, any, any> | NondeterministicObject<any, any, any>) {
+  constructor(object: GuardedObject) {
     this.#object = object
     this.#initialPart = this.#interner.of(object.initial)
     this.initial = object.part === undefined ? this.#initialPart : this.#interner.of({})
@@ -85,7 +69,11 @@ export class Transitions {
     if (kind !== undefined) return kind
     const { answer, during, operation } = recorded
     const expected = answer === undefined || answer === ANY_RESULT ? NONE : this.#interner.of(answer.result)
-    const key = `${this.#interner.of(operation)} ${answer === ANY_RESULT ? "some" : expected}${
+    // The object may store a part of the operation or of its result, in the order in which it was recorded.
+    const id = this.#object.onOrder === undefined
+      ? this.#interner.of(operation)
+      : this.#interner.inOrder([operation, answer?.result])
+    const key = `${id} ${answer === ANY_RESULT ? "some" : expected}${
       during === undefined ? "" : ` ${during.from} ${during.until}`
     }`
     kind = this.#kindOf.get(key)
@@ -178,14 +166,16 @@ export class Transitions {
     during: During | undefined,
   ): number {
     const value = this.#interner.values[this.#partOf(state, operation)]
-    const numberOf = (after: unknown): number => this.#withPart(state, operation, this.#interner.of(after))
+    const { onOrder } = this.#object
+    const numberOf = (after: unknown): number =>
+      this.#withPart(state, operation, onOrder ? this.#interner.inOrder(after, onOrder) : this.#interner.of(after))
     if ("step" in this.#object) {
       const next = new Set(this.#object.step(value, operation, answer, during).map(numberOf))
       const [first = NONE] = next
       return next.size > 1 ? -1 - this.#lists.push([...next]) : first
     }
     const applied: unknown = this.#object.apply(value, operation)
-    if (!Array.isArray(applied)) throw new NoAnswer({ operation, returned: applied })
+    if (!Array.isArray(applied)) throw new NoAnswer({ method: "apply", operation, returned: applied })
     const [after, result] = applied as [unknown, unknown]
     return answer === undefined || this.#interner.of(result) === expected ? numberOf(after) : NONE
   }

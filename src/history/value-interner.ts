@@ -5,6 +5,7 @@
  */
 import { encode } from "../model/values/encoding.ts"
 import { HashConser } from "../model/values/hash-consing.ts"
+import { isSameInOrder, orderOf } from "../model/values/insertion-order.ts"
 import type { NumberStore } from "../model/values/number-lists.ts"
 
 /** The estimated overhead of one value or map entry, in bytes. */
@@ -33,6 +34,28 @@ export class ValueInterner {
   }
   readonly #names = new HashConser(this.store)
   readonly #ids = new Map<number, number>()
+  /** By the ID of a value: the IDs of its other insertion orders. */
+  readonly #reordered = new Map<number, Map<string, number>>()
+
+  /**
+   * Like {@link of}, but values that differ in an insertion order get different IDs.
+   *
+   * @param onOrder - called for each further order of a value, with its number of orders, and the number of these calls.
+   */
+  inOrder(value: unknown, onOrder?: (orders: number, total: number) => void): number {
+    const first = this.of(value)
+    if (isSameInOrder(this.values[first], value)) return first
+    const others = this.#reordered.get(first) ?? new Map<string, number>()
+    const order = orderOf(value)
+    const known = others.get(order)
+    if (known !== undefined) return known
+    const number = this.values.push(value) - 1
+    this.#reordered.set(first, others.set(order, number))
+    // The text of the order is about half as large as the containers that it describes.
+    this.bytes += 2 * ENTRY_BYTES + 6 * order.length
+    onOrder?.(others.size + 1, this.values.length - this.#ids.size)
+    return number
+  }
 
   of(value: unknown): number {
     const name = this.#names.name(value, encode)

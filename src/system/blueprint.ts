@@ -5,10 +5,11 @@
  */
 import type { Recording } from "../history/history.ts"
 import type { Parameters } from "../model/actions/action.ts"
-import { DuplicateProcess, InvalidDefinition, InvalidReaction, NotTotal } from "../model/errors.ts"
+import { DuplicateProcess, type ImpureFunction, InvalidDefinition, InvalidReaction, NotTotal } from "../model/errors.ts"
 import type { Obligation } from "../model/model.ts"
 import { userLocationOf } from "../model/user-code.ts"
 import { withKnownKeys } from "../model/validation/definition.ts"
+import { deepCopy } from "../model/values/copy.ts"
 import { show } from "../model/values/show.ts"
 import { enumerate } from "../model/variables/domain.ts"
 import { effectsOf } from "./compile/effects.ts"
@@ -20,6 +21,7 @@ import { type Detector, detector as detectorOf, type DetectorKind } from "./faul
 import { groupBudgets } from "./faults/fault-group.ts"
 import { type Faults, plan as planned, type PlannedFault } from "./faults/fault.ts"
 import { type Ghosts, ghostsOf, type ProcessGhost } from "./process/ghost.ts"
+import { impurityOf } from "./process/impurity.ts"
 import { type AnyProcess, type Event, type MessageContext, type Reaction } from "./process/process.ts"
 import { checkState, rejectClockRead } from "./process/reaction-validation.ts"
 import { react } from "./process/reaction.ts"
@@ -135,6 +137,8 @@ export interface Blueprint {
   readonly isPatient: boolean
   /** The warnings about discarded commands, which accumulate as handlers run. */
   readonly warnings: Set<string>
+  /** By process: the error for a handler that was impure on one of its first events. */
+  readonly impurities: ReadonlyMap<string, ImpureFunction | undefined>
 }
 
 /** The part of a blueprint that is known before any handler is probed. */
@@ -202,19 +206,25 @@ const firstEvents = (
 }
 
 /** Runs a process's handlers on its first events, to report mistakes before the search starts. */
-const probe = (plan: Planned, name: string, process: AnyProcess): void => {
+const probe = (plan: Planned, name: string, process: AnyProcess): ImpureFunction | undefined => {
   const { clock, processes } = plan
   checkState(name, process, undefined, undefined, process.start.state)
+  let impurity: ImpureFunction | undefined
   for (const event of firstEvents(plan, name, process)) {
-    const reaction = reactionOf(name, process, process.start.state, event, {
-      from: event._tag === "Closed" ? event.from : name,
-      get now() {
-        return clock?.horizon === undefined ? rejectClockRead(name, event, clock) : 0
-      },
-      isDue: () => false,
-    })
+    // A handler that mutates its state must not change the one from which the search starts.
+    const run = () =>
+      reactionOf(name, process, deepCopy(process.start.state), event, {
+        from: event._tag === "Closed" ? event.from : name,
+        get now() {
+          return clock?.horizon === undefined ? rejectClockRead(name, event, clock) : 0
+        },
+        isDue: () => false,
+      })
+    const reaction = run()
     if (reaction._tag === "Next") effectsOf(processes, name, reaction.commands)
+    impurity ??= impurityOf(name, event, reaction, run)
   }
+  return impurity
 }
 
 /**
@@ -275,9 +285,10 @@ export const blueprint = (given: SystemDefinition<Processes>): Blueprint => {
     ...groupBudgets(faults),
   ]
   const plan = { definition, names, processes, faults, detector, clock }
-  for (const [name, process] of processes) probe(plan, name, process)
+  const impurities = new Map(Array.from(processes, ([name, process]) => [name, probe(plan, name, process)]))
   return {
     ...plan,
+    impurities,
     ghosts: ghostsOf(definition.ghosts ?? {}, processes),
     drifts: clock !== undefined &&
       (clock.skew > 0 || clock.jumps.total !== 0 || clock.rate.min !== 1 || clock.rate.max !== 1),

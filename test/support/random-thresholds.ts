@@ -8,7 +8,7 @@ import type { Thresholds } from "./thresholds.ts"
 
 /** Budgets can change a report, and tests pass their own sizes to a search. */
 type Fixed =
-  | `${"AUDITED" | "PROBE_" | "PROPERTY_" | "SCOUT_" | "VIEW_AUDIT_"}${string}`
+  | `${"AUDITED" | "PROBE_" | "PROPERTY_" | "REVIEWED_" | "SCOUT_" | "VIEW_AUDIT_"}${string}`
   | `${string}_${"BUDGET" | "SIZES"}`
 
 /** The type requires an entry for each new threshold. */

@@ -4,7 +4,8 @@
  *
  * The audit explores a sample of the stored states again, and compares everything that the checkpoint stores about
  * them: their paths, successors and decided properties here, and their labels in `stored-labels.ts`. If the sample has
- * all states, the counts are compared too, and a resumed search reports what a fresh one would.
+ * all states, the counts are compared too, and a resumed search reports what a fresh one would. Otherwise its
+ * report says that the audit was a sample.
  *
  * @module
  */
@@ -115,6 +116,9 @@ export function* audit(
     const changed = changedCount(exploration, samples)
     if (changed !== undefined) throw differs(changed)
     adoptExercised(exploration, resumed)
+  } else {
+    const states = samples.reduce((sum, { counts }) => sum + counts.distinct, 0)
+    resumed.unaudited.push({ kind: "checkpoint", states, audited: ids.length })
   }
   adoptFindings(search, sampler)
   return { search, numbers }

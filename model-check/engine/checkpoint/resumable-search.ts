@@ -16,6 +16,7 @@ import { inMemory } from "../explore/parts.ts"
 import { type SearchOptions, validate } from "../explore/search-options.ts"
 import type { LivenessSearch, SafetyResults } from "../explore/search.ts"
 import { Memory } from "../memory.ts"
+import { unauditedRemark, withRemarks } from "../remarks.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import type { Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
@@ -245,7 +246,11 @@ export class ResumableSearch implements LivenessSearch {
 
   /** As {@link Search.report}. */
   report(): Report {
-    return { ...this.#search.report(), ...this.progress() }
+    const report = { ...this.#search.report(), ...this.progress() }
+    const stored = this.#folder.parts?.[0]?.header.liveness?.safety
+    // Until this search has explored everything, the safety verdicts are those that an earlier process has stored.
+    if (stored === undefined || stored !== this.safety || report.vacuous !== undefined) return report
+    return withRemarks(report, unauditedRemark({ kind: "checkpoint", states: stored.distinct, audited: 0 }))
   }
 
   /** As {@link Search.samples}. */

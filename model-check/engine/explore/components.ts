@@ -86,6 +86,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
     interner: stores.interner,
     memory,
     onCall: options.onCall,
+    varying: options.varying,
     seed,
     trace: (state, instance) => paths.to(state, instance),
   })

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { isModelError, type ModelCall } from "../../../src/model/errors.ts"
+import { ImpureFunction, InputMutated, isModelError, type ModelCall } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Dependence, Messaging } from "../../../src/model/reduction/messaging.ts"
 import { isOrderIndependent, orderIndependent } from "../../../src/model/reduction/order-independent.ts"
@@ -100,6 +100,17 @@ export class DeadMessageSearch implements Search {
 
   /** @throws Fallback if a verdict may depend on the reduction. */
   run(milliseconds: number): boolean {
+    try {
+      return this.#runRounds(milliseconds)
+    } catch (error) {
+      // An impure function is one in any state, and it may behave well in a second search.
+      if (!isModelError(error) || error instanceof ImpureFunction) throw error
+      // The state may be unreachable. If it is not, the unreduced search finds the error, with a real trace.
+      throw new Fallback({ feature: "reduce", text: `the reduced search failed with ${error._tag}` })
+    }
+  }
+
+  #runRounds(milliseconds: number): boolean {
     const until = performance.now() + milliseconds
     while (!this.#isOver && this.#finishesRound(Math.max(0, until - performance.now()))) {
       this.#isOver = this.#isConclusive()
@@ -168,11 +179,11 @@ export class DeadMessageSearch implements Search {
     try {
       return this.#search.run(milliseconds)
     } catch (error) {
-      if (!isModelError(error)) throw error
-      // The state may be unreachable. If it is not, the unreduced search finds the error, with a real trace.
+      // After these two errors, another round would reuse wrong results or changed values.
+      if (!isModelError(error) || error instanceof ImpureFunction || error instanceof InputMutated) throw error
       this.#search.exploration.memory.lift()
       if (this.#graphs.isRefuted()) return true
-      throw new Fallback({ feature: "reduce", text: `the reduced search failed with ${error._tag}` })
+      throw error
     }
   }
 

@@ -8,6 +8,7 @@ import type { Model } from "../../../src/model/model.ts"
 import { underView } from "../../../src/model/reduction/counter-abstraction.ts"
 import type { Found } from "../check/checks.ts"
 import { LimitReached } from "../memory.ts"
+import { unauditedRemark, withRemarks } from "../remarks.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { Paused } from "../slice.ts"
 import { collisionProbability } from "../state/fingerprint.ts"
@@ -219,7 +220,7 @@ export class ExplicitSearch implements LivenessSearch {
     const verdicts = findings.verdicts(extent, outside)
     if (!this.#over) memory.limit = limit
     const coverage = this.#exploration.coverage()
-    return {
+    const report: Report = {
       model: this.#model.name,
       ...verdicts,
       coverage,
@@ -233,6 +234,7 @@ export class ExplicitSearch implements LivenessSearch {
       collisionProbability: this.#options.exact === true ? 0 : collisionProbability(distinct),
       ...(stopped !== undefined && { stopped }),
     }
+    return withRemarks(report, ...this.#exploration.unaudited.map(unauditedRemark))
   }
 
   /** States sampled at several depths. */

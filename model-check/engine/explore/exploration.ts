@@ -13,7 +13,7 @@ import type { Checks } from "../check/checks.ts"
 import type { LivenessChecker } from "../liveness/liveness.ts"
 import type { CallCache } from "../memo/call-cache.ts"
 import type { Memory } from "../memory.ts"
-import type { ActionCoverage, Progress } from "../report.ts"
+import type { ActionCoverage, Progress, Unaudited } from "../report.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { faulty } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
@@ -45,6 +45,8 @@ export class Exploration {
   readonly levels: DepthSamples
   readonly findings: Findings
   readonly initial: InitialStates
+  /** The gaps in the audit of a checkpoint that it has loaded. */
+  readonly unaudited: Array<Unaudited> = []
   /** Both are absent without liveness properties. */
   readonly liveness: LivenessChecker | undefined
   readonly cycles: CycleChecks | undefined

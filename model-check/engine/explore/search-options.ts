@@ -5,6 +5,7 @@
  */
 import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
 import { show } from "../../../src/model/values/show.ts"
+import type { VaryingLocations } from "../state/varying-locations.ts"
 
 /** The strategy and limits of a search. The caller limits its time, with `Search.stop`. */
 export interface SearchOptions {
@@ -38,6 +39,12 @@ export interface SearchOptions {
    * function, that is called after the model function has returned or thrown.
    */
   readonly onCall?: (asked: ModelCall) => void
+  /**
+   * The locations whose insertion order is known to vary. The search adds those that it finds.
+   *
+   * @internal
+   */
+  readonly varying?: VaryingLocations | undefined
 }
 
 /** Validates an optional limit. */

@@ -58,7 +58,15 @@ import { Undeclared } from "./views.ts"
 const PURITY_CHECKS = 8
 
 /** Errors that already carry their full context, and are rethrown unchanged. */
-const PASS_THROUGH_ERRORS = [UnknownVariable, MissingVariable, LostUpdate, SpreadSequence, OrderDependent, NotSymmetric]
+const PASS_THROUGH_ERRORS = [
+  UnknownVariable,
+  MissingVariable,
+  LostUpdate,
+  SpreadSequence,
+  OrderDependent,
+  NotSymmetric,
+  ImpureFunction,
+]
 
 /** Binding a parameter to a newly discovered set element failed. The function being evaluated is not at fault. */
 export class BindingFailed extends Error {
@@ -183,6 +191,11 @@ export class CallCache {
   running: ModelCall | undefined
   /** The number of states evaluated so far; set by the search. */
   states = 0
+  /**
+   * Set during a call that is the first to reach a milestone, which is then repeated as a purity check. One action runs
+   * all handlers of a system, so its first calls say nothing about most of them.
+   */
+  isNovel = false
 
   readonly #context: CallContext
   /** By the kind and name of the function. */
@@ -419,12 +432,22 @@ export class CallCache {
   }
 
   #compute(memoized: MemoizedCall): number {
+    this.isNovel = false
+    const answer = this.#evaluate(memoized)
+    if (!this.isNovel || memoized.isPartial !== undefined) return answer
+    const again = this.#unmemoized(() => this.#run(memoized))
+    if (again !== answer) throw this.#impure(memoized, answer, again)
+    return answer
+  }
+
+  #evaluate(memoized: MemoizedCall): number {
     if (memoized.direct) {
       const answer = this.prover?.answer(memoized) ?? this.call(memoized)
       return this.#cacheResult(memoized, this.layout.orders.isWatching ? this.#audited(memoized, answer) : answer)
     }
     const { calls } = memoized
     const checked = calls.askedTwice < PURITY_CHECKS ? this.#unmemoized(() => this.#checkPurity(memoized)) : undefined
+    if (checked !== undefined) this.isNovel = false
     if (checked !== undefined && memoized.isPartial?.(checked) !== true) calls.askedTwice++
     const answer = this.#audited(memoized, this.prover?.answer(memoized) ?? checked ?? this.#run(memoized))
     if (this.recorder.log.length > 0) calls.hasRead = true

@@ -3,7 +3,8 @@
  *
  * A function is opaque, so only all orders would prove that it ignores them. Each function therefore has a budget of
  * trials (`trial-budget.ts`). After that, a call is still repeated in reverse order if it reads a location that
- * varies. Other locations are tried too, because they may vary later, when the result is already memoised.
+ * varies. Other locations are tried too, because they may vary later, when the result is already memoised; the
+ * calls that these trials miss are audited by a second search (`check/order-review.ts`).
  *
  * @module
  */

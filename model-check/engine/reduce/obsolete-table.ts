@@ -13,6 +13,7 @@ import { type ModelCall, NotBoolean, NotObsolete } from "../../../src/model/erro
 import type { Receiver } from "../../../src/model/reduction/obsolescence.ts"
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import type { CallCache } from "../memo/call-cache.ts"
+import { HypotheticalCall } from "../memo/hypothetical-call.ts"
 
 /** The values of a cell. */
 export const UNKNOWN = 0
@@ -138,18 +139,11 @@ export class ObsoleteTable {
   }
 
   #call<A>(local: number, column: number, of: (state: unknown, message: unknown) => A): A {
-    const asked = this.#modelCall(column)
-    const { layout, orderAudit } = this.#calls
-    const fields = [this.field, this.#messages[column]!]
-    const values = [layout.value(this.field, local), asked.parameters["envelope"]]
-    const result = this.#calls.run(asked, () => of(values[0], values[1]))
-    if (!orderAudit.isDue()) return result
-    orderAudit.check<number>({
-      asked,
-      result,
-      inputs: (add) => fields.forEach((field, at) => add(at, values[at], layout.location(layout.slotOf[field]!))),
-      repeat: (substitutes) => of(substitutes.get(0) ?? values[0], substitutes.get(1) ?? values[1]),
-    })
+    const fields = [this.field, this.#messages[column]]
+    const call = new HypotheticalCall(this.#calls, this.#modelCall(column), fields, [local, 1])
+    const ask = ([state, envelope]: ReadonlyArray<unknown>): A => of(state, envelope)
+    const result = call.run(ask)
+    call.auditOrder(() => result, ask)
     return result
   }
 

@@ -17,6 +17,7 @@ import { isPlain } from "../../../src/model/values/plain.ts"
 import type { Memory } from "../memory.ts"
 import { type ContainerKind, ITEM, Location, ownerOf, RANKS } from "./location.ts"
 import { holdsInstance } from "./snapshot.ts"
+import { VaryingLocations } from "./varying-locations.ts"
 
 /** A function whose result changes with the order of a container. */
 export type Dependence = Pick<OrderDependent, "asked" | "variable" | "orders">
@@ -32,6 +33,8 @@ interface Rule<L> {
 export interface PortableOrders {
   readonly locations: ReadonlyArray<Pick<Location, "path" | "varies" | "orders">>
   readonly rules: ReadonlyArray<Rule<Location["path"]>>
+  /** How many locations were known to vary before the first call. Absent from the checkpoints of 0.6.0 and before. */
+  readonly foreseen?: number
 }
 
 /** At most this many orders of a location are portable. */
@@ -74,10 +77,14 @@ export class InsertionOrders {
   /** The rules with a premise that does not vary yet. */
   readonly #rules = new Map<string, Rule<Location>>()
   readonly #instances = new Map<string, InstanceConverter>()
+  readonly #varying: VaryingLocations
+  #foreseen: number
   #models = 0
   #ambiguous: Dependence | undefined
 
-  constructor(memory: Memory, isOn = true) {
+  constructor(memory: Memory, isOn = true, varying = new VaryingLocations()) {
+    this.#varying = varying
+    this.#foreseen = varying.paths.length
     this.#memory = memory
     this.isOn = isOn
   }
@@ -85,6 +92,11 @@ export class InsertionOrders {
   /** Whether some location has a collection, or varies. */
   get isWatching(): boolean {
     return this.rank === RANKS.collection
+  }
+
+  /** The number of locations that vary. */
+  get variations(): number {
+    return this.#varying.paths.length
   }
 
   /** A prefix for the slot names of one more model. All but the first are abstract. */
@@ -104,10 +116,14 @@ export class InsertionOrders {
 
   /** The location at a path that starts with the name of a slot or a parameter. */
   at([name, ...keys]: Location["path"]): Location {
-    const instances = this.#instances.get(name!) ?? knownInstances
-    const root = this.#roots.get(name!) ?? new Location([name!], ownerOf(this.#memory, instances))
-    this.#roots.set(name!, root)
-    return keys.reduce((location, key) => location.child(key), root)
+    return keys.reduce((location, key) => location.child(key), this.#roots.get(name) ?? this.#addRoot(name))
+  }
+
+  #addRoot(name: string): Location {
+    const root = new Location([name], ownerOf(this.#memory, this.#instances.get(name) ?? knownInstances))
+    this.#roots.set(name, root)
+    for (const path of this.#varying.paths) if (path[0] === name) this.#markVarying(this.at(path))
+    return root
   }
 
   /**
@@ -117,7 +133,7 @@ export class InsertionOrders {
    */
   observe(location: Location, value: object): void {
     this.#visit(location, value)
-    this.#assertUnambiguous()
+    this.assertUnambiguous()
   }
 
   /**
@@ -131,11 +147,12 @@ export class InsertionOrders {
     this.#memory.entry(this.#rules, RULE)
     this.#rules.set(key, rule)
     this.#apply(key, rule)
-    this.#assertUnambiguous()
+    this.assertUnambiguous()
   }
 
   portable(): PortableOrders {
     return {
+      foreseen: this.#foreseen,
       locations: this.#roots.values().flatMap((root) => root.all())
         .filter(({ orders, varies }) => varies || orders.size > 0)
         .map(({ orders, path, varies }) => ({ path, varies, orders: new Map(orders.entries().take(MAX_PORTABLE)) }))
@@ -153,7 +170,7 @@ export class InsertionOrders {
    *
    * @throws OrderDependent
    */
-  merge({ locations, rules }: PortableOrders): void {
+  merge({ foreseen = 0, locations, rules }: PortableOrders): void {
     if (!this.isOn) return
     for (const { orders, path, varies } of locations) {
       const location = this.at(path)
@@ -163,11 +180,17 @@ export class InsertionOrders {
     for (const { dependence, premises, target } of rules) {
       this.add({ premises: premises.map((path) => this.at(path)), target: target && this.at(target), dependence })
     }
-    this.#assertUnambiguous()
+    this.#foreseen = Math.min(this.#foreseen, foreseen)
+    if (foreseen < this.variations) this.#varying.onMissed("all")
+    this.assertUnambiguous()
   }
 
-  /** It throws again on every later write, in case a user's function has caught the error. */
-  #assertUnambiguous(): void {
+  /**
+   * Every later write calls it again, in case a user's function has caught the error.
+   *
+   * @throws OrderDependent
+   */
+  assertUnambiguous(): void {
     if (this.#ambiguous !== undefined) throw this.errorOf(this.#ambiguous)
   }
 
@@ -241,10 +264,15 @@ export class InsertionOrders {
 
   #vary(location: Location): void {
     if (location.varies) return
+    this.#markVarying(location)
+    this.#varying.add(location)
+    for (const [key, rule] of this.#rules) this.#apply(key, rule)
+  }
+
+  #markVarying(location: Location): void {
     location.varies = true
     location.orders.clear()
     this.#raise(location, RANKS.collection)
-    for (const [key, rule] of this.#rules) this.#apply(key, rule)
   }
 
   #apply(key: string, { dependence, premises, target }: Rule<Location>): void {

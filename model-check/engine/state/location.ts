@@ -43,6 +43,10 @@ export interface Owner {
   readonly encode: (value: unknown) => string
 }
 
+/** The {@link Location.name} of the location at a path. */
+export const nameOfPath = (path: ReadonlyArray<string>): string =>
+  path.filter((key) => !key.startsWith(VARIANT)).join(".").replaceAll(`.${ITEM}`, ITEM)
+
 /** One path into the values of a slot or a parameter. */
 export class Location {
   /** Unique in this thread. */
@@ -76,7 +80,7 @@ export class Location {
 
   /** The path for messages, such as `network[].message.votes`. */
   get name(): string {
-    return this.path.filter((key) => !key.startsWith(VARIANT)).join(".").replaceAll(`.${ITEM}`, ITEM)
+    return nameOfPath(this.path)
   }
 
   child(key: string): Location {

@@ -71,6 +71,8 @@ export class CompiledModel {
   /** The action instances, indexed by gate. */
   readonly #gates: Gates
   #bound = 0
+  /** The number of locations that varied when the decision trees were last emptied. */
+  #variations = 0
   /** Per action and arguments, the instance. */
   readonly #instances = new Map<string, number>()
   /** The current state, packed for model functions. */
@@ -216,7 +218,10 @@ export class CompiledModel {
   pack(state: CompiledState): Int32Array {
     // A safe point: no other packed vector is live.
     this.layout.settle()
-    const { stride } = this.layout
+    const { orders, stride } = this.layout
+    // The order audit has seen only a sample of the calls that were memoised before an order varied.
+    if (this.#variations < orders.variations) this.transitions.questions.trees.clear()
+    this.#variations = orders.variations
     if (this.#words.length === stride) this.#words.fill(0)
     else this.#words = new Int32Array(stride)
     for (let field = 0; field < state.length; field++) {

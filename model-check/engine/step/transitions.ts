@@ -27,6 +27,7 @@ import { InsertionOrders } from "../state/insertion-orders.ts"
 import type { Interner } from "../state/interner.ts"
 import { Layout } from "../state/layout.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
+import type { VaryingLocations } from "../state/varying-locations.ts"
 import { type Admit, bind, type Bound } from "./bindings.ts"
 import { admitCaught } from "./caught-errors.ts"
 import { after, Outcomes, Writes, type Written } from "./outcomes.ts"
@@ -66,6 +67,12 @@ export interface CompileOptions extends CallContext {
   readonly interner?: (slots: ReadonlyArray<Slot>, memory: Memory) => Interner
   /** The names that the model must treat symmetrically. By default, symmetry is not checked. */
   readonly symmetric?: SymmetricNames | undefined
+  /**
+   * The locations whose insertion order is known to vary. The search adds those that it finds.
+   *
+   * @internal
+   */
+  readonly varying?: VaryingLocations | undefined
 }
 
 /**
@@ -75,11 +82,11 @@ export interface CompileOptions extends CallContext {
  */
 export const compile = (
   model: Viewed,
-  { interner, memory = new Memory(), seed = 0, symmetric, ...context }: CompileOptions = {},
+  { interner, memory = new Memory(), seed = 0, symmetric, varying, ...context }: CompileOptions = {},
 ): Transitions => {
   requireSupportedRuntime()
   const all = slots(model.variables)
-  const orders = context.refinedBy ?? new InsertionOrders(memory, !isOrderIndependent(model))
+  const orders = context.refinedBy ?? new InsertionOrders(memory, !isOrderIndependent(model), varying)
   const questions = new CallCache(new Layout(all, seed, memory, interner?.(all, memory), orders), context)
   if (symmetric !== undefined) questions.prover = new Equivariance(questions, symmetric, model.actions)
   return new Transitions(questions, model)
@@ -328,7 +335,9 @@ export class Transitions implements OutcomeImageSource {
     const writes = this.#writes.clear()
     this.updates.write(asked, returned, writes)
     if (!this.questions.isTrial) {
+      const { size } = this.milestones
       for (const milestone of (returned as Update)[MILESTONES] ?? []) this.milestones.add(milestone)
+      if (this.milestones.size > size) this.questions.isNovel = true
       admitCaught(returned as Update, this.#expectsFailures, this.milestones)
     }
     return this.#outcomes.number(writes, isAlwaysFault || (returned as Update)[FAULT] === true)

@@ -94,6 +94,7 @@ export class Reachability {
     const transitions = this.transitions = compile(model, {
       memory: this.memory,
       onCall: options.onCall,
+      varying: options.varying,
       trace: () => this.#errorTrace(),
     })
     // The trees are the transition relation, so they are kept however seldom they are reused.

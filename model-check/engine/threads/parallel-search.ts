@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { ImpureFunction } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { CheckpointFailed } from "../checkpoint/checkpoint-failed.ts"
 import { type OpenFolder, release } from "../checkpoint/checkpoint-folder.ts"
@@ -129,6 +130,8 @@ export class ParallelSearch implements Search {
         this.#failed = error
       } else {
         barrier.end("error")
+        // An impure function may behave well in a second search.
+        if (error instanceof ImpureFunction) throw error
         // One thread stops checking a violated property, and so may not reach the error.
         const hasViolators = (search.exploration.checks.violators?.size ?? 0) > 0
         if (this.#workers.length === 0 && !hasViolators) throw error
@@ -170,12 +173,12 @@ export class ParallelSearch implements Search {
     // They load the engine while this thread probes the model.
     threads.start(wanted)
     if (this.#task === undefined) {
-      const { maxStates: _, onCall: __, ...options } = this.#options
+      const { maxStates: _, onCall: __, varying, ...options } = this.#options
       const identity = {
         ...identityOf(this.#model, options),
         ...probe(this.#model, this.#options, this.#shared.sizes.probe),
       }
-      this.#task = { source, identity, options, shared: this.#shared }
+      this.#task = { source, identity, options, shared: this.#shared, varying: varying?.paths }
     }
     threads.help(this.#task, wanted)
     this.#recruited += wanted.length

@@ -5,6 +5,7 @@
  */
 import type { MessagePort, Worker } from "node:worker_threads"
 import type { SearchOptions } from "../explore/search-options.ts"
+import type { VaryingLocations } from "../state/varying-locations.ts"
 import type { SearchIdentity } from "../transfer/identity.ts"
 import type { PartialReport } from "../transfer/partial-report.ts"
 import type { PortableTrace } from "../transfer/portable-trace.ts"
@@ -30,6 +31,8 @@ export interface Task {
   /** Lets a worker detect that it has loaded a different model. */
   readonly identity: SearchIdentity
   readonly options: SearchOptions
+  /** The locations whose insertion order has varied so far. */
+  readonly varying?: VaryingLocations["paths"] | undefined
   readonly shared: SharedMemory
 }
 

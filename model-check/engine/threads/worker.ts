@@ -8,6 +8,7 @@ import { isModel, type Model } from "../../../src/model/model.ts"
 import { CheckpointFailed } from "../checkpoint/checkpoint-failed.ts"
 import { modelUnder } from "../checkpoint/stored-rules.ts"
 import { safetyModel } from "../explore/safety-model.ts"
+import { VaryingLocations } from "../state/varying-locations.ts"
 import { difference, identityOf } from "../transfer/identity.ts"
 import { watchNondeterminism } from "../transfer/nondeterminism.ts"
 import { type PartialReport, withArguments } from "../transfer/partial-report.ts"
@@ -53,7 +54,7 @@ port.on("message", async (request: Request) => {
     }
     return
   }
-  const { identity, options, search, shared, source, thread } = request
+  const { identity, options, search, shared, source, thread, varying } = request
   searchThread = undefined
   try {
     const stopWatching = watchNondeterminism()
@@ -66,7 +67,7 @@ port.on("message", async (request: Request) => {
     }
     const other = difference(identity, { ...identityOf(model, options), ...probe(model, {}, shared.sizes.probe) })
     if (other !== undefined) throw new Error(`when the model is loaded again, ${other}`)
-    searchThread = new SearchThread(model, options, shared, thread)
+    searchThread = new SearchThread(model, { ...options, varying: new VaryingLocations(varying) }, shared, thread)
   } catch (error) {
     return respond({ search, reason: error instanceof Error ? error.message : String(error) })
   }

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { isModelError } from "../../../src/model/errors.ts"
+import { ImpureFunction, isModelError } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { FRESH } from "../abi.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
@@ -74,7 +74,8 @@ export const probe = (model: Model<any>, { onCall }: SearchOptions, states = PRO
     })
     search.run(Infinity)
   } catch (error) {
-    if (!isModelError(error)) throw error
+    // The search finds any other error itself, but an impure function may behave well from now on.
+    if (!isModelError(error) || error instanceof ImpureFunction) throw error
     failure = error._tag
   }
   const decided = Array.from(search?.found ?? [], ([property, { state }]) => `${property} ${state}`)

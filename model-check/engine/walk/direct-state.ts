@@ -9,6 +9,7 @@
 import { isSequence, SEQUENCE } from "../../../src/model/actions/sequence.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
+import { isSameInOrder } from "../../../src/model/values/insertion-order.ts"
 import { isPlain } from "../../../src/model/values/plain.ts"
 import { VIEW } from "../../../src/model/variables/collection-view.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
@@ -188,11 +189,19 @@ export class DirectState {
     const { readers, values } = this.#current
     for (const write of writes) this.#write(write)
     let hasChanged = false
+    const reordered: Array<number> = []
     for (const slot of this.#written) {
       const before = this.#previous.values[slot]
-      if (this.#isSame(slot, before, values[slot])) continue
-      invalidate(readers[slot]!)
-      hasChanged = true
+      if (before === values[slot]) continue
+      if (!this.#isSame(slot, before, values[slot])) {
+        invalidate(readers[slot])
+        hasChanged = true
+      } else if (this.#slots[slot].kind === "value") reordered.push(slot)
+    }
+    // A step keeps a new insertion order, as in plain JavaScript. But the order alone makes no step that could be replayed.
+    for (const slot of reordered) {
+      if (hasChanged) invalidate(readers[slot])
+      else values[slot] = this.#previous.values[slot]
     }
     return hasChanged
   }
@@ -209,8 +218,9 @@ export class DirectState {
   }
 
   #isSame(slot: number, before: unknown, after: unknown): boolean {
-    return before === after ||
-      (this.#slots[slot]!.kind !== "value" && isPermutation(before as Elements, after as Elements))
+    return this.#slots[slot].kind === "value"
+      ? isEqual(before, after)
+      : isPermutation(before as Elements, after as Elements)
   }
 
   #collect(shape: Shape | undefined, update: any, writes: Array<Write>): void {
@@ -224,7 +234,7 @@ export class DirectState {
     if (typeof update === "function") return { kind: "function", slot, update }
     if (this.#slots[slot]!.kind === "value") {
       const before = this.#previous.values[slot]
-      return { kind: "value", slot, value: isEqual(before, update) ? before : this.#stored(slot, update) }
+      return { kind: "value", slot, value: isSameInOrder(before, update) ? before : this.#stored(slot, update) }
     }
     const isWhole = Symbol.iterator in update
     const add: Array<unknown> = []
@@ -245,7 +255,7 @@ export class DirectState {
     this.#written.push(slot)
     if (write.kind === "value") {
       const before = this.#previous.values[slot]
-      values[slot] = isEqual(before, write.value) ? before : write.value
+      values[slot] = isSameInOrder(before, write.value) ? before : write.value
       return
     }
     const elements = write.remove === undefined ? [] : this.elements(slot).slice()

@@ -11,7 +11,6 @@
  *
  * @module
  */
-import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Observer } from "../step/observer.ts"
@@ -19,7 +18,7 @@ import type { Transitions } from "../step/transitions.ts"
 import { BurstWalker } from "./burst-walk.ts"
 import { draw } from "./random.ts"
 import { RenewingWalker } from "./renewing-walker.ts"
-import { type Segments, SLOW, type Walk, type Walker } from "./walk.ts"
+import { type Segments, SLOW, type Walk, type Walker, type WalkerOptions } from "./walk.ts"
 
 /**
  * A walk with all its numbers, including those of the earlier walk that it continued.
@@ -108,7 +107,7 @@ export class GuidedWalker {
   constructor(
     model: Model<any>,
     limit = Infinity,
-    onCall?: (asked: ModelCall) => void,
+    { onCall, varying }: Pick<WalkerOptions, "onCall" | "varying"> = {},
     stutters = false,
     slows = false,
   ) {
@@ -119,7 +118,7 @@ export class GuidedWalker {
         if (state > 0) this.#places[state - 1] = placeOf(layout, words, base)
       },
     })
-    this.walkers = new RenewingWalker(model, { most: limit, observe, onCall, stutters })
+    this.walkers = new RenewingWalker(model, { most: limit, observe, onCall, stutters, varying })
   }
 
   /** The walker that made the last walk. */

@@ -16,6 +16,7 @@ import { validateLimit } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import { LimitReached } from "../memory.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
+import type { VaryingLocations } from "../state/varying-locations.ts"
 import { Fuzzer } from "./fuzzer.ts"
 import { GoalCoverage } from "./goal-coverage.ts"
 import { GuidedWalker, numbersOf } from "./guided-walk.ts"
@@ -50,6 +51,12 @@ export interface WalkOptions {
   readonly keepGoing?: boolean
   /** Called before each call of a function of the model. */
   readonly onCall?: (asked: ModelCall) => void
+  /**
+   * The locations whose insertion order is known to vary. The search adds those that it finds.
+   *
+   * @internal
+   */
+  readonly varying?: VaryingLocations | undefined
 }
 
 const validateInteger = (name: string, value: unknown, min: number): void => {
@@ -100,19 +107,19 @@ export class WalkSearch implements Search {
     validateWalks(options)
     this.#model = model
     this.#options = options
-    const { memory = Infinity, onCall, scheduler } = options
+    const { memory = Infinity, onCall, scheduler, varying } = options
     if (scheduler === "uniform") {
-      const guided = new GuidedWalker(model, memory, onCall)
+      const guided = new GuidedWalker(model, memory, options)
       this.#walkers = guided.walkers
       this.#next = (seed, index, depth) => guided.walk(numbersOf(seed, index, depth))
     } else if (scheduler === "profiles") {
-      this.#walkers = new RenewingWalker(model, { most: memory, onCall })
+      this.#walkers = new RenewingWalker(model, { most: memory, onCall, varying })
       const fuzzer = new ProfileFuzzer(model, this.#walkers, onCall)
       this.#profiles = options.replay === undefined ? fuzzer : undefined
       this.#next = (seed, index, depth) =>
         fuzzer.walk(draw(seed, index, 2 ** 32), depth, (property) => !this.#results.has(property))
     } else {
-      const fuzzer = new Fuzzer(model, this.#walkers = new RenewingWalker(model, { most: memory, onCall }))
+      const fuzzer = new Fuzzer(model, this.#walkers = new RenewingWalker(model, { most: memory, onCall, varying }))
       this.#next = (seed, index, depth) => fuzzer.guided(draw(seed, index, 2 ** 32), depth)
     }
     this.#lassosOf = lassoFinders(model)

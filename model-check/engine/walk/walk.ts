@@ -26,6 +26,7 @@ import { inMemory, type Stores } from "../explore/parts.ts"
 import { LimitReached, type Memory } from "../memory.ts"
 import { key } from "../state/fingerprint.ts"
 import { type Frontier, PagedFrontier } from "../state/frontier.ts"
+import type { VaryingLocations } from "../state/varying-locations.ts"
 import type { Observer } from "../step/observer.ts"
 import type { Written } from "../step/outcomes.ts"
 import { kindOf } from "../step/step-kind.ts"
@@ -129,6 +130,12 @@ export interface WalkerOptions {
   readonly most?: number
   /** Called before each call of a function of the model. */
   readonly onCall?: ((asked: ModelCall) => void) | undefined
+  /**
+   * The locations whose insertion order is known to vary. The search adds those that it finds.
+   *
+   * @internal
+   */
+  readonly varying?: VaryingLocations | undefined
   /** Whether walks take stuttering steps. */
   readonly stutters?: boolean
   /** Whether a given path may leave a deadlock by a fault, as the trace of an exhaustive search may. */
@@ -168,7 +175,7 @@ export class Walker {
   /** @throws a ModelError. */
   constructor(
     model: Model<any>,
-    { memory, most, observe, onCall, passesDeadlocks = false, stutters = false }: WalkerOptions = {},
+    { memory, most, observe, onCall, passesDeadlocks = false, stutters = false, varying }: WalkerOptions = {},
   ) {
     this.#stutters = stutters
     this.#passesDeadlocks = passesDeadlocks
@@ -193,7 +200,7 @@ export class Walker {
         path: (state) => ({ initial: this.#start, instances: this.#taken.slice(0, state) }),
       }),
     }
-    const options = { ...(most !== undefined && { memory: most }), ...(onCall !== undefined && { onCall }) }
+    const options = { ...(most !== undefined && { memory: most }), ...(onCall !== undefined && { onCall }), varying }
     this.#search = new ExplicitSearch({ ...model, properties: Object.fromEntries(this.#properties) }, options, {
       ...(memory !== undefined && { memory }),
       ...(observe !== undefined && { observe }),

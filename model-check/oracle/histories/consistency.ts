@@ -5,6 +5,7 @@
  *
  * @module
  */
+import type { GuardedObject } from "../../../src/history/guarded-object.ts"
 import type { During, NondeterministicObject, SequentialObject } from "../../../src/history/sequential-object.ts"
 import { ANY_RESULT, type Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
@@ -92,7 +93,8 @@ const after = (
  *
  * @param versions - the number of states that a query may read, including the newest.
  */
-export const withStaleReads = (object: JudgedObject, versions: number): JudgedObject => ({
+export const withStaleReads = (object: GuardedObject, versions: number): GuardedObject => ({
+  onOrder: object.onOrder,
   ...(object.isQuery !== undefined && { isQuery: object.isQuery }),
   ...(object.part !== undefined && { part: object.part }),
   initial: [object.initial],

@@ -12,6 +12,11 @@
 export interface Evidence {
   /** The number of operations that completed successfully. If it is 0, the history is vacuously consistent. */
   readonly answered: number
+  /**
+   * Present if the object's states had too many insertion orders to keep apart. Each call was then repeated on two other
+   * orders, with the same outcome. The verdict assumes that no further order matters.
+   */
+  readonly mergedOrders?: true
 }
 
 /**

@@ -53,7 +53,12 @@ export const explain = <Operation, Result>(
   verdict: HistoryVerdict<Operation, Result>,
   where: (recorded: RecordedOperation<Operation, Result>) => string = () => "",
 ): string => {
-  if (verdict.verdict === "consistent") return "Some order of the operations explains all results."
+  const caveats = "mergedOrders" in verdict
+    ? ["This assumes that the object ignores the insertion order of its state, which was tested only on a sample."]
+    : []
+  if (verdict.verdict === "consistent") {
+    return ["Some order of the operations explains all results.", ...caveats].join("\n")
+  }
   if (verdict.verdict === "unknown") {
     if (verdict.reached === "end") {
       return "No verdict: no operation was invoked after the last update completed."
@@ -108,5 +113,6 @@ export const explain = <Operation, Result>(
           (expected === undefined ? "" : `, but expected ${resultText(expected, recorded.operation)}`)
       }, MAX_LISTED),
     ]),
+    ...caveats,
   ].join("\n")
 }

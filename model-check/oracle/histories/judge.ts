@@ -4,11 +4,12 @@
  * @module
  */
 import { Data } from "effect"
+import { withGuardedObject } from "../../../src/history/guarded-object.ts"
 import { operationSchemasOf, unknownOperation } from "../../../src/history/operation-schemas.ts"
 import type { NondeterministicObject, SequentialObject } from "../../../src/history/sequential-object.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { oneOf, withKnownKeys } from "../../../src/model/validation/definition.ts"
-import { CONSISTENCIES, type Consistency, criterionOf, withStaleReads } from "./consistency.ts"
+import { CONSISTENCIES, type Consistency, criterionOf, type JudgedObject, withStaleReads } from "./consistency.ts"
 import type { Evidence } from "./evidence.ts"
 import type { HistoryVerdict, UndecidedHistory } from "./history-verdict.ts"
 import { acrossPartitions, firstTieAcrossPartitions } from "./locality.ts"
@@ -123,15 +124,40 @@ export const judge = <Operation, Result>(
     operations.some(hasFailed) ? operations.filter((one) => !hasFailed(one)) : operations,
   )
   const answered = happened.reduce((count, recorded) => count + Number(isCompleted(recorded)), 0)
+  const settings = { bytes, consistency, hasTime, time, times, versions }
+  return withGuardedObject(object, (guarded, isMerged) => {
+    const evidence: Evidence = { answered, ...isMerged && { mergedOrders: true } }
+    // A spread would evaluate the lazy fields of a violation.
+    return Object.assign(verdictOf(guarded, operations, happened, settings), evidence)
+  })
+}
+
+/** The validated options of {@link judge}. */
+interface Settings {
+  readonly bytes: number
+  readonly consistency: Consistency
+  readonly hasTime: () => boolean
+  readonly time: number
+  readonly times: ReturnType<typeof timesOf> | undefined
+  readonly versions: number
+}
+
+/** @param happened - the operations that have not failed, in invocation order. */
+const verdictOf = <Operation, Result>(
+  object: JudgedObject<Operation, Result>,
+  operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
+  happened: ReadonlyArray<RecordedOperation<Operation, Result>>,
+  { bytes, consistency, hasTime, time, times, versions }: Settings,
+): HistoryVerdict<Operation, Result> => {
   const judged = versions > 1 ? withStaleReads(object, versions) : object
   const criterion = criterionOf(judged, happened, consistency, time, times)
-  if (criterion.isEmpty) return { verdict: "unknown", reached: "end", answered }
+  if (criterion.isEmpty) return { verdict: "unknown", reached: "end" }
   const confirmed = criterion.isRealTime && time === 0 && happened.length >= LONG_HISTORY
     ? registerWitnesses(judged, happened, hasTime)
     : new Map<string | undefined, never>()
   const orders = [...confirmed.values()].flatMap((witness) => witness === undefined ? [] : [witness.order])
   if (orders.length > 0 && orders.length === confirmed.size) {
-    return { verdict: "consistent", answered, witnesses: orders }
+    return { verdict: "consistent", witnesses: orders }
   }
   const parts = object.part === undefined || !criterion.byPart
     ? new Map([[undefined, happened]])
@@ -157,6 +183,5 @@ export const judge = <Operation, Result>(
       ? { verdict: "consistent", witnesses }
       : acrossPartitions(check, criterion, happened, [...parts.values()], witnesses)
   }
-  // A spread would evaluate the lazy fields of a violation.
-  return Object.assign(verdict, { answered })
+  return verdict
 }

@@ -10,11 +10,14 @@
  * @module
  */
 import { Data } from "effect"
+import { type GuardedObject, isBuiltIn, keepingOrders, mergingOrders } from "../../../src/history/guarded-object.ts"
+import { OrderForgotten } from "../../../src/history/object-errors.ts"
 import { operationSchemasOf, unknownOperation } from "../../../src/history/operation-schemas.ts"
 import type { Answer } from "../../../src/history/sequential-object.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { withCurrentNames } from "../../../src/model/validation/renamed-options.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
+import { orderOf } from "../../../src/model/values/insertion-order.ts"
 import { show } from "../../../src/model/values/show.ts"
 import type { JudgedObject } from "./consistency.ts"
 import { type HistoryEvent, InvalidHistory, PendingOperations } from "./recorded-operation.ts"
@@ -39,9 +42,15 @@ export class AnswerTooLate extends Data.TaggedError("AnswerTooLate")<{ readonly 
  * @category Linearizability
  */
 export type OnlineVerdict<Operation, Result> =
-  | { readonly verdict: "consistent" }
+  | {
+    readonly verdict: "consistent"
+    /** As in {@link Evidence}. */
+    readonly mergedOrders?: true
+  }
   | {
     readonly verdict: "inconsistent"
+    /** As in {@link Evidence}. */
+    readonly mergedOrders?: true
     /**
      * The process of the offending operation. If `result` is undefined, it was reported as failed although others
      * observed it.
@@ -54,6 +63,8 @@ export type OnlineVerdict<Operation, Result> =
 
 interface State {
   readonly value: unknown
+  readonly encoding: string
+  /** The encoding, and the insertion orders if they are kept apart. */
   readonly key: string
 }
 
@@ -118,7 +129,9 @@ const without = <Value>(map: ReadonlyMap<number, Value>, id: number): ReadonlyMa
  * events since its invocation are replayed.
  */
 class Frontier {
-  readonly #object: JudgedObject
+  /** Whether states that differ only in insertion orders have become too many to keep apart. */
+  hasMergedOrders = false
+  #object: GuardedObject
   /** The maximum number of configurations. */
   readonly #maxConfigurations: number
   #snapshot: Snapshot
@@ -128,12 +141,14 @@ class Frontier {
   #journalSize = 0
   /** During a replay, the results that are now known in advance. */
   readonly #futureResults = new Map<number, Answer<unknown>>()
+  /** By encoding: the insertion orders of the states that the current event has produced. */
+  readonly #orders = new Map<string, Set<string>>()
 
   constructor(object: JudgedObject, maxConfigurations: number) {
-    this.#object = object
+    this.#object = isBuiltIn(object) ? object : keepingOrders(object, () => this.#mergeOrders(object))
     this.#maxConfigurations = maxConfigurations
     const configuration: Configuration = {
-      state: { value: object.initial, key: encode(object.initial) },
+      state: this.#stateOf(object.initial),
       early: new Map(),
       seen: new Map(),
     }
@@ -153,8 +168,28 @@ class Frontier {
       }
     }
     this.#futureResults.clear()
+    this.#orders.clear()
     this.#trimJournal()
     return isConsistent
+  }
+
+  /** Past events are gone, so unlike `judge` it cannot start again if the object turns out to depend on an order. */
+  #mergeOrders(object: JudgedObject): void {
+    this.hasMergedOrders = true
+    this.#object = mergingOrders(object, (operation) => {
+      throw new OrderForgotten({ operation })
+    })
+  }
+
+  #stateOf(value: unknown): State {
+    const { onOrder } = this.#object
+    const encoding = encode(value)
+    if (onOrder === undefined) return { value, encoding, key: encoding }
+    const order = orderOf(value)
+    const orders = (this.#orders.get(encoding) ?? new Set<string>()).add(order)
+    this.#orders.set(encoding, orders)
+    onOrder(orders.size)
+    return { value, encoding, key: encoding + order }
   }
 
   /** Rewinds to an operation's invocation, and returns the events to replay. */
@@ -315,7 +350,7 @@ class Frontier {
   }
 
   #after(state: State, operation: unknown, answer: Answer<unknown>): ReadonlyArray<State> {
-    const states = (value: unknown): State => ({ value, key: encode(value) })
+    const states = (value: unknown): State => this.#stateOf(value)
     if ("step" in this.#object) return this.#object.step(state.value, operation, answer).map(states)
     const [after, result] = this.#object.apply(state.value, operation)
     return answer === undefined || encode(result) === encode(answer.result) ? [states(after)] : []
@@ -331,7 +366,11 @@ class Frontier {
     if (step === undefined) return key === encode(answer?.result)
     const [before, after] = step
     const possible = this.#after(before, operation, answer)
-    if (possible.length > 0 && !possible.some(({ key }) => key === after.key)) throw new AnswerTooLate({ operation })
+    // The mark may be from before the orders were merged.
+    const by = this.hasMergedOrders ? "encoding" : "key"
+    if (possible.length > 0 && !possible.some((state) => state[by] === after[by])) {
+      throw new AnswerTooLate({ operation })
+    }
     return possible.length > 0
   }
 }
@@ -409,8 +448,11 @@ export class OnlineJudge<Operation, Result> {
     const answer = event._tag === "Ok" ? { result } : undefined
     const isConsistent = frontier.take({ _tag: event._tag, operation: open, answer })
     if (isConsistent === undefined) this.#verdict = { verdict: "unknown", reached: "memory" }
-    else if (!isConsistent) {
-      this.#verdict = { verdict: "inconsistent", process, operation: open.operation as Operation, result }
+    else {
+      const consistent = frontier.hasMergedOrders ? { ...this.#verdict, mergedOrders: true as const } : this.#verdict
+      this.#verdict = isConsistent
+        ? consistent
+        : { ...consistent, verdict: "inconsistent", process, operation: open.operation as Operation, result }
     }
     return this.#verdict
   }

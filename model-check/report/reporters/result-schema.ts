@@ -146,6 +146,10 @@ export const CheckResult = Schema.Struct({
     description: Schema.String,
   }))).annotate({ description: "the assumptions on which the verdicts depend; absent if there are none" }),
   ...appliedRulesFields,
+  unaudited: Schema.optionalKey(Schema.Array(Schema.Union([
+    Schema.Struct({ kind: Schema.Literal("checkpoint"), states: Count, audited: Count }),
+    Schema.Struct({ kind: Schema.Literal("order"), variables: Schema.Array(Schema.String) }),
+  ]))).annotate({ description: "the audits that covered only a sample; a remark explains each" }),
   undecided: Schema.optionalKey(Schema.Array(Schema.String)).annotate({
     description: "the properties that symbolic search cannot decide; a remark gives each reason",
   }),

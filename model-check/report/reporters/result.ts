@@ -44,6 +44,7 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
     ...(report.remarks !== undefined && { remarks: report.remarks }),
     ...(report.assumptions !== undefined && { assumptions: report.assumptions }),
     ...appliedRulesOf(report),
+    ...(report.unaudited !== undefined && { unaudited: report.unaudited }),
     ...(report.undecided !== undefined && { undecided: report.undecided }),
     distinct: report.distinct,
     ...(report.distinctExact !== undefined && { distinctExact: report.distinctExact }),

@@ -4,6 +4,8 @@
  * @module
  */
 import { encode } from "../../model/values/encoding.ts"
+import { isSameInOrder } from "../../model/values/insertion-order.ts"
+import { callPurely, isBuiltIn } from "../guarded-object.ts"
 import { operationSchemasOf, withOperationSchemas } from "../operation-schemas.ts"
 import { registersOf, withRegisters } from "../registers.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
@@ -51,11 +53,17 @@ export const independentObjects = <S, Operation, Result>(
   | SequentialObject<ObjectStates<S>, OnObject<Operation>, Result>
   | NondeterministicObject<ObjectStates<S>, OnObject<Operation>, Result> =>
 {
+  const isTrusted = isBuiltIn(one)
+  const isInitial = (state: S): boolean =>
+    isTrusted ? encode(state) === encode(one.initial) : isSameInOrder(state, one.initial)
   const stateOf = (states: ObjectStates<S>, { object }: OnObject<Operation>): S =>
     Object.hasOwn(states, object) ? states[object] as S : one.initial
+  /** The initial state is shared by all objects and is no part of `states`, so a search cannot protect it. */
+  const call = <A>(of: (state: S, operation: Operation) => A, state: S, operation: Operation): A =>
+    !isTrusted && state === one.initial ? callPurely(of, state, operation) : of(state, operation)
   /** Adds no entry for an object in its initial state, so that queries leave the combined state unchanged. */
   const withState = (states: ObjectStates<S>, { object }: OnObject<Operation>, state: S): ObjectStates<S> =>
-    !Object.hasOwn(states, object) && encode(state) === encode(one.initial) ? states : { ...states, [object]: state }
+    !Object.hasOwn(states, object) && isInitial(state) ? states : { ...states, [object]: state }
   const { isQuery, part } = one
   const same = {
     initial: {},
@@ -73,7 +81,7 @@ export const independentObjects = <S, Operation, Result>(
       ...(locked !== undefined && { locked }),
       ...(timed !== undefined && { timed }),
       step: (states, operation, answer, during) =>
-        one.step(stateOf(states, operation), operation, answer, during)
+        call((...inputs) => one.step(...inputs, answer, during), stateOf(states, operation), operation)
           .map((state) => withState(states, operation, state)),
     })
     if (growOnlySets.has(one)) growOnlySets.add(lifted)
@@ -89,7 +97,7 @@ export const independentObjects = <S, Operation, Result>(
         isTooLate(stateOf(states, operation), operation, result),
     }),
     apply: (states, operation) => {
-      const [state, result] = one.apply(stateOf(states, operation), operation)
+      const [state, result] = call((...inputs) => one.apply(...inputs), stateOf(states, operation), operation)
       return [withState(states, operation, state), result]
     },
   })

@@ -19,6 +19,8 @@ export interface InertDelivery {
   /** The replies, in their stored form. */
   readonly replies: ReadonlyArray<unknown>
   readonly milestones: ReadonlyArray<string>
+  /** The values that it writes to the receiver's variables, if any. Only their insertion orders can be new. */
+  readonly written: ReadonlyArray<unknown>
 }
 
 /** A function of a model whose result may depend on a dead message. */
@@ -54,4 +56,6 @@ export interface Messaging<M> {
    * @param locals - the values of the receiver's variables.
    */
   readonly inertDelivery: (locals: ReadonlyArray<unknown>, message: StoredMessage) => InertDelivery | undefined
+  /** Like `inertDelivery`, but returns the results of the handler and the ghosts, for a purity check. */
+  readonly reception: (locals: ReadonlyArray<unknown>, message: StoredMessage) => unknown
 }

@@ -26,7 +26,7 @@ const CONSUMER = /^((re)?deliver(AndCrash|AndStop)?|lose|loseUnsent)$/
 /** The actions that unblock deliveries. */
 const RECOVERIES = ["restart", "replace", "resume", "heal", "healLink", "closed"]
 
-const IGNORED: InertDelivery = { replies: [], milestones: [] }
+const IGNORED: InertDelivery = { replies: [], milestones: [], written: [] }
 
 /** A system as it was compiled, before any variant. */
 interface Compiled {
@@ -68,6 +68,24 @@ const obstacleIn = (compiled: Compiled, model: Model<any>): string | undefined =
     : undefined
 }
 
+const messageIn = ({ definition: { network } }: Blueprint, { from, item, to }: StoredMessage): Envelope["message"] =>
+  (network.order === "unordered" ? item as Envelope : unqueued(network, { _tag: "Channel", from, to }, item as Tagged))
+    .message
+
+const reception = (
+  blueprint: Blueprint,
+  [before, ...ghosts]: ReadonlyArray<unknown>,
+  stored: StoredMessage,
+): unknown => {
+  const event = { _tag: "Message", message: messageIn(blueprint, stored) } as const
+  const reaction = probe(blueprint, before, { ...stored, message: event.message })
+  if (reaction?._tag !== "Next" || ghosts.length === 0) return reaction
+  return [
+    reaction,
+    ...blueprint.ghosts.get(stored.to)!.map(({ next }, at) => next(ghosts[at], { before, event, reaction })),
+  ]
+}
+
 /** @param echoes - whether a handler that returns `next` can be inert. */
 const inertDelivery = (
   blueprint: Blueprint,
@@ -77,7 +95,7 @@ const inertDelivery = (
 ): InertDelivery | undefined => {
   const { definition: { network, recording }, ghosts, processes } = blueprint
   const isOrdered = network.order !== "unordered"
-  const { message } = isOrdered ? unqueued(network, { _tag: "Channel", from, to }, item as Tagged) : item as Envelope
+  const message = messageIn(blueprint, { from, item, to })
   const event = { _tag: "Message", message } as const
   // A real delivery must warn of a discarded command.
   const discarded: Array<string> = []
@@ -91,10 +109,10 @@ const inertDelivery = (
   const { observations, sent } = effectsOf(processes, to, reaction.commands)
   const isRecorded = [{ _tag: "Delivered", from, to, message } as const, ...observations]
     .some((observation) => (recording?.invocation(observation) ?? recording?.response(observation)) !== undefined)
-  const changesGhost = ghosts.get(to)!
-    .some(({ next }, at) => !isSameValue(ghostValues[at], next(ghostValues[at], { before: state, event, reaction })))
-  if (isRecorded || changesGhost) return undefined
+  const nextGhosts = ghosts.get(to)!.map(({ next }, at) => next(ghostValues[at], { before: state, event, reaction }))
+  if (isRecorded || nextGhosts.some((value, at) => !isSameValue(ghostValues[at], value))) return undefined
   return {
+    written: [reaction.state, ...nextGhosts],
     replies: sent.map((reply) => isOrdered ? queued(network, reply.message) : posted(network, reply)),
     milestones: [...reachedBy(to, event), ...sentBy(sent)],
   }
@@ -159,6 +177,7 @@ export const messagingOf = (compiled: Compiled, model: Model<any>): Messaging<Mo
     frozen: blueprint.remembersArrivals ? [[UNDELIVERED]] : [],
     consumers: Object.keys(actions).filter((name) => CONSUMER.test(name)),
     isTrusted: (isAction) => audit.isTrusted ?? isAction,
+    reception: (locals, message) => reception(blueprint, locals, message),
     inertDelivery: (locals, message) =>
       awaited.has(message.from) ? undefined : inertDelivery(blueprint, echoes, locals, message),
   }

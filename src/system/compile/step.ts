@@ -249,12 +249,14 @@ export class SystemSteps {
 
   #react(running: Running, from: string | undefined, state: any): Reaction<any> {
     const { event, name } = running
-    const { processes, warnings } = this.#blueprint
+    const { impurities, processes, warnings } = this.#blueprint
     const context = this.#contextOf(from)
     const discarded: Array<string> = []
     this.#running = running
     const reaction = memoizedReaction(name, processes.get(name) as AnyProcess, state, event, context, discarded)
     for (const command of discarded) warnings.add(warnOfDiscarded(name, event, command))
+    const impurity = impurities.get(name)
+    if (impurity !== undefined) throw impurity
     return reaction
   }
 

@@ -9,10 +9,11 @@
  *
  * @module
  */
-import type { ModelCall } from "../../../../src/model/errors.ts"
-import type { InertDelivery, Messaging } from "../../../../src/model/reduction/messaging.ts"
+import { ImpureFunction, InputMutated, type ModelCall } from "../../../../src/model/errors.ts"
+import type { InertDelivery, Messaging, StoredMessage } from "../../../../src/model/reduction/messaging.ts"
 import { NumberLists } from "../../../../src/model/values/number-lists.ts"
 import type { CallCache } from "../../memo/call-cache.ts"
+import { HypotheticalCall } from "../../memo/hypothetical-call.ts"
 import { LimitReached } from "../../memory.ts"
 import type { Permutation } from "../../state/symmetric-names.ts"
 import { FactPermutation } from "../fact-permutation.ts"
@@ -25,6 +26,9 @@ const LINK = 50
 
 /** The longest chain of replies that a dead message may cause. A cycle of replies is therefore live. */
 const MAX_ECHOES = 2
+
+/** The number of local states in which the delivery of each message is repeated, as a purity check. */
+const PURITY_CHECKS = 4
 
 /** The values of a process's state and ghosts. */
 interface LocalState {
@@ -66,6 +70,7 @@ export class LocalGraphs {
   readonly #inert: Array<Future> = []
   readonly #unlinked: Array<Future> = []
   #consulted: Array<Future> = []
+  readonly #purityChecks = new Map<Message, number>()
 
   /** @param read - the fields of the carriers whose messages must stay. It may grow. */
   constructor(calls: CallCache, messaging: Messaging<unknown>, index: MessageIndex, read: ReadonlySet<number>) {
@@ -180,6 +185,7 @@ export class LocalGraphs {
     this.#calls.layout.memory.take(NODE + 8 * Math.max(0, message.column - local.futures.length))
     const delivery = this.#read.has(message.carrier.field) ? undefined : attempt(() => this.#deliver(local, message))
     const replies = delivery && attempt(() => delivery.replies.map((item) => this.#index.reply(message, item)))
+    this.#calls.layout.orders.assertUnambiguous()
     const milestones = delivery?.milestones ?? []
     const future: Future = { local, message, replies, milestones, dependents: [], verdicts: undefined }
     if (replies !== undefined) {
@@ -191,24 +197,35 @@ export class LocalGraphs {
   }
 
   #deliver({ numbers, process }: LocalState, message: Message): InertDelivery | undefined {
-    const { layout, orderAudit } = this.#calls
+    const { layout } = this.#calls
     const { carrier, from, item, number, to } = message
     const asked: ModelCall = { kind: "action", name: "deliver", parameters: { from, to, message: item } }
     const fields = [carrier.field, ...this.fields[process]!]
-    const values = [number, ...numbers].map((number, at) => layout.content(fields[at]!, number))
-    const deliver = ([stored, ...locals]: ReadonlyArray<any>) =>
-      this.#messaging.inertDelivery(locals, { from, to, item: carrier.isQueue ? stored[0] : stored })
-    const delivery = this.#calls.run(asked, () => deliver(values))
-    if (delivery === undefined || !orderAudit.isDue()) return delivery
+    const call = new HypotheticalCall(this.#calls, asked, fields, [number, ...numbers])
+    const stored = (content: any): StoredMessage => ({ from, to, item: carrier.isQueue ? content[0] : content })
+    const checks = this.#purityChecks.get(message) ?? 0
+    if (checks < PURITY_CHECKS) {
+      this.#purityChecks.set(message, checks + 1)
+      call.assertPure(([content, ...locals]) => this.#messaging.reception(locals, stored(content)))
+    }
+    const deliver = ([content, ...locals]: ReadonlyArray<unknown>): InertDelivery | undefined => {
+      const result = this.#messaging.inertDelivery(locals, stored(content))
+      result?.written.forEach((value, at) => this.#observe(this.fields[process][at], value))
+      return result
+    }
+    const delivery = call.run(deliver)
     const textOf = (result: InertDelivery | undefined) =>
-      result && layout.encode(layout.slotOf[carrier.field]!, result.replies)
-    orderAudit.check<number>({
-      asked,
-      result: textOf(delivery),
-      inputs: (add) => fields.forEach((field, at) => add(at, values[at], layout.location(layout.slotOf[field]!))),
-      repeat: (substitutes) => textOf(deliver(values.map((value, at) => substitutes.get(at) ?? value))),
-    })
+      result && layout.encode(layout.slotOf[carrier.field], result.replies)
+    if (delivery !== undefined) call.auditOrder(() => textOf(delivery), (values) => textOf(deliver(values)))
     return delivery
+  }
+
+  /** A delivery that only reorders entries is inert unless a function depends on their order, which the audit decides. */
+  #observe(field: number, value: unknown): void {
+    const { layout, layout: { orders } } = this.#calls
+    if (orders.isOn && typeof value === "object" && value !== null) {
+      orders.observe(layout.location(layout.slotOf[field]), value)
+    }
   }
 
   /** Links each new future to those that it includes, which may create more. */
@@ -266,12 +283,15 @@ export class LocalGraphs {
   }
 }
 
-/** A hypothetical delivery may be unreachable, so an error in it only keeps the message. */
+/** These errors are not confined to one delivery: they invalidate values and results that the search has stored. */
+const FATAL_ERRORS = [LimitReached, ImpureFunction, InputMutated]
+
+/** A hypothetical delivery may be unreachable, so any other error in it only keeps the message. */
 const attempt = <A>(run: () => A): A | undefined => {
   try {
     return run()
   } catch (error) {
-    if (error instanceof LimitReached) throw error
+    if (FATAL_ERRORS.some((fatal) => error instanceof fatal)) throw error
     return undefined
   }
 }

@@ -52,7 +52,8 @@ export const reportSummary = (
   ...{ verdict, distinct, generated, depth, stuttering, outside },
   stopped: report.stopped,
   reached: report.reached,
-  remarks: report.remarks,
+  // Only a resumed search can have audited a sample of its checkpoint.
+  remarks: report.typedRemarks?.filter(({ kind }) => kind !== "unaudited").map(({ text }) => text) ?? [],
   vacuous: report.vacuous,
   enabled: coverage.map(({ enabled }) => enabled),
   fresh: coverage.reduce((sum, { fresh }) => sum + fresh, 0),

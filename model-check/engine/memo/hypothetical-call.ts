@@ -1,0 +1,104 @@
+/**
+ * Hypothetical calls: a reduction asks what a user's function would do, outside any step. The reduction may then skip the
+ * step, so the call needs the safeguards that the step would have had.
+ *
+ * @module
+ */
+import { ImpureFunction, InputMutated, type ModelCall, UnencodableValue } from "../../../src/model/errors.ts"
+import { lendHandlerMemo } from "../../../src/model/reduction/handler-memo.ts"
+import { show, showThrown } from "../../../src/model/values/show.ts"
+import { isUnchanged } from "../state/snapshot.ts"
+import type { CallCache } from "./call-cache.ts"
+
+/** A function of the values of some fields. */
+type OfValues<A> = (values: ReadonlyArray<any>) => A
+
+/** The inputs of one hypothetical call. */
+export class HypotheticalCall {
+  readonly #calls: CallCache
+  readonly #asked: ModelCall
+  readonly #slots: ReadonlyArray<number>
+  readonly #values: ReadonlyArray<unknown>
+
+  /** @param numbers - the contents of `fields`. */
+  constructor(calls: CallCache, asked: ModelCall, fields: ReadonlyArray<number>, numbers: ReadonlyArray<number>) {
+    this.#calls = calls
+    this.#asked = asked
+    this.#slots = fields.map((field) => calls.layout.slotOf[field])
+    this.#values = fields.map((field, at) => calls.layout.content(field, numbers[at]))
+  }
+
+  /**
+   * Calls a function.
+   *
+   * @throws a ModelError; InputMutated in place of any other if it has changed an interned class instance.
+   */
+  run<A>(of: OfValues<A>): A {
+    try {
+      return this.#calls.run(this.#asked, () => of(this.#values))
+    } finally {
+      this.#assertUnchanged()
+    }
+  }
+
+  /**
+   * Calls a function twice, without the memo of handlers.
+   *
+   * @throws ImpureFunction; InputMutated.
+   */
+  assertPure(of: OfValues<unknown>): void {
+    const outcomeOf: OfValues<unknown> = (values) => {
+      const memo = lendHandlerMemo(undefined)
+      try {
+        return of(values)
+      } catch (error) {
+        return showThrown(error)
+      } finally {
+        lendHandlerMemo(memo)
+      }
+    }
+    // A handler may reuse the object that it has returned, so each outcome is read before the next call.
+    const [first, second] = [1, 2].map(() => {
+      const outcome = this.run(outcomeOf)
+      return { key: this.#keyOf(outcome), text: show(outcome) }
+    })
+    if (first.key === second.key) return
+    throw new ImpureFunction({ asked: this.#asked, first: first.text, second: second.text, trace: { steps: [] } })
+  }
+
+  /**
+   * Submits a function to the order audit, if it is due. Results are compared with `===`.
+   *
+   * @throws OrderDependent
+   */
+  auditOrder<A>(result: () => A, of: OfValues<A>): void {
+    const { layout, orderAudit } = this.#calls
+    if (!orderAudit.isDue()) return
+    orderAudit.check<number>({
+      asked: this.#asked,
+      result: result(),
+      inputs: (add) => this.#slots.forEach((slot, at) => add(at, this.#values[at], layout.location(slot))),
+      repeat: (substitutes) => of(this.#values.map((value, at) => substitutes.get(at) ?? value)),
+    })
+  }
+
+  /** Each slot can encode only the classes of its own Schema. A real step reports a value that none can encode. */
+  #keyOf(outcome: unknown): string | undefined {
+    for (const slot of this.#slots) {
+      try {
+        return this.#calls.layout.encode(slot, outcome)
+      } catch (error) {
+        if (!(error instanceof UnencodableValue)) throw error
+      }
+    }
+    return undefined
+  }
+
+  #assertUnchanged(): void {
+    const { holdsInstances, slots } = this.#calls.layout
+    const changed = holdsInstances ? this.#values.findIndex((value) => !isUnchanged(value)) : -1
+    if (changed < 0) return
+    const reason = `a class instance in ${slots[this.#slots[changed]].name} was modified`
+    throw new InputMutated({ asked: this.#asked, reason, trace: { steps: [] } })
+  }
+}

@@ -1,0 +1,181 @@
+/**
+ * Guards a search against a user's sequential specification. A search shares states between branches, and merges equal
+ * ones, which plain JavaScript does not. So the object must not change a state in place or be impure, and states that
+ * differ in an insertion order must stay apart.
+ *
+ * Concurrent insertions multiply the orders of a state, although most objects ignore them. So beyond {@link MAX_ORDERS}
+ * the orders are *merged*, and each call is repeated on other orders instead.
+ *
+ * @module
+ */
+import { abandonIfPromise } from "../model/user-code.ts"
+import { encode, isSameValue } from "../model/values/encoding.ts"
+import { type Arrangement, isSameInOrder, rearranged } from "../model/values/insertion-order.ts"
+import { ImpureObject, NoAnswer, QueryChangesState } from "./object-errors.ts"
+import { operationSchemasOf } from "./operation-schemas.ts"
+import type { Answer, During, NondeterministicObject, SequentialObject } from "./sequential-object.ts"
+
+type AnyObject = SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
+
+/** An object as a search uses it. */
+export type GuardedObject = AnyObject & {
+  /**
+   * Present if states that differ in an insertion order are distinct. It receives the number of orders of a state as that
+   * grows, and the `total` of further orders of all states, if the search stores them.
+   */
+  readonly onOrder?: ((orders: number, total?: number) => void) | undefined
+}
+
+/** The orders of one state that are kept apart before merging is tried: all those of four entries. */
+const MAX_ORDERS = 24
+/** The same limit for the further orders of all states together. Even a few per state multiply a long search. */
+const MAX_TOTAL_ORDERS = 2_000
+
+/** The return value of `apply` or `step`. */
+type Outcome = ReadonlyArray<unknown>
+/** One of these two functions, with its other arguments bound. */
+type Call<A = Outcome> = (state: any, operation: any) => A
+
+/** The members that a guarded object takes over. They are listed, since an instance of a class inherits its methods. */
+const MEMBERS: ReadonlyArray<keyof SequentialObject<any, any, any> | keyof NondeterministicObject<any, any, any>> = [
+  "initial",
+  "part",
+  "isQuery",
+  "overwrites",
+  "isTooLate",
+  "queued",
+  "locked",
+  "answers",
+  "owned",
+  "timed",
+]
+
+const unchanged: Arrangement = (entries) => entries
+/** Together, these change the order of each pair, and the entry at each position. */
+const TRIALS: ReadonlyArray<Arrangement> = [
+  (entries) => entries.toReversed(),
+  (entries) => [...entries.slice(1), ...entries.slice(0, 1)],
+]
+
+/** Calls a function on copies of its inputs. There is no outcome if it throws. */
+const onCopies = <A>(call: Call<A>, inputs: readonly [state: unknown, operation: unknown], arrange: Arrangement) => {
+  const copies = [rearranged(inputs[0], arrange), rearranged(inputs[1], unchanged)] as const
+  try {
+    return { copies, outcome: call(...copies) }
+  } catch {
+    return { copies, outcome: undefined }
+  }
+}
+
+/**
+ * Makes a call that leaves its inputs as they are. A function that changes them gets copies. Any other gets the originals,
+ * because it may compare them with `===`, and its next state then shares their memory.
+ *
+ * @throws ImpureObject, or what the function throws.
+ */
+export const callPurely = <A>(call: Call<A>, state: unknown, operation: unknown): A => {
+  const { copies, outcome: trial } = onCopies(call, [state, operation], unchanged)
+  const run = isSameInOrder(copies, [state, operation])
+    ? () => call(state, operation)
+    : () => call(rearranged(state, unchanged), rearranged(operation, unchanged))
+  const isSame = (one: unknown, other: unknown): boolean => isSameInOrder(one, other) || encode(one) === encode(other)
+  const outcome = run()
+  if (isSame(trial, outcome)) return outcome
+  // The copies alone may explain the difference. Then both calls can be repeated.
+  const repeated = [[outcome, run()], [trial, onCopies(call, [state, operation], unchanged).outcome]]
+  for (const [first, second] of repeated) {
+    if (!isSame(first, second)) throw new ImpureObject({ operation, first, second })
+  }
+  return outcome
+}
+
+/** An object whose calls are pure, and are passed to `audit`. */
+const guarded = (
+  object: AnyObject,
+  audit: (call: Call, state: unknown, operation: unknown, outcome: Outcome) => void,
+): AnyObject => {
+  const method = "step" in object ? "step" : "apply"
+  const members = MEMBERS.filter((name) => name in object).map((name) => {
+    const member: unknown = Reflect.get(object, name)
+    return [name, typeof member === "function" ? member.bind(object) : member]
+  })
+  const transition = (state: unknown, operation: unknown, answer: Answer<unknown>, during?: During): Outcome => {
+    const call: Call = (...inputs) => {
+      const returned: unknown = "step" in object ? object.step(...inputs, answer, during) : object.apply(...inputs)
+      if (Array.isArray(returned)) return returned
+      abandonIfPromise(returned)
+      throw new NoAnswer({ method, operation, returned })
+    }
+    const outcome = callPurely(call, state, operation)
+    if (queriedStates(object, operation, outcome).some((after) => after !== state && encode(after) !== encode(state))) {
+      throw new QueryChangesState({ operation })
+    }
+    audit(call, state, operation, outcome)
+    return outcome
+  }
+  return { ...Object.fromEntries(members), [method]: transition }
+}
+
+/** The next states in the outcome of a query; none for an update. */
+const queriedStates = (object: AnyObject, operation: unknown, outcome: Outcome): ReadonlyArray<unknown> =>
+  object.isQuery?.(operation) !== true ? [] : "step" in object ? outcome : outcome.slice(0, 1)
+
+/** Whether an object is built in. These are pure and ignore insertion order, and only they declare their operations. */
+export const isBuiltIn = (object: AnyObject): boolean => operationSchemasOf(object) !== undefined
+
+/**
+ * A guarded object whose states are distinct if they differ in an insertion order.
+ *
+ * @param onExcess - called if the orders should be merged. Without it, they never are.
+ */
+export const keepingOrders = (object: AnyObject, onExcess?: () => void): GuardedObject => ({
+  ...guarded(object, (_, state, operation, outcome) => {
+    if (queriedStates(object, operation, outcome).every((after) => isSameInOrder(after, state))) return
+    // A search ignores the effects of queries, so this order is lost.
+    if (onExcess === undefined) throw new QueryChangesState({ operation })
+    onExcess()
+  }),
+  onOrder: (orders, total = 0) => {
+    if (orders > MAX_ORDERS || total > MAX_TOTAL_ORDERS) onExcess?.()
+  },
+})
+
+/**
+ * A guarded object whose states are equal if they differ only in insertion orders.
+ *
+ * @param onDependence - called if an operation has another outcome in another order.
+ */
+export const mergingOrders = (object: AnyObject, onDependence: (operation: unknown) => void): GuardedObject =>
+  guarded(object, (call, state, operation, outcome) => {
+    // The states that `step` returns are a set.
+    const comparable = (of: Outcome | undefined): unknown => of && "step" in object ? new Set(of) : of
+    const agrees = (arrange: Arrangement): boolean =>
+      isSameValue(comparable(outcome), comparable(onCopies(call, [state, operation], arrange).outcome))
+    if (!TRIALS.every(agrees)) onDependence(operation)
+  })
+
+/** Unwinds a check that must start again. */
+class Restart extends Error {}
+
+/**
+ * Runs a check on a guarded object: with all orders; if they are too many, with merged ones; and if the object depends on
+ * them, with all orders again, however many.
+ */
+export const withGuardedObject = <A>(object: AnyObject, check: (guarded: GuardedObject, isMerged: boolean) => A): A => {
+  if (isBuiltIn(object)) return check(object, false)
+  // The explanation of a violation is computed lazily, when the check can no longer start again.
+  let isRunning = true
+  const restart = (): void => {
+    if (isRunning) throw new Restart()
+  }
+  for (const guard of [keepingOrders, mergingOrders]) {
+    try {
+      const result = check(guard(object, restart), guard === mergingOrders)
+      isRunning = false
+      return result
+    } catch (error) {
+      if (!(error instanceof Restart)) throw error
+    }
+  }
+  return check(keepingOrders(object), false)
+}

@@ -1,0 +1,66 @@
+/**
+ * Compares and copies values with regard to the insertion order of their sets, maps and keys, which the canonical encoding
+ * ignores.
+ *
+ * @module
+ */
+import { UnencodableValue } from "../errors.ts"
+import { encode } from "./encoding.ts"
+import { knownInstances, plainOf } from "./instance.ts"
+import { isPlain } from "./plain.ts"
+
+/** Whether two values are structurally equal, with all entries in the same order. Shared parts are skipped. */
+export const isSameInOrder = (one: any, other: any): boolean => {
+  if (one === other) return true
+  if (typeof one !== "object" || typeof other !== "object" || one === null || other === null) {
+    return Object.is(one, other)
+  }
+  if (Array.isArray(one)) {
+    if (!Array.isArray(other) || one.length !== other.length) return false
+    for (let at = 0; at < one.length; at++) if (!isSameInOrder(one[at], other[at])) return false
+    return true
+  }
+  if (isPlain(one)) {
+    const keys = Object.keys(one)
+    return isPlain(other) && isSameInOrder(keys, Object.keys(other)) &&
+      keys.every((key) => isSameInOrder(one[key], other[key]))
+  }
+  if (Object.getPrototypeOf(one) !== Object.getPrototypeOf(other)) return false
+  if (one instanceof Set || one instanceof Map) return isSameInOrder([...one], [...other])
+  if (one instanceof Date) return Object.is(one.getTime(), other.getTime())
+  const plain = plainOf(one)
+  return plain !== undefined && isSameInOrder(plain, plainOf(other))
+}
+
+/** A text that distinguishes structurally equal values if and only if they differ in an insertion order. */
+export const orderOf = (value: unknown): string => {
+  if (typeof value !== "object" || value === null || value instanceof Date) return ""
+  if (Array.isArray(value)) return value.map(orderOf).join("")
+  if (isPlain(value)) return JSON.stringify(Object.keys(value)) + orderOf(Object.values(value))
+  if (value instanceof Set || value instanceof Map) return encode([...value.keys()]) + orderOf([...value])
+  return orderOf(plainOf(value))
+}
+
+/** Puts the entries of one container in some order. */
+export type Arrangement = <Entry>(entries: ReadonlyArray<Entry>) => ReadonlyArray<Entry>
+
+/** A deep copy with the entries of each set, map and object rearranged. It shares only the instances of unknown classes. */
+export const rearranged = (value: unknown, arrange: Arrangement): unknown => {
+  if (typeof value !== "object" || value === null) return value
+  const copy = (part: unknown): unknown => rearranged(part, arrange)
+  if (Array.isArray(value)) return value.map(copy)
+  if (isPlain(value)) {
+    const record = Object.fromEntries(arrange(Object.keys(value)).map((key) => [key, copy(value[key])]))
+    return Object.getPrototypeOf(value) === null ? Object.setPrototypeOf(record, null) : record
+  }
+  if (value instanceof Set) return new Set(arrange([...value]).map(copy))
+  if (value instanceof Map) return new Map(arrange([...value]).map(([key, item]) => [copy(key), copy(item)]))
+  if (value instanceof Date) return new Date(value)
+  try {
+    const { plain, revive } = knownInstances(value)
+    return revive(copy(plain))
+  } catch (error) {
+    if (error instanceof UnencodableValue) return value
+    throw error
+  }
+}

@@ -1,0 +1,31 @@
+/**
+ * Impure handlers that the definition of a system has met. It runs some handlers before any search does, and one that
+ * remembers its calls, for example in a `Set` outside its state, may look pure from then on.
+ *
+ * A deployment can run such a handler, so the error is thrown only when a model takes a step of its process.
+ *
+ * @module
+ */
+import { ImpureFunction, UnencodableValue } from "../../model/errors.ts"
+import { encode } from "../../model/values/encoding.ts"
+import { isSameInOrder } from "../../model/values/insertion-order.ts"
+import { show, showThrown } from "../../model/values/show.ts"
+import type { Event, Reaction } from "./process.ts"
+
+/** Repeats a reaction of a process, and returns the error if it differs. */
+export const impurityOf = (
+  process: string,
+  event: Event,
+  first: Reaction<unknown>,
+  repeat: () => Reaction<unknown>,
+): ImpureFunction | undefined => {
+  const asked = { kind: "action", name: `of ${process}`, parameters: { event } } as const
+  const impure = (second: string) => new ImpureFunction({ asked, first: show(first), second, trace: { steps: [] } })
+  try {
+    const second = repeat()
+    return isSameInOrder(first, second) || encode(first) === encode(second) ? undefined : impure(show(second))
+  } catch (error) {
+    // Only the search has the Schemas that encode every class.
+    return error instanceof UnencodableValue ? undefined : impure(showThrown(error))
+  }
+}
