@@ -8,14 +8,14 @@ import { noDeadlock, starvationFree } from "../../../spec/lock/mutual-exclusion.
 import { notOvertaken, permitsHeld } from "../../../spec/lock/shared-lock.ts"
 import { sharedLockWaits } from "../../../spec/lock/timer-discipline.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
-import { type Clock, type Faults, fifo, type Model, names, unordered } from "../../../src/index.ts"
+import { type Clock, type Faults, fifo, type Model, names, system, unordered } from "../../../src/index.ts"
 import { minLeaseGranted, semaphore } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
-import { afterEachStep, changed, next, sabotage, sabotaged, without } from "../sabotage.ts"
+import { afterEachStep, changed, next, sabotaged, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { semaphorePage } from "./semaphore/page.ts"
 import { everyRequestIsNew } from "./semaphore/sabotage.ts"
@@ -41,16 +41,19 @@ interface Scenario extends Timing {
   readonly clock?: Clock
   readonly faults?: Faults
   readonly missing?: number
+  readonly duplication?: number
 }
 
-const semaphores = (constants: Constants, { clock = {}, faults = {}, missing = 0 }: Scenario) =>
-  semaphore({
+const semaphores = (constants: Constants, { clock = {}, duplication = 0, faults = {}, missing = 0 }: Scenario) => {
+  const { definition } = semaphore({
     ...constants,
     lease: { term: TERM, lease: minLeaseGranted(TERM, clock, DELAY) - missing, mayOverlap: missing > 0 },
     delay: DELAY,
     clock,
     faults,
   })
+  return system({ ...definition, network: unordered({ delay: definition.network.delay, duplication }) })
+}
 
 /** Safety properties, which hold under all tolerated faults. */
 const safety = (system: ReturnType<typeof semaphores>, { permits }: Constants) => ({
@@ -91,21 +94,11 @@ const unboundedRequests = (constants: Constants): Model<any> => {
   return looping.model({ starvationFree: starvationFree(looping) })
 }
 
-/** Seeded bug: a duplicated request ends the lease of its first copy. */
-const duplicateEndsLease = (constants: Constants): Model<any> => {
-  const { definition } = semaphores(constants, {})
-  return sabotage(
-    { definition: { ...definition, network: unordered({ delay: definition.network.delay, duplication: 1 }) } },
-    { who: "server", change: everyRequestIsNew, property: "atMost" },
-    (system) => safety(system, constants),
-  )
-}
-
 const base = { permits: 1, clients: 2, requests: 1 }
 
 /** Every kind of fault that the lock tolerates, with drifting clocks. */
 const allFaults = claiming(
-  { clock: DRIFTING, faults: { crashStop: { total: 1, of: ["c1", "c2"] }, crashRecovery: 2 } },
+  { clock: DRIFTING, duplication: 1, faults: { crashStop: { total: 1, of: ["c1", "c2"] }, crashRecovery: 2 } },
   safety,
   sharedLockWaits,
   { noDeadlock },
@@ -140,7 +133,7 @@ export const semaphoreSuite: Suite = suite({
       { permits: 2, clients: 5, requests: 2 },
       allFaults,
       { walks: 50, depth: 120 },
-      "queue + sharing + crashStop + crashRecovery",
+      "queue + sharing + duplication + crashStop + crashRecovery",
     ),
     // A client is paused, and still believes that it has a permit when it resumes.
     violating("paused", base, "atMost", 11, { faults: { pause: { total: 1, of: ["c1"] } } }),
@@ -186,7 +179,8 @@ export const semaphoreSuite: Suite = suite({
           usual({ ...state, held: state.held.filter(({ client }: { readonly client: string }) => client !== from) }),
       },
     }, recovers("c1")),
-    violated("sabotage-duplicate-ends-lease", base, duplicateEndsLease, "atMost", 7),
+    // A duplicated request ends the lease of its first copy.
+    broken("sabotage-duplicate-ends-lease", base, "atMost", 7, "server", everyRequestIsNew, { duplication: 1 }),
     // The server serves the queue in LIFO order.
     broken("sabotage-last-first", { ...base, clients: 3 }, "notOvertaken", 9, "server", {
       receive: { Release: (usual, state) => usual({ ...state, queue: state.queue.toReversed() }) },
