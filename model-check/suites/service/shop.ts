@@ -329,6 +329,12 @@ export const shopSuite: Suite = suite({
     "InProgress is sent": "an order service ignores a duplicate of the order that it is working on",
     "KeyReused is sent": "each order has its own key",
     ...Object.fromEntries(
+      "Prepare Promise PartialPromise Accept Accepted Chosen Preempted Heartbeat HeartbeatAck".split(" ")
+        .map((tag) => [`${tag} is sent`, "the Multi-Paxos store has one server"]),
+    ),
+    "payment.s1: timer heartbeat": "the Multi-Paxos store has one server",
+    "o1: timer payment.retry": "only the fault matrix lets the Multi-Paxos client time out",
+    ...Object.fromEntries(
       ["Join", "Complete", "State", "Chunk", "StateQuery", "HasState"].map((
         tag,
       ) => [`${tag} is sent`, "no store server rejoins"]),
