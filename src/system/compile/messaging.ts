@@ -110,7 +110,8 @@ const inertDelivery = (
   const isRecorded = [{ _tag: "Delivered", from, to, message } as const, ...observations]
     .some((observation) => (recording?.invocation(observation) ?? recording?.response(observation)) !== undefined)
   const nextGhosts = ghosts.get(to)!.map(({ next }, at) => next(ghostValues[at], { before: state, event, reaction }))
-  if (isRecorded || nextGhosts.some((value, at) => !isSameValue(ghostValues[at], value))) return undefined
+  const changesGhost = nextGhosts.some((value, at) => !isSameValue(ghostValues[at], value))
+  if (isRecorded || changesGhost) return undefined
   return {
     written: [reaction.state, ...nextGhosts],
     replies: sent.map((reply) => isOrdered ? queued(network, reply.message) : posted(network, reply)),

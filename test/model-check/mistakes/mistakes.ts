@@ -9,7 +9,7 @@
 import { Schema } from "effect"
 
 /** An operation is a word. A service passes it on as it is. */
-export type Apply = (state: any, operation: string) => readonly [state: any, result: string]
+type Apply = (state: any, operation: string) => readonly [state: any, result: string]
 
 /** A sequential object with finitely many states. */
 export interface Mistake {
