@@ -57,8 +57,11 @@ const evidenceMarkup = ({ cell, kind, property, sentences }: Evidence): string =
 }
 
 const matrixMarkup = ({ assumptions, cells, properties, title }: MatrixRecord, index: number): string => {
-  const all = Object.entries(cells).map(([name, record]) => {
+  const all = Object.entries(cells).map(([name, [search, ...own]]) => {
     const [network, ...faults] = namesIn(name)
+    // Faults are optional, so a pair has the counterexamples of each of its faults, even if its walks missed them.
+    const inherited = faults.map((fault) => cells[`${network} + ${fault}`]).flatMap(([, ...broken]) => broken)
+    const record: CellRecord = [search, ...new Set(search === "exhaustive" ? own : [...own, ...inherited])]
     return { network, faults, record }
   })
   const networks = [...new Set(all.map(({ network }) => network))]
