@@ -233,6 +233,6 @@ export const corpus: ReadonlyArray<Entry> = [
   shipped("stateright/paxos-register", "3-clients", 1_194_428),
   shipped("commit/three-phase-commit", "recover-3", 465_601),
   shipped("consensus/multi-paxos", "leader-change", 775_892),
-  shipped("replication/raft-cluster", "leads-again", 134_228),
+  shipped("replication/raft-cluster", "leads-again", 217_568),
   shipped("replication/abd-register", "replica-crashes", 157_418),
 ]

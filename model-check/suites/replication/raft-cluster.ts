@@ -166,7 +166,23 @@ export const raftClusterSuite: Suite = suite({
       ]
         .map((event) => [event, "in the exhaustive configurations, chunks go from s1 to s2"]),
     ),
-    "s3 receives PreVote": "wherever s3 requests pre-votes, it must get none: it is removed, or its log is outdated",
+    ...Object.fromEntries(
+      [
+        ...[
+          "Vote",
+          "PreVote",
+          "RequestPreVote",
+          "Appended",
+          "InstallSnapshot",
+          "SnapshotChunk",
+          "ChunkReceived",
+          "Request",
+        ]
+          .map((message) => `s4 receives ${message}`),
+        ...["election", "heartbeat", "lease"].map((timer) => `s4: timer ${timer}`),
+        "s4.change",
+      ].map((event) => [event, "in the exhaustive configurations, s4 only votes and stores entries"]),
+    ),
     "c2 receives NotLeader": "the exhaustive configuration with leader hints has one client",
     ...Object.fromEntries(
       ["Confirm is sent", "Confirmed is sent", ...["s1", "s2", "s3"].map((server) => `${server}: timer lease`)]
