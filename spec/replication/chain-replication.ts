@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { isServedAsRead } from "../../src/history/failed-operation.ts"
 import {
   type Always,
   type CommonVariables,
@@ -23,6 +24,7 @@ import {
   type Sessions,
   type viewService,
 } from "../../src/replication/index.ts"
+import { isRunning, type ServiceVariables } from "./replicated-service.ts"
 
 /**
  * The variables that these properties read: the state and status of each process.
@@ -114,4 +116,34 @@ export const servesAsMember = (
     ({ state, status }, { server }) =>
       status[server] !== "up" || (state[server] as Server).sessions === null ||
       (state["views"] as StateOf<ReturnType<typeof viewService>>).view.members.includes(server),
+  )
+
+/**
+ * No acknowledged update is lost. Linearizability alone does not show the loss of the last copy, because the chain then
+ * never responds again.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `keepsAcknowledged` | some running server has every acknowledged update | `∃ s : Hist(s) ⊇ completed updates` |
+ *
+ * @param language - the property constructors of the system, which must record `clientHistoryRecording`.
+ *
+ * @category Chain replication
+ */
+export const chainKeepsAcknowledged = (
+  { always }: Pick<Language<ChainVariables & ServiceVariables>, "always">,
+  { object, servers }: { readonly object: SequentialObject<any, any, any>; readonly servers: ReadonlyArray<string> },
+): Always =>
+  always((s) =>
+    servers.some((server) => {
+      const { sent, sessions } = s.state[server] as Server
+      const applied = sessions === null || !isRunning(s, server)
+        ? null
+        : sent.reduce((before, update) => applyOnce(object, before, update), sessions)
+      // A client's nth operation has a sequence number of at least n. Reads leave no trace in the sessions.
+      return Object.entries(s.history).every(([client, { completed }]) =>
+        (applied?.answers[client]?.sequence ?? applied?.expiry?.upTo ?? 0) >
+          completed.findLastIndex(({ operation }) => !isServedAsRead(object.isQuery, operation))
+      )
+    })
   )

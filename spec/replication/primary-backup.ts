@@ -2,7 +2,7 @@
  * # Primary-backup replication
  *
  * The properties of `src/replication/primary-backup.ts` beyond those of any {@link replicatedService}: each view has
- * one primary, and the current primary has every acknowledged request.
+ * one primary, and no acknowledged request is lost.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import {
   type StateOf,
 } from "../../src/index.ts"
 import type { primaryBackupServer, viewService } from "../../src/replication/index.ts"
-import type { ServiceVariables } from "./replicated-service.ts"
+import { isRunning, type ServiceVariables } from "./replicated-service.ts"
 
 /**
  * The variables that these properties read: the states of the servers and the view service, and the history.
@@ -29,9 +29,17 @@ type Server = StateOf<ReturnType<typeof primaryBackupServer>>
 type Views = StateOf<ReturnType<typeof viewService>>
 
 /** Whether a server is running, has the state, and is the primary of its own view. */
-export const leads = ({ state, status }: State<PrimaryBackupVariables>, server: string): boolean => {
-  const { sessions, view } = state[server] as Server
-  return (status[server] === "up" || status[server] === "paused") && sessions !== null && view.members[0] === server
+export const leads = (s: State<PrimaryBackupVariables>, server: string): boolean => {
+  const { sessions, view } = s.state[server] as Server
+  return isRunning(s, server) && sessions !== null && view.members[0] === server
+}
+
+/** Whether a server has applied every acknowledged request. One that has crashed has applied none. */
+const hasAcknowledged = (s: State<PrimaryBackupVariables>, server: string): boolean => {
+  const sessions = isRunning(s, server) ? (s.state[server] as Server).sessions : null
+  return Object.entries(s.history).every(([client, { completed }]) =>
+    (sessions?.answers[client]?.sequence ?? sessions?.expiry?.upTo ?? 0) >= completed.length
+  )
 }
 
 /**
@@ -40,7 +48,7 @@ export const leads = ({ state, status }: State<PrimaryBackupVariables>, server: 
  * | property | meaning | formula |
  * |---|---|---|
  * | `onePrimary` | each view has at most one primary | `∀ s ≠ t : leads(s) ∧ leads(t) ⇒ view[s] ≠ view[t]` |
- * | `keepsAcknowledged` | the primary of the latest view has applied every acknowledged request | `∀ s, c : leads(s) ∧ view[s] = latest ⇒ applied[s][c] ≥ completed[c]` |
+ * | `keepsAcknowledged` | some running server has applied every acknowledged request, and so has the primary of the latest view | `∀ s : IF leads(s) ∧ view[s] = latest THEN applied[s] ⊇ completed ELSE ∃ t : applied[t] ⊇ completed` |
  *
  * @param language - the property constructors of the system.
  * @param views - the name of the view service. Defaults to `views`.
@@ -59,11 +67,11 @@ export const primaryBackupProperties = (
       (s.state[one] as Server).view.number !== (s.state[other] as Server).view.number,
   ),
   keepsAcknowledged: always({ server: servers }, (s, { server }) => {
-    const { sessions, view } = s.state[server] as Server
-    if (!leads(s, server) || view.number !== (s.state[views] as Views).view.number) return true
-    return Object.entries(s.history).every(([client, { completed }]) =>
-      (sessions?.answers[client]?.sequence ?? sessions?.expiry?.upTo ?? 0) >= completed.length
-    )
+    if (hasAcknowledged(s, server)) return true
+    const { view } = s.state[server] as Server
+    if (leads(s, server) && view.number === (s.state[views] as Views).view.number) return false
+    // Once the last copy is lost, no server ever leads again, so the primary alone would not show the loss.
+    return servers.some((other) => hasAcknowledged(s, other))
   }),
 })
 
@@ -72,7 +80,7 @@ export const primaryBackupProperties = (
  *
  * | property | meaning | formula |
  * |---|---|---|
- * | `copiesAreTrue` | a backup has the requests that it confirmed, and no more than its primary; with equal counts, the states are equal | `∀ p, b in one view : copied[p][b] ≤ count[b] ≤ count[p] ∧ (count[b] = count[p] ⇒ sessions[b] = sessions[p])` |
+ * | `copiesAreTrue` | a backup whose confirmation counts has entered the view; it has the requests that it confirmed, and no more than its primary; with equal counts, the states are equal | `∀ p, b ∈ DOMAIN copied[p] : view[b] > view[p] ∨ (view[b] = view[p] ∧ copied[p][b] ≤ count[b] ≤ count[p] ∧ (count[b] = count[p] ⇒ sessions[b] = sessions[p]))` |
  * | `waitsForBackups` | a primary delays a response only while some backup has not confirmed the request | `∀ p, n ∈ unanswered[p] : ∃ b : copied[p][b] < n` |
  * | `confirmationsStay` | within a view, a backup's confirmed count never decreases | `∀ p, b : view′[p] = view[p] ⇒ copied′[p][b] ≥ copied[p][b]` |
  *
@@ -84,9 +92,12 @@ export const backupsAreCopies = (
 ): Properties => ({
   copiesAreTrue: always({ primary: servers, backup: servers }, (s, { backup, primary }) => {
     const [primaryState, backupState] = [s.state[primary] as Server, s.state[backup] as Server]
-    if (!leads(s, primary) || s.status[backup] !== "up" || backupState.sessions === null) return true
+    if (!leads(s, primary) || s.status[backup] !== "up") return true
     const { [backup]: confirmed } = primaryState.copied
-    if (backupState.view.number !== primaryState.view.number || confirmed === undefined) return true
+    if (confirmed === undefined) return true
+    // A backup that has not entered this view can only have confirmed in an earlier one.
+    if (backupState.view.number < primaryState.view.number) return false
+    if (backupState.view.number > primaryState.view.number || backupState.sessions === null) return true
     return confirmed <= backupState.count &&
       (backupState.count < primaryState.count ||
         (backupState.count === primaryState.count && encode(backupState.sessions) === encode(primaryState.sessions)))

@@ -19,6 +19,7 @@ import {
   type Processes,
   type Reachable,
   type SequentialObject,
+  type State,
 } from "../../src/index.ts"
 import { atomicService } from "../../src/replication/atomic-service.ts"
 import { implyingRefinement } from "../../src/system/composition/specification.ts"
@@ -33,6 +34,10 @@ export type ServiceVariables = Pick<CommonVariables<Processes>, "status"> & { re
 /** Whether a client has a pending operation. */
 export const isWaiting = (history: History, client: string): boolean =>
   Object.hasOwn(history, client) && history[client]?.pending !== null
+
+/** Whether a process still has its volatile state. */
+export const isRunning = ({ status }: State<Pick<ServiceVariables, "status">>, process: string): boolean =>
+  status[process] === "up" || status[process] === "paused"
 
 /**
  * Linearizability, and a witness that the workload can complete.

@@ -20,12 +20,20 @@ import { receivedIn, type Rules, sentIn } from "./step-rules.ts"
 type Replica = StateOf<ReturnType<typeof viewstampedReplica>>
 type Message = typeof ViewstampedMessage.Type | typeof ServiceMessage.Type
 
+/** Whether a replica that has just entered its view counts no vote but that of the message which made it enter. */
+const countsAfresh = ({ status, view }: Replica, received: Message | undefined): boolean => {
+  if (status._tag === "Normal") return Object.keys(status.prepared).length === 0
+  return status._tag === "Recovering" ||
+    (status.started.length <= (received?._tag === "StartViewChange" ? 1 : 0) &&
+      Object.values(status.given).every((vote) => vote.view === view))
+}
+
 /**
  * The rules that every step of a replica obeys.
  *
  * | rule | meaning |
  * |---|---|
- * | `fencesThePast` | a message from an earlier view changes nothing and gets no response |
+ * | `fencesThePast` | a message from an earlier view changes nothing and gets no response, and no vote of an earlier view stays counted |
  * | `speaksInItsView` | every message that it sends carries its own view |
  * | `saysWhatItHas` | it confirms only entries in its log, and reports its true commit-number |
  * | `executesWhatIsTold` | a backup executes exactly the committed entries that it has |
@@ -36,6 +44,7 @@ type Message = typeof ViewstampedMessage.Type | typeof ServiceMessage.Type
 export const viewstampedRules: Rules<Replica> = {
   fencesThePast: (step) => {
     const received = receivedIn<Message>(step)
+    if (step.reaction.state.view > step.before.view && !countsAfresh(step.reaction.state, received)) return false
     if (received === undefined || !("view" in received) || received.view >= step.before.view) return true
     return encode(step.reaction.state) === encode(step.before) && step.reaction.commands.length === 0
   },

@@ -17,7 +17,7 @@ import {
 } from "../../src/index.ts"
 import type { Language, State } from "../../src/index.ts"
 import { type ClientRequest, type viewstampedReplica, viewstampedView } from "../../src/replication/index.ts"
-import type { ServiceVariables } from "./replicated-service.ts"
+import { isRunning, type ServiceVariables } from "./replicated-service.ts"
 
 /**
  * The variables that these properties read: the states of the replicas, and the history.
@@ -29,9 +29,17 @@ export type ViewstampedVariables = Pick<CommonVariables<Processes>, "state"> & S
 type Replica = StateOf<ReturnType<typeof viewstampedReplica>>
 
 /** The state of a replica, if it is up or paused and its status is normal. */
-const normal = ({ state, status }: State<ViewstampedVariables>, name: string): Replica | undefined => {
-  const replica = state[name] as Replica
-  return (status[name] === "up" || status[name] === "paused") && replica.status._tag === "Normal" ? replica : undefined
+const normal = (s: State<ViewstampedVariables>, name: string): Replica | undefined => {
+  const replica = s.state[name] as Replica
+  return isRunning(s, name) && replica.status._tag === "Normal" ? replica : undefined
+}
+
+/** Whether a replica has logged every acknowledged request. One that has crashed has logged none. */
+const hasAcknowledged = (s: State<ViewstampedVariables>, name: string): boolean => {
+  const log = isRunning(s, name) ? (s.state[name] as Replica).log : []
+  return Object.entries(s.history).every(([client, { completed }]) =>
+    log.filter((request) => request.client === client).length >= completed.length
+  )
 }
 
 const isPrefix = (one: ReadonlyArray<ClientRequest>, other: ReadonlyArray<ClientRequest>): boolean =>
@@ -43,7 +51,7 @@ const isPrefix = (one: ReadonlyArray<ClientRequest>, other: ReadonlyArray<Client
  * | property | meaning | formula |
  * |---|---|---|
  * | `oneLogPerView` | the logs of replicas with normal status in one view are prefixes of each other | `∀ normal r, s : view[r] = view[s] ⇒ log[r] ⊑ log[s] ∨ log[s] ⊑ log[r]` |
- * | `keepsAcknowledged` | the primary of the latest view has logged every acknowledged request | `∀ c : Count(log[primary], c) ≥ completed[c]` |
+ * | `keepsAcknowledged` | some running replica has logged every acknowledged request, and so has the primary of the latest view | `(∃ r : log[r] ⊇ completed) ∧ log[primary] ⊇ completed` |
  * | `committedByMajority` | an executed prefix is in the logs of a majority, counting replicas that are down or recovering | `∀ normal r : Cardinality({s : failed(s) ∨ executed[r] ⊑ log[s]}) ≥ f + 1` |
  * | `onceInLog` | no request is logged twice | `∀ r, i ≠ j : id(log[r][i]) ≠ id(log[r][j])` |
  *
@@ -64,12 +72,12 @@ export const viewstampedProperties = (
     },
   ),
   keepsAcknowledged: always({ replica: replicas }, (s, { replica }) => {
+    if (hasAcknowledged(s, replica)) return true
+    // Once the last copy is lost, there may never be a primary again, so the primary alone would not show the loss.
+    if (!replicas.some((other) => hasAcknowledged(s, other))) return false
     const primary = normal(s, replica)
     if (primary === undefined || viewstampedView(replicas, primary.view).members[0] !== replica) return true
-    if (replicas.some((name) => s.status[name] === "up" && (s.state[name] as Replica).view > primary.view)) return true
-    return Object.entries(s.history).every(([client, { completed }]) =>
-      primary.log.filter((request) => request.client === client).length >= completed.length
-    )
+    return replicas.some((name) => isRunning(s, name) && (s.state[name] as Replica).view > primary.view)
   }),
   committedByMajority: always({ replica: replicas }, (s, { replica }) => {
     const own = normal(s, replica)

@@ -10,7 +10,15 @@ import { parseExact, stringifyExact } from "../model/values/exact-json.ts"
 import { isDeeperThan, MAX_MESSAGE_DEPTH } from "../model/values/nesting.ts"
 import { range } from "../model/variables/domain.ts"
 import { untyped } from "../system/process/machine.ts"
-import type { AnyProcess, Command, MessageContext, Reaction, Tagged } from "../system/process/process.ts"
+import {
+  andThen,
+  type AnyProcess,
+  type Command,
+  ignore,
+  type MessageContext,
+  type Reaction,
+  type Tagged,
+} from "../system/process/process.ts"
 import { hash } from "./raft-cluster/hash.ts"
 import type { ReplicaView } from "./view.ts"
 
@@ -48,7 +56,8 @@ const split = (message: Transfer, length: number): ReadonlyArray<Tagged> => {
 }
 
 /**
- * Adds chunking to a process that declares {@link Chunk} and {@link chunkFields}.
+ * Adds chunking to a process that declares {@link Chunk} and {@link chunkFields}. If the process has a handler for
+ * `Chunk`, that runs on each new chunk, so that it can tell a slow transfer from a failed sender.
  *
  * @param tags - the messages that may be large. They are sent by message handlers, and have a `view`; each supersedes
  *   its sender's transfers of earlier views.
@@ -83,7 +92,9 @@ export const withChunkedTransfer = <P extends AnyProcess>(
       one.from === from && one.chunk.view === chunk.view && one.chunk.id === chunk.id
     )
     if (stored.some((one) => one.chunk.index === chunk.index)) return next(state)
-    if (stored.length + 1 < chunk.count) return next({ ...rest, chunks: [...chunks, { from, chunk }] })
+    const noticed = (after: State): Reaction<State> =>
+      andThen<State>(next(after), (own) => handlers["Chunk"]?.(own, chunk, context) ?? ignore)
+    if (stored.length + 1 < chunk.count) return noticed({ ...rest, chunks: [...chunks, { from, chunk }] })
 
     const pieces = [...stored.map((one) => one.chunk), chunk].toSorted((one, other) => one.index - other.index)
     const message: Tagged = parseExact(pieces.map(({ text }) => text).join(""))
@@ -91,8 +102,7 @@ export const withChunkedTransfer = <P extends AnyProcess>(
     Schema.asserts(process.messages, message)
     const left = chunks.filter((one) => !stored.includes(one) && (one.from !== from || one.chunk.view >= chunk.view))
     const after = left.length === 0 ? rest : { ...rest, chunks: left }
-    const reaction = handlers[message._tag]!(after, message, context)
-    return reaction._tag === "Ignored" ? next(after) : reaction
+    return andThen<State>(noticed(after), (own) => handlers[message._tag]!(own, message, context))
   }
 
   return {

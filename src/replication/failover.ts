@@ -12,12 +12,12 @@
  *
  * An operator can also request a switchover. The primary then stops serving and hands over.
  *
- * **Guarantees.** The service is linearizable, and no acknowledged write is lost as long as one member that has the
- * state stays up, despite wrong suspicions and switchovers. A request is executed at most once, even if its client
- * retries or restarts.
+ * **Guarantees.** The service is linearizable, and no acknowledged write is lost as long as one member of the
+ * latest view that has the state stays up, despite wrong suspicions and switchovers. A request is executed at most
+ * once, even if its client retries or restarts.
  *
- * **Liveness.** Every request completes if the failure detector is eventually accurate and a server that has the state
- * stays up.
+ * **Liveness.** Every request completes if the failure detector is eventually accurate and such a member stays up.
+ * With heartbeats, this includes a server that can send but not receive: see {@link FailoverHeartbeatRules}.
  *
  * All {@link Safeguards} are on by default. Products have lost data or availability because one was missing:
  *
@@ -29,6 +29,7 @@
  * | `leadsWithState` | an empty server is promoted, and the others copy its state | `moved-to-empty`, `moved-when-complete` | RabbitMQ, [rabbitmq/rabbitmq-server#2749](https://github.com/rabbitmq/rabbitmq-server/issues/2749) |
  * | `tellsRefused` | a replica that missed the latest view is rejected forever | `never-elected`, `elected-when-told` | Valkey, [valkey-io/valkey#2169](https://github.com/valkey-io/valkey/issues/2169) |
  * | the timeout is at least {@link minTimeout} | a failover happens without a failure; nothing is lost | `heartbeats-too-rare` | |
+ * | `checksReception` | a server that cannot receive removes the only other one, or blocks it while joining | `sabotage-deaf-replica-promoted`, `sabotage-deaf-joiner-stays` | |
  * | `fences` | a promoted replica still confirms the old primary's requests | `not-fenced` | |
  * | replicas are notified of a new primary | if it is already dead, no server suspects it | `sabotage-replicas-not-told` | |
  * | the manager keeps a restarted primary's `Join` | no replica is ever promoted | `sabotage-join-dropped` | |
@@ -49,10 +50,13 @@
  * | a change of primary, until all have its state | 3 (*n* − 1) | 4 |
  *
  * Each client also receives one message about the new primary, and heartbeats add *n* (*n* − 1) messages per `period`.
- * A wrong suspicion costs as much as a real failure, and the old primary is absent until it has received the state
- * again.
+ * With heartbeats, a suspicion takes one more round trip to the manager. The network's `delay` must cover the
+ * transmission of one request or one chunk of the state (262,144 characters), but not the time that they spend queued.
  *
  * **Not guaranteed.** The state is in memory, so it is lost if every server that has it fails, even if they restart.
+ * **A wrong suspicion counts as a failure** until the suspected server has received the state again: the others
+ * acknowledge writes without it, so its copy is stale. Two servers therefore do not survive a wrong suspicion together
+ * with a crash (`slow-and-restarts`), but three do (`slow-and-restarts-3`).
  *
  * **To replace a disk**, stop the server, and wait until a view excludes it and earlier requests have completed. Then
  * start it empty with `acceptDataLoss`, and it rejoins. Started earlier, it takes the initial state for the current
@@ -80,6 +84,7 @@ import { machine } from "../system/process/shipped-machine.ts"
 import { profileFor } from "../system/rules/profile.ts"
 import { system } from "../system/system.ts"
 import { serviceClient, type ServiceRequests } from "./client.ts"
+import { type FailoverHeartbeatRules, HEARTBEAT_RULE_KEYS } from "./failover/heartbeat-rules.ts"
 import { failoverManager } from "./failover/manager.ts"
 import { FailoverMessage } from "./failover/message.ts"
 import { SAFEGUARD_KEYS, type Safeguards } from "./failover/safeguards.ts"
@@ -89,6 +94,7 @@ import { REPLICA_RULE_KEYS, type ReplicaRules } from "./replica-rules.ts"
 import type { SessionLimit } from "./sessions.ts"
 import { firstView } from "./view-service.ts"
 
+export type { FailoverHeartbeatRules } from "./failover/heartbeat-rules.ts"
 export { failoverManager } from "./failover/manager.ts"
 export { FailoverMessage, LeadMessage } from "./failover/message.ts"
 export type { Safeguards } from "./failover/safeguards.ts"
@@ -99,7 +105,9 @@ export { failoverServer } from "./failover/server.ts"
  *
  * @category Failover
  */
-export interface Failover<R extends Recording | undefined = undefined> extends SessionLimit, ReplicaRules {
+export interface Failover<R extends Recording | undefined = undefined>
+  extends SessionLimit, ReplicaRules, FailoverHeartbeatRules
+{
   /** The replicated object. */
   readonly object: SequentialObject<any, any, any>
   readonly servers: ReadonlyArray<string>
@@ -108,11 +116,6 @@ export interface Failover<R extends Recording | undefined = undefined> extends S
   readonly clients: ReadonlyArray<ServiceRequests>
   /** The maximum number of switchovers that the operator requests. Defaults to 0. */
   readonly promotions?: Budget
-  /**
-   * With heartbeats, whether a server stops sending them while the manager does not answer its suspicion, so that a
-   * server that cannot receive is replaced. Default: true with the profile `full`.
-   */
-  readonly yieldsWhenUnanswered?: boolean | undefined
   /** The safeguards to turn off, as `false`. */
   readonly safeguards?: Partial<Safeguards>
   /** Defaults to none. */
@@ -145,7 +148,7 @@ const operator = (servers: ReadonlyArray<string>, promotions: Budget) => {
   })
 }
 
-const RULE_KEYS = [...REPLICA_RULE_KEYS, "yieldsWhenUnanswered"] as const
+const RULE_KEYS = [...REPLICA_RULE_KEYS, ...HEARTBEAT_RULE_KEYS] as const
 
 const processesOf = (
   { clients, maxSessions, members, object, promotions = 0, safeguards = {}, servers, ...options }: Failover<any>,

@@ -15,11 +15,10 @@
  * reads.** A primary that replicates writes but serves reads locally returns stale values after it has been replaced.
  *
  * **Guarantees.** The service is linearizable, each view has one primary, and no acknowledged write is lost as long as
- * one member that has the state stays up. This holds under any message delay, reordering or wrong suspicion. A request
- * is executed at most once, even if its client retries or restarts.
+ * one member of the latest view that has the state stays up. This holds under any message delay, reordering or wrong
+ * suspicion. A request is executed at most once, even if its client retries or restarts.
  *
- * **Liveness.** Every request completes if the failure detector is eventually accurate and a server that has the state
- * stays up.
+ * **Liveness.** Every request completes if the failure detector is eventually accurate and such a member stays up.
  *
  * | rule | what happens without it | shown by |
  * |---|---|---|
@@ -27,6 +26,7 @@
  * | it also waits for them on reads | a read returns a value that is later lost, or a stale one | `sabotage-reads-alone-stopped`, `sabotage-reads-alone-slow` |
  * | a backup applies requests in order | a read returns a value that is not replicated yet | `sabotage-gap-taken` |
  * | servers reject earlier views | the deposed primary serves stale reads | `sabotage-not-fenced` |
+ * | the primary counts only confirmations from its current view | a backup is believed to have a state that it lacks | `sabotage-confirmations-kept` |
  * | only a server that has the state is promoted | the service restarts empty | `sabotage-promoted-without-state` |
  * | a client retries in a new view, and remembers the view across a crash | its request never completes | `sabotage-asks-once`, `sabotage-view-forgotten` |
  * | servers deduplicate requests, also those of expired sessions | a counter is incremented twice | `sabotage-no-deduplication`, `sabotage-expired-executed-again` |
@@ -49,7 +49,10 @@
  * from which the old primary is absent until it has received the state again.
  *
  * **Not guaranteed.** The state is in memory, so it is lost if every server that has it fails, even if they restart. A
- * failed backup blocks all requests until it is suspected.
+ * failed backup blocks all requests until it is suspected. **A wrong suspicion counts as a failure** until the
+ * suspected server has received the state again: the others acknowledge writes without it, so its copy is stale. Two
+ * servers therefore do not survive a wrong suspicion together with a crash (`slow-and-restarts`), but three do
+ * (`slow-and-restarts-3`).
  *
  * **To replace a disk**, stop the server, and wait until a view excludes it and earlier requests have completed. Then
  * start it empty with `acceptDataLoss`, and it rejoins. Started earlier, it takes the initial state for the current

@@ -28,6 +28,7 @@
  * | recovery waits for *f* + 1 responses | one crash loses an acknowledged write | `sabotage-one-answer` |
  * | a recovering replica asks again after a view change, or after another replica has recovered | it stays in recovery forever | `sabotage-recovery-asks-once`, `sabotage-lost-response` |
  * | replicas reject earlier views | the old primary acknowledges a write that the new one lacks | `sabotage-not-fenced` |
+ * | a view change discards the votes of earlier views | an outdated log counts towards the quorum | `sabotage-votes-kept` |
  * | the log from the latest view wins | the new primary adopts the log of a replica that missed that view | `sabotage-missed-view` |
  * | the heartbeat timeout is at least {@link minTimeout} | a running primary is replaced; nothing is lost | `too-short` |
  * | clients are notified of a new view | their requests never complete | `sabotage-clients-not-told` |
@@ -54,7 +55,9 @@
  * the clients, and they retry. A replica defers a recovery request from the primary of its own view until another
  * replica leads. A recovering replica repeats its request when a `StartView` or `Recovered` message shows that a
  * response is outdated or may be lost. With `acknowledgedHeartbeats`, backups answer heartbeats, and a primary that gets
- * no response stops sending them, so that it is replaced.
+ * no response stops sending them, so that it is replaced. With `dataCountsAsHeartbeat`, a view change does not time
+ * out while the chunks of a log keep arriving. The network's `delay` must then cover the transmission of one request or
+ * one chunk (262,144 characters), but not of the whole log.
  *
  * @module
  */
@@ -94,9 +97,14 @@ interface Service extends SessionLimit, ReplicaRules {
    * profile `full`.
    */
   readonly acknowledgedHeartbeats?: boolean | undefined
+  /**
+   * With heartbeats, whether the chunks of a log keep a view change from timing out, so that it completes on slow links.
+   * Default: true.
+   */
+  readonly dataCountsAsHeartbeat?: boolean | undefined
 }
 
-const RULE_KEYS = [...REPLICA_RULE_KEYS, "acknowledgedHeartbeats"] as const
+const RULE_KEYS = [...REPLICA_RULE_KEYS, "acknowledgedHeartbeats", "dataCountsAsHeartbeat"] as const
 
 const processesOf = (
   { clients, maxSessions, object, recovery, replicas, ...options }: Service,

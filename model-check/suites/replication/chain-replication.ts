@@ -6,6 +6,7 @@
 import { clientHistoryRecording } from "../../../spec/consensus/replicated-log.ts"
 import {
   chainAcknowledges,
+  chainKeepsAcknowledged,
   clientsFinish,
   noPendingOperations,
   replicatedService,
@@ -52,6 +53,7 @@ import {
   retries,
   reusesNumbers,
   serviceFeatures,
+  suspicionAnd,
   type Workload,
   workloadOf,
 } from "./workload.ts"
@@ -127,6 +129,10 @@ const safe: PropertySet = (system, constants, scenario) => ({
 
 const answers: PropertySet = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
 
+const keeps: PropertySet = (system, { servers }, scenario) => ({
+  keepsAcknowledged: chainKeepsAcknowledged(system, { object: objectOf(scenario), servers: names("s", servers) }),
+})
+
 const acknowledges: PropertySet = (system, { servers }) => chainAcknowledges(system, names("s", servers))
 
 /** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
@@ -137,7 +143,7 @@ const members: PropertySet = (system, { servers }) => ({ servesAsMember: servesA
 /** Each failure causes at most two view changes: the removal and the rejoin. */
 const views: PropertySet = (system, { failures }) => viewsChange(system, { changes: 2 * failures, views: "views" })
 
-const { broken, claiming, violating } = configurationRows(chains, [safe, answers], {})
+const { broken, claiming, violating } = configurationRows(chains, [safe, answers, keeps], {})
 
 /** Any server may crash permanently, and the view service detects it. */
 const stops = ({ failures, servers }: Constants): Scenario => ({
@@ -270,6 +276,20 @@ export const chainReplicationSuite: Suite = suite({
       "only-slow-in-any-order",
       { ...writes, servers: 2 },
       claiming(slow(unordered()), safe, answers, acknowledges),
+    ),
+    // s1 is wrongly removed, so s2 acknowledges a write alone, and then loses it.
+    violating(
+      "slow-and-restarts",
+      { ...pairWrites, failures: 2 },
+      "keepsAcknowledged",
+      7,
+      suspicionAnd("crashRecovery", ["s2"]),
+    ),
+    holds("slow-and-stops-3", { ...writes, failures: 2 }, claiming(suspicionAnd("crashStop", ["s2"]), safe, keeps)),
+    holds(
+      "slow-and-restarts-3",
+      { ...writes, failures: 2 },
+      claiming(suspicionAnd("crashRecovery", ["s2"]), safe, keeps),
     ),
     holds("counter-stops", pairWrites, claiming(counts, safe, answers)),
     covering(

@@ -37,10 +37,10 @@ import type { AnyState } from "../../../src/model/actions/action.ts"
 import {
   failover,
   failoverByHeartbeats,
+  type FailoverHeartbeatRules,
   type HeartbeatClock,
   minTimeout,
   type Safeguards,
-  type ServiceProfile,
 } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
@@ -67,6 +67,7 @@ import {
   retries,
   reusesNumbers,
   serviceFeatures,
+  suspicionAnd,
   type Workload,
   workloadOf,
 } from "./workload.ts"
@@ -84,8 +85,8 @@ type Constants = ConstantsOf<typeof constants>
 
 /** The faults, failure detector and disabled safeguards of a configuration. */
 interface Scenario extends Timing, Workload {
-  /** With heartbeats: the profile, `full` by default, and a server that never receives a message. */
-  readonly profile?: ServiceProfile
+  /** With heartbeats: the rules to turn off, and a server that never receives a message. */
+  readonly rules?: FailoverHeartbeatRules
   readonly deaf?: string
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
@@ -137,7 +138,8 @@ const services = (constants: Constants, scenario: Scenario) => {
     ...service,
     clock,
     network: fifo({ delay }),
-    profile: scenario.profile ?? "full",
+    profile: "full",
+    ...scenario.rules,
     period,
     timeout: minTimeout(period, clock, delay) - missing,
     allowUnsafeTiming: missing > 0,
@@ -209,8 +211,12 @@ const restarts = (constants: Constants): Scenario => ({
 })
 const withHeartbeats = (constants: Constants): Scenario => ({ ...stops()(constants), clock: {} })
 
-/** s2 suspects the primary, and is promoted. */
+/** Heartbeats without the rules for one-way and slow links. */
+const plainHeartbeats = { yieldsWhenUnanswered: false, checksReception: false, dataCountsAsHeartbeat: false }
+
+/** s2 receives no heartbeats, so it suspects the primary. */
 const deafReplica: Scenario = { clock: {}, deaf: "s2" }
+const deafAndUnaware: Scenario = { ...deafReplica, rules: { checksReception: false } }
 
 const counts = (constants: Constants): Scenario => ({ ...stops()(constants), counts: true })
 const clientRestarts: Scenario = { counts: true, faults: clientCrash }
@@ -280,6 +286,14 @@ export const failoverSuite: Suite = suite({
     ),
     holds("two-of-three-stop", { ...twice, servers: 3 }, claiming(stops(), safe, copied, answers)),
     holds("two-replicas-slow", { ...base, servers: 3 }, claiming(slow(), safe, copied, answers, viewInvariants)),
+    // s1 is wrongly removed, so s2 acknowledges a write alone, and then loses it.
+    violating("slow-and-restarts", twice, "keepsAcknowledged", 7, suspicionAnd("crashRecovery", ["s2"])),
+    holds("slow-and-stops-3", { ...twice, servers: 3 }, claiming(suspicionAnd("crashStop", ["s2"]), safe, copied)),
+    holds(
+      "slow-and-restarts-3",
+      { ...twice, servers: 3 },
+      claiming(suspicionAnd("crashRecovery", ["s2"]), safe, copied),
+    ),
     holds("moved-twice", { ...switchover, promotions: 2 }, claiming({}, safe, copied, answers, viewInvariants, moved)),
     holds(
       "moved-and-stops",
@@ -362,7 +376,7 @@ export const failoverSuite: Suite = suite({
       "heartbeats",
       base,
       claiming(
-        (given) => ({ ...withHeartbeats(given), profile: "core" }),
+        (given) => ({ ...withHeartbeats(given), rules: plainHeartbeats }),
         safe,
         copied,
         answers,
@@ -372,7 +386,15 @@ export const failoverSuite: Suite = suite({
       ),
     ),
     holds("deaf-replica", idleThree, claiming(deafReplica, yields)),
-    violating("sabotage-deaf-primary-stays", idleThree, "deafServerYields", 39, { ...deafReplica, profile: "core" }),
+    violating("sabotage-deaf-primary-stays", idleThree, "deafServerYields", 39, {
+      ...deafReplica,
+      rules: plainHeartbeats,
+    }),
+    holds("deaf-replica-of-two", base, claiming(deafReplica, safe, copied, answers, yields)),
+    holds("deaf-primary-of-two", base, claiming({ clock: {}, deaf: "s1" }, safe, copied, answers, yields)),
+    holds("deaf-joiner", alone, claiming(deafReplica, safe, copied, answers)),
+    violating("sabotage-deaf-replica-promoted", base, "answers", 1, deafAndUnaware),
+    violating("sabotage-deaf-joiner-stays", alone, "answers", 1, deafAndUnaware),
     holds(
       "heartbeats-full",
       base,

@@ -55,6 +55,7 @@ import {
   retries,
   reusesNumbers,
   serviceFeatures,
+  suspicionAnd,
   type Workload,
   workloadOf,
 } from "./workload.ts"
@@ -128,7 +129,7 @@ const copies: PropertySet = (system, { failures, servers }) => ({
   ...viewsChange(system, { changes: 2 * failures, views: "views" }),
 })
 
-const { broken, claiming } = configurationRows(services, [safe, answers], {})
+const { broken, claiming, violating } = configurationRows(services, [safe, answers, copies], {})
 
 /** Servers crash permanently, and the view service detects it. */
 const stops = (network: Network = fifo()) => ({ failures, servers }: Constants): Scenario => ({
@@ -248,6 +249,24 @@ export const primaryBackupSuite: Suite = suite({
       { ...writes, servers: 3, failures: 2 },
       claiming(stops(unordered()), safe, answers),
     ),
+    // s1 is wrongly removed, so s2 acknowledges a write alone, and then loses it.
+    violating(
+      "slow-and-restarts",
+      { ...writes, failures: 2 },
+      "keepsAcknowledged",
+      7,
+      suspicionAnd("crashRecovery", ["s2"]),
+    ),
+    holds(
+      "slow-and-stops-3",
+      { ...writes, servers: 3, failures: 2 },
+      claiming(suspicionAnd("crashStop", ["s2"]), safe),
+    ),
+    holds(
+      "slow-and-restarts-3",
+      { ...writes, servers: 3, failures: 2 },
+      claiming(suspicionAnd("crashRecovery", ["s2"]), safe),
+    ),
     holds("idle-and-slow", { ...idle, servers: 3 }, claiming(slow(), safe, copies)),
     holds("idle-and-slow-unordered", idle, claiming(slow(unordered()), safe, copies)),
     holds("state-in-chunks", writes, claiming(inChunks, safe, answers, copies)),
@@ -334,6 +353,10 @@ export const primaryBackupSuite: Suite = suite({
       promotedWithoutState,
       slow(),
     ),
+    // A primary that also leads the next view keeps counting the confirmations of the previous one.
+    broken("sabotage-confirmations-kept", { ...idle, failures: 1 }, "copiesAreTrue", 2, "s", {
+      receive: { NewView: (usual, { copied }) => andThen(usual(), (after: any) => next({ ...after, copied })) },
+    }, slow()),
     // A client does not retry in a new view.
     broken("sabotage-asks-once", base, "answers", 6, "c", {
       receive: { NewView: (usual) => without(usual(), () => true) },

@@ -20,6 +20,7 @@ import {
   backupsCrash,
   backupsRestart,
   base,
+  breakingLemma,
   broken,
   byHeartbeats,
   claiming,
@@ -49,6 +50,8 @@ const slow = { ...base, suspicions: 1 }
 const twoCrashes = { ...slow, crashes: 2 }
 /** Two crashes, without requests. */
 const idleCrashes = { ...twoCrashes, writers: 0 }
+
+const unacknowledged = { acknowledgedHeartbeats: false } as const
 
 const threeRestart = { ...base, replicas: 5, writers: 0, crashes: 3, recovery: "viewOnDisk" } as const
 const recovering = { ...slow, writers: 0, crashes: 1, recovery: "viewOnDisk" } as const
@@ -92,6 +95,13 @@ const adoptsStaleLog: HandlerOverride = (usual, state, message) => {
   const own = state.status.lastNormal ?? state.view
   return usual(state, { ...message, lastNormal: message.lastNormal < own ? own + 1 : message.lastNormal })
 }
+
+/** Seeded bug: a replica that abandons a view change keeps the `DoViewChange` messages that it has counted. */
+const keepsVotes: HandlerOverride = (usual, { status: { given } }) =>
+  andThen(usual(), (after: any) =>
+    after.status._tag === "ViewChange"
+      ? next({ ...after, status: { ...after.status, given: { ...given, ...after.status.given } } })
+      : ignore)
 
 /** Events among five replicas that need a view change beyond the second view. */
 const laterViewEvents = ["r1", "r2", "r3", "r4", "r5"].flatMap((replica) => [
@@ -175,12 +185,19 @@ export const viewstampedReplicationSuite: Suite = suite({
       { ...idleCrashes, recovery: "crashVectors" },
       claiming(watched(crashing), safe, lemmas, supersedes),
     ),
-    holds("by-heartbeats", base, byHeartbeats(0, "core")),
-    holds("by-heartbeats-stops", { ...base, writers: 0, stops: 1 }, byHeartbeats(0, "core")),
-    holds("deaf-primary", { ...base, writers: 0 }, deafPrimary("full")),
-    violated("sabotage-deaf-primary-stays", { ...base, writers: 0 }, deafPrimary("core"), "deafServerYields", 5),
+    holds("by-heartbeats", base, byHeartbeats(0, unacknowledged)),
+    holds("by-heartbeats-stops", { ...base, writers: 0, stops: 1 }, byHeartbeats(0, unacknowledged)),
+    holds("deaf-primary", { ...base, writers: 0 }, deafPrimary()),
+    violated(
+      "sabotage-deaf-primary-stays",
+      { ...base, writers: 0 },
+      deafPrimary(unacknowledged),
+      "deafServerYields",
+      5,
+    ),
     holds("acknowledged-heartbeats", base, byHeartbeats(0)),
     holds("acknowledged-heartbeats-stops", { ...base, writers: 0, stops: 1 }, byHeartbeats(0)),
+    holds("view-change-in-chunks", { ...base, writers: 0, stops: 1 }, byHeartbeats(0, { chunkLength: 50 })),
     covering(
       holds("client-restarts", base, claiming(clientRestarts, safe, finish)),
       "clientRestart + crashRecovery",
@@ -233,6 +250,9 @@ export const viewstampedReplicationSuite: Suite = suite({
     broken("sabotage-missed-view", { ...base, suspicions: 2 }, "keepsAcknowledged", 15, "r", {
       receive: { DoViewChange: adoptsStaleLog },
     }, duplicating),
+    breakingLemma("sabotage-votes-kept", { ...base, writers: 0, suspicions: 2 }, "fencesThePast", 4, "r", {
+      receive: { StartViewChange: keepsVotes },
+    }),
     // The primary commits after an acknowledgement from one of four backups.
     broken("sabotage-minority-has-it", { ...base, replicas: 5 }, "committedByMajority", 4, "r", {
       receive: {

@@ -64,7 +64,13 @@ export const chunking = <D extends { readonly processes: Processes }>(definition
   processes: definition.processes.map((one) =>
     chunkLength === undefined || !("Chunk" in one.process.receive)
       ? one
-      : { ...one, process: withChunkedTransfer(one.process, TRANSFERS, chunkLength) }
+      : {
+        ...one,
+        process: {
+          ...one.process,
+          ...withChunkedTransfer(one.process.wrapped!.roles!["unchunked"], TRANSFERS, chunkLength),
+        },
+      }
   ),
 })
 
@@ -84,6 +90,12 @@ export const everyCrash = (servers: ReadonlyArray<string>, clients: ReadonlyArra
     of: [...servers, ...clients],
     domains: [{ of: servers, maxConcurrent: 1, total: 1 }, { of: clients, maxConcurrent: 1, total: 1 }],
   },
+})
+
+/** One server is wrongly suspected, and one of these crashes. */
+export const suspicionAnd = (fault: "crashRecovery" | "crashStop", of: ReadonlyArray<string>) => ({
+  detector: { kind: "eventuallyPerfect", wrongSuspicions: 1 } as const,
+  faults: { [fault]: { total: 1, of } },
 })
 
 /** The first client restarts. */

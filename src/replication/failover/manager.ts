@@ -90,6 +90,8 @@ export const failoverManager = (
         }
         return change(ledBy(from, state, without), null, state.view)
       },
+      /** Reply `Pong`. */
+      Ping: (state, { suspect, view }, { from }) => next(state, send(from, { _tag: "Pong", view, suspect })),
       /** If `server` is a replica that has the state, send `HandOver` to the primary. */
       Promote: (state, { server }) => {
         const { complete, members: [primary], number } = state.view

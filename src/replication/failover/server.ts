@@ -16,7 +16,8 @@ import { primaryBackupServer, primaryBackupState } from "../primary-backup/serve
 import { REPLICA_RULE_KEYS, type ReplicaRules } from "../replica-rules.ts"
 import { latestResponse, type SessionLimit } from "../sessions.ts"
 import type { ReplicaView } from "../view-service.ts"
-import { FailoverMessage } from "./message.ts"
+import { type FailoverHeartbeatRules, HEARTBEAT_RULE_KEYS } from "./heartbeat-rules.ts"
+import { FailoverMessage, type LeadMessage } from "./message.ts"
 import { ALL_SAFEGUARDS, SAFEGUARD_KEYS, type Safeguards } from "./safeguards.ts"
 
 /**
@@ -43,18 +44,13 @@ import { ALL_SAFEGUARDS, SAFEGUARD_KEYS, type Safeguards } from "./safeguards.ts
  * @category Failover
  */
 export const failoverServer = (
-  definition: SessionLimit & ReplicaRules & {
+  definition: SessionLimit & ReplicaRules & FailoverHeartbeatRules & {
     readonly self: string
     readonly servers: ReadonlyArray<string>
     readonly manager: string
     readonly view: ReplicaView
     readonly object: SequentialObject<any, any, any>
     readonly heartbeat?: HeartbeatTiming
-    /**
-     * With heartbeats, whether a server stops sending them while the manager does not answer its suspicion, so that a
-     * server that cannot receive is replaced. Default: true with the profile `full`.
-     */
-    readonly yieldsWhenUnanswered?: boolean | undefined
     readonly safeguards?: Partial<Safeguards>
   },
 ) => {
@@ -64,7 +60,7 @@ export const failoverServer = (
     [
       "maxSessions",
       ...REPLICA_RULE_KEYS,
-      "yieldsWhenUnanswered",
+      ...HEARTBEAT_RULE_KEYS,
       "self",
       "servers",
       "manager",
@@ -77,13 +73,18 @@ export const failoverServer = (
   )
   const settings = resolveSettings("failoverServer", definition)
   const { chunkedTransfer, reportsHighestSequence, yieldsWhenUnanswered } = settings.rules
+  const checksReception = heartbeat !== undefined && settings.rules.checksReception
+  const dataCountsAsHeartbeat = heartbeat !== undefined && settings.rules.dataCountsAsHeartbeat
   const enabled = { ...ALL_SAFEGUARDS, ...safeguards }
   const others = servers.filter((name) => name !== self)
   const server = machine({
     durable: primaryBackupState.durable,
     volatile: {
       ...primaryBackupState.volatile,
-      /** The heartbeats since it reported a suspicion, until the manager responds. */
+      /**
+       * The heartbeats that it has sent while waiting for the manager's response to a suspicion or, without a state,
+       * for a heartbeat.
+       */
       beatsUnanswered: Schema.optionalKey(Schema.Int),
     },
     messages: FailoverMessage,
@@ -116,12 +117,21 @@ export const failoverServer = (
   const watching = (before: State, reaction: Reaction<State>): Reaction<State> =>
     andThen(reaction, (after) => after.view.number === before.view.number ? ignore : watch(after))
 
-  /** Broadcast `Heartbeat`, unless a suspicion has had no response for two timeouts. Set the timer again. */
+  const answered = (state: State): State => Struct.omit(state, ["beatsUnanswered"])
+
+  /** A message shows that its sender is up, and that this server can receive. */
+  const heard = (state: State, from: string): Reaction<State> => {
+    if (watches(state, from)) return next(state, setTimer(from, heartbeat?.timeout))
+    return state.sessions === null && state.beatsUnanswered !== undefined ? next(answered(state)) : ignore
+  }
+
+  /** Broadcast `Heartbeat`, unless `beatsUnanswered` spans more than two timeouts. Set the timer again. */
   const beat = (state: State) => {
     if (heartbeat === undefined) return next(state)
-    const { beatsUnanswered } = state
+    // A joining server monitors nobody, so no suspicion would start the count.
+    const beatsUnanswered = state.beatsUnanswered ?? (checksReception && state.sessions === null ? 0 : undefined)
     const again = setTimer("beat", heartbeat.period)
-    // A server that cannot receive suspects the others, and is promoted. Only its silence gets it replaced.
+    // A server that cannot receive blocks every request. Only its silence gets it removed.
     if ((beatsUnanswered ?? 0) * heartbeat.period > 2 * heartbeat.timeout) return next(state, again)
     const counted = beatsUnanswered === undefined ? state : { ...state, beatsUnanswered: beatsUnanswered + 1 }
     return next(counted, broadcast(others, { _tag: "Heartbeat" }), again)
@@ -138,10 +148,11 @@ export const failoverServer = (
     next(state, send(manager, { _tag: "Lead", view: state.view.number, without }))
 
   const suspect = (server: string) => (state: State): Reaction<State> => {
-    const requested = lead(
-      heartbeat === undefined || !yieldsWhenUnanswered ? state : { beatsUnanswered: 0, ...state },
-      server,
-    )
+    const waiting = heartbeat === undefined || !yieldsWhenUnanswered ? state : { beatsUnanswered: 0, ...state }
+    // A server that cannot receive suspects the healthy ones, and must not remove them. Compare Raft's pre-vote.
+    const requested = checksReception
+      ? next(waiting, send(manager, { _tag: "Ping", view: state.view.number, suspect: server }))
+      : lead(waiting, server)
     if (enabled.waitsForManager) return requested
     // Without the safeguard, a suspected replica is treated as if it had confirmed.
     const copied = { _tag: "Copied", view: state.view.number, count: state.count }
@@ -187,11 +198,14 @@ export const failoverServer = (
         const reaction = receive["Request"]!(state, request, context)
         return enabled.waitsForCopies ? reaction : andThen(reaction, (state) => respondImmediately(state, context.from))
       },
-      /** As in primary-backup: apply the next request of the current view, and reply `Copied`. */
+      /** As in primary-backup: apply the next request of the current view, and reply `Copied`. Count it as a heartbeat. */
       Copy: (state, copy, context) =>
         copy.view < state.view.number && !enabled.fences
           ? next(state, send(context.from, { _tag: "Copied", view: copy.view, count: copy.count }))
-          : receive["Copy"]!(state, copy, context),
+          : andThen<State>(
+            receive["Copy"]!(state, copy, context),
+            (after) => dataCountsAsHeartbeat ? heard(after, context.from) : ignore,
+          ),
       // The manager may already have announced this view, so a state transfer for the current view is accepted too.
       /** Unless the view is older, adopt it with `sessions` and `count`, reply `Copied`, and monitor its primary. */
       State: (state, transfer, context) =>
@@ -204,13 +218,23 @@ export const failoverServer = (
         state.beatsUnanswered === undefined
           ? adopt(state, announcement, context)
           : andThen<State>(
-            next(Struct.omit(state, ["beatsUnanswered"])),
+            next(answered(state)),
             (after) => adopt(after, announcement, context),
           ),
       ...heartbeat !== undefined && {
-        /** If the sender is monitored, reset its timer. */
-        Heartbeat: (state: State, _: unknown, { from }: MessageContext) =>
-          watches(state, from) ? next(state, setTimer(from, heartbeat.timeout)) : ignore,
+        /** If the sender is monitored, reset its timer. Without a state, clear `beatsUnanswered`. */
+        Heartbeat: (state: State, _: unknown, { from }: MessageContext) => heard(state, from),
+      },
+      ...dataCountsAsHeartbeat && chunkedTransfer && {
+        /** Count it as a heartbeat. */
+        Chunk: (state: State, _: unknown, { from }: MessageContext) => heard(state, from),
+      },
+      ...checksReception && {
+        /** If `view` is current and `suspect` is still monitored, send `Lead`, asking for a view without it. */
+        Pong: (state: State, { suspect, view }: typeof LeadMessage.cases.Pong.Type) =>
+          view === state.view.number && watches(state, suspect)
+            ? lead(yieldsWhenUnanswered ? { ...state, beatsUnanswered: 0 } : state, suspect)
+            : next(answered(state)),
       },
       /** As the primary, become a replica of `to`, and send it `TakeOver`. */
       HandOver: (state, { to, view }) => {
@@ -226,7 +250,7 @@ export const failoverServer = (
       TakeOver: (state, { view }) => view === state.view.number ? lead(state, null) : ignore,
     },
     timers: {
-      /** Send `Lead` to the manager, asking for a view without the suspected server. */
+      /** Send `Lead` to the manager, asking for a view without the suspected server. With heartbeats, `Ping` it first. */
       ...Object.fromEntries(others.map((name) => [name, suspect(name)])),
       ...heartbeat !== undefined && { beat },
     },

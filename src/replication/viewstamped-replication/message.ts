@@ -6,6 +6,7 @@
 import { Schema } from "effect"
 import { Chunk } from "../chunked-transfer.ts"
 import { ServiceMessage } from "../client.ts"
+import { HeartbeatMessage } from "../heartbeat.ts"
 import { ClientRequest } from "../sessions.ts"
 import { ViewMessage } from "../view-service.ts"
 
@@ -62,4 +63,5 @@ export const ViewstampedReplicationMessage = Schema.Union([
   ViewMessage.cases.NewView,
   ViewstampedMessage,
   Chunk,
+  HeartbeatMessage,
 ])

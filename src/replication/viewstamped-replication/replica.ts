@@ -150,6 +150,11 @@ export const viewstampedReplica = (
      * profile `full`.
      */
     readonly acknowledgedHeartbeats?: boolean | undefined
+    /**
+     * With heartbeats, whether the chunks of a log keep a view change from timing out, so that it completes on slow links.
+     * Default: true.
+     */
+    readonly dataCountsAsHeartbeat?: boolean | undefined
     readonly heartbeats?: HeartbeatTiming & { readonly viewChangeTimeout?: number }
   },
 ) => {
@@ -160,6 +165,7 @@ export const viewstampedReplica = (
       "maxSessions",
       ...REPLICA_RULE_KEYS,
       "acknowledgedHeartbeats",
+      "dataCountsAsHeartbeat",
       "self",
       "replicas",
       "clients",
@@ -170,7 +176,7 @@ export const viewstampedReplica = (
     { heartbeats: ["period", "timeout", "viewChangeTimeout"] },
   )
   const settings = resolveSettings("viewstampedReplica", definition)
-  const { chunkedTransfer, reportsHighestSequence, acknowledgedHeartbeats } = settings.rules
+  const { chunkedTransfer, reportsHighestSequence, acknowledgedHeartbeats, dataCountsAsHeartbeat } = settings.rules
   validateReplicas(replicas)
   replicaSet(replicas, [self])
   const isAcknowledged = heartbeats !== undefined && acknowledgedHeartbeats
@@ -287,6 +293,12 @@ export const viewstampedReplica = (
       monitorPrimary(view),
       log.length > committed ? [send(primaryOf(view), { _tag: "PrepareOk", view, number: log.length })] : [],
     )
+
+  /** Not in the paper: the new primary is making progress, so a backup gives the view change more time. */
+  const extendViewChange = (state: State, from: string): Reaction<State> =>
+    state.status._tag === "ViewChange" && from === primaryOf(state.view)
+      ? next(state, setTimer(from, viewChangeTimeout))
+      : ignore
 
   // Section 4.3: recovery.
 
@@ -432,6 +444,16 @@ export const viewstampedReplica = (
         return isStale && Object.keys(status.responses).length > f
           ? resendRecovery({ ...state, status: { ...status, started: view } }, primary)
           : defer
+      },
+      // A long log takes longer to transfer than any fixed timeout, and each further view change would send it again.
+      ...heartbeats !== undefined && chunkedTransfer && dataCountsAsHeartbeat && {
+        /** As the new primary of a view change, broadcast `Heartbeat`. Otherwise treat it as a `Heartbeat`. */
+        Chunk: (state, _, { from }) =>
+          state.status._tag === "ViewChange" && self === primaryOf(state.view)
+            ? next(state, broadcast(others, { _tag: "Heartbeat" }))
+            : extendViewChange(state, from),
+        /** In a view change, if the sender is the new primary, reset its timer. */
+        Heartbeat: (state, _, { from }) => extendViewChange(state, from),
       },
 
       // A recovering primary can no longer lead its view, so its request is deferred until the next one.

@@ -65,9 +65,12 @@ export const RULE_TABLE = {
   failoverServer: {
     ...REPLICA,
     yieldsWhenUnanswered: { full: true, core: false, "0.5.0": false },
+    checksReception: { full: true, core: false, "0.6.0": false },
+    dataCountsAsHeartbeat: { full: true, core: false, "0.6.0": false },
   },
   viewstampedReplica: {
     ...REPLICA,
+    dataCountsAsHeartbeat: { full: true, "0.6.0": false },
     acknowledgedHeartbeats: { full: true, core: false, "0.5.0": false },
   },
 } satisfies { readonly [constructor: string]: { readonly [option: string]: Rule } }

@@ -7,6 +7,7 @@ import {
   type Safeguards,
   TimeoutTooShort,
 } from "../../../src/replication/index.ts"
+import { VirtualCluster } from "../../support/virtual-cluster.ts"
 import { HandDriven } from "../hand-driven.ts"
 
 const READ = { _tag: "Read" } as const
@@ -223,5 +224,37 @@ describe("failover", () => {
       })
     expect(() => beating(1)).toThrow(new TimeoutTooShort({ period: 2, timeout: 1, least: 4 }))
     expect(beating(4).definition.name).toBe("failover by heartbeats")
+  })
+})
+
+describe("failover with two servers, one of which can send but not receive", () => {
+  /** A service that has acknowledged one write. */
+  const deafened = (deaf: string) => {
+    let isDeaf = false
+    const timing = { period: 10, timeout: 30, clock: {}, network: fifo({ delay: { min: 0, max: 1 } }) }
+    const cluster = new VirtualCluster(
+      failoverByHeartbeats({ ...optionsOf(["s1", "s2"]), ...timing, profile: "full" }),
+      { latency: ({ to }) => isDeaf && to === deaf ? Infinity : 1 },
+    )
+    cluster.input("c1", "ask", { operation: write("v1") })
+    cluster.run(25)
+    isDeaf = true
+    return cluster
+  }
+  const read = (cluster: VirtualCluster) => {
+    cluster.input("c1", "ask", { operation: READ })
+    cluster.run(300)
+    return cluster.replies[1]?.value.value
+  }
+
+  it.each([["s1", "s2"], ["s2", "s1"]])("removes %s, and serves from %s", (deaf, other) => {
+    const cluster = deafened(deaf)
+    expect([read(cluster), cluster.state("manager").view.members]).toEqual(["v1", [other]])
+  })
+
+  it.each(["s1", "s2"])("does not wait forever for %s to join after a restart", (deaf) => {
+    const cluster = deafened(deaf)
+    cluster.restart(deaf)
+    expect(read(cluster)).toBe("v1")
   })
 })

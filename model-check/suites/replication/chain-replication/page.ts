@@ -58,6 +58,7 @@ export const chainReplicationPage: ProtocolPage = {
     Version: ({ process }) => `${process} responds with that version.`,
   },
   claims: {
+    keepsAcknowledged: "no acknowledged update is lost",
     linearizable: "the history is linearizable",
     mayAnswerAll: "all requests can complete",
     updatePropagation: "each server has every update of its successors",
@@ -65,6 +66,9 @@ export const chainReplicationPage: ProtocolPage = {
     answers: "every request eventually completes",
   },
   configurations: {
+    "slow-and-restarts": { fails: "One of two servers is wrongly suspected, and the other restarts" },
+    "slow-and-stops-3": { fails: "One of three servers is wrongly suspected, and one stops" },
+    "slow-and-restarts-3": { fails: "One of three servers is wrongly suspected, and one restarts" },
     "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
     "in-any-order": { fails: "Messages are reordered" },
     "reads-anywhere": { fails: "Clients read from all three servers" },

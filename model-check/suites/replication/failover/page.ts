@@ -30,7 +30,8 @@ export const failoverPage: ProtocolPage = {
   surprise: "Five products lost data or availability, each because one small check was missing.",
   promises: "The service is linearizable and loses no acknowledged write, even if a server is wrongly suspected.",
   assumes: "The manager never fails; in practice it is replicated by consensus. Channels are FIFO.",
-  doesNotPromise: "The state is in memory, so the service does not survive the failure of every server that has it.",
+  doesNotPromise:
+    "The state is in memory, so the service does not survive the failure of every server that has it. A wrongly suspected server counts as failed until it has rejoined.",
   costs:
     "With n servers, each request takes 2n messages, reads included. A wrong suspicion costs a view change, as a real failure does.",
   good: {
@@ -75,6 +76,8 @@ export const failoverPage: ProtocolPage = {
       after.state.manager.view.number === before.state.manager.view.number
         ? `The manager rejects ${from}, whose view is outdated.`
         : `The manager makes ${from} the primary of view ${after.state.manager.view.number}.`,
+    Ping: ({ from }) => `The manager responds to the ping of ${from}.`,
+    Pong: ({ process }) => `${process} learns that it can receive messages.`,
     Promote: ({ after, before, message }) =>
       after.state.manager.view.number === before.state.manager.view.number
         ? "The manager asks the primary to hand over."
@@ -99,7 +102,7 @@ export const failoverPage: ProtocolPage = {
     linearizable: "the history is linearizable",
     mayAnswerAll: "all requests can complete",
     onePrimary: "each view has at most one primary",
-    keepsAcknowledged: "the current primary has every acknowledged request",
+    keepsAcknowledged: "no acknowledged request is lost, and the current primary has them all",
     mayTakeOver: "every server that may be promoted has every acknowledged request",
     isSuccessor: "only a replica of the latest primary is promoted",
     leadsWithState: "no primary lacks the state",
@@ -109,6 +112,9 @@ export const failoverPage: ProtocolPage = {
     answers: "every request eventually completes",
   },
   configurations: {
+    "slow-and-restarts": { fails: "One of two servers is wrongly suspected, and the other restarts" },
+    "slow-and-stops-3": { fails: "One of three servers is wrongly suspected, and one stops" },
+    "slow-and-restarts-3": { fails: "One of three servers is wrongly suspected, and one restarts" },
     "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
     stops: { fails: "A server stops permanently" },
     restarts: { fails: "A server restarts without its state" },
@@ -125,6 +131,11 @@ export const failoverPage: ProtocolPage = {
     heartbeats: { fails: "A server stops, and heartbeats detect it" },
     "heartbeats-full": { fails: "A server stops, and acknowledged heartbeats detect it" },
     "deaf-replica": { fails: "A server can send, but never receives" },
+    "deaf-replica-of-two": { fails: "The only replica can send, but never receives" },
+    "deaf-primary-of-two": { fails: "The primary of two servers can send, but never receives" },
+    "deaf-joiner": { fails: "A joining server can send, but never receives" },
+    "sabotage-deaf-replica-promoted": { fails: "The only replica cannot receive, and removes the primary" },
+    "sabotage-deaf-joiner-stays": { fails: "A joining server that cannot receive keeps sending heartbeats" },
     "heartbeats-too-rare": { kind: "flawed", fails: "The heartbeat timeout is one tick too short" },
     "moved-behind-its-back": {
       fails: "A switchover with asynchronous replication, without notifying the old primary",

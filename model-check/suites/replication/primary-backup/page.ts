@@ -60,6 +60,9 @@ export const primaryBackupPage: ProtocolPage = {
     answers: "every request eventually completes",
   },
   configurations: {
+    "slow-and-restarts": { fails: "One of two servers is wrongly suspected, and the other restarts" },
+    "slow-and-stops-3": { fails: "One of three servers is wrongly suspected, and one stops" },
+    "slow-and-restarts-3": { fails: "One of three servers is wrongly suspected, and one restarts" },
     "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
     "restarts-between-chunks": { fails: "A backup restarts during its state transfer" },
     "new-clients": { fails: "Operations throw, and new clients arrive as a session expires" },
@@ -79,6 +82,7 @@ export const primaryBackupPage: ProtocolPage = {
     "idle-and-slow-unordered": {
       fails: "Two wrong suspicions and reordered messages, without requests",
     },
+    "sabotage-confirmations-kept": { fails: "The primary counts confirmations from an earlier view" },
     "sabotage-answers-early-stopped": {
       fails: "The primary acknowledges before replicating, then stops",
       story: {

@@ -95,6 +95,7 @@ export const viewstampedReplicationPage: ProtocolPage = {
     restart: ({ process }) => `${process} restarts and starts recovery.`,
     stop: ({ process }) => `${process} stops permanently.`,
     Recovered: ({ from, process }) => `${process} asks ${from} again.`,
+    Heartbeat: ({ from, process }) => `${process} learns that ${from} is still receiving a log.`,
     Chunk: ({ process }) => `${process} receives a part of the state.`,
     SessionExpired: serviceNarration("primary")["SessionExpired"]!,
   },
@@ -156,6 +157,8 @@ export const viewstampedReplicationPage: ProtocolPage = {
     "acknowledged-heartbeats": { fails: "The backups acknowledge heartbeats" },
     "acknowledged-heartbeats-stops": { fails: "The primary stops, with acknowledged heartbeats" },
     "too-short": { kind: "flawed", fails: "The heartbeat timeout is one tick too short" },
+    "view-change-in-chunks": { fails: "The primary stops, and the logs of the view change exceed one message" },
+    "sabotage-votes-kept": { fails: "A replica keeps the votes of an abandoned view change" },
     "sabotage-no-round": {
       fails: "A replica sends DoViewChange without waiting for StartViewChange messages",
       story: {

@@ -37,7 +37,6 @@ import {
 } from "../../../../src/index.ts"
 import {
   minTimeout,
-  type ServiceProfile,
   type viewstampedReplica,
   viewstampedReplication,
   viewstampedReplicationByHeartbeats,
@@ -286,22 +285,28 @@ export const allFaults = (constants: Constants): Scenario => ({
   faults: everyCrash(names("r", constants.replicas), clientsOf(constants)),
 })
 
+/** The rule that a configuration with heartbeats may turn off. */
+interface HeartbeatRules {
+  readonly acknowledgedHeartbeats?: false
+}
+
 /**
  * A model with a clock: the primary sends a heartbeat every two ticks, and may stop.
  *
  * @param missing - by how many ticks the time-out of its backups is too short.
  */
 export const byHeartbeats =
-  (missing: number, profile: ServiceProfile = "full") =>
+  (missing: number, { chunkLength, ...rules }: HeartbeatRules & Pick<Workload, "chunkLength"> = {}) =>
   ({ recovery, replicas, stops, writers }: Constants): Model<any> => {
     const all = names("r", replicas)
     const delay = { min: 0, max: 1 }
-    const system = viewstampedReplicationByHeartbeats({
+    const { definition } = viewstampedReplicationByHeartbeats({
       object,
       replicas: all,
       clients: range(1, writers).map(() => ({ operations: [{ _tag: "Write", value: "v1" }], requests: 1 })),
       recovery,
-      profile,
+      profile: "full",
+      ...rules,
       period: 2,
       timeout: minTimeout(2, {}, delay) - missing,
       allowUnsafeTiming: missing > 0,
@@ -310,18 +315,20 @@ export const byHeartbeats =
       faults: { crashStop: { total: stops, of: ["r1"] } },
       recording: clientHistoryRecording,
     })
-    return system.model({ ...viewstampedProperties(system, all), ...viewstampedHeartbeats(system, all) })
+    const service = system(chunkLength === undefined ? definition : chunking(definition, { chunkLength }))
+    return service.model({ ...viewstampedProperties(service, all), ...viewstampedHeartbeats(service, all) })
   }
 
 /** The first primary never receives a message. */
-export const deafPrimary = (profile: ServiceProfile) => ({ recovery, replicas }: Constants): Model<any> => {
+export const deafPrimary = (rules: HeartbeatRules = {}) => ({ recovery, replicas }: Constants): Model<any> => {
   const delay = { min: 0, max: 1 }
   const { definition } = viewstampedReplicationByHeartbeats({
     object,
     replicas: names("r", replicas),
     clients: [],
     recovery,
-    profile,
+    profile: "full",
+    ...rules,
     period: 2,
     timeout: minTimeout(2, {}, delay),
     network: unordered({ delay }),
@@ -332,6 +339,9 @@ export const deafPrimary = (profile: ServiceProfile) => ({ recovery, replicas }:
     deafServerYields: eventuallyAlways(({ state }: any) => state.r2.view === 2 && state.r2.status._tag === "Normal"),
   })
 }
+
+/** The row of a seeded bug that violates a lemma. */
+export const { broken: breakingLemma } = configurationRows(services, [lemmas], watched(duplicating))
 
 export const { broken, claiming, violating } = configurationRows(services, [
   safe,
