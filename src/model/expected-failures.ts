@@ -17,10 +17,11 @@ import type { Variables } from "./variables/variable.ts"
  * ```ts
  * import { Effect } from "effect"
  * import { check, expectingFailures, unordered } from "touchstone"
- * import { atomicService } from "touchstone/replication"
+ * import { primaryBackup } from "touchstone/replication"
  *
  * const object = { initial: "", apply: (_: string, name: any) => [name.trim(), "ok"] as const }
- * const { model } = atomicService({ object, clients: [{ operations: [null], requests: 1 }], network: unordered() })
+ * const clients = [{ operations: [null], requests: 1 }]
+ * const { model } = primaryBackup({ object, servers: ["s1"], clients, network: unordered(), detector: "perfect" })
  * const report = await Effect.runPromise(check(expectingFailures(model())))
  * report.caught?.[0]?.kind // => "programming-error"
  * ```

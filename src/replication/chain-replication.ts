@@ -23,7 +23,7 @@
  * **Guarantees.** The service is linearizable, and each update is executed at most once, even if its client retries or
  * restarts. This holds whichever servers fail, as long as one member of the latest view that has the state stays up.
  * A wrong suspicion counts as a failure until the suspected server has received the state again, so two servers do not
- * survive one together with a crash (`slow-and-restarts`), but three do (`slow-and-restarts-3`).
+ * survive one together with a crash (`slow-and-restarts`), but three do (`slow-and-stops-3`).
  *
  * **Liveness.** Every request completes if the failure detector is eventually accurate and such a member stays up.
  *

@@ -56,7 +56,7 @@
  * **Not guaranteed.** The state is in memory, so it is lost if every server that has it fails, even if they restart.
  * **A wrong suspicion counts as a failure** until the suspected server has received the state again: the others
  * acknowledge writes without it, so its copy is stale. Two servers therefore do not survive a wrong suspicion together
- * with a crash (`slow-and-restarts`), but three do (`slow-and-restarts-3`).
+ * with a crash (`slow-and-restarts`), but three do (`slow-and-stops-3`).
  *
  * **To replace a disk**, stop the server, and wait until a view excludes it and earlier requests have completed. Then
  * start it empty with `acceptDataLoss`, and it rejoins. Started earlier, it takes the initial state for the current

@@ -52,7 +52,7 @@
  * failed backup blocks all requests until it is suspected. **A wrong suspicion counts as a failure** until the
  * suspected server has received the state again: the others acknowledge writes without it, so its copy is stale. Two
  * servers therefore do not survive a wrong suspicion together with a crash (`slow-and-restarts`), but three do
- * (`slow-and-restarts-3`).
+ * (`slow-and-stops-3`).
  *
  * **To replace a disk**, stop the server, and wait until a view excludes it and earlier requests have completed. Then
  * start it empty with `acceptDataLoss`, and it rejoins. Started earlier, it takes the initial state for the current

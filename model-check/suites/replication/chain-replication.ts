@@ -285,11 +285,20 @@ export const chainReplicationSuite: Suite = suite({
       7,
       suspicionAnd("crashRecovery", ["s2"]),
     ),
-    holds("slow-and-stops-3", { ...writes, failures: 2 }, claiming(suspicionAnd("crashStop", ["s2"]), safe, keeps)),
-    holds(
+    {
+      ...holds(
+        "slow-and-stops-3",
+        { ...writes, failures: 2 },
+        claiming(suspicionAnd("crashStop", ["s2"]), safe, keeps),
+      ),
+      long: true,
+    },
+    fuzzed(
       "slow-and-restarts-3",
       { ...writes, failures: 2 },
-      claiming(suspicionAnd("crashRecovery", ["s2"]), safe, keeps),
+      claiming(({ servers }) => suspicionAnd("crashRecovery", names("s", servers)), safe, keeps),
+      { walks: 100, depth: 100 },
+      "wrongSuspicions + crashRecovery",
     ),
     holds("counter-stops", pairWrites, claiming(counts, safe, answers)),
     covering(

@@ -182,13 +182,13 @@ const moved: PropertySet = (system, { failures, promotions }) => ({
   leadMoves: mayChangePrimary(system, failures + promotions),
 })
 
-/** A server that cannot receive does not remain the primary. */
+/** A server that cannot receive does not remain a member. */
 const yields: PropertySet = (
   { eventuallyAlways }: Pick<Language<PrimaryBackupVariables>, "eventuallyAlways">,
   _,
   { deaf },
 ) => ({
-  deafServerYields: eventuallyAlways(({ state }: any) => state.manager.view.members[0] !== deaf),
+  deafServerYields: eventuallyAlways(({ state }: any) => !state.manager.view.members.includes(deaf)),
 })
 
 const { broken, claiming, violating } = configurationRows(services, [safe, copied, answers, stableLeader, yields], {})
@@ -287,12 +287,17 @@ export const failoverSuite: Suite = suite({
     holds("two-of-three-stop", { ...twice, servers: 3 }, claiming(stops(), safe, copied, answers)),
     holds("two-replicas-slow", { ...base, servers: 3 }, claiming(slow(), safe, copied, answers, viewInvariants)),
     // s1 is wrongly removed, so s2 acknowledges a write alone, and then loses it.
-    violating("slow-and-restarts", twice, "keepsAcknowledged", 7, suspicionAnd("crashRecovery", ["s2"])),
-    holds("slow-and-stops-3", { ...twice, servers: 3 }, claiming(suspicionAnd("crashStop", ["s2"]), safe, copied)),
-    holds(
+    violating("slow-and-restarts", twice, "keepsAcknowledged", 8, suspicionAnd("crashRecovery", ["s2"])),
+    {
+      ...holds("slow-and-stops-3", { ...twice, servers: 3 }, claiming(suspicionAnd("crashStop", ["s2"]), safe, copied)),
+      long: true,
+    },
+    fuzzed(
       "slow-and-restarts-3",
       { ...twice, servers: 3 },
-      claiming(suspicionAnd("crashRecovery", ["s2"]), safe, copied),
+      claiming(({ servers }) => suspicionAnd("crashRecovery", names("s", servers)), safe, copied),
+      { walks: 100, depth: 100 },
+      "wrongSuspicions + crashRecovery",
     ),
     holds("moved-twice", { ...switchover, promotions: 2 }, claiming({}, safe, copied, answers, viewInvariants, moved)),
     holds(
@@ -393,15 +398,15 @@ export const failoverSuite: Suite = suite({
     holds("deaf-replica-of-two", base, claiming(deafReplica, safe, copied, answers, yields)),
     holds("deaf-primary-of-two", base, claiming({ clock: {}, deaf: "s1" }, safe, copied, answers, yields)),
     holds("deaf-joiner", alone, claiming(deafReplica, safe, copied, answers)),
-    violating("sabotage-deaf-replica-promoted", base, "answers", 1, deafAndUnaware),
-    violating("sabotage-deaf-joiner-stays", alone, "answers", 1, deafAndUnaware),
+    violating("sabotage-deaf-replica-promoted", base, "answers", 51, deafAndUnaware),
+    violating("sabotage-deaf-joiner-stays", alone, "answers", 15, deafAndUnaware),
     holds(
       "heartbeats-full",
       base,
       claiming(withHeartbeats, safe, copied, answers, stableLeader, viewInvariants, moved),
     ),
     // A heartbeat comes just too late.
-    violating("heartbeats-too-rare", base, "undisturbed", 9, { clock: {}, missing: 1 }),
+    violating("heartbeats-too-rare", base, "undisturbed", 11, { clock: {}, missing: 1 }),
   ],
   unreachable: {
     "s3 receives Chunk": "chunked transfers are explored with two servers",

@@ -262,10 +262,12 @@ export const primaryBackupSuite: Suite = suite({
       { ...writes, servers: 3, failures: 2 },
       claiming(suspicionAnd("crashStop", ["s2"]), safe),
     ),
-    holds(
+    fuzzed(
       "slow-and-restarts-3",
       { ...writes, servers: 3, failures: 2 },
-      claiming(suspicionAnd("crashRecovery", ["s2"]), safe),
+      claiming(({ servers }) => suspicionAnd("crashRecovery", names("s", servers)), safe),
+      { walks: 100, depth: 100 },
+      "wrongSuspicions + crashRecovery",
     ),
     holds("idle-and-slow", { ...idle, servers: 3 }, claiming(slow(), safe, copies)),
     holds("idle-and-slow-unordered", idle, claiming(slow(unordered()), safe, copies)),

@@ -21,7 +21,7 @@ export const chainReplicationPage: ProtocolPage = {
   assumes:
     "The failure detector is perfect, unless reads also travel down the chain. The view service that configures the chain never fails.",
   doesNotPromise:
-    "Update latency grows with the length of the chain. The state is in memory, so it is lost if every server that has it fails.",
+    "Update latency grows with the length of the chain. The state is in memory, so it is lost if every server that has it fails. A wrongly suspected server counts as failed until it has rejoined.",
   costs:
     "With n servers, an update takes 2n messages and n + 1 message delays. A read takes 2 messages, or 4 while an update is in flight.",
   good: {

@@ -22,7 +22,7 @@ export const primaryBackupPage: ProtocolPage = {
   assumes:
     "The view service never fails; in practice it is replicated by consensus. Its failure detector may suspect a slow server.",
   doesNotPromise:
-    "The state is in memory, so it is lost if every server that has it fails. Requests stall until the view service suspects a dead backup.",
+    "The state is in memory, so it is lost if every server that has it fails. A wrongly suspected server counts as failed until it has rejoined. Requests stall until the view service suspects a dead backup.",
   costs: "With n servers, each request takes 2n messages and 4 message delays, reads included.",
   good: {
     configuration: "restarts",
@@ -53,7 +53,7 @@ export const primaryBackupPage: ProtocolPage = {
     linearizable: "the history is linearizable",
     mayAnswerAll: "all requests can complete",
     onePrimary: "each view has at most one primary",
-    keepsAcknowledged: "the current primary has every acknowledged request",
+    keepsAcknowledged: "no acknowledged request is lost, and the current primary has them all",
     mayTakeOver: "every server that may be promoted has every acknowledged request",
     nobodyWaits: "no client is waiting in a terminal state",
     regainsCopies: "every running server ends up with the state",

@@ -104,7 +104,7 @@ export const viewstampedReplicationPage: ProtocolPage = {
     linearizable: "the history is linearizable",
     mayAnswerAll: "all requests can complete",
     oneLogPerView: "the logs within a view are prefixes of each other",
-    keepsAcknowledged: "the latest primary has every acknowledged request",
+    keepsAcknowledged: "no acknowledged request is lost, and the latest primary has them all",
     committedByMajority: "every executed request is in a majority of the logs",
     onceInLog: "no request is logged twice",
     learns: "all replicas end up executing their whole log",
