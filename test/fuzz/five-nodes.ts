@@ -62,6 +62,11 @@ export const BUDGETS: { readonly [suiteOrConfiguration: string]: { readonly [con
 const NOT_AT_FIVE: { readonly [configuration: string]: string } = {
   "commit/paxos-commit/sabotage-voting-unjoined": "its refinement is stated for fewer participants only",
   "consensus/single-decree-paxos/sabotage-ballots-shared": "its quorums are those of four acceptors",
+  "replication/primary-backup/slow-and-restarts": "its two faults leave three copies",
+  "replication/failover/slow-and-restarts": "its two faults leave three copies",
+  "replication/chain-replication/slow-and-restarts": "its two faults leave three copies",
+  "replication/failover/sabotage-deaf-replica-promoted": "a third server takes over from the promoted one",
+  "replication/failover/sabotage-deaf-joiner-stays": "its server s2 joins only if the first view has one member",
 }
 
 /** The constant that gives the number of nodes, if a suite has one. */

@@ -98,7 +98,8 @@ export const failoverServer = (
     view: first,
     object,
     maxSessions,
-    chunkedTransfer,
+    // Chunking wraps the whole server, so that a reassembled State reaches the handler below.
+    chunkedTransfer: false,
     reportsHighestSequence,
   })
 

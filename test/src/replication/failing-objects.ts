@@ -4,7 +4,7 @@
  * @module
  */
 import { majority, multiPaxos } from "../../../src/consensus/index.ts"
-import { fifo, type Model, type SequentialObject, type System, unordered } from "../../../src/index.ts"
+import { fifo, type Model, type SequentialObject, unordered } from "../../../src/index.ts"
 import {
   chainReplication,
   failover,
@@ -69,7 +69,7 @@ export interface Given {
 /** A model whose invariant holds whatever the object does. */
 export const load = ({ isQuery, mistake, service = "primary-backup" }: Given): Model<any> => {
   const apply: (state: unknown) => any = APPLY[mistake]
-  const { always, model }: System<any, any, any, any, any> = SYSTEMS[service]({
+  const { always, model }: any = SYSTEMS[service]({
     initial: { hits: 0 },
     apply,
     ...isQuery && { isQuery },

@@ -1,0 +1,79 @@
+import { completes } from "../../../model-check/suites/replication/workload.ts"
+import { viewsSupersede, viewstampedProperties } from "../../../spec/replication/index.ts"
+import type { Detector, Faults } from "../../../src/index.ts"
+import { viewstampedReplication, viewstampedReplicationByHeartbeats } from "../../../src/replication/index.ts"
+import { type Environment, type FaultMatrix, faultMatrix } from "../declaration.ts"
+import {
+  clientAssumptions,
+  CRASHES,
+  detectorIn,
+  FAILURES,
+  hasThrown,
+  linearizability,
+  pairs,
+  responsiveness,
+  serviceIn,
+  SILENCES,
+} from "./view-based-service.ts"
+
+const replicas = ["r1", "r2", "r3"]
+
+const shared = (failures: ReadonlyArray<string>): Omit<FaultMatrix, "title" | "system"> => ({
+  roles: { server: replicas, client: ["c1"] },
+  networks: ["unordered"],
+  hasThrown,
+  safety: (system) => ({
+    ...linearizability(system),
+    ...viewstampedProperties(system, replicas),
+    supersedes: viewsSupersede(system, replicas),
+  }),
+  progress: (system) => responsiveness(system),
+  completes,
+  assumptions: [
+    ...clientAssumptions(failures),
+    {
+      text: "At most f of 2f + 1 replicas are down or recovering at a time.",
+      brokenBy: pairs(CRASHES, CRASHES),
+      forfeits: ["keepsAcknowledged", "answers"],
+    },
+  ],
+})
+
+/** The detector must suspect a primary that is recovering. It infers that from a budget per process. */
+const suspectingRecovered = (environment: Environment): { readonly detector: Detector; readonly faults: Faults } => {
+  const { faults } = environment
+  return faults.crashRecovery === undefined ? { detector: detectorIn(environment), faults } : {
+    detector: { ...detectorIn(environment), recovered: "suspected" },
+    faults: Object.fromEntries(Object.entries(faults).map(([kind, budget]) => [kind, { ...Object(budget), each: 2 }])),
+  }
+}
+
+export const matrices = [
+  faultMatrix({
+    ...shared(FAILURES),
+    title: "Three replicas with a failure detector and crash vectors",
+    system: (environment) =>
+      viewstampedReplication({
+        ...serviceIn(environment),
+        replicas,
+        recovery: "crashVectors",
+        ...suspectingRecovered(environment),
+      }),
+    limits: { safety: { maxStates: 6_000, walks: 40 } },
+  }),
+  faultMatrix({
+    ...shared(SILENCES),
+    title: "Three replicas with heartbeats and the view on disk",
+    delay: { min: 0, max: 1 },
+    system: (environment) =>
+      viewstampedReplicationByHeartbeats({
+        ...serviceIn(environment),
+        replicas,
+        recovery: "viewOnDisk",
+        period: 2,
+        timeout: 4,
+        clock: {},
+      }),
+    limits: { safety: { maxStates: 4_000, walks: 40, depth: 150 } },
+  }),
+]
