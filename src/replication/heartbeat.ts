@@ -13,8 +13,9 @@
  * | the timeout is at least {@link minTimeout} | a heartbeat arrives just too late | `too-short`, `too-short-drifting` |
  * | no process pauses | a paused process is suspected, and resumes believing that it still serves | `paused` |
  *
- * **Assumes** nothing for completeness. Accuracy depends on timing bounds, which a real network meets only most of the
- * time. A service that fails over on heartbeats must therefore be safe under wrong suspicions, as {@link primaryBackup}
+ * **Assumes** for completeness only that the monitor keeps running. A restarted process stays suspected until its next
+ * heartbeat arrives. Accuracy also needs every heartbeat to arrive on time, which a real network achieves only mostly.
+ * A service that fails over on heartbeats must therefore be safe under wrong suspicions, as {@link primaryBackup}
  * is because of its views.
  *
  * **Costs** one message per `period` and monitored server. A failure is detected at most `timeout` after the last

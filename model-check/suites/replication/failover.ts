@@ -288,10 +288,7 @@ export const failoverSuite: Suite = suite({
     holds("two-replicas-slow", { ...base, servers: 3 }, claiming(slow(), safe, copied, answers, viewInvariants)),
     // s1 is wrongly removed, so s2 acknowledges a write alone, and then loses it.
     violating("slow-and-restarts", twice, "keepsAcknowledged", 8, suspicionAnd("crashRecovery", ["s2"])),
-    {
-      ...holds("slow-and-stops-3", { ...twice, servers: 3 }, claiming(suspicionAnd("crashStop", ["s2"]), safe, copied)),
-      long: true,
-    },
+    holds("slow-and-stops-3", { ...twice, servers: 3 }, claiming(suspicionAnd("crashStop", ["s2"]), safe, copied)),
     fuzzed(
       "slow-and-restarts-3",
       { ...twice, servers: 3 },

@@ -127,6 +127,9 @@ export const viewstampedReplicationSuite: Suite = suite({
   page: viewstampedReplicationPage,
   unreachable: Object.fromEntries([
     ...["r4", "r5"].map((name) => [`${name} receives Chunk`, "chunked transfers are explored with three replicas"]),
+    ...["r1", "r2"].map((
+      name,
+    ) => [`${name} receives Heartbeat`, "with a clock, chunks are explored only as r2 replaces the stopped r1"]),
     ...laterViewEvents.map((name) => [name, "five replicas are explored exhaustively only up to the second view"]),
     ...["r1", "r2"].map((
       name,

@@ -13,6 +13,7 @@ import {
   start,
   Transport,
 } from "../../../src/runtime/index.ts"
+import { capturedWarnings } from "../../support/warnings.ts"
 import { collectedLog } from "../runtime/logged.ts"
 import { pass, simulated } from "../runtime/simulated.ts"
 import { SERVERS, type Service, SERVICES, started, systemOf, timeoutOf } from "./replicated-services.ts"
@@ -97,6 +98,7 @@ describe.each(SERVICES)("%s", (service) => {
 })
 
 it.each([["Raft", "isRead"], ["chain", "isQuery"]] as const)("%s survives a mistake in %s", (service, name) => {
+  capturedWarnings()
   const { ask } = started(service, options)
   expect([ask({ op: "readAndStore", depth: 1 }), ask({}), ask({ op: "read" })]).toEqual([
     "ok",
