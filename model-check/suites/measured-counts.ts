@@ -957,6 +957,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "heartbeats": [1404, 3990, 25],
     "deaf-replica": [19516, 73441, 111],
     "sabotage-deaf-primary-stays": [18566, 90782, 47],
+    "deaf-primary": [112586, 516544, 119],
     "deaf-replica-of-two": [4591, 13726, 68],
     "deaf-primary-of-two": [2612, 7857, 66],
     "deaf-joiner": [5987, 17626, 57],

@@ -392,6 +392,7 @@ export const failoverSuite: Suite = suite({
       ...deafReplica,
       rules: plainHeartbeats,
     }),
+    holds("deaf-primary", idleThree, claiming({ clock: {}, deaf: "s1" }, yields)),
     holds("deaf-replica-of-two", base, claiming(deafReplica, safe, copied, answers, yields)),
     holds("deaf-primary-of-two", base, claiming({ clock: {}, deaf: "s1" }, safe, copied, answers, yields)),
     holds("deaf-joiner", alone, claiming(deafReplica, safe, copied, answers)),

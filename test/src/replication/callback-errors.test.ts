@@ -1,4 +1,4 @@
-import { Effect } from "effect"
+import { Effect, Struct } from "effect"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
@@ -23,36 +23,27 @@ const errorOf = async (model: Model<any>, options: CheckOptions = {}): Promise<a
 const OVERDRAFT = { kind: "exception", callback: "apply", error: "RangeError: overdraft" }
 const TYPO = { kind: "programming-error", callback: "apply", error: expect.stringContaining("reading 'hits'") }
 
-const expectReported = async (given: Omit<Given, "mistake">, options: CheckOptions): Promise<void> => {
-  const typo = load({ ...given, mistake: "typo" })
-  const error = await errorOf(typo, options)
-  expect(error).toMatchObject({ _tag: "FunctionThrew", cause: { _tag: "CallbackFailed", callback: "apply" } })
-  expect(error.at).toContain("failing-objects.ts")
-  expect(error.trace.steps.length).toBeGreaterThan(1)
-  expect((await reportOf(expectingFailures(typo), options)).caught).toEqual([TYPO])
-  expect((await reportOf(load({ ...given, mistake: "refusal" }), options)).caught).toEqual([OVERDRAFT])
-}
+type Row = readonly [Omit<Given, "mistake">, CheckOptions]
 
 describe("a check fails on a typo in apply, and lists other exceptions", () => {
-  it.each(Object.keys(SYSTEMS) as Array<keyof typeof SYSTEMS>)(
-    "in %s",
-    (service) => expectReported({ service }, { maxStates: 300 }),
-  )
-
-  it.each<CheckOptions>([
-    { search: "dfs" },
-    { search: "dfid" },
-    { search: "symbolic" },
-    { reduce: true },
-    ...(["swarm", "uniform", "profiles"] as const).map((scheduler) => ({
-      search: "walk" as const,
+  it.each<Row>([
+    ...Struct.keys(SYSTEMS).map((service): Row => [{ service }, { maxStates: 300 }]),
+    ...(["dfs", "dfid", "symbolic"] as const).map((search): Row => [{}, { search }]),
+    ...(["swarm", "uniform", "profiles"] as const).map((
       scheduler,
-      walks: 5,
-    })),
-  ])("with %j", (options) => expectReported({}, options))
-
-  it("if a read that changes nothing throws, under reduce", () =>
-    expectReported({ service: "chain", isQuery: () => true }, { reduce: true }))
+    ): Row => [{}, { search: "walk", scheduler, walks: 5 }]),
+    [{}, { reduce: true }],
+    // A read changes no state, so its request resembles a dead message.
+    [{ service: "chain", isQuery: () => true }, { reduce: true }],
+  ])("in %j with %j", async (given, options) => {
+    const typo = load({ ...given, mistake: "typo" })
+    const error = await errorOf(typo, options)
+    expect(error).toMatchObject({ _tag: "FunctionThrew", cause: { _tag: "CallbackFailed", callback: "apply" } })
+    expect(error.at).toContain("failing-objects.ts")
+    expect(error.trace.steps.length).toBeGreaterThan(1)
+    expect((await reportOf(expectingFailures(typo), options)).caught).toEqual([TYPO])
+    expect((await reportOf(load({ ...given, mistake: "refusal" }), options)).caught).toEqual([OVERDRAFT])
+  })
 
   slow("after a resume", async () => {
     const folder = mkdtempSync(join(tmpdir(), "caught-"))

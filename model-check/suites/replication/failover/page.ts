@@ -131,6 +131,7 @@ export const failoverPage: ProtocolPage = {
     heartbeats: { fails: "A server stops, and heartbeats detect it" },
     "heartbeats-full": { fails: "A server stops, and acknowledged heartbeats detect it" },
     "deaf-replica": { fails: "A server can send, but never receives" },
+    "deaf-primary": { fails: "The primary of three servers can send, but never receives" },
     "deaf-replica-of-two": { fails: "The only replica can send, but never receives" },
     "deaf-primary-of-two": { fails: "The primary of two servers can send, but never receives" },
     "deaf-joiner": { fails: "A joining server can send, but never receives" },
