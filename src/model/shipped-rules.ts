@@ -61,7 +61,7 @@ export interface EarlierSettings<M> {
   readonly release: string
   /** Whether they replace a profile that the program has chosen. Readers skip such settings. */
   readonly overridesProfile: boolean
-  /** False if the program has replaced handlers, which then keep the current rules. */
+  /** Whether a search may resume with them. It may not if replaced handlers keep the current rules. */
   readonly isExact: boolean
   /** Gives them to the model as it is checked, which may be a variant. */
   readonly applyTo: (model: M) => M

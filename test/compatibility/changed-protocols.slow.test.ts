@@ -9,9 +9,11 @@ import { describe, expect, it, onTestFinished } from "vitest"
 import { Explorer } from "../../model-check/explorer/explorer.ts"
 import { Oracle } from "../../model-check/oracle/traces/oracle.ts"
 import { parsePath } from "../../model-check/report/trace/explorer-path.ts"
+import { suites } from "../../model-check/suites/index.ts"
 import { replay } from "../../model-check/testing/replay.ts"
 import { check, type CheckOptions } from "../../model-check/touchstone.ts"
 import type { Model } from "../../src/index.ts"
+import { raftCluster } from "../../src/replication/index.ts"
 import { run } from "../../src/runtime/index.ts"
 import { env, root } from "../model-check/touchstone.ts"
 import { freePorts } from "../src/runtime/free-ports.ts"
@@ -50,6 +52,22 @@ describe.each(rowsOf("walks.jsonl.gz"))("a run of $name", ({ name, path, trace }
   it("opens in the explorer", () => {
     expect(new Explorer(holding[name]).sceneAt(parsePath(path)).steps).toBe(trace.steps.length - 1)
   })
+})
+
+it("a chosen profile is read as 0.6.0 defined it, unless the new rules are explicit too", () => {
+  const events = eventsOf(rowsOf("walks.jsonl.gz").find(({ name }) => name === "raft-full").trace)
+  expect(new Oracle(holding["raft-full"]).judge(events)).toMatchObject({
+    release: "0.6.0",
+    rules: [{ profile: "full" }],
+  })
+  const pinned = raftCluster({ ...systems["raft-full"].definition.options, emptyHeartbeats: true, leaderNoOp: true })
+  expect(new Oracle(pinned.model()).judge(events).verdict).toBe("inconsistent")
+})
+
+it.each(rowsOf("configurations.jsonl.gz"))("a run of $name in $suite replays with the same states", (stored) => {
+  const { configurations } = suites.find(({ name }) => name === stored.suite)!
+  const { constants, model } = configurations.find(({ name }) => name === stored.name)!
+  expect(replay(model(constants), stored.trace).difference).toBeUndefined()
 })
 
 it.each(rowsOf("fuzzer-replays.jsonl"))("the fuzzer replays a counterexample of $name", async (stored) => {

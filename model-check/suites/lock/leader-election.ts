@@ -51,7 +51,7 @@ const elections = (
   { candidates, updates }: Constants,
   {
     clock = {},
-    drainsAfterRestart = true,
+    drainsAfterRestart,
     minDelay = 0,
     timeout = 3,
     faults = {},
@@ -67,7 +67,7 @@ const elections = (
   return leaderElection({
     candidates,
     lease: { ...deadline, duration, timeout },
-    drainsAfterRestart,
+    ...drainsAfterRestart !== undefined && { drainsAfterRestart },
     mayOverlap: missing > 0,
     updates,
     network,

@@ -9,6 +9,7 @@ import { fifo } from "../../../src/index.ts"
 import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { suite } from "../shipped-suite.ts"
 import { withDefaultOptions } from "./raft-cluster/default-options.ts"
+import { withDeployedElections } from "./raft-cluster/deployed-elections.ts"
 import { clientRestart, fuzzedClusters } from "./raft-cluster/fuzzed.ts"
 import type { InitialDisks } from "./raft-cluster/initial-disks.ts"
 import { raftClusterPage } from "./raft-cluster/page.ts"
@@ -198,7 +199,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "client-asks-another",
       { ...base, terms: [0, 1] },
-      claiming({ ...duplicating, options: extended, seeking }, safe, leaderDiscovery),
+      withDeployedElections((options) => claiming({ ...duplicating, options, seeking }, safe, leaderDiscovery)),
     ),
     // A request from before the crash may arrive after a later one, and is then skipped.
     holds(
@@ -274,11 +275,13 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "answer-lost",
       { ...base, terms: [1] },
-      claiming(
-        { options: extended, network: fifo({ loss: 1 }), seeking, timers: retrying },
-        linearizability,
-        leaderDiscovery,
-        answers,
+      withDeployedElections((options) =>
+        claiming(
+          { options, network: fifo({ loss: 1 }), seeking, timers: retrying },
+          linearizability,
+          leaderDiscovery,
+          answers,
+        )
       ),
     ),
     holds(
@@ -314,11 +317,13 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "client-waits",
       { ...base, terms: [1], requests: 3 },
-      claiming(
-        { ...duplicating, options: extended, isWatched: true, clock: {}, seeking: { numbers: 2, retryTimeout: 3 } },
-        linearizability,
-        leaderDiscovery,
-        patience,
+      withDeployedElections((options) =>
+        claiming(
+          { ...duplicating, options, isWatched: true, clock: {}, seeking: { numbers: 2, retryTimeout: 3 } },
+          linearizability,
+          leaderDiscovery,
+          patience,
+        )
       ),
     ),
     holds("crash", { ...base, terms: [2, 0, 0], crashes: 1 }, claiming(crashing(), safe, makesProgress)),
@@ -355,7 +360,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "every-tick",
       { ...withoutClients, terms: [1] },
-      claiming({ options: extended, clock: {} }, safe, timerDurations),
+      withDeployedElections((options) => claiming({ options, clock: {} }, safe, timerDurations)),
     ),
     holds(
       "members-change",
@@ -440,7 +445,10 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "pre-vote-logs-differ",
       { ...withoutClients, terms: [4, 4, 4] },
-      claiming({ isWatched: true, past: diverged, options: extended, timers: longTimeouts }, safe, lemmas),
+      withDeployedElections(
+        (options) => claiming({ isWatched: true, past: diverged, options, timers: longTimeouts }, safe, lemmas),
+        { preVote: true },
+      ),
     ),
     holds(
       "removed-server",
@@ -540,7 +548,9 @@ export const raftClusterSuite: Suite = suite({
       holds(
         "session-expires",
         { ...base, terms: [1], clients: 2 },
-        claiming({ ...duplicating, seeking, options: { ...extended, maxSessions: 1 } }, safeIfSkipped),
+        withDeployedElections((options) =>
+          claiming({ ...duplicating, seeking, options: { ...options, maxSessions: 1 } }, safeIfSkipped)
+        ),
       ),
       "sessionExpiry",
     ),
@@ -548,12 +558,14 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "announced-client-crashes",
       { ...base, terms: [1], crashes: 1 },
-      claiming(
-        crashing({ ...duplicating, options: extended, of: ["c1"] }),
-        safeIfSkipped,
-        reaching({
-          mayAskAfterRestart: ({ asked, session, waiting }) => session !== undefined && asked !== null && !waiting,
-        }),
+      withDeployedElections((options) =>
+        claiming(
+          crashing({ ...duplicating, options, of: ["c1"] }),
+          safeIfSkipped,
+          reaching({
+            mayAskAfterRestart: ({ asked, session, waiting }) => session !== undefined && asked !== null && !waiting,
+          }),
+        )
       ),
     ),
     ...fuzzedClusters(),

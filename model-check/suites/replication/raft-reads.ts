@@ -44,6 +44,7 @@ import { withTiming } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { changed, type HandlerOverride, sabotaged, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
+import { withDeployedElections } from "./raft-cluster/deployed-elections.ts"
 import { withMembershipInputs } from "./raft-cluster/membership-inputs.ts"
 import { atSomeServer, leaderChange, membership, progress } from "./raft-cluster/pairwise.ts"
 import { extended } from "./raft-cluster/scenarios.ts"
@@ -359,7 +360,9 @@ export const raftReadsSuite: Suite = suite({
     holds(
       "alone",
       { terms: [1], writes: 0, reads: 2 },
-      claiming({ options: extended, clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress),
+      withDeployedElections((options) =>
+        claiming({ options, clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress)
+      ),
     ),
     holds(
       "two-readers",

@@ -7,6 +7,7 @@
 import { ignore, named, type Processes, type StateOf } from "../../../../src/index.ts"
 import type { raftServer } from "../../../../src/replication/index.ts"
 import type { AnyProcess, Next } from "../../../../src/system/process/process.ts"
+import { derivedProcess } from "../../../../src/system/rules/with-settings.ts"
 import { changed } from "../../sabotage.ts"
 
 /** The durable state of some servers, by name. */
@@ -46,5 +47,5 @@ const restarted = (
 export const withInitialDisks = <L extends Processes>(processes: L, past: InitialDisks): L =>
   processes.map(({ name, process }) => {
     const { [name]: own } = past
-    return named(name, own === undefined ? process : restarted(process, own))
+    return named(name, own === undefined ? process : derivedProcess([process], ([one]) => restarted(one, own)))
   }) as Processes as L

@@ -1,0 +1,24 @@
+/**
+ * Configurations that have the elections of a deployment, and had simpler ones up to release 0.6.0.
+ *
+ * @module
+ */
+import type { Model } from "../../../../src/index.ts"
+import type { RaftOptions } from "../../../../src/replication/index.ts"
+import { extended } from "./scenarios.ts"
+
+/**
+ * Builds models with the options {@link extended}. Stored traces and paths are read with the `former` options, and
+ * checkpoints are searched again.
+ */
+export const withDeployedElections =
+  <K>(modelOf: (options: Partial<RaftOptions>) => (constants: K) => Model<any>, former: Partial<RaftOptions> = {}) =>
+  (constants: K): Model<any> => {
+    const [model, released] = [extended, former].map((options) => modelOf(options)(constants))
+    const earlier = released.shipped!.earlier.map((settings) => ({
+      ...settings,
+      isExact: false,
+      applyTo: ({ properties }: Model<any>) => settings.applyTo({ ...released, properties }),
+    }))
+    return { ...model, shipped: { ...model.shipped!, earlier } }
+  }
