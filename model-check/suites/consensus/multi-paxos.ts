@@ -69,6 +69,8 @@ const learnt = serve(majority, slotVotes, leaderProgress)
 const answeredAndLearnt = serve(majority, slotVotes, answering, leaderProgress)
 const nacked = serve(majority, slotVotes, acceptorsRespond)
 
+const deployedOnFifo = { negativeAnswers: true, acknowledgedHeartbeats: true, network: "fifo" } as const
+
 /** The suite `multi-paxos`. */
 export const multiPaxosSuite: Suite = suite({
   name: "consensus/multi-paxos",
@@ -136,6 +138,14 @@ export const multiPaxosSuite: Suite = suite({
     holds("dropped", { ...oneLoss, losses: 2 }, answeredAndLearnt),
     holds("fifo", { ...oneLoss, requests: 2, network: "fifo" }, answeredAndLearnt),
     holds("fifo-leader-change", { ...oneLoss, leaders: 2, network: "fifo" }, serve(majority, slotVotes, lemmas)),
+    // On this network, only a loss permits a heartbeat, so the progress after a server's restart is not checked.
+    holds("fifo-crash", { ...pair, ...oneCrash, ...deployedOnFifo }, serve(oneVoteChooses, slotVotes)),
+    holds("fifo-stop", { ...base, leaders: 2, stops: 1, ...deployedOnFifo }, answered),
+    holds(
+      "fifo-client-crashes",
+      { ...clientCrashing, ...deployedOnFifo },
+      serve(majority, slotVotes, answering, leaderProgress, consistentRetries),
+    ),
     holds("outbid", { ...withNacks, leaders: 2 }, serve(majority, slotVotes, answering, acceptorsRespond)),
     // All servers can lead and there are no requests, so only the ballots are exercised.
     holds("outbid-ballots", { ...withNacks, leaders: 3, requests: 0 }, serve(majority, acceptorsRespond)),

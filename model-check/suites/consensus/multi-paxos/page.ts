@@ -129,6 +129,9 @@ export const multiPaxosPage: ProtocolPage = {
   },
   configurations: {
     "fifo-leader-change": { fails: "Another server takes over, and a message is lost" },
+    "fifo-crash": { fails: "Two entries compete, and the server that cast the only vote restarts" },
+    "fifo-stop": { fails: "Another server takes over, and a follower crashes permanently" },
+    "fifo-client-crashes": { fails: "A client restarts, on FIFO channels" },
     "early-heartbeats": { fails: "Heartbeats queue behind data, and a message is lost" },
     "early-election": { fails: "Another server starts an election at any time" },
     "all-faults-client-crashes": { fails: "Clients restart, under every kind of fault" },

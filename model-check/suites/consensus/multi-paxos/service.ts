@@ -112,7 +112,7 @@ export const definitionOf = (
   contacts: names("c", clients).map((_, index) => contacts === "all" ? names("s", servers) : [`s${index + 1}`]),
   profile: "full" as const,
   ...!negativeAnswers && { sendsNacks: false },
-  ...!acknowledgedHeartbeats && { acknowledgedHeartbeats: false },
+  ...!acknowledgedHeartbeats && { acknowledgedHeartbeats: false, pacedRetransmission: false },
   network: network === "fifo"
     ? fifo({ loss: losses })
     : unordered({ loss: losses, duplication: network === "kept" ? "unbounded" : 0 }),
