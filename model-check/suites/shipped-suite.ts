@@ -24,7 +24,12 @@ const pinned = (expected: Expected, [distinct, generated, depth]: ReadonlyArray<
  */
 const asShipped = (model: Model<any>): Model<any> => {
   const { corrections = [], earlier = [], rules = [] } = model.shipped ?? {}
-  const shipped = { rules, corrections, earlier: earlier.map((one) => ({ ...one, overridesProfile: false })) }
+  const shipped = {
+    ...model.shipped,
+    rules,
+    corrections,
+    earlier: earlier.map((one) => ({ ...one, overridesProfile: false })),
+  }
   return { ...model, mayBeUnexercised: [], shipped }
 }
 

@@ -73,6 +73,8 @@ export interface ShippedRules<M> {
   readonly corrections: ReadonlyArray<Correction>
   /** Newest first, without those that change nothing. */
   readonly earlier: ReadonlyArray<EarlierSettings<M>>
+  /** Present if the model has turned off a rule because of its network. Restores the rule, for validating traces. */
+  readonly asDeployed?: (model: M) => M
   /** Present if the model itself has the settings of an earlier release. */
   readonly release?: string
 }

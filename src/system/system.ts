@@ -96,6 +96,7 @@ import type {
   TimerOf,
   UnforcedOf,
 } from "./process/process.ts"
+import { underRedelivery } from "./rules/redelivery.ts"
 import { Redirection } from "./rules/redirection.ts"
 import { correctionsOf, type EarlierProcesses, earlierProcessesOf, rulesOf, settingsIn } from "./rules/system-rules.ts"
 import { withAlike } from "./symmetric-alias.ts"
@@ -289,7 +290,8 @@ const compile = <V extends Variables>(plan: Blueprint) => {
   const steps = new SystemSteps(plan)
   const system = new SystemActions(plan, steps)
   const { processes } = plan.definition
-  const redirection = earlierProcessesOf(processes).length > 0 ? new Redirection() : undefined
+  const mayBeReduced = retainsDelivered(plan.definition.network) && rulesOf(processes).length > 0
+  const redirection = mayBeReduced || earlierProcessesOf(processes).length > 0 ? new Redirection() : undefined
   const own = system.all(languageOf<any>(variables))
   const actions = redirection?.actions(own) ?? own
   const canDeliver = (s: AnyState) => !absenceTest("undeliverable", s, () => !steps.canDeliver(s))
@@ -369,11 +371,15 @@ const systemOf = <
   C extends Clock | undefined,
   R extends Recording | undefined,
   G extends Ghosts<AllStates<L>>,
->(definition: SystemDefinition<L, N, C, R, G>, hasAliases: boolean): System<L, N, C, R, G> => {
+>(definition: SystemDefinition<L, N, C, R, G>, isDeployed: boolean): System<L, N, C, R, G> => {
   const validated = blueprint(definition)
-  const omission = hasAliases ? undefined : withoutAliases(definition.processes)
-  // A deployment reads the original definition, which keeps all inputs.
-  const plan = omission === undefined ? validated : blueprint({ ...definition, processes: omission.processes })
+  const reduced = !isDeployed && retainsDelivered(definition.network)
+    ? underRedelivery(definition.processes)
+    : undefined
+  const omission = isDeployed ? undefined : withoutAliases(reduced ?? definition.processes)
+  // A deployment reads the original definition, which keeps all inputs and rules.
+  const modelled = omission?.processes ?? reduced
+  const plan = modelled === undefined ? validated : blueprint({ ...definition, processes: modelled })
   type Of = SystemVariables<L, N, C, R, G>
   const compiled = compile<Of>(plan)
   const milestones = milestonesOf(plan)
@@ -403,14 +409,14 @@ const systemOf = <
     properties: Properties,
     isPatient: boolean,
   ): Model<any> => {
-    const earlier = earlierSystems.get(id) ?? systemOf({ ...definition, processes: processes() as L }, hasAliases)
+    const earlier = earlierSystems.get(id) ?? systemOf({ ...definition, processes: processes() as L }, isDeployed)
     earlierSystems.set(id, earlier)
     const model = earlier.model(properties)
     return isPatient ? model.patient!() : model
   }
-  let aliasedSystem: System<L, N, C, R, G> | undefined
-  const aliasedModel = ({ constraint, initial, name, properties }: Model<any>, isPatient: boolean): Model<any> => {
-    const model = (aliasedSystem ??= systemOf(definition, true)).model(properties, constraint)
+  let deployedSystem: System<L, N, C, R, G> | undefined
+  const deployedModel = ({ constraint, initial, name, properties }: Model<any>, isPatient: boolean): Model<any> => {
+    const model = (deployedSystem ??= systemOf(definition, true)).model(properties, constraint)
     return { ...isPatient ? model.patient!() : model, name, initial }
   }
   let clocked: Model<Of> | undefined
@@ -433,13 +439,16 @@ const systemOf = <
       remembersIgnored,
     })
     const shipped: ShippedRules<Model<any>> = {
-      rules: rulesOf(definition.processes),
+      rules: rulesOf(reduced ?? definition.processes),
       corrections: correctionsOf(constructors),
       earlier: earlierProcessesOf(definition.processes).map((settings) => ({
         ...settings,
         applyTo: (derived) =>
           redirection!.rebase(derived, own, earlierModel(settings, properties, isPatient), settings.release),
       })),
+      ...(reduced !== undefined && omission === undefined && {
+        asDeployed: (derived) => redirection!.rebase(derived, own, deployedModel(own, isPatient)),
+      }),
     }
     const legacy = shipped.earlier.findLast(({ isExact, release }) => isExact && release === "0.5.0")
     const own: Model<Of> = {
@@ -462,7 +471,7 @@ const systemOf = <
       ...assumed,
       ...(omission !== undefined && { assumptions: [omission.assumption, ...assumed.assumptions] }),
       ...(omission?.isRestricted === false && {
-        withAliases: (derived) => derived.actions === actions ? aliasedModel(derived, isPatient) : undefined,
+        withAliases: (derived) => derived.actions === actions ? deployedModel(derived, isPatient) : undefined,
       }),
       legacy: (current) => current === actions ? legacy?.applyTo(own) : undefined,
       ...(constructors.length > 0 && { shipped }),

@@ -224,8 +224,9 @@ export interface Reading {
   readonly path: ReadonlyArray<string>
 }
 
-/** A model with every input that a deployment of it has. */
-export const deployedModel = (model: Model<any>): Model<any> => model.withAliases?.(model) ?? model
+/** A model with every input and rule that a deployment of it has. */
+export const deployedModel = (model: Model<any>): Model<any> =>
+  model.withAliases?.(model) ?? model.shipped?.asDeployed?.(model) ?? model
 
 /** The variant of a model that validates traces with clock readings, if it has one. */
 export const clockedModel = (model: Model<any>): Model<any> | undefined => model.withLoggedClocks?.(model.actions)

@@ -39,9 +39,9 @@ export class Redirection {
    * Applies the changes that lead from `own` to `derived` to `earlier`.
    *
    * @param own - the system's model.
-   * @param earlier - the same model, with the processes of `release`.
+   * @param earlier - the same model, with the processes of `release`, or by default those of a deployment.
    */
-  rebase(derived: Model<any>, own: Model<any>, earlier: Model<any>, release: string): Model<any> {
+  rebase(derived: Model<any>, own: Model<any>, earlier: Model<any>, release?: string): Model<any> {
     // These would lead back to the current rules.
     const { legacy: _, patient: __, withAliases: ___, withProperties: ____, ...kept } = derived
     const unchanged = RULE_DEPENDENT.filter((part) => part in earlier && derived[part] === own[part])
@@ -50,7 +50,7 @@ export class Redirection {
       (action, name) => action === own.actions[name] ? earlier.actions[name] : this.#within(earlier, action),
     )
     const initial = isSameValue(derived.initial, own.initial) ? earlier.initial : derived.initial
-    const shipped = { ...earlier.shipped!, earlier: [], release }
+    const shipped = release === undefined ? earlier.shipped! : { ...earlier.shipped!, earlier: [], release }
     return { ...kept, ...Object.fromEntries(unchanged.map((part) => [part, earlier[part]])), actions, initial, shipped }
   }
 

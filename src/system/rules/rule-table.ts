@@ -13,10 +13,11 @@ export type Release = (typeof RELEASES)[number]
 
 /**
  * The defaults of one option. `full` is that of a deployment, and `core` that of a bounded model, if it differs. A
- * release's value also applies to the releases before it. The profile `legacy` has the values of 0.5.0.
+ * release's value also applies to the releases before it. The profile `legacy` has the values of 0.5.0. For
+ * `offUnderRedelivery`, see `redelivery.ts`.
  */
 export type Rule =
-  & { readonly full: boolean | number; readonly core?: boolean | number }
+  & { readonly full: boolean | number; readonly core?: boolean | number; readonly offUnderRedelivery?: true }
   & { readonly [release in Release]?: boolean | number }
 
 const SESSIONS = { reportsHighestSequence: { full: true, "0.5.0": false } }
@@ -28,7 +29,7 @@ export const RULE_TABLE = {
   multiPaxosServer: {
     sendsNacks: { full: true },
     acknowledgedHeartbeats: { full: true, core: false, "0.5.0": false },
-    pacedRetransmission: { full: true, core: false, "0.6.0": false },
+    pacedRetransmission: { full: true, core: false, "0.6.0": false, offUnderRedelivery: true },
     batchBytes: { full: 2 ** 18, "0.5.0": Infinity },
   },
 

@@ -1,0 +1,25 @@
+/**
+ * Turns off the rules that a model cannot afford under unbounded duplication.
+ *
+ * Each redelivery of an old acknowledgement would flip an alternating bit again. That multiplies the states, and leaves
+ * a blocked run without a terminal state, so `deadlockFree` would miss it.
+ *
+ * @module
+ */
+import type { Processes } from "../blueprint.ts"
+import { earlierProcess } from "./earlier-process.ts"
+import { type OptionsFor, rowsOf } from "./settings.ts"
+import { settingsIn } from "./system-rules.ts"
+
+const turnedOff: OptionsFor = ({ given, of, rules }) => {
+  const rows = rowsOf(of).filter(([option, rule]) =>
+    rule.offUnderRedelivery && rules[option] && !given.includes(option)
+  )
+  return rows.length === 0 ? undefined : Object.fromEntries(rows.map(([option]) => [option, false]))
+}
+
+/** The processes without these rules, except those passed as options; `undefined` if that changes nothing. */
+export const underRedelivery = (processes: Processes): Processes | undefined =>
+  settingsIn(processes).some(turnedOff)
+    ? processes.map((one) => ({ ...one, process: earlierProcess(one.process, turnedOff) }))
+    : undefined

@@ -1,0 +1,68 @@
+import { Effect } from "effect"
+import { describe, expect, it } from "vitest"
+import { check } from "../../../../model-check/check/check.ts"
+import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
+import { restricted } from "../../../../model-check/suites/replication/workload.ts"
+import { counter } from "../../../../spec/consensus/multi-paxos.ts"
+import { majority, multiPaxos } from "../../../../src/consensus/index.ts"
+import { fifo, type Model, system, unordered } from "../../../../src/index.ts"
+import type { AnyState } from "../../../../src/model/actions/action.ts"
+import { rulesOf } from "../../../../src/system/rules/system-rules.ts"
+
+const network = unordered({ duplication: "unbounded" })
+
+/** The leader blocks if its only follower stops. */
+const serviceWith = (options: object = {}) =>
+  multiPaxos({
+    profile: "full",
+    object: counter,
+    operations: ["increment"],
+    quorums: majority(["s1", "s2"]),
+    rounds: [1, 0],
+    requests: [1],
+    network,
+    faults: { crashStop: { total: 1, of: ["s2"] } },
+    ...options,
+  })
+
+const rulesOff = ({ shipped }: Model<any>): ReadonlyArray<string> =>
+  shipped!.rules.flatMap(({ differences }) => differences.map(({ option }) => option))
+
+describe("paced retransmission under unbounded duplication", () => {
+  it("does not hide a blocked run", async () => {
+    const service = serviceWith()
+    const isAcknowledged = (s: AnyState): boolean =>
+      [...s.network].some(({ message }) => message._tag === "HeartbeatAck")
+    const finishes = service.deadlockFree((s: AnyState) => !isAcknowledged(s) || !s.state.c1.waiting)
+    const report = await Effect.runPromise(check(service.model({ finishes }), { keepGoing: true, maxStates: 20_000 }))
+    // Version 0.6.0 had the same result.
+    expect(report).toMatchObject({ verdict: "violated", distinct: 1_096 })
+  })
+
+  it("is reported as off, also in a system that the user has assembled", () => {
+    const { definition } = serviceWith({ network: fifo() })
+    expect(rulesOff(system(definition).model())).toEqual([])
+    expect(rulesOff(system({ ...definition, network }).model())).toEqual(["pacedRetransmission"])
+  })
+
+  it("stays on if it is passed, and in a deployment", () => {
+    expect(rulesOff(serviceWith({ pacedRetransmission: true }).model())).toEqual([])
+    expect(rulesOf(serviceWith().definition.processes)).toMatchObject([{ differences: [] }])
+  })
+
+  it.each([
+    ["the system's model", serviceWith().model()],
+    ["a variant", restricted("any step", () => true)(serviceWith().model())],
+    ["a model with all other rules passed", serviceWith({ acknowledgedHeartbeats: true, batchBytes: 99 }).model()],
+  ])("stays on when %s validates a trace", (_, model) => {
+    const judged = (message: object) =>
+      new Oracle(model).judge([
+        { action: "timeout", parameters: { timer: { process: "s1", timer: "election" } } },
+        { action: "timeout", parameters: { timer: { process: "s1", timer: "heartbeat" } } },
+        ...[{ _tag: "Prepare" }, { _tag: "Heartbeat" }, { _tag: "Promise" }, { _tag: "HeartbeatAck" }, message]
+          .map((message) => ({ action: "deliver", parameters: { envelope: { message } } })),
+      ])
+    expect(judged({ _tag: "Prepare", keepAlive: true }).verdict).toBe("consistent")
+    expect(judged({ _tag: "Accept" }).verdict).toBe("inconsistent")
+  })
+})
