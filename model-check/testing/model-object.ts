@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { markBuiltIn } from "../../src/history/built-in.ts"
 import type { NondeterministicObject } from "../../src/history/sequential-object.ts"
 import type { Model } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
@@ -83,7 +84,7 @@ export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObjec
   const numbers = new Map<string, number>()
   /** Interns a state. Trailing zeros are ignored, because vectors grow as new fields are discovered. */
   const numberOf = (state: CompiledState): number => {
-    const key = state.subarray(0, state.findLastIndex((field) => field !== 0) + 1).join()
+    const key = `${state.subarray(0, state.findLastIndex((field) => field !== 0) + 1).join()}|${compiled.variations}`
     const number = numbers.get(key) ?? states.push([state]) - 1
     numbers.set(key, number)
     return number
@@ -91,7 +92,8 @@ export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObjec
   states.push(model.initial.map((_, index) => compiled.initial(index)))
   // Computing the enabled steps discovers the action instances.
   compiled.enabled(compiled.initial())
-  return {
+  // The engine already audits the functions of the model.
+  return markBuiltIn<ModelObject<V, A>>({
     initial: INITIAL,
     operations: compiled.transitions.instances.map(({ question: { asked: { name, parameters } } }) =>
       ({ ...parameters, _tag: name }) as unknown as ActionOperation<A>
@@ -107,5 +109,5 @@ export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObjec
         return matches ? [numberOf(after)] : []
       })
     },
-  }
+  })
 }

@@ -27,7 +27,8 @@
  *
  * @module
  */
-import { type Backend, balancer, equallyLikely } from "./balancer.ts"
+import { type Backend, equallyLikely } from "./balancer.ts"
+import { builtInBalancer } from "./built-in.ts"
 import { CountingState, countJoin, countLeave, countRelease, countRequest, idle } from "./connections.ts"
 
 /**
@@ -45,7 +46,7 @@ import { CountingState, countJoin, countLeave, countRelease, countRequest, idle 
  * leastConnections.release(first.state, "a").connections // => { a: 0, b: 0 }
  * ```
  */
-export const leastConnections = balancer<CountingState, string>({
+export const leastConnections = builtInBalancer<CountingState, string>({
   name: "least connections",
   state: CountingState,
   start: idle,

@@ -26,7 +26,8 @@
  *
  * @module
  */
-import { balancer, type Membership } from "./balancer.ts"
+import type { Membership } from "./balancer.ts"
+import { builtInBalancer } from "./built-in.ts"
 import { fmix32, hashOf } from "./hash.ts"
 import { MembersOnly } from "./uniform-random.ts"
 
@@ -50,7 +51,7 @@ const score = (key: number, backend: string): number => fmix32(key ^ hashOf(back
  * home("a") // => "c"
  * ```
  */
-export const rendezvous = balancer<Membership>({
+export const rendezvous = builtInBalancer<Membership>({
   name: "rendezvous hashing",
   ignoresWeights: true,
   state: MembersOnly,

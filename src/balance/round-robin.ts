@@ -23,7 +23,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { balancer, type RoutedRequest } from "./balancer.ts"
+import type { RoutedRequest } from "./balancer.ts"
+import { builtInBalancer } from "./built-in.ts"
 
 /**
  * The members in order, and the index of the next one.
@@ -58,7 +59,7 @@ const isCandidate = ({ candidates }: RoutedRequest, member: string): boolean =>
  * roundRobin.choose(second.state, request, null).backend // => "a"
  * ```
  */
-export const roundRobin = balancer<State>({
+export const roundRobin = builtInBalancer<State>({
   name: "round robin",
   ignoresWeights: true,
   state: RoundRobinState,

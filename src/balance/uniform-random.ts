@@ -23,7 +23,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { balancer, equallyLikely, type Membership } from "./balancer.ts"
+import { equallyLikely, type Membership } from "./balancer.ts"
+import { builtInBalancer } from "./built-in.ts"
 
 /**
  * The state of a balancer that tracks only its members.
@@ -49,7 +50,7 @@ export const MembersOnly = Schema.Struct({
  * uniformRandom.choose(state, request, "b").backend // => "b"
  * ```
  */
-export const uniformRandom = balancer<Membership, string>({
+export const uniformRandom = builtInBalancer<Membership, string>({
   name: "uniform random",
   ignoresWeights: true,
   state: MembersOnly,

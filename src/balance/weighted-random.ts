@@ -21,7 +21,8 @@
  *
  * @module
  */
-import { balancer, type Membership } from "./balancer.ts"
+import type { Membership } from "./balancer.ts"
+import { builtInBalancer } from "./built-in.ts"
 import { MembersOnly } from "./uniform-random.ts"
 
 /**
@@ -37,7 +38,7 @@ import { MembersOnly } from "./uniform-random.ts"
  * weightedRandom.chances(state, request)[0] // => { choice: "a", probability: { numerator: 2, denominator: 3 } }
  * ```
  */
-export const weightedRandom = balancer<Membership, string>({
+export const weightedRandom = builtInBalancer<Membership, string>({
   name: "weighted random",
   state: MembersOnly,
   /** Record the members. */

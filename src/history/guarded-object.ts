@@ -1,7 +1,7 @@
 /**
  * Guards a search against a user's sequential specification. A search shares states between branches, and merges equal
- * ones, which plain JavaScript does not. So the object must not change a state in place or be impure, and states that
- * differ in an insertion order must stay apart.
+ * ones, which plain JavaScript does not. So each call must be pure (`pure-call.ts`), and states that differ in an
+ * insertion order must stay apart.
  *
  * Concurrent insertions multiply the orders of a state, although most objects ignore them. So beyond {@link MAX_ORDERS}
  * the orders are *merged*, and each call is repeated on other orders instead.
@@ -10,9 +10,11 @@
  */
 import { abandonIfPromise } from "../model/user-code.ts"
 import { encode, isSameValue } from "../model/values/encoding.ts"
-import { type Arrangement, isSameInOrder, rearranged } from "../model/values/insertion-order.ts"
-import { ImpureObject, NoAnswer, QueryChangesState } from "./object-errors.ts"
-import { operationSchemasOf } from "./operation-schemas.ts"
+import { type Arrangement, isSameInOrder } from "../model/values/insertion-order.ts"
+import { isBuiltIn } from "./built-in.ts"
+import { NoAnswer, QueryChangesState } from "./object-errors.ts"
+import { operationSchemasOf, withOperationSchemas } from "./operation-schemas.ts"
+import { type Call, callPurely, hasSameResult, type Method, onCopies, type Outcome, statesIn } from "./pure-call.ts"
 import type { Answer, During, NondeterministicObject, SequentialObject } from "./sequential-object.ts"
 
 type AnyObject = SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
@@ -31,11 +33,6 @@ const MAX_ORDERS = 24
 /** The same limit for the further orders of all states together. Even a few per state multiply a long search. */
 const MAX_TOTAL_ORDERS = 2_000
 
-/** The return value of `apply` or `step`. */
-type Outcome = ReadonlyArray<unknown>
-/** One of these two functions, with its other arguments bound. */
-type Call<A = Outcome> = (state: any, operation: any) => A
-
 /** The members that a guarded object takes over. They are listed, since an instance of a class inherits its methods. */
 const MEMBERS: ReadonlyArray<keyof SequentialObject<any, any, any> | keyof NondeterministicObject<any, any, any>> = [
   "initial",
@@ -50,51 +47,42 @@ const MEMBERS: ReadonlyArray<keyof SequentialObject<any, any, any> | keyof Nonde
   "timed",
 ]
 
-const unchanged: Arrangement = (entries) => entries
 /** Together, these change the order of each pair, and the entry at each position. */
 const TRIALS: ReadonlyArray<Arrangement> = [
   (entries) => entries.toReversed(),
   (entries) => [...entries.slice(1), ...entries.slice(0, 1)],
 ]
 
-/** Calls a function on copies of its inputs. There is no outcome if it throws. */
-const onCopies = <A>(call: Call<A>, inputs: readonly [state: unknown, operation: unknown], arrange: Arrangement) => {
-  const copies = [rearranged(inputs[0], arrange), rearranged(inputs[1], unchanged)] as const
-  try {
-    return { copies, outcome: call(...copies) }
-  } catch {
-    return { copies, outcome: undefined }
-  }
-}
+const methodOf = (object: AnyObject): Method => "step" in object ? "step" : "apply"
 
-/**
- * Makes a call that leaves its inputs as they are. A function that changes them gets copies. Any other gets the originals,
- * because it may compare them with `===`, and its next state then shares their memory.
- *
- * @throws ImpureObject, or what the function throws.
- */
-export const callPurely = <A>(call: Call<A>, state: unknown, operation: unknown): A => {
-  const { copies, outcome: trial } = onCopies(call, [state, operation], unchanged)
-  const run = isSameInOrder(copies, [state, operation])
-    ? () => call(state, operation)
-    : () => call(rearranged(state, unchanged), rearranged(operation, unchanged))
-  const isSame = (one: unknown, other: unknown): boolean => isSameInOrder(one, other) || encode(one) === encode(other)
-  const outcome = run()
-  if (isSame(trial, outcome)) return outcome
-  // The copies alone may explain the difference. Then both calls can be repeated.
-  const repeated = [[outcome, run()], [trial, onCopies(call, [state, operation], unchanged).outcome]]
-  for (const [first, second] of repeated) {
-    if (!isSame(first, second)) throw new ImpureObject({ operation, first, second })
-  }
-  return outcome
+/** Whether a call has another outcome if the entries of its state are in another order. */
+export const dependsOnOrder = (
+  method: Method,
+  call: Call,
+  state: unknown,
+  operation: unknown,
+  outcome: Outcome,
+): boolean => {
+  // The states that `step` returns are a set.
+  const comparable = (of: Outcome | undefined): unknown => of && method === "step" ? new Set(of) : of
+  const isSame = (one: Outcome | undefined, other: Outcome | undefined) =>
+    isSameValue(comparable(one), comparable(other))
+  return TRIALS.some((arrange) => {
+    const trial = onCopies(call, [state, operation], arrange)
+    if (isSame(trial, outcome)) return false
+    // A copy in the same order differs too if the function compares with `===`, or stores a timestamp.
+    const control = onCopies(call, [state, operation])
+    return isSame(control, outcome) || !hasSameResult(method, trial, control)
+  })
 }
 
 /** An object whose calls are pure, and are passed to `audit`. */
 const guarded = (
   object: AnyObject,
   audit: (call: Call, state: unknown, operation: unknown, outcome: Outcome) => void,
-): AnyObject => {
-  const method = "step" in object ? "step" : "apply"
+  onOrder?: GuardedObject["onOrder"],
+): GuardedObject => {
+  const method = methodOf(object)
   const members = MEMBERS.filter((name) => name in object).map((name) => {
     const member: unknown = Reflect.get(object, name)
     return [name, typeof member === "function" ? member.bind(object) : member]
@@ -106,39 +94,36 @@ const guarded = (
       abandonIfPromise(returned)
       throw new NoAnswer({ method, operation, returned })
     }
-    const outcome = callPurely(call, state, operation)
+    const outcome = callPurely(method, call, state, operation)
     if (queriedStates(object, operation, outcome).some((after) => after !== state && encode(after) !== encode(state))) {
       throw new QueryChangesState({ operation })
     }
     audit(call, state, operation, outcome)
     return outcome
   }
-  return { ...Object.fromEntries(members), [method]: transition }
+  const result: GuardedObject = { ...Object.fromEntries(members), [method]: transition, onOrder }
+  const schemas = operationSchemasOf(object)
+  return schemas === undefined ? result : withOperationSchemas(schemas, result)
 }
 
 /** The next states in the outcome of a query; none for an update. */
 const queriedStates = (object: AnyObject, operation: unknown, outcome: Outcome): ReadonlyArray<unknown> =>
-  object.isQuery?.(operation) !== true ? [] : "step" in object ? outcome : outcome.slice(0, 1)
-
-/** Whether an object is built in. These are pure and ignore insertion order, and only they declare their operations. */
-export const isBuiltIn = (object: AnyObject): boolean => operationSchemasOf(object) !== undefined
+  object.isQuery?.(operation) === true ? statesIn(methodOf(object), outcome) : []
 
 /**
  * A guarded object whose states are distinct if they differ in an insertion order.
  *
  * @param onExcess - called if the orders should be merged. Without it, they never are.
  */
-export const keepingOrders = (object: AnyObject, onExcess?: () => void): GuardedObject => ({
-  ...guarded(object, (_, state, operation, outcome) => {
+export const keepingOrders = (object: AnyObject, onExcess?: () => void): GuardedObject =>
+  guarded(object, (_, state, operation, outcome) => {
     if (queriedStates(object, operation, outcome).every((after) => isSameInOrder(after, state))) return
     // A search ignores the effects of queries, so this order is lost.
     if (onExcess === undefined) throw new QueryChangesState({ operation })
     onExcess()
-  }),
-  onOrder: (orders, total = 0) => {
+  }, (orders, total = 0) => {
     if (orders > MAX_ORDERS || total > MAX_TOTAL_ORDERS) onExcess?.()
-  },
-})
+  })
 
 /**
  * A guarded object whose states are equal if they differ only in insertion orders.
@@ -147,11 +132,7 @@ export const keepingOrders = (object: AnyObject, onExcess?: () => void): Guarded
  */
 export const mergingOrders = (object: AnyObject, onDependence: (operation: unknown) => void): GuardedObject =>
   guarded(object, (call, state, operation, outcome) => {
-    // The states that `step` returns are a set.
-    const comparable = (of: Outcome | undefined): unknown => of && "step" in object ? new Set(of) : of
-    const agrees = (arrange: Arrangement): boolean =>
-      isSameValue(comparable(outcome), comparable(onCopies(call, [state, operation], arrange).outcome))
-    if (!TRIALS.every(agrees)) onDependence(operation)
+    if (dependsOnOrder(methodOf(object), call, state, operation, outcome)) onDependence(operation)
   })
 
 /** Unwinds a check that must start again. */

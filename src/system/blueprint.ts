@@ -21,7 +21,7 @@ import { type Detector, detector as detectorOf, type DetectorKind } from "./faul
 import { groupBudgets } from "./faults/fault-group.ts"
 import { type Faults, plan as planned, type PlannedFault } from "./faults/fault.ts"
 import { type Ghosts, ghostsOf, type ProcessGhost } from "./process/ghost.ts"
-import { impurityOf } from "./process/impurity.ts"
+import { handlerKey, impurityOf } from "./process/impurity.ts"
 import { type AnyProcess, type Event, type MessageContext, type Reaction } from "./process/process.ts"
 import { checkState, rejectClockRead } from "./process/reaction-validation.ts"
 import { react } from "./process/reaction.ts"
@@ -137,8 +137,8 @@ export interface Blueprint {
   readonly isPatient: boolean
   /** The warnings about discarded commands, which accumulate as handlers run. */
   readonly warnings: Set<string>
-  /** By process: the error for a handler that was impure on one of its first events. */
-  readonly impurities: ReadonlyMap<string, ImpureFunction | undefined>
+  /** By `handlerKey`: the error for a handler that was impure on one of its first events. */
+  readonly impurities: ReadonlyMap<string, ImpureFunction>
 }
 
 /** The part of a blueprint that is known before any handler is probed. */
@@ -206,25 +206,33 @@ const firstEvents = (
 }
 
 /** Runs a process's handlers on its first events, to report mistakes before the search starts. */
-const probe = (plan: Planned, name: string, process: AnyProcess): ImpureFunction | undefined => {
+const probe = (plan: Planned, name: string, process: AnyProcess, impurities: Map<string, ImpureFunction>): void => {
   const { clock, processes } = plan
   checkState(name, process, undefined, undefined, process.start.state)
-  let impurity: ImpureFunction | undefined
   for (const event of firstEvents(plan, name, process)) {
-    // A handler that mutates its state must not change the one from which the search starts.
-    const run = () =>
-      reactionOf(name, process, deepCopy(process.start.state), event, {
+    const runOn = (state: unknown): Reaction<unknown> => {
+      const reaction = reactionOf(name, process, state, event, {
         from: event._tag === "Closed" ? event.from : name,
         get now() {
           return clock?.horizon === undefined ? rejectClockRead(name, event, clock) : 0
         },
         isDue: () => false,
       })
-    const reaction = run()
-    if (reaction._tag === "Next") effectsOf(processes, name, reaction.commands)
-    impurity ??= impurityOf(name, event, reaction, run)
+      if (reaction._tag === "Next") effectsOf(processes, name, reaction.commands)
+      return reaction
+    }
+    const run = (): Reaction<unknown> => {
+      try {
+        // A handler that mutates its state must not change the one from which the search starts.
+        return runOn(deepCopy(process.start.state))
+      } catch {
+        // It may look up a part of its state by identity. Any other error recurs.
+        return runOn(process.start.state)
+      }
+    }
+    const impurity = impurityOf(name, event, run(), run)
+    if (impurity !== undefined) impurities.set(handlerKey(name, event), impurity)
   }
-  return impurity
 }
 
 /**
@@ -285,7 +293,8 @@ export const blueprint = (given: SystemDefinition<Processes>): Blueprint => {
     ...groupBudgets(faults),
   ]
   const plan = { definition, names, processes, faults, detector, clock }
-  const impurities = new Map(Array.from(processes, ([name, process]) => [name, probe(plan, name, process)]))
+  const impurities = new Map<string, ImpureFunction>()
+  for (const [name, process] of processes) probe(plan, name, process, impurities)
   return {
     ...plan,
     impurities,

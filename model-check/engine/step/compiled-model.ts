@@ -214,14 +214,24 @@ export class CompiledModel {
     return `${lo},${hi}`
   }
 
+  /**
+   * The number of locations whose insertion order has varied. A state that was explored before it last grew may recur in
+   * another order, and only a sample of its calls was audited. So the key of a visited state must include it.
+   *
+   * @internal
+   */
+  get variations(): number {
+    return this.layout.orders.variations
+  }
+
   /** Packs a state into the vector that model functions read. The vector is valid until another state is packed. */
   pack(state: CompiledState): Int32Array {
     // A safe point: no other packed vector is live.
     this.layout.settle()
-    const { orders, stride } = this.layout
+    const { stride } = this.layout
     // The order audit has seen only a sample of the calls that were memoised before an order varied.
-    if (this.#variations < orders.variations) this.transitions.questions.trees.clear()
-    this.#variations = orders.variations
+    if (this.#variations < this.variations) this.transitions.questions.trees.clear()
+    this.#variations = this.variations
     if (this.#words.length === stride) this.#words.fill(0)
     else this.#words = new Int32Array(stride)
     for (let field = 0; field < state.length; field++) {

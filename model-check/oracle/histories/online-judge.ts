@@ -10,9 +10,11 @@
  * @module
  */
 import { Data } from "effect"
-import { type GuardedObject, isBuiltIn, keepingOrders, mergingOrders } from "../../../src/history/guarded-object.ts"
+import { isBuiltIn } from "../../../src/history/built-in.ts"
+import { type GuardedObject, keepingOrders, mergingOrders } from "../../../src/history/guarded-object.ts"
 import { OrderForgotten } from "../../../src/history/object-errors.ts"
 import { operationSchemasOf, unknownOperation } from "../../../src/history/operation-schemas.ts"
+import { onCopies } from "../../../src/history/pure-call.ts"
 import type { Answer } from "../../../src/history/sequential-object.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { withCurrentNames } from "../../../src/model/validation/renamed-options.ts"
@@ -121,6 +123,12 @@ const keyOf = ({ early, seen, state }: Configuration): string => {
 const without = <Value>(map: ReadonlyMap<number, Value>, id: number): ReadonlyMap<number, Value> =>
   map.has(id) ? new Map([...map].filter(([other]) => other !== id)) : map
 
+/** An object without its `isQuery`, so that its guard accepts a query that changes the state. */
+const withoutQueries = (object: JudgedObject): JudgedObject =>
+  "step" in object
+    ? { initial: object.initial, step: object.step.bind(object) }
+    : { initial: object.initial, apply: object.apply.bind(object) }
+
 /**
  * The possible configurations of one partition, which is checked independently.
  *
@@ -132,6 +140,8 @@ class Frontier {
   /** Whether states that differ only in insertion orders have become too many to keep apart. */
   hasMergedOrders = false
   #object: GuardedObject
+  /** Whether a query has changed a state, as one that counts hits does. Queries are then tried as updates too. */
+  #queriesWrite = false
   /** The maximum number of configurations. */
   readonly #maxConfigurations: number
   #snapshot: Snapshot
@@ -145,7 +155,8 @@ class Frontier {
   readonly #orders = new Map<string, Set<string>>()
 
   constructor(object: JudgedObject, maxConfigurations: number) {
-    this.#object = isBuiltIn(object) ? object : keepingOrders(object, () => this.#mergeOrders(object))
+    const own = withoutQueries(object)
+    this.#object = isBuiltIn(object) ? object : keepingOrders(own, () => this.#mergeOrders(own))
     this.#maxConfigurations = maxConfigurations
     const configuration: Configuration = {
       state: this.#stateOf(object.initial),
@@ -190,6 +201,22 @@ class Frontier {
     this.#orders.set(encoding, orders)
     onOrder(orders.size)
     return { value, encoding, key: encoding + order }
+  }
+
+  /** Either state may be from before the orders were merged. */
+  #isSame(one: State, other: State): boolean {
+    return this.hasMergedOrders ? one.encoding === other.encoding : one.key === other.key
+  }
+
+  #mayWrite({ isQuery }: Pending): boolean {
+    return !isQuery || this.#queriesWrite
+  }
+
+  /** Whether a query has left a state as it was. Notes it if not. */
+  #isRead(before: State, after: State): boolean {
+    const isRead = this.#isSame(before, after)
+    this.#queriesWrite ||= !isRead
+    return isRead
   }
 
   /** Rewinds to an operation's invocation, and returns the events to replay. */
@@ -238,8 +265,8 @@ class Frontier {
 
   /** Handles an indeterminate outcome: an update may still take effect, and a query can be dropped. */
   #lost(operation: Pending): boolean {
-    const { isQuery, id } = operation
-    if (isQuery) this.#forget(id)
+    const { id } = operation
+    if (!this.#mayWrite(operation)) this.#forget(id)
     else {
       this.#snapshot = {
         ...this.#snapshot,
@@ -264,7 +291,8 @@ class Frontier {
     return this.#snapshot.configurations.size > 0
   }
 
-  #completed({ isQuery, id, operation }: Pending, answer: Answer<unknown>): boolean | undefined {
+  #completed(completed: Pending, answer: Answer<unknown>): boolean | undefined {
+    const { id, operation } = completed
     const { open, configurations } = this.#snapshot
     const found = new Map<string, Configuration>()
     const tried = new Set<string>()
@@ -275,16 +303,18 @@ class Frontier {
       tried.add(key)
       if (tried.size + found.size > this.#maxConfigurations) return undefined
       const early = configuration.early.get(id)
-      const isLinearized = isQuery
-        ? Array.from(configuration.seen.get(id)?.values() ?? []).some((state) =>
-          this.#after(state, operation, answer).length > 0
-        )
-        : early !== undefined
-      if (isLinearized) {
-        if (early === undefined || this.#matchesResult(early, operation, answer)) found.set(key, configuration)
+      if (early !== undefined) {
+        if (this.#matchesResult(early, operation, answer)) found.set(key, configuration)
         continue
       }
-      if (!isQuery) {
+      const wasRead = configuration.seen.get(id)?.values().some((state) =>
+        this.#after(state, operation, answer).some((after) => this.#isRead(state, after))
+      )
+      if (wasRead === true) {
+        found.set(key, configuration)
+        if (!this.#queriesWrite) continue
+      }
+      if (this.#mayWrite(completed)) {
         for (const state of this.#after(configuration.state, operation, answer)) {
           const next = this.#moved(configuration, state)
           found.set(keyOf(next), next)
@@ -292,8 +322,9 @@ class Frontier {
       }
       // Alternatively, linearize another pending update first.
       for (const other of open.values()) {
-        if (other.isQuery || other.id === id || configuration.early.has(other.id)) continue
+        if (!this.#mayWrite(other) || other.id === id || configuration.early.has(other.id)) continue
         for (const state of this.#after(configuration.state, other.operation, this.#futureResults.get(other.id))) {
+          if (other.isQuery && this.#isSame(configuration.state, state)) continue
           const moved = this.#moved(configuration, state)
           const mark = other.isLost === true ? LOST : this.#mark(configuration.state, other.operation, state)
           left.push({ ...moved, early: new Map([...configuration.early, [other.id, mark]]) })
@@ -309,8 +340,8 @@ class Frontier {
   #trimJournal(): void {
     if (this.#journal.length === 0) return
     const { open } = this.#snapshot
-    const first = this.#journal.findIndex(({ event: { _tag, operation: { isQuery, id } } }) =>
-      _tag === "Invoked" && !isQuery && open.get(id)?.isLost === undefined && open.has(id)
+    const first = this.#journal.findIndex(({ event: { _tag, operation, operation: { id } } }) =>
+      _tag === "Invoked" && this.#mayWrite(operation) && open.get(id)?.isLost === undefined && open.has(id)
     )
     const gone = this.#journal.splice(0, first < 0 || this.#journalSize > this.#maxConfigurations ? Infinity : first)
     for (const { configurations } of gone) this.#journalSize -= configurations.size
@@ -345,8 +376,18 @@ class Frontier {
 
   /** Maps a query's result in a state to that state, which represents all states with the same result. */
   #answer(state: State, { operation }: Pending): ReadonlyMap<string, State> {
-    const key = "apply" in this.#object ? encode(this.#object.apply(state.value, operation)[1]) : state.key
-    return new Map([[key, state]])
+    if (!("apply" in this.#object)) {
+      const { step } = this.#object
+      // Another operation may observe a change before this query returns. Without its result, `step` may throw.
+      const next = this.#queriesWrite || isBuiltIn(this.#object)
+        ? []
+        : onCopies((...inputs) => step(...inputs, undefined), [state.value, operation]) ?? []
+      this.#queriesWrite ||= next.some((after) => !this.#isSame(state, this.#stateOf(after)))
+      return new Map([[state.key, state]])
+    }
+    const [after, result] = this.#object.apply(state.value, operation)
+    const isRead = after === state.value || this.#isRead(state, this.#stateOf(after))
+    return new Map(isRead ? [[encode(result), state]] : [])
   }
 
   #after(state: State, operation: unknown, answer: Answer<unknown>): ReadonlyArray<State> {
@@ -366,9 +407,7 @@ class Frontier {
     if (step === undefined) return key === encode(answer?.result)
     const [before, after] = step
     const possible = this.#after(before, operation, answer)
-    // The mark may be from before the orders were merged.
-    const by = this.hasMergedOrders ? "encoding" : "key"
-    if (possible.length > 0 && !possible.some((state) => state[by] === after[by])) {
+    if (possible.length > 0 && !possible.some((state) => this.#isSame(state, after))) {
       throw new AnswerTooLate({ operation })
     }
     return possible.length > 0

@@ -118,7 +118,7 @@ export class LogInterleaving {
   #enter(explanation: Explanation): Explanation | undefined {
     if (this.#events.isComplete(explanation.done)) return explanation
     const { done, state } = explanation
-    const key = `${this.#compiled.fingerprint(state)}|${done.join()}`
+    const key = `${this.#compiled.fingerprint(state)}|${done.join()}|${this.#compiled.variations}`
     const known = this.#exhausted.get(key)
     if (known !== undefined) {
       this.#propagate(state, known)

@@ -349,8 +349,9 @@ export class TraceSearch {
   /** Marks an explanation as visited. Returns false if an equivalent one was visited, or the bounds prune it. */
   #isNew({ done, left, state }: Explanation): boolean {
     // The plain key uses absolute log positions, which stay valid when events are dropped.
-    const key = this.#symmetry?.key(state, this.#events.since(done)) ??
+    const position = this.#symmetry?.key(state, this.#events.since(done)) ??
       `${this.#compiled.fingerprint(state)}|${done.join()}`
+    const key = `${position}|${this.#compiled.variations}`
     const isNew = (this.#visited.get(key) ?? -1) < left
     if (isNew) this.#enter(key, left, state)
     const last = this.#nearest[0]?.done ?? this.#events.first

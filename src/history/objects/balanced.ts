@@ -4,6 +4,8 @@
  * @module
  */
 import { Schema } from "effect"
+import { isBuiltIn, markBuiltIn } from "../built-in.ts"
+import { callPurely } from "../pure-call.ts"
 import type { NondeterministicObject } from "../sequential-object.ts"
 import { withResultTags } from "./result-tags.ts"
 
@@ -109,6 +111,21 @@ const including = (names: ReadonlyArray<string>, name: string): ReadonlyArray<st
 const without = (names: ReadonlyArray<string>, name: string): ReadonlyArray<string> =>
   names.filter((other) => other !== name)
 
+/** A user's algorithm with pure calls. One step tries several choices in a state, so a guard of the step is too coarse. */
+const withPureCalls = <S, C>(
+  algorithm: BalancingAlgorithm<S, C>,
+): Pick<BalancingAlgorithm<S, C>, "choose" | "release"> => ({
+  choose: (before, request, choice) => {
+    const choose = (...inputs: [S, BalancingRequest]) => {
+      const { backend, state } = algorithm.choose(...inputs, choice)
+      return [state, backend] as const
+    }
+    const [state, backend] = callPurely("apply", choose, before, request)
+    return { state, backend }
+  },
+  release: (state, backend) => callPurely("step", (...inputs) => [algorithm.release(...inputs)], state, backend)[0],
+})
+
 /**
  * The specification of a load balancer that follows an algorithm of `touchstone/balance`. Use it to check a real
  * balancer's log of which backend served each request. Concurrent requests may be assigned in any order.
@@ -146,16 +163,17 @@ export const balanced = <S, C>(
   weights: { readonly [backend: string]: number },
 ): NondeterministicObject<BalancedState<S>, BalancedOperation, BalancedResult> => {
   const backends = Object.entries(weights).map(([name, weight]) => ({ name, weight }))
+  const { choose, release } = isBuiltIn(balancer) ? balancer : withPureCalls(balancer)
   type Served = { readonly state: S; readonly backend: string | null }
   /** The possible outcomes of a request, including retries after a failed backend was chosen. */
   const served = (state: S, request: BalancingRequest, failed: ReadonlyArray<string>): ReadonlyArray<Served> => {
     const chances = request.candidates.some(({ weight }) => weight > 0) ? balancer.chances(state, request) : []
     if (chances.length === 0) return [{ state, backend: null }]
     return chances.flatMap(({ choice }): ReadonlyArray<Served> => {
-      const chosen = balancer.choose(state, request, choice)
+      const chosen = choose(state, request, choice)
       const { backend } = chosen
       if (backend === null || !failed.includes(backend)) return [chosen]
-      const released = balancer.release(chosen.state, backend)
+      const released = release(chosen.state, backend)
       const candidates = request.candidates.filter(({ name }) => name !== backend)
       return [{ state: released, backend: null }, ...served(released, { ...request, candidates }, failed)]
     })
@@ -172,7 +190,7 @@ export const balanced = <S, C>(
       }))
     })
   }
-  return withResultTags<BalancedState<S>, BalancedOperation, BalancedResult>({
+  const object = withResultTags<BalancedState<S>, BalancedOperation, BalancedResult>({
     operations: BalancedOperation.cases,
     results: BalancedResult.cases,
     known: backends.map(({ name }) => name),
@@ -188,7 +206,7 @@ export const balanced = <S, C>(
         : [],
     step: (state, operation, answer) => {
       if (operation._tag === "Release") {
-        return [{ ...state, balancer: balancer.release(state.balancer, operation.backend) }]
+        return [{ ...state, balancer: release(state.balancer, operation.backend) }]
       }
       if (operation._tag === "SetHealth") {
         const { back, failed } = state
@@ -205,4 +223,5 @@ export const balanced = <S, C>(
         .map(({ after }) => after)
     },
   })
+  return markBuiltIn(object, isBuiltIn(balancer))
 }

@@ -5,6 +5,7 @@
  */
 import { InvalidDefinition } from "../../model/errors.ts"
 import { encode } from "../../model/values/encoding.ts"
+import { isBuiltIn, markBuiltIn } from "../built-in.ts"
 import { type OperationSchemas, operationSchemasOf, withOperationSchemas } from "../operation-schemas.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
 
@@ -109,5 +110,5 @@ export const combinedObjects = <O extends { readonly [name: string]: AnyObject }
     results: Object.assign({}, ...Array.from(schemas.values(), ({ results }) => results)),
     known: Array.from(schemas.values()).flatMap(({ known = [] }) => known),
     named: (operation, answer) => schemas.get(nameOf(operation))?.named?.(operation, answer),
-  }, combined)
+  }, markBuiltIn(combined, Object.values(objects).every(isBuiltIn)))
 }

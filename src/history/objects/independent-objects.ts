@@ -5,8 +5,11 @@
  */
 import { encode } from "../../model/values/encoding.ts"
 import { isSameInOrder } from "../../model/values/insertion-order.ts"
-import { callPurely, isBuiltIn } from "../guarded-object.ts"
+import { isBuiltIn, markBuiltIn } from "../built-in.ts"
+import { dependsOnOrder } from "../guarded-object.ts"
+import { QueryChangesState } from "../object-errors.ts"
 import { operationSchemasOf, withOperationSchemas } from "../operation-schemas.ts"
+import { callPurely, type Method, type Outcome } from "../pure-call.ts"
 import { registersOf, withRegisters } from "../registers.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
 import { growOnlySets } from "../set-linearizability.ts"
@@ -54,16 +57,34 @@ export const independentObjects = <S, Operation, Result>(
   | NondeterministicObject<ObjectStates<S>, OnObject<Operation>, Result> =>
 {
   const isTrusted = isBuiltIn(one)
-  const isInitial = (state: S): boolean =>
-    isTrusted ? encode(state) === encode(one.initial) : isSameInOrder(state, one.initial)
+  /** A query that has reordered the initial state. It may add no entry, so that order is lost and must not matter. */
+  let reordering: Operation | undefined
+  const isInitial = (state: S, operation: Operation): boolean => {
+    if (encode(state) !== encode(one.initial)) return false
+    if (isTrusted || isSameInOrder(state, one.initial)) return true
+    if (one.isQuery?.(operation) !== true) return false
+    reordering = operation
+    return true
+  }
   const stateOf = (states: ObjectStates<S>, { object }: OnObject<Operation>): S =>
     Object.hasOwn(states, object) ? states[object] as S : one.initial
-  /** The initial state is shared by all objects and is no part of `states`, so a search cannot protect it. */
-  const call = <A>(of: (state: S, operation: Operation) => A, state: S, operation: Operation): A =>
-    !isTrusted && state === one.initial ? callPurely(of, state, operation) : of(state, operation)
+  const call = <A extends Outcome>(
+    method: Method,
+    of: (state: S, operation: Operation) => A,
+    state: S,
+    operation: Operation,
+  ): A => {
+    // The initial state is shared by all objects and is no part of `states`, so a search cannot protect it.
+    const needsGuard = !isTrusted && (state === one.initial || reordering !== undefined)
+    const outcome = needsGuard ? callPurely(method, of, state, operation) : of(state, operation)
+    if (reordering === undefined || !dependsOnOrder(method, of, state, operation, outcome)) return outcome
+    throw new QueryChangesState({ operation: reordering })
+  }
   /** Adds no entry for an object in its initial state, so that queries leave the combined state unchanged. */
-  const withState = (states: ObjectStates<S>, { object }: OnObject<Operation>, state: S): ObjectStates<S> =>
-    !Object.hasOwn(states, object) && isInitial(state) ? states : { ...states, [object]: state }
+  const withState = (states: ObjectStates<S>, operation: OnObject<Operation>, state: S): ObjectStates<S> =>
+    !Object.hasOwn(states, operation.object) && isInitial(state, operation)
+      ? states
+      : { ...states, [operation.object]: state }
   const { isQuery, part } = one
   const same = {
     initial: {},
@@ -73,7 +94,7 @@ export const independentObjects = <S, Operation, Result>(
   }
   const schemas = operationSchemasOf(one)
   const withSameSchemas = <O extends object>(object: O): O =>
-    schemas === undefined ? object : withOperationSchemas(schemas, object)
+    schemas === undefined ? object : withOperationSchemas(schemas, markBuiltIn(object, isTrusted))
   if ("step" in one) {
     const { locked, timed } = one
     const lifted = withSameSchemas<NondeterministicObject<ObjectStates<S>, OnObject<Operation>, Result>>({
@@ -81,7 +102,7 @@ export const independentObjects = <S, Operation, Result>(
       ...(locked !== undefined && { locked }),
       ...(timed !== undefined && { timed }),
       step: (states, operation, answer, during) =>
-        call((...inputs) => one.step(...inputs, answer, during), stateOf(states, operation), operation)
+        call("step", (...inputs) => one.step(...inputs, answer, during), stateOf(states, operation), operation)
           .map((state) => withState(states, operation, state)),
     })
     if (growOnlySets.has(one)) growOnlySets.add(lifted)
@@ -97,7 +118,7 @@ export const independentObjects = <S, Operation, Result>(
         isTooLate(stateOf(states, operation), operation, result),
     }),
     apply: (states, operation) => {
-      const [state, result] = call((...inputs) => one.apply(...inputs), stateOf(states, operation), operation)
+      const [state, result] = call("apply", (...inputs) => one.apply(...inputs), stateOf(states, operation), operation)
       return [withState(states, operation, state), result]
     },
   })

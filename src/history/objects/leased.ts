@@ -15,7 +15,9 @@ import { Schema } from "effect"
 import { InvalidDefinition } from "../../model/errors.ts"
 import { oneOf, withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
+import { isBuiltIn } from "../built-in.ts"
 import { operationSchemasOf, withOperationSchemas } from "../operation-schemas.ts"
+import { callPurely } from "../pure-call.ts"
 import {
   type Answer,
   type During,
@@ -148,6 +150,10 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
     throw new InvalidDefinition({ reason: "this object has several parts; lease each lock separately" })
   }
   const durationMicros = Math.floor(1_000 * milliseconds)
+  /** One step uses a lock's state several times, so a user's function must not change it. */
+  const call = <Input>(of: (lock: S, input: Input) => ReadonlyArray<S>, lock: S, input: Input): ReadonlyArray<S> =>
+    isBuiltIn(object) ? of(lock, input) : callPurely("step", of, lock, input)
+  const lost = (lock: S): S => call((held) => [owned.lost(held)], lock, "expiry")[0]
   /** The lock states that an operation can lead to, each with whether the lease restarts. */
   const lockSuccessors = (
     lock: S,
@@ -156,7 +162,8 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
   ): ReadonlyArray<readonly [next: S, isAnew: boolean]> => {
     const owner = owned.by(lock)
     if (!isExtension(operation)) {
-      return object.step(lock, operation, answer as Answer<Result>).map((next) => [next, owned.by(next) !== owner])
+      return call<Operation>((...inputs) => object.step(...inputs, answer as Answer<Result>), lock, operation)
+        .map((next) => [next, owned.by(next) !== owner])
     }
     const isOwn = owner === operation.owner
     const { _tag, extended = isOwn } = (answer?.result ?? { _tag: "ExtendOk" }) as LeaseResult
@@ -167,7 +174,7 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
     initial: { lock: object.initial, now: -Infinity, until: -Infinity },
     owned: {
       by: ({ lock }) => owned.by(lock),
-      lost: (state) => ({ ...state, lock: owned.lost(state.lock), until: -Infinity }),
+      lost: (state) => ({ ...state, lock: lost(state.lock), until: -Infinity }),
     },
     timed: { ...(unit !== undefined && { unit }) },
     step: (state, operation, answer, { from, until } = ANY_TIME) => {
@@ -186,7 +193,7 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
       const now = Math.max(state.now, Math.floor(1_000 * from))
       return [
         ...at(now, state.lock),
-        ...(owned.by(state.lock) === null ? [] : at(Math.max(now, state.until), owned.lost(state.lock))),
+        ...(owned.by(state.lock) === null ? [] : at(Math.max(now, state.until), lost(state.lock))),
       ]
     },
   }

@@ -44,14 +44,30 @@ export const orderOf = (value: unknown): string => {
 /** Puts the entries of one container in some order. */
 export type Arrangement = <Entry>(entries: ReadonlyArray<Entry>) => ReadonlyArray<Entry>
 
-/** A deep copy with the entries of each set, map and object rearranged. It shares only the instances of unknown classes. */
-export const rearranged = (value: unknown, arrange: Arrangement): unknown => {
-  if (typeof value !== "object" || value === null) return value
-  const copy = (part: unknown): unknown => rearranged(part, arrange)
+/**
+ * A deep copy with the entries of each set, map and object rearranged. It shares only the instances of unknown classes.
+ *
+ * @param copies - the copies so far, by their originals, so that two references to one part remain aliases.
+ */
+export const rearranged = (root: unknown, arrange: Arrangement, copies: Map<object, unknown>): unknown => {
+  const copy = (value: unknown): unknown => {
+    if (typeof value !== "object" || value === null) return value
+    let copied = copies.get(value)
+    if (copied === undefined) copies.set(value, copied = rebuilt(value, arrange, copy))
+    return copied
+  }
+  return copy(root)
+}
+
+/** A container with copies of its parts. */
+const rebuilt = (value: object, arrange: Arrangement, copy: (part: unknown) => unknown): unknown => {
   if (Array.isArray(value)) return value.map(copy)
   if (isPlain(value)) {
-    const record = Object.fromEntries(arrange(Object.keys(value)).map((key) => [key, copy(value[key])]))
-    return Object.getPrototypeOf(value) === null ? Object.setPrototypeOf(record, null) : record
+    // Without a prototype, `__proto__` is an ordinary key. `Object.fromEntries` would be several times slower.
+    const record = Object.hasOwn(value, "__proto__") ? Object.create(null) : {}
+    for (const key of arrange(Object.keys(value))) record[key] = copy(value[key])
+    const prototype = Object.getPrototypeOf(value)
+    return Object.getPrototypeOf(record) === prototype ? record : Object.setPrototypeOf(record, prototype)
   }
   if (value instanceof Set) return new Set(arrange([...value]).map(copy))
   if (value instanceof Map) return new Map(arrange([...value]).map(([key, item]) => [copy(key), copy(item)]))

@@ -20,6 +20,7 @@ import { type PlannedFault, type Status, STATUS_AFTER } from "../faults/fault.ts
 import { rolledBack, trackUnforcedWrites, type Unforced, writesUnforced } from "../faults/unforced.ts"
 import { warnOfDiscarded } from "../process/discarded-commands.ts"
 import type { ProcessGhost } from "../process/ghost.ts"
+import { handlerKey } from "../process/impurity.ts"
 import {
   type AnyProcess,
   awaitedBy,
@@ -255,7 +256,7 @@ export class SystemSteps {
     this.#running = running
     const reaction = memoizedReaction(name, processes.get(name) as AnyProcess, state, event, context, discarded)
     for (const command of discarded) warnings.add(warnOfDiscarded(name, event, command))
-    const impurity = impurities.get(name)
+    const impurity = impurities.size === 0 ? undefined : impurities.get(handlerKey(name, event))
     if (impurity !== undefined) throw impurity
     return reaction
   }

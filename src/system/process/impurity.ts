@@ -2,7 +2,7 @@
  * Impure handlers that the definition of a system has met. It runs some handlers before any search does, and one that
  * remembers its calls, for example in a `Set` outside its state, may look pure from then on.
  *
- * A deployment can run such a handler, so the error is thrown only when a model takes a step of its process.
+ * A deployment can run such a handler, so the error is thrown only when a model runs it.
  *
  * @module
  */
@@ -11,6 +11,10 @@ import { encode } from "../../model/values/encoding.ts"
 import { isSameInOrder } from "../../model/values/insertion-order.ts"
 import { show, showThrown } from "../../model/values/show.ts"
 import type { Event, Reaction } from "./process.ts"
+
+/** Identifies the handler that a process runs on a first event. */
+export const handlerKey = (process: string, event: Event): string =>
+  encode([process, event._tag, event._tag === "Input" ? event.input : event._tag === "Timer" ? event.timer : ""])
 
 /** Repeats a reaction of a process, and returns the error if it differs. */
 export const impurityOf = (

@@ -24,6 +24,7 @@ import {
   operationsOf,
 } from "../../../model-check/oracle/index.ts"
 import { Oracle } from "../../../model-check/oracle/traces/oracle.ts"
+import { objectOf } from "../../../model-check/testing/model-object.ts"
 import { emptyHistory, invoked, isLinearizable, type Model, returned } from "../../../src/index.ts"
 import { runToEnd } from "../engine/threads/report-summary.ts"
 import { asInputs, inModel, inSystem } from "./hosted.ts"
@@ -84,7 +85,7 @@ const judging = (accepts: (mistake: Mistake, results: ReadonlyArray<string>) => 
   return results.includes("alarm") ? "violated" : "holds"
 }
 
-const eventsOf = <Operation>(run: ReadonlyArray<Operation>, results: ReadonlyArray<string>) =>
+const eventsOf = <Operation, Result>(run: ReadonlyArray<Operation>, results: ReadonlyArray<Result>) =>
   run.flatMap((operation, at) =>
     [{ process: "p", _tag: "Invoked", operation }, { process: "p", _tag: "Ok", result: results[at] }] as const
   )
@@ -123,6 +124,10 @@ export const ENTRY_POINTS: { readonly [name: string]: EntryPoint } = {
     const lifted = independentObjects({ initial, apply: (state, { word }: { word: string }) => apply(state, word) })
     const events = ["x", "y"].flatMap((object) => eventsOf(run.map((word) => ({ object, word })), results))
     return judge(lifted, operationsOf(events)).verdict === "consistent"
+  }),
+  "judge of a model": judging((mistake, results) => {
+    const events = eventsOf(mistake.run.map((_tag) => ({ _tag })), results.map((result) => ({ result })))
+    return judge<any, any>(objectOf(inModel(mistake)), operationsOf(events)).verdict === "consistent"
   }),
   OnlineJudge: judging(({ create, run }, results) => {
     const online = new OnlineJudge(create())

@@ -4,6 +4,9 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, describe, expect, it, onTestFinished } from "vitest"
+import { judge } from "../../../model-check/oracle/histories/judge.ts"
+import { Oracle } from "../../../model-check/oracle/traces/oracle.ts"
+import { objectOf } from "../../../model-check/testing/model-object.ts"
 import { ignore, machine, named, range, system, unordered, variables } from "../../../src/index.ts"
 import { releaseReservedMemory } from "../engine/checkpoint/reserved-memory.ts"
 import { checked } from "./entry-points.ts"
@@ -54,6 +57,70 @@ describe("an insertion order that varies late", () => {
       unaudited: [{ kind: "order", variables: ["load"] }],
       remarks: [expect.stringContaining("the insertion order of load varies, and only a sample")],
     })
+  })
+})
+
+describe("two explanations of a trace that meet in different insertion orders", () => {
+  const STEPS = 40
+  const { action, model } = variables({
+    rejoins: Schema.Boolean,
+    chosen: Schema.String,
+    load: Schema.Record(Schema.String, Schema.Int),
+  })
+  const ties = model({
+    name: "ties",
+    initial: [false, true].map((rejoins) => ({ rejoins, chosen: "b", load: { a: STEPS, b: 0 } })),
+    actions: {
+      connect: action(({ load: { a, b }, rejoins }) =>
+        rejoins && b + 1 === a ? { rejoins: false, load: { b: a, a } } : { load: { a, b: b + 1 } }
+      ),
+      choose: action(({ chosen, load }) =>
+        chosen === "b" && ({ chosen: Object.keys(load).find((key) => load[key] === load["b"])! })
+      ),
+      serveB: action(({ chosen }) => chosen === "b" && {}),
+    },
+  })
+  const log = range(1, STEPS).flatMap(() => [{ action: "connect" }, { action: "choose" }, { action: "serveB" }])
+
+  it.each([["one log", [log]], ["several logs", [log, []]]])("do not make %s inconsistent", (_, logs) => {
+    expect(() => new Oracle(ties).judge(...logs)).toThrow("insertion order of load")
+  })
+
+  it("do not make a history inconsistent", () => {
+    const history = log.map(({ action: _tag }, at) =>
+      ({
+        process: "p",
+        operation: { _tag },
+        invoked: 2 * at,
+        outcome: { _tag: "Ok", result: {}, at: 2 * at + 1 },
+      }) as const
+    )
+    expect(() => judge<any, any>(objectOf(ties), history)).toThrow("insertion order of load")
+  })
+})
+
+describe("the first events that a system's definition runs", () => {
+  const { input, next, process } = machine({
+    volatile: { mode: Schema.Unknown },
+    messages: Schema.TaggedStruct("No", {}),
+  })
+  const IDLE = { name: "idle" }
+  const systemOf = (change: (mode: unknown) => unknown) => {
+    const inputs = { stay: input((s) => next(s)), change: input(({ mode }) => next({ mode: change(mode) })) }
+    const processes = [named("node", process({ initial: { mode: IDLE }, inputs }))]
+    return system({ name: "modes", processes, network: unordered() })
+  }
+
+  it("may look up the start state by identity", () => {
+    const modes = new Map<unknown, { next: string }>([[IDLE, { next: "busy" }]])
+    expect(() => systemOf((mode) => modes.get(mode)!.next)).not.toThrow()
+  })
+
+  it("fail only a trace that runs the impure handler", () => {
+    let calls = 0
+    const oracle = new Oracle(systemOf(() => calls++ === 0).model({}))
+    expect(oracle.judge([{ action: "node.stay" }]).verdict).toBe("consistent")
+    expect(() => oracle.judge([{ action: "node.change" }])).toThrow("not a pure function")
   })
 })
 

@@ -1,7 +1,18 @@
 /** Histories of users' own objects, which may depend on insertion order or on identity. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { explain, type HistoryEvent, judge, OnlineJudge, operationsOf } from "../../../../model-check/oracle/index.ts"
+import type { JudgedObject } from "../../../../model-check/oracle/histories/consistency.ts"
+import {
+  balanced,
+  combinedObjects,
+  explain,
+  type HistoryEvent,
+  independentObjects,
+  judge,
+  leased,
+  OnlineJudge,
+  operationsOf,
+} from "../../../../model-check/oracle/index.ts"
 import { range, type SequentialObject } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 
@@ -14,8 +25,8 @@ const eventsOf = (rounds: Rounds): ReadonlyArray<HistoryEvent<unknown, unknown>>
     ...round.map(([operation], at) => ({ process: `p${at}`, _tag: "Invoked", operation }) as const),
     ...round.map(([, result], at) => ({ process: `p${at}`, _tag: "Ok", result }) as const),
   ])
-const offline = (object: Own, rounds: Rounds) => judge(object, operationsOf(eventsOf(rounds)))
-const online = (object: Own, rounds: Rounds) => {
+const offline = (object: JudgedObject<any, any>, rounds: Rounds) => judge(object, operationsOf(eventsOf(rounds)))
+const online = (object: JudgedObject<any, any>, rounds: Rounds) => {
   const checker = new OnlineJudge(object)
   return eventsOf(rounds).map((event) => checker.record(event)).at(-1)!
 }
@@ -28,6 +39,10 @@ const cache = (from: (keys: ReadonlyArray<string>) => Iterable<string>): Own => 
     key,
   ) => [from([...keys.filter((other: string) => other !== key), key].slice(-2)), keys.includes(key)],
 })
+
+/** A cache that wrongly declares a hit read-only, and a run in which that hit decides the eviction. */
+const touching: Own = { ...cache((keys) => new Set(keys)), isQuery: (key) => key === "a" }
+const evictingB: Rounds = [[["a", true]], [["c", false]], [["b", false]]]
 
 /** A set of numbers, whose order only `oldest` reads. */
 const members: Own = {
@@ -82,17 +97,119 @@ describe.each([["judge", offline], ["OnlineJudge", online]])("%s", (_, verdictOf
     expect(verdictOf(new Latch(), [[["shut", true]], [["shut", false]]]).verdict).toBe("consistent")
   })
 
-  it("lets a query reorder the state only if the order does not matter", () => {
-    const rebuilding: Own = { initial: { a: 1, b: 2 }, isQuery: () => true, apply: ({ a, b }) => [{ b, a }, a] }
-    expect(verdictOf(rebuilding, [[["read", 1]]]).verdict).toBe("consistent")
-    const touching = { ...cache((keys) => new Set(keys)), isQuery: (key: string) => key === "a" }
-    expect(() => verdictOf(touching, [[["a", true]], [["c", false]], [["b", false]]]))
-      .toThrow(/isQuery is true for "?a|insertion order/)
+  it("does not take a comparison by identity for a dependence on an order", () => {
+    const root = {}
+    const rooted: Own = {
+      initial: new Set([root]),
+      apply: (set, operation) => operation === "root" ? [set, set.has(root)] : members.apply(set, operation),
+    }
+    expect(verdictOf(rooted, [...additions(6), [["root", true]]]).verdict).toBe("consistent")
   })
 
-  it("rejects a query that changes the state", () => {
-    expect(() => verdictOf({ ...members, isQuery: () => true }, additions(1))).toThrow("it changes the state")
+  it("keeps the aliases and identities in a state that changes in place", () => {
+    const [account, user] = [{ balance: 0 }, { name: "ann" }]
+    const bank: Own = {
+      initial: { byName: { ann: account }, all: [account], users: new Set() },
+      apply: (state, operation) => {
+        state.byName.ann.balance++
+        return [state, [state.all[0].balance, state.users.add(operation.user).size]]
+      },
+    }
+    expect(verdictOf(bank, range(1, 3).map((sum) => [[{ user }, [sum, 1]]])).verdict).toBe("consistent")
+    expect(account.balance).toBe(0)
   })
+
+  it("accepts a timestamp in the state until a result depends on it", () => {
+    let now = 0
+    const stamped: Own = {
+      initial: { set: new Set() },
+      apply: (state, operation) => {
+        if (operation === "createdAt") return [state, state.createdAt]
+        const [set, result] = members.apply(state.set, operation)
+        return [{ set, createdAt: state.createdAt ?? ++now, usedAt: result === null ? 0 : ++now }, result]
+      },
+    }
+    expect(verdictOf(stamped, [...additions(7), [["size", 14]]]).verdict).toBe("consistent")
+    expect(verdictOf(stamped, [...additions(7), [["size", 13]]]).verdict).toBe("inconsistent")
+    expect(() => verdictOf(stamped, [...additions(1), [["createdAt", 1]]])).toThrow("not a pure function")
+  })
+
+  it("lets a query reorder the state if the order does not matter", () => {
+    const rebuilding: Own = { initial: { a: 1, b: 2 }, isQuery: () => true, apply: ({ a, b }) => [{ b, a }, a] }
+    expect(verdictOf(rebuilding, [[["read", 1]]]).verdict).toBe("consistent")
+    expect(verdictOf(independentObjects(rebuilding), [[[{ object: "x" }, 1]]]).verdict).toBe("consistent")
+  })
+
+  it("rejects a query that reorders an independent object whose order matters", () => {
+    const { apply, initial } = touching
+    const one: Own = { initial, apply: (keys, { key }) => apply(keys, key), isQuery: ({ key }) => key === "a" }
+    const rounds: Rounds = evictingB.map(([[key, result]]) => [[{ object: "x", key }, result]])
+    expect(() => verdictOf(independentObjects(one), rounds)).toThrow("it changes the state")
+  })
+
+  describe.each([
+    ["balanced", (object: JudgedObject<any, any>) => object],
+    ["combinedObjects", (object: JudgedObject<any, any>) => combinedObjects({ object })],
+    ["independentObjects", (object: JudgedObject<any, any>) => independentObjects(object)],
+  ])("a user's algorithm in %s", (_, wrap) => {
+    const verdicts = (start: () => unknown, choose: (state: any) => { state: unknown; backend: string }) =>
+      ["abab", "abb"].map((backends) => {
+        const chances = () => [{ choice: 0 }, { choice: 1 }]
+        const object = balanced({ start, chances, choose, release: (state) => state }, { a: 1, b: 1 })
+        const operation = { _tag: "Choose", object: "x" }
+        return verdictOf(wrap(object), [...backends].map((backend) => [[operation, { _tag: "ChooseOk", backend }]]))
+          .verdict
+      })
+
+    it("may rotate a Set, or change its state in place", () => {
+      expect(verdicts(() => new Set("ab"), ([backend, other]) => ({ state: new Set([other, backend]), backend })))
+        .toEqual(["consistent", "inconsistent"])
+      expect(verdicts(() => ({ turn: 0 }), (state) => ({ state, backend: "ab"[state.turn++ % 2] })))
+        .toEqual(["consistent", "inconsistent"])
+    })
+
+    it("must not count in a closure", () => {
+      let turn = 0
+      expect(() => verdicts(() => null, (state) => ({ state, backend: "ab"[turn++ % 2] }))).toThrow("not a pure")
+    })
+  })
+})
+
+describe("a query that changes the state", () => {
+  it("is rejected by judge", () => {
+    expect(() => offline({ ...members, isQuery: () => true }, additions(1))).toThrow("it changes the state")
+    expect(() => offline(touching, evictingB)).toThrow("it changes the state")
+  })
+
+  it("is an update online", () => {
+    expect(online(touching, evictingB).verdict).toBe("consistent")
+    const counting: Own = { initial: 0, isQuery: () => true, apply: (hits) => [hits + 1, hits] }
+    expect(online(counting, [[["hit", 1], ["hit", 0]], [["hit", 2]]]).verdict).toBe("consistent")
+    expect(online(counting, [[["hit", 0], ["hit", 0]]]).verdict).toBe("inconsistent")
+    const stepping: JudgedObject = {
+      initial: 0,
+      isQuery: () => true,
+      step: (hits, _, answer) => (answer?.result ?? hits) === hits ? [hits + 1] : [],
+    }
+    expect(online(stepping, [[["hit", 1], ["hit", 0]]]).verdict).toBe("consistent")
+  })
+})
+
+it("leases a user's lock that changes its state in place", () => {
+  const lease = leased<{ owner: string | null }, any, any>({
+    initial: { owner: null },
+    owned: { by: ({ owner }) => owner, lost: (lock) => Object.assign(lock, { owner: null }) },
+    step: (lock, { owner }) => [null, owner].includes(lock.owner) ? [Object.assign(lock, { owner })] : [],
+  }, { milliseconds: 100, unit: "milliseconds" })
+  const locked = (owner: string, at: number) =>
+    ({
+      process: owner,
+      operation: { _tag: "Lock", owner },
+      invoked: at,
+      outcome: { _tag: "Ok", result: {}, at: at + 1 },
+    }) as const
+  expect([50, 150].map((at) => judge(lease, [locked("ann", 0), locked("ann", 10), locked("bob", at)]).verdict))
+    .toEqual(["inconsistent", "consistent"])
 })
 
 describe("an object that depends on one of many orders", () => {
