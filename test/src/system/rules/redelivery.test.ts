@@ -2,6 +2,7 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
+import { countingOnRepeats } from "../../../../model-check/suites/repeats.ts"
 import { restricted } from "../../../../model-check/suites/replication/workload.ts"
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { majority, multiPaxos } from "../../../../src/consensus/index.ts"
@@ -29,7 +30,15 @@ const rulesOff = ({ shipped }: Model<any>): ReadonlyArray<string> =>
   shipped!.rules.flatMap(({ differences }) => differences.map(({ option }) => option))
 
 describe("paced retransmission under unbounded duplication", () => {
-  it("does not hide a blocked run", async () => {
+  it("does not hide a candidate that waits forever", async () => {
+    const service = serviceWith({ requests: [0], faults: {} })
+    const elects = service.deadlockFree((s: AnyState) => s.state.s1.role._tag === "Leader")
+    const blocked = restricted("no promise arrives", (_, __, { envelope }) => envelope?.message._tag !== "Promise")
+    const { verdict } = await Effect.runPromise(check(blocked(service.model(countingOnRepeats({ elects })))))
+    expect(verdict).toBe("violated")
+  })
+
+  it("adds no states", async () => {
     const service = serviceWith()
     const isAcknowledged = (s: AnyState): boolean =>
       [...s.network].some(({ message }) => message._tag === "HeartbeatAck")
