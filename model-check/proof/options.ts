@@ -17,7 +17,7 @@ export interface ProveOptions {
   readonly seed?: number
   /** A factor on the solver's limits on work, from 0.001 to 100. Raise it after the verdict `unknown`. Default: 1. */
   readonly effort?: number
-  /** How many states the model checker explores to reach a counterexample. Default: 10,000. */
+  /** How many states the model checker explores, to reach a counterexample or to test a proof. Default: 10,000. */
   readonly maxStates?: number
 }
 

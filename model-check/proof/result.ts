@@ -56,7 +56,7 @@ export interface SourceLine {
 }
 
 /**
- * Whether the model checker finds a violation of the same statement, starting from the initial state.
+ * Whether the model checker finds a violation in a finite instance, starting from the initial state.
  *
  * @category Results
  */
@@ -80,7 +80,7 @@ export interface Reachability {
 export interface Counterexample {
   /** The statement that is false after the step. Absent if the handler fails instead. */
   readonly statement?: string
-  /** Why the handler fails, and where, if it does. */
+  /** Why the handler fails, or the statement cannot be evaluated, and where. */
   readonly failure?: { readonly reason: string; readonly source?: SourceLine }
   /** The handler, such as `coordinator receives Yes`. Absent for the initial state, and for a step that changes nothing. */
   readonly handler?: string
@@ -94,6 +94,11 @@ export interface Counterexample {
   readonly after?: Snapshot
   /** Whether the statement can really be violated. */
   readonly reachability?: Reachability
+  /**
+   * Set if the solver accepted the induction, and the model checker violates the statement all the same. The evidence
+   * is then the trace in `reachability`, and no single step.
+   */
+  readonly contradictsSolver?: true
 }
 
 /**
@@ -106,7 +111,7 @@ export interface ProofRefusal {
   readonly reason: string
   /** The handler or the statement that was being translated. */
   readonly within?: string
-  /** The line with the construct. */
+  /** The line with the construct; else that of its handler, statement, `machine` or proof. Old results may lack it. */
   readonly source?: SourceLine
 }
 
@@ -123,6 +128,10 @@ export type ProofVerdict =
     readonly queries: number
     /** How many steps and states of the model checker were compared with the formulas. */
     readonly compared: { readonly steps: number; readonly states: number }
+    /** The smallest instances, in which the model checker found no violation. Absent in results up to 0.6.0. */
+    readonly checked?: ReadonlyArray<Reachability>
+    /** The lemmas that count `s.sent`. They are proved of distinct messages: one that is sent again counts once. */
+    readonly countingDistinct?: ReadonlyArray<string>
   }
   | {
     /** The statements are not inductive: one is false, or a lemma is missing. */

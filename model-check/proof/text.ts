@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { Record } from "effect"
 import { wrapAnsi } from "fast-wrap-ansi"
 import { isAbsolute, relative } from "node:path"
 import { isSameValue } from "../../src/model/values/encoding.ts"
@@ -60,7 +61,15 @@ const stepText = ({ event, from, lost, process }: Occurrence): string => {
 const instanceText = (values: Counterexample["values"]): string =>
   isSameValue(values, {}) ? "" : ` (${showArguments(values)})`
 
-const reachabilityLines = (statement: string, { states, trace, values, verdict }: Reachability): Lines => {
+const exploredText = ({ states, values, verdict }: Reachability): string =>
+  `${verdict === "holds" ? "all" : "the first"} ${states.toLocaleString("en-US")} states${instanceText(values)}`
+
+/** One of several searches. Its tables and quorums are the defaults, and would bury the sizes. */
+const sizesText = (one: Reachability): string =>
+  exploredText({ ...one, values: Record.filter(one.values, (value) => typeof value === "number") })
+
+const reachabilityLines = (statement: string, reachability: Reachability): Lines => {
+  const { trace, values } = reachability
   if (trace !== undefined) {
     const count = `${trace.length} step${trace.length === 1 ? "" : "s"}`
     return [
@@ -68,13 +77,19 @@ const reachabilityLines = (statement: string, { states, trace, values, verdict }
       ...indented(trace.map(({ action, parameters }, index) => `${index + 1}. ${showAction(action, parameters)}`)),
     ]
   }
-  const explored = `${verdict === "holds" ? "all" : "the first"} ${states.toLocaleString("en-US")} states`
   return paragraph(
-    `The model checker finds no violation in ${explored}${
-      instanceText(values)
-    }. If the state above is unreachable, add a lemma that excludes it.`,
+    `The model checker finds no violation in ${exploredText(reachability)}. ` +
+      "If the state above is unreachable, add a lemma that excludes it.",
   )
 }
+
+const contradictionLines = ({ reachability, statement }: Counterexample): Lines => [
+  ...paragraph(
+    `not-inductive: ${statement} is false, although the solver accepts its formula. Unless an assumption of the focus ` +
+      "is false or a function is impure, this is a bug in Touchstone; please report it.",
+  ),
+  ...indented(reachabilityLines(statement!, reachability!)),
+]
 
 const counterexampleLines = (
   { after, before, failure, handler, reachability, statement, step, values }: Counterexample,
@@ -82,11 +97,10 @@ const counterexampleLines = (
   const where = handler === undefined
     ? (before === undefined ? "in the initial state" : "for a step that changes nothing")
     : `after "${handler}"`
+  const failing = statement === undefined ? `"${handler}" fails` : `${statement} fails ${where}`
   return [
     ...paragraph(
-      `not-inductive: ${
-        failure === undefined ? `${statement} is false ${where}` : `"${handler}" fails: ${failure.reason}`
-      }`,
+      `not-inductive: ${failure === undefined ? `${statement} is false ${where}` : `${failing}: ${failure.reason}`}`,
     ),
     ...indented([
       ...sourceLines(failure?.source),
@@ -103,19 +117,22 @@ const counterexampleLines = (
 const verdictLines = (result: ProofResult): Lines => {
   switch (result.verdict) {
     case "proved": {
+      const { checked, countingDistinct } = result
       const lemmas = result.statements.filter(({ kind }) => kind === "lemma").map(({ name }) => name)
       return [
         ...result.statements.filter(({ kind }) => kind !== "lemma").map(({ description, name }) =>
           `proved  ${name}: ${description}`
         ),
         ...lemmas.length === 0 ? [] : paragraph(`Lemmas: ${lemmas.join(", ")}.`),
+        ...countingDistinct ? paragraph(`Equal messages count once in: ${countingDistinct.join(", ")}.`) : [],
         ...paragraph(result.scope),
+        ...checked ? paragraph(`Also model-checked: ${checked.map(sizesText).join("; ")}.`) : [],
         ...paragraph(`Trusted: ${result.trusted}`),
         ...paragraph(`Not covered: ${result.notCovered}`),
       ]
     }
     case "not-inductive":
-      return counterexampleLines(result.counterexample)
+      return (result.counterexample.contradictsSolver ? contradictionLines : counterexampleLines)(result.counterexample)
     case "unknown":
       return [
         "unknown: the solver found neither a proof nor a counterexample for",

@@ -1,18 +1,18 @@
 /**
- * From a proof to its verdict, in the current thread: translate, prove by induction, compare the formulas with the
- * engine, and check for vacuity. `proved` needs all four.
+ * From a proof to its verdict, in the current thread: translate, prove by induction, model-check the smallest
+ * instances, compare the formulas with the engine, and check for vacuity. `proved` needs all five.
  *
  * @module
  */
-import { Effect } from "effect"
 import { readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
 import { isModelError } from "../../src/model/errors.ts"
 import { isSameValue } from "../../src/model/values/encoding.ts"
 import { instantiate } from "../../src/system/proof/instance.ts"
 import { type Proof, proofsIn } from "../../src/system/proof/proof.ts"
 import { summaryOf } from "../../src/system/proof/summary.ts"
-import { check } from "../check/check.ts"
 import { compareWithEngine, type Comparison, walkWithAllFaults } from "./checking/engine-walks.ts"
+import { exploreInstance, exploreSmallest } from "./checking/small-instances.ts"
 import { rejectDeadHandlers, rejectTautologies } from "./checking/vacuity.ts"
 import type { ProveOptions } from "./options.ts"
 import type { Counterexample, ProofRefusal, ProofResult, ProofVerdict, Reachability, SourceLine } from "./result.ts"
@@ -21,7 +21,7 @@ import { proveInductive, Prover } from "./solving/induction.ts"
 import type { Obligation } from "./solving/obligation.ts"
 import type { Solver } from "./solving/solver.ts"
 import { importSymbolic } from "./symbolic/loader.ts"
-import { type Place, placeIn, Refusal, Refusals } from "./symbolic/refusal.ts"
+import { type Place, placeIn, placeOf, Refusal, Refusals } from "./symbolic/refusal.ts"
 import { claimsNeedingMessages } from "./translation/polarity.ts"
 import { translate, type Translation } from "./translation/translation.ts"
 
@@ -36,9 +36,10 @@ const sourceAt = (place: Place | undefined): { readonly source?: SourceLine } =>
     ? {}
     : { source: { ...place, text: readFileSync(place.file, "utf8").split("\n")[place.line - 1]?.trim() ?? "" } }
 
-const refusalOf = (error: Error): ProofRefusal => {
+/** @param definition - the line for a refusal that concerns the proof as a whole. */
+const refusalOf = (error: Error, definition: Place | undefined): ProofRefusal => {
   const { place, within } = error instanceof Refusal ? error : { place: placeIn(error), within: undefined }
-  return { reason: error.message, ...(within !== undefined && { within }), ...sourceAt(place) }
+  return { reason: error.message, ...(within !== undefined && { within }), ...sourceAt(place ?? definition) }
 }
 
 /** The proof of this name among the exports of a module. */
@@ -64,22 +65,8 @@ const reachabilityOf = async (
 ): Promise<Reachability> => {
   const own = found.instance.values
   const larger = Object.keys(prover.sizes(2)).map((prefix) => [prefix, Math.max(2, own[prefix] as number)])
-  const explore = async (given: Reachability["values"]): Promise<Reachability> => {
-    const model = proof.model(given)
-    const report = await Effect.runPromise(
-      check(model.withProperties!({ [statement]: model.properties[statement]! }), { maxStates }),
-    )
-    const steps = report.properties.find(({ name }) => name === statement)?.trace?.steps.slice(1)
-    const { values } = instantiate(proof.define, given)
-    return steps === undefined
-      ? { verdict: report.verdict === "holds" ? "holds" : "incomplete", values, states: report.distinct }
-      : {
-        verdict: "violated",
-        values,
-        states: report.distinct,
-        trace: steps.map(({ action, parameters }) => ({ action: action!, parameters })),
-      }
-  }
+  const explore = async (given: Reachability["values"]): Promise<Reachability> =>
+    (await exploreInstance(proof, given, maxStates, statement)).reachability
   const first = await explore(own)
   return first.verdict === "violated" ? first : explore(Object.fromEntries(larger))
 }
@@ -120,6 +107,17 @@ const judge = async (
       counterexample: await counterexampleOf(proof, outcome.counterexample, prover, options.maxStates),
     }
   }
+  const explorations = await exploreSmallest(proof, options.maxStates)
+  const { reachability, violated } = explorations.at(-1)!
+  if (violated !== undefined) {
+    const counterexample = {
+      statement: violated,
+      values: reachability.values,
+      reachability,
+      contradictsSolver: true,
+    } as const
+    return { verdict: "not-inductive", counterexample }
+  }
   const comparison: Comparison = { steps: 0, states: 0, handlers: new Set() }
   const instances = COMPARED_SIZES.map((size) => instantiate(proof.define, size))
   const unbounded = instantiate(proof.define, COMPARED_SIZES[0]!, "unbounded")
@@ -128,10 +126,13 @@ const judge = async (
   walkWithAllFaults(translation, instantiate(proof.define, LARGE_SIZE))
   rejectTautologies(translation)
   rejectDeadHandlers(prover, instances.at(-1)!, comparison.handlers)
+  const countingDistinct = translation.goals.filter(({ countsDistinct }) => countsDistinct).map(({ name }) => name)
   return {
     verdict: "proved",
     queries: prover.queries,
     compared: { steps: comparison.steps, states: comparison.states },
+    checked: explorations.map(({ reachability }) => reachability),
+    ...countingDistinct.length > 0 && { countingDistinct },
   }
 }
 
@@ -152,7 +153,8 @@ export const decide = async (proof: Proof, solver: Solver, options: Required<Pro
     if (!(error instanceof Refusals || error instanceof Refusal || (isModelError(error) && error instanceof Error))) {
       throw error
     }
-    const [first, ...more] = (error instanceof Refusals ? error.all : [error]).map(refusalOf)
+    const [first, ...more] = (error instanceof Refusals ? error.all : [error])
+      .map((one) => refusalOf(one, placeOf(rewritten.define) ?? { file: fileURLToPath(proof.module), line: 1 }))
     return { ...about, verdict: "refused", ...first!, ...more.length > 0 && { more } }
   }
 }

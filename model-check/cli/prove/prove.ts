@@ -20,7 +20,9 @@ export const proveCommand = Command.make(
       Flag.withDefault(1),
     ),
     maxStates: Flag.Int("max-states").pipe(
-      Flag.withDescription("How many states to explore in search of a real violation (default: 10000)"),
+      Flag.withDescription(
+        "How many states to explore in search of a real violation, also before the verdict proved (default: 10000)",
+      ),
       Flag.withDefault(10_000),
     ),
   },

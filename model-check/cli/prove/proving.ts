@@ -92,7 +92,7 @@ export const proveTargets = Effect.fnUntraced(function*(
           ...(errors.length > 0 && { errors }),
           ...(isInterrupted && { interrupted: true }),
         },
-        null,
+        (_, value) => value instanceof Set ? [...value] : value,
         2,
       )
       : `${proved} of ${proofs.size} proved${isInterrupted ? "; interrupted" : ""}`,

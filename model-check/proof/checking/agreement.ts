@@ -11,6 +11,7 @@ import { candidates, type Environment, evaluate, type Structure } from "../logic
 import type { Occurrence, Snapshot } from "../result.ts"
 import { HIDDEN } from "../symbolic/template.ts"
 import { isPlainObject } from "../symbolic/value.ts"
+import type { Goal } from "../translation/statement.ts"
 import { initialStep, PATH, type Step, stepAlong } from "../translation/step.ts"
 import type { Path, Transition } from "../translation/transition.ts"
 import type { Translation } from "../translation/translation.ts"
@@ -137,13 +138,24 @@ export class Agreement {
     throw mismatch
   }
 
+  /** Whether a statement counts two elements for one name in a state, or in a pair of states. */
+  miscounts({ miscount }: Goal, before: Snapshot, after = before): boolean {
+    return miscount !== undefined && evaluate(miscount.when, this.#structure(before, after, true)) === true
+  }
+
+  /** The value of the real predicate, or false where it miscounts. */
+  holds(goal: Goal, before: Snapshot, after = before): boolean {
+    return !this.miscounts(goal, before, after) && this.#judge(goal.name, before, after)
+  }
+
   /** Each statement and its formula agree on a pair of states. Returns the names of the statements that are false. */
   checkStatements(before: Snapshot, after: Snapshot): ReadonlyArray<string> {
     const structure = this.#structure(before, after, true)
-    return this.#translation.goals.filter(({ after: formula, before: invariant, name }) => {
+    return this.#translation.goals.filter((goal) => {
+      const { after: formula, before: invariant, name } = goal
       const verdicts = invariant === undefined
-        ? [[formula, this.#judge(name, before, after)] as const]
-        : [[invariant, this.#judge(name, before)], [formula, this.#judge(name, after)]] as const
+        ? [[formula, this.holds(goal, before, after)] as const]
+        : [[invariant, this.holds(goal, before)], [formula, this.holds(goal, after)]] as const
       for (const [translated, holds] of verdicts) {
         if (evaluate(translated, structure) === holds) continue
         throw new Mismatch(`${name} is ${holds} and its formula is not, for ${JSON.stringify([before, after])}`)

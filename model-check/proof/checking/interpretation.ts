@@ -44,6 +44,8 @@ const fits = (layout: Layout, value: unknown): boolean => {
     case "sequence":
     case "list":
       return Array.isArray(value)
+    case "set":
+      return value instanceof Set
     case "struct":
       return isPlainObject(value) && hasFields(layout.fields, value) &&
         layout.fields.every(([name, field]) => fits(field, value[name]))
@@ -70,6 +72,9 @@ export const encodeSnapshot = ({ space }: Translation, snapshot: Snapshot, table
   const store = (layout: Layout, key: Tuple, value: unknown): void => {
     if (!fits(layout, value)) unrepresentable(value)
     if (layout.kind === "boolean" || layout.kind === "scalar") put(layout.cell, key, value as Value)
+    if (layout.kind === "set") {
+      for (const element of value as ReadonlySet<unknown>) add(layout.members, key, element)
+    }
     if (layout.kind === "list") {
       // Backwards, so that the rank is that of the first occurrence.
       for (const [index, element] of [...(value as ReadonlyArray<unknown>).entries()].toReversed()) {
@@ -189,6 +194,8 @@ export const decodeSnapshot = ({ hasClock, space }: Translation, structure: Stru
       case "sequence":
       case "record":
         return instance({ kind: "hole", sort: INT, heap: layout.heap }, [value(layout.cell.name, key)])
+      case "set":
+        return new Set(layout.members.flatMap((members) => membersOf(members, key)))
       case "list": {
         const elements = layout.members.flatMap((members) => membersOf(members, key))
         const ranks = layout.members.flatMap(({ cell }) =>

@@ -16,8 +16,19 @@ import { asSet } from "./snapshot.ts"
 /** A value without what the formulas abstract from: the order and the repetitions in its lists. */
 export const abstracted = (value: unknown): unknown => {
   if (Array.isArray(value)) return asSet(value.map(abstracted))
+  if (value instanceof Set) return { Set: abstracted([...value]) }
   if (!isPlainObject(value)) return value === 0 ? 0 : value
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, abstracted(field)]))
+}
+
+/** The entries of a collection; nothing if the heap holds another kind. */
+const entriesOf = ({ kind }: CollectionHeap, collection: unknown): ReadonlyArray<HeapEntry> | undefined => {
+  const member = (key: unknown): HeapEntry => ({ key, value: null })
+  if (collection instanceof Set) return kind === "set" ? Array.from(collection, member) : undefined
+  if (Array.isArray(collection) && kind === "list") return collection.map(member)
+  if (Array.isArray(collection) && kind === "sequence") return collection.map((value, key) => ({ key, value }))
+  if (!isPlainObject(collection) || kind !== "record") return undefined
+  return Object.entries(collection).map(([key, value]) => ({ key: normalKey(key), value }))
 }
 
 /** The cells of a snapshot. A relation lists the tuples that it holds. */
@@ -76,14 +87,8 @@ export class Tables {
   }
 
   #allocate(heap: CollectionHeap, collection: unknown): Tuple | undefined {
-    if (!(heap.kind === "record" ? isPlainObject(collection) : Array.isArray(collection))) return undefined
-    const rows = Object.entries(collection as object).map(([key, value]) =>
-      this.select(
-        heap.columns.flat(),
-        heap.kind !== "set" ? { key: normalKey(key), value } : { key: value, value: null },
-      )
-    )
-    if (!rows.every((row) => row !== undefined)) return undefined
+    const rows = entriesOf(heap, collection)?.map((entry) => this.select(heap.columns.flat(), entry))
+    if (!rows?.every((row) => row !== undefined)) return undefined
     // Every unused address is empty, and the search for a witness tries 0 first.
     const address = rows.length === 0
       ? 0
@@ -124,7 +129,8 @@ export const loaderOf = ({ elements, tuples, value }: Structure): Load => {
         .filter((row) => row[0] === address && value(has.name, row))
         .map((row) => load(template, [...row.slice(1), ...values.map(({ name }) => value(name, row))]) as HeapEntry)
     )
-    if (kind === "set") return asSet(entries.map(({ key }) => key))
+    if (kind === "list") return asSet(entries.map(({ key }) => key))
+    if (kind === "set") return new Set(entries.map(({ key }) => key))
     const first = entries.filter((entry) => entry === entries.find(({ key }) => key === entry.key))
     return Object.fromEntries(first.map((entry) => [entry.key, entry.value]))
   }

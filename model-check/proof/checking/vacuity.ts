@@ -11,8 +11,7 @@ import { mayBeMember } from "../logic/vocabulary.ts"
 import type { Prover } from "../solving/induction.ts"
 import { invariantsOf } from "../solving/obligation.ts"
 import { Refusal } from "../symbolic/refusal.ts"
-import { handlerNames } from "../translation/handlers.ts"
-import { roleOfProcess } from "../translation/role.ts"
+import { handlerNames, roleOfProcess } from "../translation/role.ts"
 import { type Step, stepAlong, STUTTER } from "../translation/step.ts"
 import type { Translation } from "../translation/translation.ts"
 
@@ -42,9 +41,12 @@ const isPossible = (prover: Prover, step: Step): boolean => {
 
 /** Rejects a statement whose formula is `true`. */
 export const rejectTautologies = ({ goals }: Translation): void => {
-  const name = goals.find(({ after }) => after.text === TRUE.text)?.name
+  const { name, place } = goals.find(({ after }) => after.text === TRUE.text) ?? {}
   if (name === undefined) return
-  throw new Refusal(`${name} is vacuous: it is true of every state, reachable or not; check its names and values`)
+  throw new Refusal(
+    `${name} is vacuous: it is true of every state, reachable or not; check its names and values`,
+    place,
+  )
 }
 
 /**
@@ -73,6 +75,7 @@ export const rejectDeadHandlers = (prover: Prover, instance: ProofInstance, exer
     throw new Refusal(
       `the proof may be vacuous: these handlers never take a step: ${unexcused.join(", ")}; if that is by design, ` +
         `give the reason in the system: unreachable: { "${unexcused[0]}": "…" }`,
+      prover.translation.space.roles.map(({ handlerPlaces }) => handlerPlaces.get(unexcused[0])).find(Boolean),
     )
   }
   const stale = excused.find((handler) => !dead.includes(handler))

@@ -57,8 +57,13 @@ export const isNameSort = (sort: Sort): sort is NameSort => "prefix" in sort
 export const mayBeMember = ({ prefix }: NameSort, name: string): boolean =>
   name.startsWith(prefix) && /^\d+$/.test(name.slice(prefix.length))
 
+/** The term for the number of names of a sort. */
+export interface NameCount extends Formula {
+  readonly counts: NameSort
+}
+
 /** Whether a term is the `count` of a sort of names. */
-export const isNameCount = (formula: Formula): boolean => "counts" in formula
+export const isNameCount = (formula: Formula): formula is NameCount => "counts" in formula
 
 /** A function symbol. */
 export interface Signature {

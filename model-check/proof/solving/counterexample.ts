@@ -11,7 +11,7 @@ import { instantiate, type ProofInstance } from "../../../src/system/proof/insta
 import type { ProofDefinition } from "../../../src/system/proof/language.ts"
 import { Agreement } from "../checking/agreement.ts"
 import { decodeSnapshot } from "../checking/interpretation.ts"
-import { advance, evaluatorOf, initialSnapshot } from "../checking/snapshot.ts"
+import { advance, initialSnapshot } from "../checking/snapshot.ts"
 import { loaderOf } from "../checking/tables.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
 import { Failure } from "../symbolic/paths.ts"
@@ -42,6 +42,18 @@ const orNothing = <A>(body: () => A): A | undefined => {
   }
 }
 
+/** The candidate, if its goal is false after the step. */
+const violation = (
+  agreement: Agreement,
+  candidate: Refutation & { readonly after: Snapshot },
+): Refutation | undefined => {
+  const { after, before = after, obligation } = candidate
+  const goal = obligation.goal!
+  const first = goal.kind === "step" ? before : after
+  if (agreement.miscounts(goal, first, after)) return { ...candidate, failure: goal.miscount!.failure }
+  return agreement.holds(goal, first, after) ? undefined : candidate
+}
+
 /** Runs the step from a state, and returns the refutation if it is one. */
 const confirm = (
   { translation }: Prover,
@@ -51,23 +63,21 @@ const confirm = (
   occurrence: Occurrence | undefined,
 ): Refutation | undefined => {
   const { goal, paths: [path] } = obligation
-  const judge = evaluatorOf(instance)
+  const agreement = new Agreement(translation, instance)
   const found = { obligation, instance, before }
-  if (!translation.goals.every(({ kind, name }) => kind === "step" || judge(name, before))) return undefined
-  if (occurrence === undefined) return judge(goal!.name, before) ? undefined : { ...found, after: before }
+  if (!translation.goals.every((other) => other.kind === "step" || agreement.holds(other, before))) return undefined
+  if (occurrence === undefined) return violation(agreement, { ...found, after: before })
   const after = orNothing(() => advance(instance, before, occurrence))
   if (goal !== undefined && after === undefined) return undefined
   // Untracked values allow paths that the real ones do not take.
   if (goal === undefined && after !== undefined && path?.failure?.message.startsWith("it throws")) return undefined
   // This also confirms that the event is enabled. It throws if the real handler disagrees with its formulas.
-  const pathTo = (result: Snapshot): Path =>
-    new Agreement(translation, instance).checkStep(before, occurrence, result)[1]
+  const pathTo = (result: Snapshot): Path => agreement.checkStep(before, occurrence, result)[1]
   // The result of a failing path may have no encoding.
   const taken = goal === undefined ? orNothing(() => pathTo(after!)) ?? orNothing(() => pathTo(before)) : pathTo(after!)
   if (taken === undefined) return undefined
   if (goal === undefined) return taken === path ? { ...found, occurrence, failure: path.failure! } : undefined
-  const holds = taken.failure !== undefined || judge(goal.name, goal.kind === "step" ? before : after!, after)
-  return holds ? undefined : { ...found, occurrence, after: after! }
+  return taken.failure === undefined ? violation(agreement, { ...found, occurrence, after: after! }) : undefined
 }
 
 /** The states that have one message, timer or changed field less. */
@@ -129,7 +139,7 @@ const refuteWithin = (
   obligation: Obligation,
   bounds: Bounds,
 ): Refutation | undefined => {
-  const { condition, goal, paths, transition } = obligation
+  const { condition, paths, transition } = obligation
   const { translation } = prover
   // A sequence needs an element at every position below its length.
   if (translation.space.indexed.size > 0 && typeof bounds.integers === "number") return undefined
@@ -147,7 +157,7 @@ const refuteWithin = (
   const instance = instantiate(define, values)
   if (condition.step.isInitial) {
     const after = initialSnapshot(instance)
-    return evaluatorOf(instance)(goal!.name, after) ? undefined : { obligation, instance, after }
+    return violation(new Agreement(translation, instance), { obligation, instance, after })
   }
   const before = decodeSnapshot(translation, model.structure)
   const occurrence = transition?.occurrence(model.constants, loaderOf(model.structure))

@@ -137,10 +137,10 @@ export const approximateLoop = (samples: Values, body: Body, variables: Readonly
   return "returned" in outcome ? { returned: [outcome["returned"]] } : undefined
 }
 
-/** The methods of arrays and strings that change nothing, and call nothing but their first argument. */
+/** The methods of arrays, Sets and strings that change nothing, and call nothing but their first argument. */
 const PURE_METHODS: ReadonlySet<unknown> = new Set([
   ...["some", "every", "find", "findIndex", "findLast", "includes", "indexOf", "at", "concat", "slice"],
-  ...["filter", "toSorted", "toReversed", "map", "flatMap", "reduce", "startsWith", "endsWith"],
+  ...["filter", "toSorted", "toReversed", "map", "flatMap", "reduce", "startsWith", "endsWith", "has"],
 ])
 
 /** A method of a list or of an arbitrary value. `refusal` says why it has no exact translation. */

@@ -28,7 +28,7 @@ import { entriesOf, fromEntries, hasKey, keyText, normalKey } from "./object.ts"
 import { operate } from "./operators.ts"
 import { extreme } from "./order.ts"
 import { fail } from "./paths.ts"
-import { refuse } from "./refusal.ts"
+import { here, refuse } from "./refusal.ts"
 import {
   guessFor,
   integer,
@@ -186,6 +186,7 @@ const BUILTINS: ReadonlyMap<unknown, Builtin> = new Map<unknown, Builtin>([
   [named, (_, [name, process]) => ({ name, process })],
   [knownOptions, (_, [, options]) => options],
   [withCurrentNames, (_, args) => Reflect.apply(withCurrentNames, undefined, args)],
+  [here, here],
   [ghost, (_, [definition]) => definition],
 ])
 
@@ -197,6 +198,7 @@ const SCHEMA_CONSTRUCTORS: ReadonlySet<unknown> = new Set([
   Schema.NullOr,
   Schema.optional,
   Schema.optionalKey,
+  Schema.ReadonlySet,
   Schema.Record,
   Schema.Struct,
   Schema.TaggedStruct,

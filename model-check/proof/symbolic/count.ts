@@ -9,13 +9,13 @@
  */
 import { range } from "../../../src/model/variables/domain.ts"
 import { and, apply, FALSE, type Formula, less, not, numeral, or, TRUE, truth } from "../logic/formula.ts"
-import { isNameCount, isNameSort, type NameSort } from "../logic/vocabulary.ts"
+import { isNameCount, type NameCount, type NameSort } from "../logic/vocabulary.ts"
 import { isNumeral } from "./arithmetic.ts"
+import { countedNames } from "./counted-names.ts"
 import { allEqual, someIn, subset } from "./list.ts"
-import { type Contains, membersOfAll } from "./membership.ts"
+import type { Contains } from "./membership.ts"
 import { bind, branch } from "./paths.ts"
-import { refuse } from "./refusal.ts"
-import { ABSENT, isLength, lengthsIn, mapLengths, type Part, term, unknownLength } from "./value.ts"
+import { isLength, lengthsIn, mapLengths, type Part, repeatsIn, unknownLength } from "./value.ts"
 
 export type Relation = "===" | "<" | ">"
 
@@ -64,6 +64,20 @@ const exceedsMajority = (sort: NameSort, contains: Contains, surplus: number): F
     )
 }
 
+/** The formula "the set has at least slope · ⌊n / 2⌋ + (n is even ? even : odd) names", if there is one. */
+const reachesShare = (
+  sort: NameSort,
+  contains: Contains,
+  slope: number,
+  even: number,
+  odd: number,
+): Formula | undefined => {
+  const lacks: Contains = (name) => not(contains(name))
+  if (slope === 2 && odd === even + 1) return not(hasAtLeast([subset(sort, (name) => lacks([name]))], 1 - even))
+  if (slope === 1 && odd === even) return exceedsMajority(sort, contains, even - 1)
+  return slope === 1 && odd === even + 1 ? not(exceedsMajority(sort, lacks, -even)) : undefined
+}
+
 /** The coefficients of the length, of ⌊n / 2⌋ and of 1. They are NaN if a term is not linear in these. */
 type Linear = readonly [length: number, half: number, constant: number]
 
@@ -82,12 +96,12 @@ const linear = (formula: Formula, parity: number): Linear => {
   return [NaN, NaN, NaN]
 }
 
-const nameCountsIn = (formula: Formula): ReadonlyArray<Formula> =>
+const nameCountsIn = (formula: Formula): ReadonlyArray<NameCount> =>
   isNameCount(formula) ? [formula] : formula.operands.flatMap(nameCountsIn)
 
 /** The formula `value > 0`, for a term with one length; nothing if it is not a comparison that can be expressed. */
 const isPositive = (value: Formula): Formula | undefined => {
-  const { parts } = lengthsIn(value)[0]!
+  const { exact, parts } = lengthsIn(value)[0]!
   const [[factor, half, whenEven], [, , whenOdd]] = [linear(value, 0), linear(value, 1)]
   if (factor < 0) {
     const opposite = isPositive(apply("-", numeral(1), value))
@@ -96,32 +110,19 @@ const isPositive = (value: Formula): Formula | undefined => {
   // The comparison is: length ≥ slope · ⌊n / 2⌋ + (n is even ? even : odd).
   const [slope, even, odd] = [-half / factor, Math.floor(-whenEven / factor) + 1, Math.floor(-whenOdd / factor) + 1]
   if (!(Math.abs(even) <= MAX_DISTANCE)) return undefined
-  const sizes = nameCountsIn(value)
-  if (sizes.length === 0) {
-    if (even > 1) parts.forEach(({ requireDistinct }) => requireDistinct?.())
-    return hasAtLeast(parts, even)
+  const [size, ...others] = nameCountsIn(value)
+  if (size === undefined && even <= 1) return hasAtLeast(parts, even)
+  const byRepeats = repeatsIn(parts)?.suffice(value) ?? FALSE
+  if (size === undefined) {
+    parts.forEach(({ requireDistinct }) => requireDistinct?.())
+    return or(hasAtLeast(parts, even), byRepeats)
   }
-  const byName = parts.length === 1 && parts[0]!.sorts.length === 1 && isNameSort(parts[0]!.sorts[0]!)
-  // If the variable is a name, the elements need not be: they may be the values of a record, say.
-  const names = !byName ? parts : parts.map((part): Part => ({
-    ...part,
-    pick: (variables) => part.pick(variables) === ABSENT ? ABSENT : term(part.sorts[0]!, variables[0]!),
-  }))
-  const [members, ...others] = membersOfAll(names, true).values()
-  if (members === undefined) return less(numeral(0), mapLengths(value, () => numeral(0)))
-  const { contains, template } = members
-  if (others.length > 0 || template.kind !== "hole" || !isNameSort(template.sort)) {
-    return refuse(
-      "counting a list that holds anything but the names of one list",
-      "count the names: names.filter((name) => list.some(…)).length",
-    )
-  }
-  const { sort } = template
-  if (sizes.some(({ text }) => text !== sort.count.text)) return undefined
-  const lacks: Contains = (name) => not(contains(name))
-  if (slope === 2 && odd === even + 1) return not(hasAtLeast([subset(sort, (name) => lacks([name]))], 1 - even))
-  if (slope === 1 && odd === even) return exceedsMajority(sort, contains, even - 1)
-  return slope === 1 && odd === even + 1 ? not(exceedsMajority(sort, lacks, -even)) : undefined
+  if (hasAtLeast(parts, 1).text === FALSE.text) return less(numeral(0), mapLengths(value, () => numeral(0)))
+  const sort = size.counts
+  // The sizes of different lists of names can only be compared as integers.
+  if (others.some(({ counts }) => counts !== sort) || (parts[0].sorts[0] !== sort && exact())) return undefined
+  const byNames = reachesShare(sort, countedNames(parts, sort), slope, even, odd)
+  return byNames && or(byNames, byRepeats)
 }
 
 /** Compares two terms that contain lengths; nothing if that cannot be expressed by counting. */
@@ -131,6 +132,7 @@ export const compareCounts = (one: Formula, relation: Relation, other: Formula):
   if (lengthsIn(difference).length !== 1) return undefined
   const [above, below] = [isPositive(difference), relation === "===" ? isPositive(apply("-", difference)) : FALSE]
   // Positions would make this length an integer, but the solver could not relate that to a set of names.
-  if (above === undefined && nameCountsIn(given).length > 0 && !lengthsIn(difference)[0]!.exact()) unknownLength()
+  const [{ exact, parts }] = lengthsIn(difference)
+  if (above === undefined && nameCountsIn(given).length > 0 && !exact()) unknownLength(parts)
   return above && below && (branch(above) || branch(below)) !== (relation === "===")
 }

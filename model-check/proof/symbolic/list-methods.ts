@@ -20,9 +20,10 @@ import {
   list,
   map,
   partsOf,
-  shuffled,
+  rejectObjectInSet,
   slice,
   some,
+  symbolicSet,
 } from "./list.ts"
 import { COPY_FIRST, MUTATORS } from "./locals.ts"
 import { membersOfAll } from "./membership.ts"
@@ -31,7 +32,7 @@ import { drop, elementAtEnd, extreme, sorted } from "./order.ts"
 import { branch, fail } from "./paths.ts"
 import { refuse } from "./refusal.ts"
 import { holesOf, instanceOf } from "./template.ts"
-import { ABSENT, integerOf, opaque, type Part, term } from "./value.ts"
+import { ABSENT, integerOf, type Part, term } from "./value.ts"
 
 type Parts = ReadonlyArray<Part>
 
@@ -118,14 +119,12 @@ export const withElement = (parts: Parts, index: unknown, value: unknown): objec
   return list(map(parts, (element, own) => operate("===", own, position) ? value : element))
 }
 
-/** `new Set(elements)`. The order of insertion is not modelled. */
-export const setOf = (elements: unknown): object => {
-  const parts = shuffled(Array.from(membersOfAll(partsOf(elements), false).values(), ({ contains, template }): Part => {
-    if (template.kind === "struct") refuse("a Set of objects", "put their names or numbers into the Set")
+/** `new Set(elements)`. */
+export const setOf = (elements: unknown): object =>
+  symbolicSet(Array.from(membersOfAll(partsOf(elements), false).values(), ({ contains, template }): Part => {
+    if (template.kind === "struct") rejectObjectInSet()
     return { sorts: holesOf(template), pick: (tuple) => branch(contains(tuple)) ? instanceOf(template, tuple) : ABSENT }
   }))
-  return opaque({ kind: "set", parts }, (key) => key === "size" ? Reflect.get(list(parts), "length") : ABSENT)
-}
 
 /** A mutating method, as a pure function: returns the changed collection, and the result of the call. */
 export const mutated = (

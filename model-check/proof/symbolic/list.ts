@@ -32,9 +32,11 @@ import {
   integer,
   integerOf,
   isArbitrary,
+  isPrimitive,
   type Length,
   opaque,
   type Part,
+  repeatsIn,
   symbolicOf,
   term,
   termOf,
@@ -110,6 +112,21 @@ export const rankOf = ({ rank }: Part, variables: ReadonlyArray<Formula>): Reado
 
 export const isList = (value: unknown): boolean => symbolicOf(value)?.kind === "list" || Array.isArray(value)
 
+/** Whether a value is a `Set`, with known or unknown elements. */
+export const isSet = (value: unknown): boolean => {
+  const symbolic = symbolicOf(value)
+  return symbolic === undefined ? value instanceof Set : symbolic.kind === "set"
+}
+
+/** The `Set` with these parts, in which no value may occur twice. The order of insertion is not modelled. */
+export const symbolicSet = (members: Parts): object => {
+  const parts = shuffled(members)
+  return opaque({ kind: "set", parts }, (key) => key === "size" ? Reflect.get(list(parts), "length") : ABSENT)
+}
+
+/** A Set compares objects by identity, which the formulas do not have. */
+export const rejectObjectInSet = (): never => refuse("a Set of objects", "put their names or numbers into the Set")
+
 const single = (element: unknown, index: number): Part => ({
   sorts: [],
   pick: () => element,
@@ -124,6 +141,9 @@ export const partsOf = (value: unknown): Parts => {
   if (symbolic?.kind === "list" || symbolic?.kind === "set") return symbolic.parts
   if (symbolic?.kind === "groups") return partsOf(symbolic.entries)
   if (symbolic?.kind === "arbitrary") return [vague(() => value, symbolic.refusal)]
+  if (symbolic === undefined && value instanceof Set) {
+    return value.values().every(isPrimitive) ? shuffled(Array.from(value, single)) : rejectObjectInSet()
+  }
   return Array.isArray(value)
     ? Array.from(value, single)
     : refuse("iterating over something other than an array", "use an array")
@@ -220,6 +240,7 @@ export const map = (parts: Parts, change: Callback): Parts =>
     const visit = deferred(visitor(parts, number, change))
     const changed: Part = {
       ...part,
+      source: part.source ?? part.pick,
       sample: deferred(() => {
         const element = sampleOf(part)
         return element === ABSENT ? ABSENT : change(element, UNTRACKED, UNTRACKED)
@@ -251,7 +272,8 @@ export const flat = (parts: Parts): Parts =>
   parts.flatMap((outer) => {
     const seen = gatherFrom(outer, (element) => [...innerParts(element)]).flat()
     for (const [, { vagueness }] of seen) if (vagueness !== undefined) throw vagueness()
-    const sources = [outer, ...seen.map(([, part]) => part)].flatMap(({ requireDistinct }) => requireDistinct ?? [])
+    const origins = [outer, ...seen.map(([, part]) => part)]
+    const sources = origins.flatMap(({ requireDistinct }) => requireDistinct ?? [])
     const [shapes, { length }] = [new Map(seen), outer.sorts]
     return Array.from(shapes, ([key, { sorts }]): Part => {
       const inner = (variables: ReadonlyArray<Formula>): Part | undefined => {
@@ -270,6 +292,7 @@ export const flat = (parts: Parts): Parts =>
         ) => [...rankOf(outer, all.slice(0, length)), ...rankOf(inner(all) ?? unreachable(), all.slice(length))],
         isInterleaved: true,
         isFlattened: true,
+        repeats: repeatsIn(origins),
         sample: () => {
           const element = sampleOf(outer)
           const all = element === ABSENT ? [] : partsOf(flatten([element]))

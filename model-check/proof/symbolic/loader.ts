@@ -53,7 +53,11 @@ const load: LoadHookSync = (url, context, next) => {
   if (loaded.format?.startsWith("module") !== true) return loaded
   const text = typeof loaded.source === "string" ? loaded.source : new TextDecoder().decode(loaded.source)
   const source = loaded.format === "module" ? text : stripTypeScriptTypes(text)
-  return { format: "module", source: rewrite(source, own("model-check/proof/symbolic/runtime")), shortCircuit: true }
+  return {
+    format: "module",
+    source: rewrite(source, withoutQuery(url), own("model-check/proof/symbolic/runtime")),
+    shortCircuit: true,
+  }
 }
 
 const install = async (): Promise<void> => {

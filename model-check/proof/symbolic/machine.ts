@@ -7,12 +7,16 @@
  */
 import { type Behaviour, untyped } from "../../../src/system/process/machine.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
+import { here } from "./refusal.ts"
 
 export { untyped }
 
 type Declaration = Partial<Pick<AnyProcess, "durable" | "unforced" | "volatile" | "messages" | "peers" | "replies">>
 
-export const machine = ({ durable = {}, messages, peers, replies, unforced = {}, volatile = {} }: Declaration) => ({
+const declared = (
+  { durable = {}, messages, peers, replies, unforced = {}, volatile = {} }: Declaration,
+  declaredAt: ReturnType<typeof here>,
+) => ({
   ...untyped,
   process: (behaviour: Behaviour<any, any, string, any>) => {
     const { closed, exhausted, initial, inputs = {}, observed = [], receive = {}, restart, start, timers = {} } =
@@ -23,6 +27,7 @@ export const machine = ({ durable = {}, messages, peers, replies, unforced = {},
     }
     const startAgain = start && ((state: object) => start(Object.keys(volatile).reduce(reset, state)))
     return {
+      declaredAt,
       durable,
       unforced,
       volatile,
@@ -44,3 +49,5 @@ export const machine = ({ durable = {}, messages, peers, replies, unforced = {},
     }
   },
 })
+
+export const machine = (declaration: Declaration) => declared(declaration, here())

@@ -17,6 +17,7 @@ import {
   type WhileStatement,
 } from "acorn"
 import { accumulationOf, isFresh, Locals, methodOf, MUTATORS, namesIn, targetOf } from "./locals.ts"
+import { placeMark } from "./refusal.ts"
 import { childrenOf, descendantsOf, isFunction, isLoop, unwrapped } from "./syntax.ts"
 
 /** Marks the source text of every rewritten function. */
@@ -170,10 +171,11 @@ const interceptorOf = (parent: AnyNode, child: AnyNode): string | undefined => {
 }
 
 /** One link of a chain such as `a?.b[c](d)`. Its text is `open`, then the links before it, then `close`. */
-type Link = "optional" | { readonly open: string; readonly close: () => void }
+type Link = "optional" | { readonly open: string; readonly close: () => void; readonly isField?: true }
 
 class Rewriter {
   readonly #source: string
+  readonly #url: string
   readonly #output: Array<string> = []
   /** The source is consumed up to here. */
   #cursor = 0
@@ -183,9 +185,15 @@ class Rewriter {
   /** The loops whose bodies have become functions. */
   readonly #loops = new Set<AnyNode | undefined>()
 
-  constructor(source: string) {
+  constructor(source: string, url: string) {
+    this.#url = url
     this.#source = source
-    this.#program = parse(source, { ecmaVersion: "latest", sourceType: "module", preserveParens: true })
+    this.#program = parse(source, {
+      ecmaVersion: "latest",
+      sourceType: "module",
+      preserveParens: true,
+      locations: true,
+    })
     this.#locals = new Locals(this.#program)
   }
 
@@ -262,7 +270,9 @@ class Rewriter {
       else if (node.type === "ThrowStatement") this.#guarded(child, "throwing()", () => this.#node(child))
       else if (node.type === "VariableDeclaration" && !isConstant(node)) this.#variable(child, node.kind)
       else {
-        if ("params" in node && child === node.body) this.#write(FUNCTION_MARK)
+        if ("params" in node && child === node.body) {
+          this.#write(FUNCTION_MARK + placeMark(this.#url, node.loc!.start.line))
+        }
         this.#node(child, node.type === "LabeledStatement")
       }
     }
@@ -483,7 +493,7 @@ class Rewriter {
       return extended(
         object,
         optional && "optional",
-        computed ? access("member", property, true) : { open: "", close: dot },
+        computed ? access("member", property, true) : { open: "", close: dot, isField: true },
       )
     }
     if (node.type !== "CallExpression") return { head: node, links: [] }
@@ -519,7 +529,9 @@ class Rewriter {
   #chain(head: () => void, links: ReadonlyArray<Link>): void {
     const optional = links.indexOf("optional")
     if (optional >= 0) {
-      this.#write(`${RUNTIME}.isNullish(`)
+      // A field of an arbitrary value is arbitrary, which covers `undefined`. The result of a call need not be.
+      const readsOnly = links.slice(optional).every((link) => link === "optional" || link.isField)
+      this.#write(`${RUNTIME}.${readsOnly ? "isNullish" : "mayBeNullish"}(`)
       this.#chain(head, links.slice(0, optional))
       this.#write(") ? undefined : ")
       return this.#chain(() => this.#write(`${RUNTIME}.held()`), links.slice(optional + 1))
@@ -536,7 +548,7 @@ class Rewriter {
  *
  * @param runtimeUrl - the module that exports `runtime`.
  */
-export const rewrite = (source: string, runtimeUrl: string): string =>
+export const rewrite = (source: string, url: string, runtimeUrl: string): string =>
   `import { runtime as ${RUNTIME} } from ${JSON.stringify(runtimeUrl)};${
-    new Rewriter(source.replace(/^#!/, "//")).run()
+    new Rewriter(source.replace(/^#!/, "//"), url).run()
   }`

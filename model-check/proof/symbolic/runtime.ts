@@ -53,10 +53,15 @@ const shared = new WeakSet<object>()
 const owned = ({ get }: Local): any =>
   shared.has(get()) ? refuse("changing the result of this method", COPY_FIRST) : get()
 
+/** The methods of arbitrary values, which may not exist. */
+const uncertainMethods = new WeakSet<object>()
+
 const boundMethod = (self: any, key: any): unknown => {
   const symbolic = symbolicOf(self)
   if ((symbolic?.kind === "list" || symbolic?.kind === "arbitrary") && typeof key === "string") {
-    return (...args: Args) => callMethod(self, key, args)
+    const method = (...args: Args): unknown => callMethod(self, key, args)
+    if (symbolic.kind === "arbitrary") uncertainMethods.add(method)
+    return method
   }
   if (symbolic?.kind === "set") {
     if (key !== "has") refuse(`${key} on this Set`, rewriteOf(key) ?? "spread it into an array")
@@ -109,9 +114,11 @@ export const runtime = {
     held = value
     return result
   },
-  /** The test of `??`, if its right side must run for an arbitrary value too. */
-  mayBeNullish: (value: unknown): boolean =>
-    isNullish(held = value) || (currentTracking() !== undefined && isArbitrary(value) && isTruthy(value)),
+  /** The test of `??` and of `?.`, if an arbitrary value must take both branches. */
+  mayBeNullish: (value: any): boolean =>
+    isNullish(held = value) ||
+    (currentTracking() !== undefined &&
+      isTruthy(uncertainMethods.has(value) ? UNTRACKED : isArbitrary(value) && value)),
   isNullish: (value: unknown): boolean => isNullish(held = value),
   operate: (operator: string, one: unknown, other: unknown): unknown =>
     exactOr(() => operate(operator, one, other), (refusal) => operate(operator, arbitrary(refusal), other)),
@@ -206,7 +213,8 @@ export const runtime = {
     mutator({ get: () => collection, set: () => {} }, method),
   set: (constructor: SetConstructor) => (...args: Args): object => {
     if (!isSymbolic()) return Reflect.construct(constructor, args)
-    return constructor === Set ? setOf(unspread(args)[0] ?? []) : refuse("new", "use plain objects")
+    if (constructor !== Set) refuse("new", "use plain objects")
+    return exactOr(() => setOf(unspread(args)[0] ?? []), arbitrary)
   },
   /** The pieces for an array pattern. */
   leading: (value: any, count: number, hasRest: boolean): unknown => {

@@ -50,7 +50,23 @@ export interface Part {
   readonly isFlattened?: boolean
   /** To be called before relying on each value of the variables occurring at most once. The proof then shows it. */
   readonly requireDistinct?: () => void
+  /** Set if one element may stand for several equal ones. */
+  readonly repeats?: Repeats | undefined
+  /** Set by `map`: the element before any mapping, which may tell whose it is. */
+  readonly source?: Part["pick"]
 }
+
+/** The repetitions that a part leaves out. */
+export interface Repeats {
+  /** A formula for "with them, the list is long enough to make this term positive". */
+  readonly suffice: (comparison: Formula) => Formula
+  /** The refusal for any other use of the length. */
+  readonly refusal: () => Refusal
+}
+
+/** The repetitions of the first part that leaves some out. */
+export const repeatsIn = (parts: ReadonlyArray<Part>): Repeats | undefined =>
+  parts.find((part) => part.repeats)?.repeats
 
 /** An array of unknown length. */
 interface List {
@@ -309,17 +325,20 @@ export const operandOf = (value: unknown): Formula => {
 }
 
 /** Throws the refusal for a length that has no term. */
-export const unknownLength = (): never =>
-  refuse(
+export const unknownLength = (parts: ReadonlyArray<Part>): never => {
+  const repeats = repeatsIn(parts)
+  if (repeats !== undefined) throw repeats.refusal()
+  return refuse(
     "this use of a list's length",
     "compare it with a constant up to 4, with the number n of all names, with n - 1 or with a majority of them",
   )
+}
 
 /** The term of an integer, for the solver. */
 export const integerOf = (value: unknown): Formula =>
   symbolicOf(value)?.kind !== "count" ? operandOf(value) : mapLengths(operandOf(value), ({ exact, parts }) => {
     demandPositions(parts)
-    return exact() ?? unknownLength()
+    return exact() ?? unknownLength(parts)
   })
 
 export const isPrimitive = (value: unknown): boolean =>

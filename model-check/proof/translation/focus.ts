@@ -40,6 +40,10 @@ export const trackedPart = (focus: ProofFocus | undefined, message: object): obj
 export const alternativesOf = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.AST> =>
   ast._tag === "Union" ? ast.types.flatMap(alternativesOf) : [ast]
 
+/** Whether a Schema is `Schema.ReadonlySet(…)`. */
+export const isSetSchema = (ast: SchemaAST.AST): boolean =>
+  ast._tag === "Declaration" && Object(ast.annotations?.["representation"]).id === "effect/schema/ReadonlySet"
+
 /** The structs of a Schema that may have this tag. */
 const casesWithTag = (ast: SchemaAST.AST, tag: unknown): ReadonlyArray<SchemaAST.Objects> =>
   alternativesOf(ast).filter((member) => member._tag === "Objects").filter(({ propertySignatures }) =>
@@ -70,6 +74,7 @@ export const withExamples = (ast: SchemaAST.AST, value: unknown): unknown => {
   if (member === undefined || (member._tag === "Objects" && member.indexSignatures.length > 0 && value !== HIDDEN)) {
     return value
   }
+  if (isSetSchema(member)) return new Set()
   if (member._tag !== "Objects") {
     return Reflect.get({ Number: 0, Boolean: false, String: "", Arrays: [] }, member._tag) ?? null
   }

@@ -43,7 +43,7 @@ import { Effects } from "./commands.ts"
 import { trackingOf, untrackedMessages } from "./focus.ts"
 import { type Cell, fieldPath } from "./layout.ts"
 import { cellAt, read, tupleOf, Writes } from "./local-state.ts"
-import { findRole, type Role, SELF } from "./role.ts"
+import { findRole, handlerNames, type Role, SELF } from "./role.ts"
 import { type Route, StateSpace, type Timer } from "./state-space.ts"
 import { type Load, NO_EFFECT, type Outcome, pathsOf, type Transition } from "./transition.ts"
 
@@ -64,13 +64,6 @@ interface Trigger {
   readonly variables?: ReadonlyArray<Variable>
   readonly guard?: Formula
   readonly occurrence: (parameters: Environment, load: Load) => Omit<Occurrence, "process">
-}
-
-/** The names of handlers in reports, and in `unreachable`. */
-export const handlerNames = {
-  message: (role: string, tag: string): string => `${role} receives ${tag}`,
-  timer: (role: string, timer: string): string => `${role} timer ${timer}`,
-  input: (role: string, input: string): string => `${role} input ${input}`,
 }
 
 /** The number of paths with a refusal after which the rest of a handler is skipped. */
@@ -151,10 +144,11 @@ export class Handlers {
     const { state } = this.#space.layoutOf(role)
     const parameters = [...role.sort === undefined ? [] : [{ name: SELF.text, sort: role.sort.name }], ...variables]
     const { focus } = this.#system
+    const place = role.handlerPlaces.get(handler) ?? role.place
     let refused = 0
     // A refusal ends only its own path, so that one run reports as many as possible.
     const run = (): Outcome => {
-      const outcome = this.#refusals.collect(handler, () => {
+      const outcome = this.#refusals.collect(handler, place, () => {
         const process = role.process()
         const invoked = invoke(process, read(this.#space, state, role) as object)
         return "reaction" in invoked
@@ -166,6 +160,7 @@ export class Handlers {
     }
     const explored = this.#refusals.collect(
       handler,
+      place,
       () =>
         withWitnesses(
           this.#space.vocabulary,

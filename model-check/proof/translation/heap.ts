@@ -1,6 +1,6 @@
 /**
- * Records, and the arrays inside messages and other collections. Such a value is represented by an address, and its
- * contents by uninterpreted functions of the address, which no step changes.
+ * Records, and the arrays and Sets inside messages and other collections. Such a value is represented by an address,
+ * and its contents by uninterpreted functions of the address, which no step changes.
  *
  * This is sound because addresses can be interpreted as a numbering of all possible contents. So a handler that builds
  * a collection may assume that it has an address.
@@ -21,7 +21,7 @@ import {
   within,
 } from "../logic/formula.ts"
 import { BOOL, INT, type Sort } from "../logic/vocabulary.ts"
-import { allEqual, extentOf, list, map, partsOf, shuffled, someIn } from "../symbolic/list.ts"
+import { allEqual, extentOf, list, map, partsOf, shuffled, someIn, symbolicSet } from "../symbolic/list.ts"
 import { membersOfAll } from "../symbolic/membership.ts"
 import { dictionary, entriesOf } from "../symbolic/object.ts"
 import { bind, branch } from "../symbolic/paths.ts"
@@ -31,7 +31,7 @@ import { ABSENT, demandPositions, type Part, term } from "../symbolic/value.ts"
 import { witness } from "../symbolic/witness.ts"
 import type { Cell } from "./layout.ts"
 
-/** The entries of one template. A set is an array without order: its elements are keys, and have no values. */
+/** The entries of one template. The elements of a list or a set are keys, and have no values. */
 export interface Column {
   /** The template of `{ key, value }`. */
   readonly template: Template
@@ -48,8 +48,11 @@ export interface HeapEntry {
   readonly value: unknown
 }
 
-/** A sequence is an array with its positions as keys. Its last column has every element that no other has. */
-export type CollectionKind = "set" | "record" | "sequence"
+/**
+ * A list is an array without order, and a set is a `Set`. A sequence is an array with its positions as keys; its last
+ * column has every element that no other has.
+ */
+export type CollectionKind = "list" | "set" | "record" | "sequence"
 
 /** The parts of the state space that a heap uses. */
 export interface HeapContext {
@@ -99,9 +102,9 @@ export class CollectionHeap implements Heap {
         const column = group.find((column) => this.#isDefault(column) || branch(read(column.has)))
         if (column === undefined) return ABSENT
         const { key, value } = instanceOf(column.template, [...holes, ...column.values.map(read)]) as HeapEntry
-        return { record: [key, value], set: key, sequence: value }[this.kind]
+        return { record: [key, value], list: key, set: key, sequence: value }[this.kind]
       },
-      ...this.kind === "set" && { requireDistinct: this.#context.noteCounted },
+      ...this.kind === "list" && { requireDistinct: this.#context.noteCounted },
     }))
     const collection = this.#collection(address, parts)
     this.#addresses.set(collection, address)
@@ -114,6 +117,7 @@ export class CollectionHeap implements Heap {
 
   #collection(address: Formula, parts: ReadonlyArray<Part>): object {
     if (this.kind === "record") return dictionary(parts)
+    if (this.kind === "set") return symbolicSet(parts)
     if (this.length === undefined) {
       return list(shuffled(parts).map((part) => ({ ...part, requirePositions: this.#context.noteIndexed })))
     }
@@ -131,7 +135,7 @@ export class CollectionHeap implements Heap {
       return map(entriesOf(collection as object), (entry: any) => ({ key: entry[0], value: entry[1] }))
     }
     const parts = partsOf(collection)
-    if (this.kind === "set") return map(parts, (key) => ({ key, value: null }))
+    if (this.kind !== "sequence") return map(parts, (key) => ({ key, value: null }))
     demandPositions(parts)
     if (extentOf(parts) === undefined) {
       refuse(

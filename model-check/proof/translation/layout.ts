@@ -1,8 +1,8 @@
 /**
  * Layouts: how a value of a Schema is stored in cells, the state symbols of the formulas.
  *
- * A union is a chain of flags, of which the first that is true selects the variant. A list is a set: one relation for
- * each template of its elements. A string is a union of the literals and the sorts of names that handlers were seen to
+ * A union is a chain of flags, of which the first that is true selects the variant. A list or a Set is one relation
+ * for each template of its elements. A string is a union of the literals and the sorts of names that handlers were seen to
  * store in it.
  *
  * @module
@@ -13,7 +13,7 @@ import { product } from "../logic/structure.ts"
 import { BOOL, INT, type Signature, type Sort } from "../logic/vocabulary.ts"
 import { refuse } from "../symbolic/refusal.ts"
 import { type Heap, holesOf, keyOf, type Template } from "../symbolic/template.ts"
-import { alternativesOf, isTracked } from "./focus.ts"
+import { alternativesOf, isSetSchema, isTracked } from "./focus.ts"
 
 /** A state symbol. Its parameters are the process that owns it, if its role has several, and then its own. */
 export interface Cell extends Signature {
@@ -36,7 +36,7 @@ export type Layout =
   | { readonly kind: "record" | "sequence"; readonly cell: Cell; readonly heap: Heap }
   | { readonly kind: "untracked" }
   | { readonly kind: "struct"; readonly path: string; readonly fields: ReadonlyArray<readonly [string, Layout]> }
-  | { readonly kind: "list"; readonly path: string; readonly members: ReadonlyArray<Relation> }
+  | { readonly kind: "list" | "set"; readonly path: string; readonly members: ReadonlyArray<Relation> }
   | Union
 
 export interface Union {
@@ -135,7 +135,16 @@ export const hasFields = (fields: ReadonlyArray<readonly [string, Layout]>, obje
  */
 export const layoutOf = (ast: SchemaAST.AST, path: string, context: LayoutContext): Layout => {
   const unsupported = (what: string): never =>
-    refuse(`the Schema of ${showPath(path)}, ${what},`, "use Schema.Struct, Schema.Array or Schema.Record")
+    refuse(
+      `the Schema of ${showPath(path)}, ${what},`,
+      "use Schema.Struct, Schema.Array, Schema.ReadonlySet or Schema.Record",
+    )
+  const members = (): ReadonlyArray<Relation> =>
+    context.stored(path).map((template) => ({
+      template,
+      cell: context.cell(`${path}.${keyOf(template)}`, holesOf(template), BOOL),
+    }))
+  if (isSetSchema(ast)) return { kind: "set", path, members: members() }
   switch (ast._tag) {
     case "Null":
       return { kind: "constant", value: null }
@@ -156,11 +165,7 @@ export const layoutOf = (ast: SchemaAST.AST, path: string, context: LayoutContex
       if (context.isIndexed(path)) {
         return { kind: "sequence", cell: context.cell(path, [], INT), heap: context.heap(path, "sequence") }
       }
-      const members = context.stored(path).map((template) => ({
-        template,
-        cell: context.cell(`${path}.${keyOf(template)}`, holesOf(template), BOOL),
-      }))
-      return { kind: "list", path, members }
+      return { kind: "list", path, members: members() }
     }
     case "Objects":
       if (ast.indexSignatures.length > 0) {
@@ -168,6 +173,6 @@ export const layoutOf = (ast: SchemaAST.AST, path: string, context: LayoutContex
       }
       return structOf(ast.propertySignatures.map(({ name, type }) => [String(name), type]), path, context)
     default:
-      return unsupported(ast._tag === "Declaration" ? "a class, a map or a set" : `of the kind ${ast._tag}`)
+      return unsupported(ast._tag === "Declaration" ? "a class or a map" : `of the kind ${ast._tag}`)
   }
 }

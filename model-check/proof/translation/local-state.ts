@@ -6,7 +6,7 @@
 import { apply, FALSE, type Formula, termsOf, truth, type Variable } from "../logic/formula.ts"
 import { INT, isNameSort } from "../logic/vocabulary.ts"
 import { isEqual } from "../symbolic/comparison.ts"
-import { isList, list, partsOf } from "../symbolic/list.ts"
+import { isList, isSet, list, partsOf, symbolicSet } from "../symbolic/list.ts"
 import { membersOfAll } from "../symbolic/membership.ts"
 import { isRecord, lazyObject, originOf } from "../symbolic/object.ts"
 import { branch, decided, fail } from "../symbolic/paths.ts"
@@ -79,6 +79,8 @@ export const read = (space: StateSpace, layout: Layout, at: Location): unknown =
         requirePositions: () => space.noteIndexed(layout.path),
         requireDistinct: () => space.noteCounted(layout.path),
       })))
+    case "set":
+      return symbolicSet(layout.members.map((members) => membersAt(members, at)))
     case "union": {
       const { flags, path, variants } = layout
       const variant = variants.find((_, index) => index === flags.length || branch(cellAt(flags[index]!, at)))
@@ -103,6 +105,8 @@ const fits = (layout: Layout, value: unknown): boolean => {
     case "sequence":
     case "list":
       return isList(value)
+    case "set":
+      return isSet(value)
     case "struct":
       return isPlainObject(value) && hasFields(layout.fields, value) &&
         layout.fields.every(([name, field]) => field.kind !== "constant" || fits(field, value[name]))
@@ -140,7 +144,7 @@ export class Writes {
     if (layout.kind === "untracked") return
     const value = symbolicOf(given)?.kind === "count" ? term(INT, integerOf(given)) : resolved(given)
     const symbolic = symbolicOf(value)
-    if (symbolic !== undefined && !["term", "list", "dictionary"].includes(symbolic.kind)) {
+    if (symbolic !== undefined && !["term", "list", "set", "dictionary"].includes(symbolic.kind)) {
       refuse(`storing ${describe(symbolic)} in ${showPath(path)}`, "store an integer, a name or an array")
     }
     if (symbolic?.kind === "dictionary" && layout.kind === "struct") {
@@ -163,6 +167,7 @@ export class Writes {
           this.write(field, Reflect.get(value as object, name), fieldPath(layout.path, name))
         }
         return
+      case "set":
       case "list": {
         const all = membersOfAll(partsOf(value), this.#space.isCounted(layout.path), this.#space.heapsAt(layout.path))
         for (const { template } of all.values()) this.#space.noteStored(layout.path, template)

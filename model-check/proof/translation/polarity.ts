@@ -8,22 +8,13 @@
  *
  * @module
  */
-import { type Formula, symbolsOf } from "../logic/formula.ts"
+import { occursWithPolarity } from "../logic/polarity.ts"
 import { primed } from "./local-state.ts"
 import type { Translation } from "./translation.ts"
-
-const occursPositively = (relations: ReadonlySet<string>, formula: Formula, isPositive: boolean): boolean => {
-  const { operands, operator } = formula
-  if (relations.has(operator)) return isPositive
-  if (operator === "not") return occursPositively(relations, operands[0]!, !isPositive)
-  return ["and", "or", "exists"].includes(operator)
-    ? operands.some((operand) => occursPositively(relations, operand, isPositive))
-    : symbolsOf(operands).values().some((symbol) => relations.has(symbol))
-}
 
 /** The names of the claims that a missing message may falsify. */
 export const claimsNeedingMessages = ({ goals, space }: Translation): ReadonlyArray<string> => {
   const relations = new Set(space.routes.values().flatMap(({ cell }) => [cell.name, primed(cell)]))
-  return goals.filter(({ after, kind }) => kind !== "lemma" && occursPositively(relations, after, true))
+  return goals.filter(({ after, kind }) => kind !== "lemma" && occursWithPolarity(relations, after, true))
     .map(({ name }) => name)
 }

@@ -18,12 +18,19 @@ import { callOnList } from "../symbolic/list-methods.ts"
 import { partsOf } from "../symbolic/list.ts"
 import { membersOfAll } from "../symbolic/membership.ts"
 import { attempt, explore, Failure } from "../symbolic/paths.ts"
-import { Refusal, refuse } from "../symbolic/refusal.ts"
+import { located, type Place, placeOf, Refusal, refuse } from "../symbolic/refusal.ts"
 import { type Part, symbolicOf, termOf } from "../symbolic/value.ts"
 import { onEveryPath } from "./unknowns.ts"
 
 /** The variable for the process that takes a step. */
 export const SELF = apply("self")
+
+/** The names of handlers in reports, and in `unreachable`. */
+export const handlerNames = {
+  message: (role: string, tag: string): string => `${role} receives ${tag}`,
+  timer: (role: string, timer: string): string => `${role} timer ${timer}`,
+  input: (role: string, input: string): string => `${role} input ${input}`,
+}
 
 /** An argument of an input: one value, or any name of a sort that its domain contains. */
 type Choice = { readonly value: unknown } | { readonly sort: NameSort }
@@ -48,6 +55,10 @@ export interface Role extends Outline {
   /** Builds the process `self`. It may fork the run. */
   readonly process: () => AnyProcess
   readonly ghosts: Ghosts
+  /** The call of `machine` that declares its fields. */
+  readonly place: Place | undefined
+  /** The lines of its handlers, by their names in reports. */
+  readonly handlerPlaces: ReadonlyMap<string, Place | undefined>
 }
 
 const isSymbolicData = (value: unknown): boolean =>
@@ -96,6 +107,20 @@ const textOf = ({ durable, handles, inputs, unforced, volatile }: Outline): stri
         choices.map((choice) => "sort" in choice ? choice.sort.name : choice))),
   ])
 
+/** The stand-in for `machine` adds `declaredAt`. */
+const declarationOf = (process: AnyProcess): Place | undefined => Reflect.get(process, "declaredAt")?.()
+
+const handlerPlacesOf = (role: string, { inputs, receive, timers }: AnyProcess): Role["handlerPlaces"] => {
+  const placesIn = (table: object, kind: keyof typeof handlerNames) =>
+    Object.entries(symbolicOf(table) === undefined ? table : {})
+      .map(([name, handler]) => [handlerNames[kind](role, name), placeOf(handler)] as const)
+  return new Map([
+    ...placesIn(receive, "message"),
+    ...placesIn(timers, "timer"),
+    ...placesIn(mapValues(inputs, ({ on }) => on), "input"),
+  ])
+}
+
 const roleOf = (part: Part, ghosts: Ghosts, hasFocus: boolean): Role => {
   const { extent } = part
   if (extent === undefined) return refuse("a list of processes that is filtered or sorted", "map over any.names")
@@ -110,8 +135,10 @@ const roleOf = (part: Part, ghosts: Ghosts, hasFocus: boolean): Role => {
         const { name, process } = member()
         const isOwn = sort === undefined ? typeof name === "string" : termOf(name)?.formula.text === SELF.text
         if (!isOwn) refuse("a process whose name is computed", "use a string, or a name from any.names")
-        if (process.closed !== undefined) refuse("a process that handles closed connections")
-        return { name, outline: outlineOf(process, hasFocus) }
+        return located(declarationOf(process), () => {
+          if (process.closed !== undefined) refuse("a process that handles closed connections")
+          return { name, process, outline: outlineOf(process, hasFocus) }
+        })
       }),
     (_, yes, no) => {
       if (yes instanceof Failure || no instanceof Failure) return yes instanceof Failure ? yes : no
@@ -120,7 +147,7 @@ const roleOf = (part: Part, ghosts: Ghosts, hasFocus: boolean): Role => {
     },
   )
   if (sample instanceof Failure) {
-    throw Object.assign(new Refusal(`a process cannot be built, since ${sample.message}`), { place: sample.place })
+    throw new Refusal(`a process cannot be built, since ${sample.message}`, sample.place)
   }
   const own = Object.entries(ghosts).filter(([, { of }]) =>
     onEveryPath("a ghost of processes", () => callOnList(partsOf(of), "includes", [sample.name]))
@@ -132,6 +159,8 @@ const roleOf = (part: Part, ghosts: Ghosts, hasFocus: boolean): Role => {
     key,
     process: () => member().process,
     ghosts: Object.fromEntries(own),
+    place: declarationOf(sample.process),
+    handlerPlaces: handlerPlacesOf(sort?.prefix ?? sample.name, sample.process),
   }
 }
 

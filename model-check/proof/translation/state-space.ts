@@ -9,9 +9,9 @@
 import { fieldsOf } from "../../../src/system/process/process.ts"
 import type { ProofFocus } from "../../../src/system/proof/language.ts"
 import { BOOL, INT, mayBeMember, type Sort, Vocabulary } from "../logic/vocabulary.ts"
-import { isList } from "../symbolic/list.ts"
+import { isList, isSet } from "../symbolic/list.ts"
 import { isRecord } from "../symbolic/object.ts"
-import { refuse } from "../symbolic/refusal.ts"
+import { located, placeOf, refuse } from "../symbolic/refusal.ts"
 import { type Heap, type Heaps, holesOf, keyOf, leavesOf, type Template } from "../symbolic/template.ts"
 import { isPlainObject } from "../symbolic/value.ts"
 import { CollectionHeap, type CollectionKind } from "./heap.ts"
@@ -94,10 +94,11 @@ export class StateSpace {
         stored: (path) => [...this.#stored.get(path)?.values() ?? []],
       }
       const fields = Object.entries(fieldsOf(role)).map(([name, { ast }]) => [name, ast] as const)
-      const state = structOf(fields, fieldPath("state", role.name), context)
-      const ghosts = Object.entries(role.ghosts).map((
-        [name, { schema }],
-      ) => [name, layoutOf(schema.ast, fieldPath(fieldPath("ghost", role.name), name), context)])
+      const state = located(role.place, () => structOf(fields, fieldPath("state", role.name), context))
+      const ghosts = Object.entries(role.ghosts).map(([name, { next, schema }]) => {
+        const path = fieldPath(fieldPath("ghost", role.name), name)
+        return [name, located(placeOf(next), () => layoutOf(schema.ast, path, context))]
+      })
       return [role, { state, ghosts: Object.fromEntries(ghosts) }]
     }))
     this.#knownHeaps = new Set(this.heaps.keys())
@@ -127,7 +128,8 @@ export class StateSpace {
   /** The heaps for the values of a place. Once a path has had unknown keys, every object there counts as a record. */
   heapsAt(place: string): Heaps {
     return (path, value) => {
-      if (isList(value)) return this.#heap(place + path, this.#sequences.has(place + path) ? "sequence" : "set")
+      if (isList(value)) return this.#heap(place + path, this.#sequences.has(place + path) ? "sequence" : "list")
+      if (isSet(value)) return this.#heap(place + path, "set")
       const isBoxed = isPlainObject(value) ? this.#knownHeaps.has(`${place}${path}/record`) : isRecord(value)
       return isBoxed ? this.#heap(place + path, "record") : undefined
     }

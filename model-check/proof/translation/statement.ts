@@ -6,16 +6,18 @@
 import { fieldsOf, type Tagged } from "../../../src/system/process/process.ts"
 import type { ProofSystem, Statement } from "../../../src/system/proof/language.ts"
 import { declared, rejectEnvelopeFields, requireClock, withDeclaredFields } from "../../../src/system/proof/view.ts"
-import { cases, type Formula, truth } from "../logic/formula.ts"
+import { cases, FALSE, type Formula, TRUE, truth } from "../logic/formula.ts"
 import { INT } from "../logic/vocabulary.ts"
 import { call, trustAll } from "../symbolic/calls.ts"
 import { isEqual } from "../symbolic/comparison.ts"
+import { Miscount } from "../symbolic/counted-names.ts"
 import { list } from "../symbolic/list.ts"
 import { attempt, branch, explore, Failure } from "../symbolic/paths.ts"
-import { Refusal, refuse } from "../symbolic/refusal.ts"
+import { type Place, placeOf, Refusal, refuse } from "../symbolic/refusal.ts"
 import { addressesIn, fill, HIDDEN, instanceOf, keyOf, split } from "../symbolic/template.ts"
 import { ABSENT, type Part, requireKnown, symbolicOf, term, termOf } from "../symbolic/value.ts"
 import { cellAt, type Location, read } from "./local-state.ts"
+import { MessageCounts } from "./repeated-messages.ts"
 import { findRole, type Role } from "./role.ts"
 import { type Route, StateSpace } from "./state-space.ts"
 
@@ -25,6 +27,14 @@ export interface Goal extends Pick<Statement, "kind"> {
   readonly before: Formula | undefined
   /** An invariant, of the state after a step; or a claim about steps, of both states. */
   readonly after: Formula
+  /** Whether it is a lemma that counts sent messages, and so counts equal ones once. */
+  readonly countsDistinct: boolean
+  /**
+   * The states, in the symbols of `after`, in which it counts two elements for one name. Its formulas are false there,
+   * so the proof shows that no such state is reached.
+   */
+  readonly miscount?: { readonly when: Formula; readonly failure: Failure }
+  readonly place: Place | undefined
 }
 
 type Ends = { readonly from?: unknown; readonly to?: unknown }
@@ -49,7 +59,13 @@ const sentOn = ({ cell, sender, template }: Route, isAfter: boolean, ends: Ends)
 
 const tagOf = ({ template }: Route): string => (fill(template, () => 0) as Addressed).message._tag
 
-const viewOf = (space: StateSpace, system: ProofSystem, tags: ReadonlyArray<string>, isAfter: boolean): object => {
+const viewOf = (
+  space: StateSpace,
+  system: ProofSystem,
+  tags: ReadonlyArray<string>,
+  isAfter: boolean,
+  counts?: MessageCounts,
+): object => {
   const locate = (name: unknown): readonly [Role, Location] => {
     const role = findRole(space.roles, name) ??
       refuse(
@@ -71,7 +87,9 @@ const viewOf = (space: StateSpace, system: ProofSystem, tags: ReadonlyArray<stri
         locate(name)
       }
       const routes = [...space.routes.values()].filter((route) => tagOf(route) === tag)
-      return list(routes.map((route) => sentOn(route, isAfter, ends)))
+      return list(
+        routes.map((route) => ({ ...sentOn(route, isAfter, ends), repeats: counts?.repeatsOf(route.sender, tag) })),
+      )
     },
     armed: (name: unknown, timer: unknown) => {
       const [role, at] = locate(name)
@@ -95,6 +113,29 @@ const viewOf = (space: StateSpace, system: ProofSystem, tags: ReadonlyArray<stri
   })
 }
 
+/** The conditions under which a predicate returns true, and under which it miscounts. */
+interface Predicate {
+  readonly holds: Formula
+  readonly miscounts: Formula
+  readonly failure?: Failure | undefined
+}
+
+const predicateOf = (run: () => unknown): Predicate =>
+  explore<Predicate>(() => {
+    const result = attempt(run)
+    if (typeof result === "boolean") return { holds: truth(result), miscounts: FALSE }
+    requireKnown(result)
+    if (symbolicOf(result) !== undefined || !(result instanceof Failure)) {
+      throw new Refusal("a statement must return a boolean")
+    }
+    if (result instanceof Miscount) return { holds: FALSE, miscounts: TRUE, failure: result }
+    throw new Refusal(`a statement must be defined in every state, but ${result.message}`, result.place)
+  }, (condition, yes, no) => ({
+    holds: cases(condition, yes.holds, no.holds),
+    miscounts: cases(condition, yes.miscounts, no.miscounts),
+    failure: yes.failure ?? no.failure,
+  }))
+
 /**
  * Translates a statement.
  *
@@ -106,19 +147,22 @@ export const goalOf = (
   tags: ReadonlyArray<string>,
   [name, { holds, kind }]: readonly [string, Statement],
 ): Goal => {
-  const [before, after] = [viewOf(space, system, tags, false), viewOf(space, system, tags, true)]
-  const formulaOf = (first: object, second: object): Formula =>
-    explore(() => {
-      const result = attempt(() => call(holds, [first, second]))
-      if (typeof result === "boolean") return truth(result)
-      requireKnown(result)
-      if (symbolicOf(result) !== undefined || !(result instanceof Failure)) {
-        throw new Refusal("a statement must return a boolean")
-      }
-      const refusal = new Refusal(`a statement must be defined in every state, but ${result.message}`)
-      throw Object.assign(refusal, { place: result.place })
-    }, cases)
-  return kind === "step"
-    ? { name, kind, before: undefined, after: formulaOf(before, after) }
-    : { name, kind, before: formulaOf(before, before), after: formulaOf(after, after) }
+  const translated = (isAfter: boolean, counts?: MessageCounts): Predicate => {
+    const views = [isAfter && kind !== "step", isAfter].map((isAfter) => viewOf(space, system, tags, isAfter, counts))
+    return predicateOf(() => call(holds, views))
+  }
+  const counts = new MessageCounts()
+  // Without duplication `sent` has the messages in flight, and the proof shows that none is there twice.
+  const withRepeats = translated(true, system.duplication === false ? undefined : counts)
+  if (kind !== "lemma") counts.rejectUpperBounds(withRepeats.holds)
+  const { failure, holds: after, miscounts } = counts.isEmpty ? withRepeats : translated(true)
+  return {
+    name,
+    kind,
+    before: kind === "step" ? undefined : translated(false).holds,
+    after,
+    countsDistinct: kind === "lemma" && !counts.isEmpty,
+    ...failure && { miscount: { when: miscounts, failure } },
+    place: placeOf(holds),
+  }
 }

@@ -7,7 +7,7 @@ import type { ProofInstance } from "../../../src/system/proof/instance.ts"
 import type { ProofDefinition } from "../../../src/system/proof/language.ts"
 import { type Formula, symbolsOf } from "../logic/formula.ts"
 import { type Rigid, Vocabulary, type Witness } from "../logic/vocabulary.ts"
-import { Refusals, refuse } from "../symbolic/refusal.ts"
+import { placeOf, Refusals, refuse } from "../symbolic/refusal.ts"
 import { Handlers } from "./handlers.ts"
 import { rolesOf } from "./role.ts"
 import { StateSpace } from "./state-space.ts"
@@ -65,7 +65,7 @@ const translateToFixpoint = (define: ProofDefinition, instance: ProofInstance): 
     const [starts, transitions] = [handlers.starts(), handlers.steps()]
     if (space.version !== version) continue
     const goals = Object.entries(statements).flatMap((entry) =>
-      refusals.collect(entry[0], () => goalOf(space, system, tags, entry)) ?? []
+      refusals.collect(entry[0], placeOf(entry[1].holds), () => goalOf(space, system, tags, entry)) ?? []
     )
     if (space.version !== version) continue
     if (refusals.all.length > 0) throw refusals

@@ -35,7 +35,7 @@ export const onEveryPath = <A>(what: string, body: () => A): A => {
   let runs = 0
   const result = explore(() => runs++ === 0 ? attempt(body) : forked(), forked)
   if (!(result instanceof Failure)) return result
-  throw Object.assign(new Refusal(`${what} cannot be translated, since ${result.message}`), { place: result.place })
+  throw new Refusal(`${what} cannot be translated, since ${result.message}`, result.place)
 }
 
 const keyIn = (keys: NameSort, key: unknown, of: string): Formula => {

@@ -31,6 +31,8 @@ export interface ProofView<L extends Processes = Processes, G extends Ghosts = G
    * The messages with this tag that were ever sent, each with `from` and `to` beside its fields; optionally only those
    * of one sender or receiver. With `duplication: false`, the messages that have not been delivered yet.
    *
+   * Equal messages are listed once, so a claim cannot limit how many were sent: count the sends in a ghost.
+   *
    * A claim that needs a message to be in this list gets a narrower scope: without the faults that remove messages.
    */
   readonly sent: <T extends MessageIn<L>["_tag"]>(

@@ -26,6 +26,12 @@ const CRASH = "crashAndRestart"
 /** Time must end for the instance to be finite; until then, a timer may be arbitrarily late. */
 const CLOCK = { horizon: 4, late: 4 }
 
+/** The prover rejects a claim for which this matters. The model checker cannot tell, so each report states it. */
+const SENT_IS_A_SET = {
+  kind: "bound",
+  description: "s.sent lists equal messages once, however often they were sent",
+} as const
+
 /** The state in which a process restarts, if a crash has reset the unforced fields `lost`. */
 export const afterCrash = (process: AnyProcess, state: object, lost: ReadonlyArray<string>): object => ({
   ...recovered(process, state),
@@ -107,11 +113,12 @@ export const instanceModel = (name: string, { statements, system: given }: Proof
         : always((s: AnyState) => statementHolds(name, statement, view(concreteOf(s)))),
     ]),
   ))
-  if (given.recovery === false) return made
+  const ofSent = given.duplication === false ? [] : [SENT_IS_A_SET]
+  if (given.recovery === false) return { ...made, assumptions: [...made.assumptions ?? [], ...ofSent] }
   // The system declares no faults, so its own account of its bounds would say that no process fails.
   const network = given.duplication === false ? "no duplication" : "unbounded duplication"
   const clock = given.clock === true ? `; clock with horizon ${CLOCK.horizon}` : ""
   const description =
     `unordered network with ${network}; any number of crashes, each in one step with its restart${clock}`
-  return { ...made, assumptions: [{ kind: "bound", description }] }
+  return { ...made, assumptions: [{ kind: "bound", description }, ...ofSent] }
 }

@@ -72,6 +72,7 @@ export const summaryOf = (
       `Safety${parameters && ` for ${parameters},`} under ${faults}. ${
         isRestricted ? restriction : ""
       }${approximation}` +
+      (duplication ? "" : "Claims see only the messages in flight, not all that were sent. ") +
       "While a process is down, claims see the state and the timers with which it crashed.",
     trusted: `The translation of the handlers into formulas, the Z3 solver, and that no integer exceeds 2⁵³.${purity}`,
     notCovered: `${

@@ -222,6 +222,10 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
       ...[
         "hasQuorum(majority(all).phase1, $list)",
         "(Object.values(s.r).filter((X) => X > 0).length > all.length / 2)",
+        "(Object.values({ ...s.r, [from]: $int }).filter((X) => X > 0).length $is all.length / 2)",
+        "(Object.entries($record).length === all.length)",
+        "([...s.es.filter(({ a, w }) => a === m.a && w !== from), { w: from }].length $is all.length / 2)",
+        "(s.es.filter(({ a }) => a > 0).map(({ a }) => a).length > all.length / 2)",
       ],
     ],
   },

@@ -175,7 +175,9 @@ describe("a mistake that would make a proof vacuous", () => {
     [single(counter, dead, "s.n === 0"), "these handlers never take a step: a input up"],
     [single(counter, dead, "s.n === 0", "unreachable: { 'a input up': '', x: '' }"), `unreachable lists "x"`],
   ])("is rejected: %#", async (text, reason) => {
-    expect(reasonOf(await resultFor(text))).toContain(reason)
+    const result = await resultFor(text)
+    expect(reasonOf(result)).toContain(reason)
+    expect(result).toMatchObject({ source: { file: expect.stringMatching(/proof\.js$/) } })
   })
 
   it("does not compile, and the model checker rejects it too", () => {
@@ -202,6 +204,42 @@ it("reports the refusals of all handlers and statements, each with its line", as
   expect(proofText(result)).toMatch(/the call of now.*storing a quotient.*a product of unknown numbers/s)
 })
 
+it.each([
+  ["machine(", single("durable: { n: Schema.Tuple([Schema.Int]) }", "initial: { n: [0] }", "s.n[0] === 0")],
+  ["claim:", single(counter, counting("next"), "s.n")],
+  ["claim:", single(counter, counting("(s) => next(s)"), "true")],
+  ["() => ignore", single(counter, counting("\n() => ignore"), "s.n === 0")],
+  ["machine(", single(counter, "initial: { n: 0 }, closed: () => ignore", "s.n === 0")],
+])("a refusal that no running code causes has the line with %s", async (code, text) => {
+  expect(await resultFor(text)).toMatchObject({ verdict: "refused", source: { text: expect.stringContaining(code) } })
+})
+
+describe("the model check before the verdict proved", () => {
+  it("covers sizes 1 to 3, within the limit on states", async () => {
+    const result = await resultFor(election({}))
+    expect(result).toMatchObject({
+      checked: [
+        { values: { v: 1, c: 1 }, verdict: "holds", states: 3 },
+        { values: { v: 2, c: 2 }, verdict: "holds", states: 27 },
+        { values: { v: 3, c: 3 }, verdict: "incomplete" },
+      ],
+    })
+    expect(proofText(result)).toContain("all 27 states (v: 2, c: 2)")
+  })
+
+  it("finds a violation that is too deep for the walks, behind a false assumption", async () => {
+    const text = "const isFull = (n) => n === 200" + single(
+      counter,
+      counting("({ n }) => next({ n: isFull(n) ? -1 : n + 1 })"),
+      "s.n >= 0",
+      "focus: { fields: ['n'], messages: [], assuming: [{ that: 'it is never full', call: isFull, returns: false }] }",
+    )
+    const result = await resultFor(text)
+    expect(result).toMatchObject({ verdict: "not-inductive", counterexample: { statement: "claim" } })
+    expect(proofText(result)).toContain("the model checker violates it in 201 steps")
+  })
+})
+
 describe("a focus", () => {
   const focused = (handler: string, more = ""): string =>
     `const digest = (xs) => xs.join().length\n` +
@@ -221,6 +259,9 @@ describe("a focus", () => {
     ["{ let b = false; [() => b = true][s.n](); return next({ ...s, b }) }", "", /refused/],
     ["{ let b = false; const { opt = b = true } = s; return next({ ...s, b }) }", "", /refused: .*default value/],
     ["{ let b = false; s.o ?? (b = true); return next({ ...s, b }) }", "", /refused: an assignment/],
+    ["next({ ...s, b: s.n > 1e6 && s.opt?.map((x) => x) === undefined })", "", /unknown/],
+    ["next({ ...s, b: s.n > 1e6 && !s.e.map?.((x) => x) })", "", /unknown/],
+    ["next({ ...s, n: new Set(s.xs).add(from).has(self) ? 1 : 0 })", "", /proved/],
   ])("does not hide the effects of %s", async (handler, more, report) => {
     expect(proofText(await resultFor(focused(handler, more))).replaceAll(/\s+/g, " ")).toMatch(report)
   })

@@ -1,0 +1,56 @@
+/**
+ * Model-checks finite instances of a proof. The search runs the real code, and shares nothing with the translation.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { type InstanceValues, instantiate } from "../../../src/system/proof/instance.ts"
+import type { Proof } from "../../../src/system/proof/proof.ts"
+import { check } from "../../check/check.ts"
+import type { Reachability } from "../result.ts"
+
+/** The sizes that are checked before the verdict `proved`. Three is the first at which a majority leaves a name out. */
+const SIZES = [1, 2, 3]
+
+/** The result of a search, with the name of the statement that it violates, if any. */
+export interface Exploration {
+  readonly reachability: Reachability
+  readonly violated?: string
+}
+
+/**
+ * Searches one instance for a violation of any statement, or of `only` one.
+ *
+ * @throws a ModelError if the engine rejects the instance.
+ */
+export const exploreInstance = async (
+  proof: Proof,
+  given: InstanceValues,
+  maxStates: number,
+  only?: string,
+): Promise<Exploration> => {
+  const whole = proof.model(given)
+  const model = only === undefined ? whole : whole.withProperties!({ [only]: whole.properties[only] })
+  const report = await Effect.runPromise(Effect.mapError(check(model, { maxStates }), ({ reason }) => reason))
+  const found = { verdict: report.verdict, values: instantiate(proof.define, given).values, states: report.distinct }
+  const violated = report.properties.find(({ verdict }) => verdict === "violated")
+  if (violated === undefined) return { reachability: found }
+  const trace = violated.trace!.steps.slice(1).map(({ action, parameters }) => ({ action: action!, parameters }))
+  return { reachability: { ...found, trace }, violated: violated.name }
+}
+
+/** Searches the smallest instances until one is violated. They share `maxStates`, and each leaves its rest to the next. */
+export const exploreSmallest = async (proof: Proof, maxStates: number): Promise<ReadonlyArray<Exploration>> => {
+  // A system without a list of names has the same instance at every size.
+  const sizes = [...new Map(SIZES.map((size) => [encode(instantiate(proof.define, size).values), size])).values()]
+  const explorations: Array<Exploration> = []
+  let remaining = maxStates
+  for (const [index, size] of sizes.entries()) {
+    const exploration = await exploreInstance(proof, size, Math.max(1, Math.floor(remaining / (sizes.length - index))))
+    explorations.push(exploration)
+    if (exploration.violated !== undefined) break
+    remaining -= exploration.reachability.states
+  }
+  return explorations
+}
