@@ -16,7 +16,7 @@ export { type Segments, type Violation, type Walk, walks } from "./engine/walk/w
 export * from "./report/diagram/dot.ts"
 export * from "./report/diagram/mermaid.ts"
 export { NotASystem, sequenceDiagram } from "./report/diagram/sequence-diagram.ts"
-export * from "./report/outcome/coverage-gaps.ts"
+export { type Tested, unreachableText, untested } from "./report/outcome/coverage-gaps.ts"
 export { differences, isAsExpected, type Judged, type JudgedOutcome, type Outcome } from "./report/outcome/judgement.ts"
 export { checkResult } from "./report/reporters/json.ts"
 export { errorText, outcomeText } from "./report/reporters/outcome-text.ts"

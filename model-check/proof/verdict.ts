@@ -66,7 +66,7 @@ const reachabilityOf = async (
   const own = found.instance.values
   const larger = Object.keys(prover.sizes(2)).map((prefix) => [prefix, Math.max(2, own[prefix] as number)])
   const explore = async (given: Reachability["values"]): Promise<Reachability> =>
-    (await exploreInstance(proof, given, maxStates, statement)).reachability
+    (await exploreInstance(proof, given, { maxStates }, statement)).reachability
   const first = await explore(own)
   return first.verdict === "violated" ? first : explore(Object.fromEntries(larger))
 }

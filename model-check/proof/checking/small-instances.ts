@@ -13,6 +13,9 @@ import type { Reachability } from "../result.ts"
 /** The sizes that are checked before the verdict `proved`. Three is the first at which a majority leaves a name out. */
 const SIZES = [1, 2, 3]
 
+/** A lone process may have one endless run of ever larger states. One Raft server would take over a minute. */
+const MAX_DEPTH = 250
+
 /** The result of a search, with the name of the statement that it violates, if any. */
 export interface Exploration {
   readonly reachability: Reachability
@@ -27,12 +30,12 @@ export interface Exploration {
 export const exploreInstance = async (
   proof: Proof,
   given: InstanceValues,
-  maxStates: number,
+  limits: { readonly maxStates: number; readonly maxDepth?: number },
   only?: string,
 ): Promise<Exploration> => {
   const whole = proof.model(given)
   const model = only === undefined ? whole : whole.withProperties!({ [only]: whole.properties[only] })
-  const report = await Effect.runPromise(Effect.mapError(check(model, { maxStates }), ({ reason }) => reason))
+  const report = await Effect.runPromise(Effect.mapError(check(model, limits), ({ reason }) => reason))
   const found = { verdict: report.verdict, values: instantiate(proof.define, given).values, states: report.distinct }
   const violated = report.properties.find(({ verdict }) => verdict === "violated")
   if (violated === undefined) return { reachability: found }
@@ -47,7 +50,8 @@ export const exploreSmallest = async (proof: Proof, maxStates: number): Promise<
   const explorations: Array<Exploration> = []
   let remaining = maxStates
   for (const [index, size] of sizes.entries()) {
-    const exploration = await exploreInstance(proof, size, Math.max(1, Math.floor(remaining / (sizes.length - index))))
+    const share = Math.max(1, Math.floor(remaining / (sizes.length - index)))
+    const exploration = await exploreInstance(proof, size, { maxStates: share, maxDepth: MAX_DEPTH })
     explorations.push(exploration)
     if (exploration.violated !== undefined) break
     remaining -= exploration.reachability.states
