@@ -94,6 +94,8 @@ export interface Counterexample {
   readonly after?: Snapshot
   /** Whether the statement can really be violated. */
   readonly reachability?: Reachability
+  /** The error that ended the search for a real violation, such as a dependence on insertion order. */
+  readonly searchError?: string
   /**
    * Set if the solver accepted the induction, and the model checker violates the statement all the same. The evidence
    * is then the trace in `reachability`, and no single step.

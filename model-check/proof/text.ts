@@ -92,7 +92,7 @@ const contradictionLines = ({ reachability, statement }: Counterexample): Lines 
 ]
 
 const counterexampleLines = (
-  { after, before, failure, handler, reachability, statement, step, values }: Counterexample,
+  { after, before, failure, handler, reachability, searchError, statement, step, values }: Counterexample,
 ): Lines => {
   const where = handler === undefined
     ? (before === undefined ? "in the initial state" : "for a step that changes nothing")
@@ -110,6 +110,7 @@ const counterexampleLines = (
       ...step === undefined ? [] : [`The step: ${stepText(step)}.`],
       ...step && before && after ? ["It changes:", ...indented(changeLines(before, after))] : [],
       ...reachability === undefined ? [] : reachabilityLines(statement!, reachability),
+      ...searchError === undefined ? [] : paragraph(`The model checker stops with an error: ${searchError}`),
     ]),
   ]
 }

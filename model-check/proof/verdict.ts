@@ -78,9 +78,9 @@ const counterexampleOf = async (
   maxStates: number,
 ): Promise<Counterexample> => {
   const { after, before, failure, instance, obligation, occurrence } = found
-  // The search is only a note. If a handler throws on the way, the counterexample stands without it.
-  const reachability = obligation.goal &&
-    await reachabilityOf(proof, obligation.goal.name, found, prover, maxStates).catch(() => undefined)
+  // If a handler throws on the way, the counterexample stands all the same.
+  const search = obligation.goal && await reachabilityOf(proof, obligation.goal.name, found, prover, maxStates)
+    .then((reachability) => ({ reachability }), ({ message }: Error) => ({ searchError: message }))
   return {
     ...namesOf(obligation),
     ...(failure && { failure: { reason: failure.message, ...sourceAt(failure.place) } }),
@@ -88,7 +88,7 @@ const counterexampleOf = async (
     ...(before && { before }),
     ...(occurrence && { step: occurrence }),
     ...(after && { after }),
-    ...(reachability && { reachability }),
+    ...search,
   }
 }
 

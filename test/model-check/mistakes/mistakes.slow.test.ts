@@ -23,8 +23,9 @@ const proving: EntryPoint = async (_, name) => {
   const result = await resultOf(proof)
   if (result.verdict === "refused") throw new Error(result.reason)
   if (result.verdict !== "not-inductive") return result.verdict === "proved" ? "holds" : result.verdict
-  const { failure, reachability } = result.counterexample
+  const { failure, reachability, searchError } = result.counterexample
   if (failure !== undefined) throw new Error(failure.reason)
+  if (searchError !== undefined) throw new Error(searchError)
   return reachability?.verdict === "violated" ? "violated" : result.verdict
 }
 
