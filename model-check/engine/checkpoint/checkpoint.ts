@@ -105,6 +105,9 @@ const [CHUNK, CHECKSUM_BYTES, LENGTH_BYTES] = [2 ** 22, 4, 8]
 /** The CRC-32 residue: the checksum of any data followed by its own checksum. */
 const CRC_RESIDUE = 0x2144_df1c
 
+/** On Node 22, releases up to 0.6.0 stored this in place of the checksum of every journal. */
+const MISSING_CHECKSUM = 0
+
 /** States may contain sensitive data, so only the owner can read the files and folders. */
 export const [PRIVATE_FILE, PRIVATE_FOLDER] = [0o600, 0o700]
 
@@ -161,6 +164,8 @@ class FileWriter {
   }
 
   write(bytes: Uint8Array): void {
+    // Node 22's `crc32` returns 0 for an empty array, whatever the checksum so far.
+    if (bytes.length === 0) return
     const { crc32, fs } = node()
     for (let at = 0; at < bytes.length;) at += fs.writeSync(this.#descriptor, bytes, at)
     this.sum = crc32(bytes, this.sum)
@@ -314,16 +319,18 @@ export class Part {
   /**
    * The journalled states in chunks, each state as {@link RECORD} numbers.
    *
-   * @throws CheckpointFailed after the last chunk, if the checksum is wrong.
+   * @throws CheckpointFailed if the journal is too short or, after the last chunk, if the checksum is wrong.
    */
   *states(): Generator<Int32Array> {
     const [, sum] = this.#rest.values()
+    const length = 4 * RECORD * this.header.states
+    if (this.#states.size < length) throw damaged(this.place.folder)
     let read = 0
-    for (const bytes of this.#states.bytes(4 * RECORD * this.header.states)) {
+    for (const bytes of this.#states.bytes(length)) {
       read = node().crc32(bytes, read)
       yield new Int32Array(bytes.buffer, 0, bytes.length >> 2)
     }
-    if (read !== sum) throw damaged(this.place.folder)
+    if (read !== sum && sum !== MISSING_CHECKSUM) throw damaged(this.place.folder)
   }
 
   /** The arrays that a search with liveness properties has attached. */

@@ -2,8 +2,11 @@ import { Effect } from "effect"
 import fs from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
+import v8 from "node:v8"
+import zlib from "node:zlib"
 import { afterAll, afterEach, expect, it, vi } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
+import { RECORD } from "../../../../model-check/engine/checkpoint/checkpoint.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { releaseReservedMemory } from "./reserved-memory.ts"
 
@@ -85,4 +88,31 @@ it("resumes from the previous checkpoint if the last one is torn", async () => {
   await checked(folder)
   fs.truncateSync(join(folder, "run-1/0.0"), 99)
   expect(await checked(folder, Infinity)).toMatchObject({ verdict: "holds", distinct: 56, generated: 154 })
+})
+
+it("detects a changed journal where the checksum of no bytes is 0, as on Node 22", async () => {
+  const { crc32 } = zlib
+  vi.spyOn(zlib, "crc32").mockImplementation((bytes, sum) => Buffer.byteLength(bytes) === 0 ? 0 : crc32(bytes, sum))
+  const [intact, changed] = [join(root, "intact journal"), join(root, "changed journal")]
+  for (const folder of [intact, changed]) await checked(folder)
+  const journal = fs.readFileSync(join(changed, "run-1/0.states"))
+  journal[4 * RECORD] ^= 1
+  fs.writeFileSync(join(changed, "run-1/0.states"), journal)
+  expect(await checked(intact, Infinity)).toMatchObject({ verdict: "holds", distinct: 56 })
+  await expect(checked(changed)).rejects.toThrow("is damaged")
+})
+
+it("resumes a journal whose stored checksum is 0, unless it is truncated", async () => {
+  const { serialize } = v8
+  // The journal's checksum is the only number that is stored by itself.
+  const writer = vi.spyOn(v8, "serialize").mockImplementation((value) =>
+    serialize(typeof value === "number" ? 0 : value)
+  )
+  const [whole, truncated] = [join(root, "whole journal"), join(root, "truncated journal")]
+  for (const folder of [whole, truncated]) await checked(folder)
+  expect(writer).toHaveBeenCalledWith(expect.any(Number))
+  writer.mockRestore()
+  fs.truncateSync(join(truncated, "run-1/0.states"), 2 * 4 * RECORD)
+  expect(await checked(whole, Infinity)).toMatchObject({ verdict: "holds", distinct: 56, generated: 154 })
+  await expect(checked(truncated)).rejects.toThrow("is damaged")
 })
