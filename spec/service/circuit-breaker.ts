@@ -60,13 +60,15 @@ const passed = ghost({
       left.set(caller, left.get(caller)?.filter((call) => call.id !== id) ?? [])
     }
     for (const { _tag, caller, id } of sent) if (_tag === "Call") left.set(caller, [...left.get(caller) ?? [], { id }])
+    // A call that ends because another replaces it says nothing about the service.
+    const counts = before.circuit === "closed" && !sent.some(({ _tag }) => _tag === "Call")
     return {
       calls: before.circuit !== state.circuit
         ? {}
         : Object.fromEntries([...left].filter(([, pending]) => pending.length > 0)),
       failed: ended.some(({ _tag }) => _tag === "Answer")
         ? 0
-        : failed + (before.circuit === "closed" ? ended.length : 0),
+        : failed + (counts ? ended.length : 0),
     }
   },
 })

@@ -10,7 +10,7 @@ import { atMost, type Budget } from "../system/faults/budget.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 
-/** Identifies a call by its `caller` and that caller's `id`, which increases with each call. */
+/** Identifies a call by its `caller` and that caller's `id`. */
 const call = { caller: Schema.String, id: Schema.Int }
 
 /**

@@ -13,7 +13,7 @@
  * | a restarted service republishes its events, as an outbox does | a crash after a step loses its event, and the saga stays partly executed | `sabotage-event-lost` |
  * | a service deduplicates events | the step is executed twice | `sabotage-done-twice` |
  * | a service records its compensations | a duplicate event runs the step after the saga has ended | `sabotage-done-after-all` |
- * | on ordered channels, a waiting event moves to an inbox | it blocks the event of the saga for which it waits | `sabotage-waiting-blocks-channel` |
+ * | a waiting event moves to an inbox | on an ordered channel, it blocks the event of the saga for which it waits | `sabotage-waiting-blocks-channel` |
  * | every service subscribes to the failure of the next step | the step is never compensated | `sabotage-nobody-listens` |
  *
  * **Liveness.** Every saga ends if each compensation eventually succeeds and crashed services restart. A publisher and
@@ -37,7 +37,7 @@ import { encode } from "../model/values/encoding.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Faults } from "../system/faults/fault.ts"
-import { andThen, defer, ignore, type Next, type Reaction } from "../system/process/process.ts"
+import { andThen, type AnyProcess, defer, ignore, type Next, type Reaction } from "../system/process/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../system/process/shipped-machine.ts"
 import { resolveSettings } from "../system/rules/settings.ts"
 import { withSettings } from "../system/rules/with-settings.ts"
@@ -64,9 +64,9 @@ const participant = machine({
  * A service that takes part in choreographed sagas. If a saga starts with one of its steps, the input `begin({ saga })`
  * starts it. If a saga ends at this service, it replies with the outcome.
  *
- * @param definition - its name `self`; its `initialData`; and the steps of all `sagas` by name. Set `storesWaiting` if
- *   the channels are ordered: the service then moves an event whose step must wait into a durable inbox. By default it
- *   defers the event, which would block the events of other sagas behind it.
+ * @param definition - its name `self`; its `initialData`; and the steps of all `sagas` by name. With
+ *   `storesWaiting` (the default), it moves an event whose step must wait into a durable inbox. Without it, it defers
+ *   the event, which on an ordered channel blocks the events of other sagas.
  * @throws InvalidSaga when steps do not form a valid saga, or two of its steps have the same name.
  *
  * @example
@@ -97,11 +97,12 @@ export const choreographedParticipant = (
       readonly keeps: Schema.Json
     }),
 ) => {
-  const { initialData, sagas, self, storesWaiting = false } = knownOptions(
+  const { initialData, sagas, self } = knownOptions(
     "choreographedParticipant",
     withCurrentNames("choreographedParticipant", definition, { keeps: "initialData" }),
     ["self", "initialData", "sagas", "storesWaiting"],
   )
+  const settings = resolveSettings("choreographedParticipant", definition)
   ownSteps(self, Object.values(sagas).flatMap(sagaSteps))
   const { input, next, process, reply, send } = participant
   type Log = MachineState<typeof participant>
@@ -148,7 +149,7 @@ export const choreographedParticipant = (
   }
 
   /** Executes or compensates a step, and publishes its new status. Duplicates are ignored. */
-  const change = (log: Log, task: Task, mayDefer: boolean = !storesWaiting): Reaction<Log> => {
+  const change = (log: Log, task: Task, mayDefer: boolean = !settings.rules.storesWaiting): Reaction<Log> => {
     const { inbox = [] } = log
     if (inbox.some((other) => encode(other) === encode(task))) return ignore
     const after = attempt(log, task)
@@ -189,7 +190,11 @@ export const choreographedParticipant = (
     },
     observed: ["kept", "steps"],
   })
-  return withSettings(handlers, resolveSettings("choreographedParticipant"))
+  return withSettings(
+    handlers,
+    settings,
+    (earlier): AnyProcess => choreographedParticipant({ ...definition, ...earlier }),
+  )
 }
 
 /**
@@ -232,7 +237,7 @@ export const choreographedSaga = (definition: {
   return system({
     name: "choreographed saga",
     processes: Object.entries(services).map(([self, initialData]) =>
-      named(self, choreographedParticipant({ self, initialData, sagas, storesWaiting: network.order !== "unordered" }))
+      named(self, choreographedParticipant({ self, initialData, sagas }))
     ),
     network,
     faults,

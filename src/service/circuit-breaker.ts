@@ -19,13 +19,13 @@
  * | there is only one probe | all callers hit a service that has only just restarted | `sabotage-many-probes` |
  * | calls forwarded in an earlier state do not count | a late response closes the breaker although the service is down again | `sabotage-late-answer-counts` |
  * | a failed probe restarts the cool-down | the breaker stays open forever | `sabotage-no-second-rest` |
- * | a delayed call does not replace a later one | a restarted caller waits forever | `sabotage-overtaken-call` |
+ * | a call that another replaces fails | a restarted caller waits forever if its old call arrives last | `sabotage-overtaken-call` |
  * | a restarted caller uses new call ids | it accepts the response to an earlier call | `sabotage-ids-reused` |
  *
  * **Liveness.** The breaker eventually closes if the service stays healthy *and calls keep coming*. It learns only from
  * calls, so without them it stays half-open (`nobody-calls`).
  *
- * **Assumes** that each caller has one outstanding call and that calls are not duplicated, since a later call replaces
+ * **Assumes** that each caller has one outstanding call and that calls are not duplicated, since another call replaces
  * the outstanding one. The breaker's state is in memory, so it restarts closed. A caller has no timeout of its own, so
  * it waits forever if the breaker crashes during its call, or a message between the two is lost.
  *
@@ -52,13 +52,13 @@ import type { AnyNetwork } from "../system/environment/network.ts"
 import { wholeTicks } from "../system/environment/ticks.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
-import { andThen, ignore } from "../system/process/process.ts"
+import { andThen, type AnyProcess, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { resolveSettings } from "../system/rules/settings.ts"
 import { withSettings } from "../system/rules/with-settings.ts"
 import { system } from "../system/system.ts"
 import { caller, CallMessage, type CallOutcome, type Calls, callTimer, fallibleService } from "./call.ts"
-import { isOvertaken } from "./overtaken-call.ts"
+import { failuresOfReplaced } from "./replaced-call.ts"
 
 /**
  * The thresholds of a circuit breaker. Each defaults to 1.
@@ -107,6 +107,7 @@ export type BreakerState = MachineState<ReturnType<typeof breakerOf>>
  * A circuit breaker process. Callers call it instead of the service, and receive the service's responses.
  *
  * @param definition - the names of the `callers` and the `service`, and the {@link BreakerThresholds}.
+ *   With `failsReplaced` (the default), a call fails when another call of its caller replaces it.
  * @throws InvalidDefinition when a caller is listed twice, or a threshold is not a positive integer.
  *
  * @example
@@ -128,6 +129,7 @@ export const circuitBreaker = (
   definition: BreakerThresholds & {
     readonly callers: ReadonlyArray<string>
     readonly service: string
+    readonly failsReplaced?: boolean
   },
 ) => {
   const { callers, failures: threshold = 1, coolDown = 1, service, timeout = 1 } = knownOptions(
@@ -139,6 +141,7 @@ export const circuitBreaker = (
       "timeout",
       "callers",
       "service",
+      "failsReplaced",
     ],
   )
   distinctNames({ named: "callers of a circuit breaker", remedy: "give each a unique name" }, callers)
@@ -178,22 +181,23 @@ export const circuitBreaker = (
     return call.counts ? andThen(forwarded, outcome._tag === "Answer" ? succeeded : failed) : forwarded
   }
 
+  const settings = resolveSettings("circuitBreaker", definition)
   const handlers = process({
     initial: { circuit: "closed", failures: 0, underWay: {} },
     receive: {
       /**
-       * If open, half-open with a probe in flight, or waiting for a later call of this caller, respond `Refused`.
-       * Otherwise record the call, forward it, and set its timer to `timeout` ticks.
+       * If open, or half-open with a probe in flight, respond `Refused`. Otherwise record the call, forward it, and set
+       * its timer to `timeout` ticks. Respond `Failed` to any call that it replaces, without counting a failure.
        */
       Call: (state, call, { from }) => {
         const { caller, id } = call
         const isProbed = Object.values(state.underWay).some(({ counts }) => counts)
-        const isBlocked = state.circuit === "open" || (state.circuit === "half-open" && isProbed)
-        if (isBlocked || isOvertaken(call, state.underWay[caller])) {
+        if (state.circuit === "open" || (state.circuit === "half-open" && isProbed)) {
           return next(state, send(from, { _tag: "Refused", caller, id }))
         }
         const underWay = { ...state.underWay, [caller]: { id, from, counts: true } }
-        return next({ ...state, underWay }, send(service, call), setTimer(callTimer(caller), timeout))
+        const replaced = settings.rules.failsReplaced ? failuresOfReplaced(call, state.underWay[caller]) : []
+        return next({ ...state, underWay }, replaced, send(service, call), setTimer(callTimer(caller), timeout))
       },
       Answer: end,
       Failed: end,
@@ -212,7 +216,7 @@ export const circuitBreaker = (
     },
     observed: ["circuit"],
   })
-  return withSettings(handlers, resolveSettings("circuitBreaker"))
+  return withSettings(handlers, settings, (earlier): AnyProcess => circuitBreaker({ ...definition, ...earlier }))
 }
 
 /**

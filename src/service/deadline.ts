@@ -35,13 +35,13 @@ import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network, Order } from "../system/environment/network.ts"
 import { type Ticks, wholeTicks } from "../system/environment/ticks.ts"
-import { ignore } from "../system/process/process.ts"
+import { type AnyProcess, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { resolveSettings } from "../system/rules/settings.ts"
 import { withSettings } from "../system/rules/with-settings.ts"
 import { system } from "../system/system.ts"
 import { CallMessage, callTimer } from "./call.ts"
-import { isOvertaken } from "./overtaken-call.ts"
+import { failuresOfReplaced } from "./replaced-call.ts"
 
 /**
  * A call that carries the number of ticks `left` until its deadline.
@@ -188,6 +188,7 @@ export type TimedServiceState = MachineState<ReturnType<typeof serverOf>>
  * @param definition - the names of the `callers` and of the optional `next` service; the `allowance` to subtract from
  *   the remaining time; an optional `timeout` that caps the next service's time; and `mayOutlive`, which gives it the
  *   whole timeout regardless of the remaining time.
+ *   With `failsReplaced` (the default), a call fails when another call of its caller replaces it.
  * @throws InvalidDefinition when a caller is listed twice, or a time is not a whole number of ticks.
  *
  * @example
@@ -212,11 +213,12 @@ export const timedService = (definition: {
   readonly allowance: number
   readonly timeout?: number | undefined
   readonly mayOutlive?: boolean
+  readonly failsReplaced?: boolean
 }) => {
   const { allowance, callers, mayOutlive = false, next: following, timeout = Infinity } = knownOptions(
     "timedService",
     definition,
-    ["callers", "next", "allowance", "timeout", "mayOutlive"],
+    ["callers", "next", "allowance", "timeout", "mayOutlive", "failsReplaced"],
   )
   distinctNames({ named: "callers of a service", remedy: "give each a unique name" }, callers)
   wholeTicks("the allowance of a service", allowance, 0)
@@ -234,20 +236,19 @@ export const timedService = (definition: {
       : ignore
   }
 
+  const settings = resolveSettings("timedService", definition)
   const handlers = process({
     initial: { underWay: {} },
     receive: {
       /**
-       * If a later call of this caller is outstanding, respond `Failed`. Otherwise record the call with the deadline
-       * `now + left`, and set its timer to `left` ticks.
+       * Record the call with the deadline `now + left`, and set its timer to `left` ticks. Respond `Failed` to any call
+       * that it replaces.
        */
       TimedCall: ({ underWay }, call, { from, now }) => {
-        const { caller, id, left } = call
-        if (isOvertaken(call, underWay[caller]?.call)) {
-          return next({ underWay }, send(from, { _tag: "Failed", caller, id }))
-        }
+        const { caller, left } = call
+        const replaced = settings.rules.failsReplaced ? failuresOfReplaced(call, underWay[caller]) : []
         const pending = { call, from, until: now + left, isPassedOn: false }
-        return next({ underWay: { ...underWay, [caller]: pending } }, setTimer(callTimer(caller), left))
+        return next({ underWay: { ...underWay, [caller]: pending } }, replaced, setTimer(callTimer(caller), left))
       },
       Answer: end,
       Failed: end,
@@ -278,7 +279,7 @@ export const timedService = (definition: {
     ),
     observed: ["underWay"],
   })
-  return withSettings(handlers, resolveSettings("timedService"))
+  return withSettings(handlers, settings, (earlier): AnyProcess => timedService({ ...definition, ...earlier }))
 }
 
 /** Throws if a service would get more time for a call than its caller has left. */

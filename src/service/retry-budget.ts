@@ -14,7 +14,7 @@
  * | there is a budget | one call becomes 4, or 27 | `multiplied`, `three-services` |
  * | each retry consumes budget | retries multiply again | `sabotage-retries-for-free` |
  * | only a failed call is retried | the timer of an earlier call repeats a call that succeeds | `sabotage-stale-timer` |
- * | a delayed call does not replace a later one | a restarted caller waits forever | `sabotage-overtaken-call` |
+ * | a call that another replaces fails | a restarted caller waits forever if its old call arrives last | `sabotage-overtaken-call` |
  * | a service that gives up reports the failure | the caller waits forever | `sabotage-gives-up-in-silence` |
  *
  * **Liveness.** Every call eventually gets an outcome.
@@ -44,14 +44,14 @@ import type { AnyNetwork } from "../system/environment/network.ts"
 import type { Ticks } from "../system/environment/ticks.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import { backOff } from "../system/process/back-off.ts"
-import { ignore } from "../system/process/process.ts"
+import { type AnyProcess, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { resolveSettings } from "../system/rules/settings.ts"
 import { withSettings } from "../system/rules/with-settings.ts"
 import { system } from "../system/system.ts"
 import { caller, CallMessage, type CallOutcome, type Calls, callTimer, fallibleService } from "./call.ts"
 import { type BreakerThresholds, circuitBreaker } from "./circuit-breaker.ts"
-import { isOvertaken } from "./overtaken-call.ts"
+import { failuresOfReplaced } from "./replaced-call.ts"
 
 /**
  * A token bucket for retries: it holds at most `reserve` retries, and earns one for every `callsPerRetry` calls.
@@ -147,6 +147,7 @@ export type RetrierState = MachineState<ReturnType<typeof retrierOf>>
  *
  * @param definition - the names of the `callers` and of the next `service`; its {@link Retries}; and its `backOff` in
  *   ticks: the first wait (`min`) and the longest (`max`).
+ *   With `failsReplaced` (the default), a call fails when another call of its caller replaces it.
  * @throws InvalidDefinition when a caller is listed twice, `min` exceeds `max`, or a number is not a positive integer.
  *
  * @example
@@ -169,6 +170,7 @@ export const retrier = (
     readonly callers: ReadonlyArray<string>
     readonly service: string
     readonly backOff?: Ticks
+    readonly failsReplaced?: boolean
   },
 ) => {
   const { backOff: bounds = { min: 1, max: 1 }, callers, service, ...retries } = knownOptions("retrier", definition, [
@@ -177,6 +179,7 @@ export const retrier = (
     "callers",
     "service",
     "backOff",
+    "failsReplaced",
   ])
   distinctNames({ named: "callers of a retrier", remedy: "give each a unique name" }, callers)
   const { attempts, budget } = checked(retries)
@@ -192,23 +195,23 @@ export const retrier = (
     return tried?.call.id === outcome.id ? next({ ...state, underWay }, send(tried.from, outcome)) : ignore
   }
 
+  const settings = resolveSettings("retrier", definition)
   const handlers = process({
     initial: { credit: maxCredit, underWay: {} },
     receive: {
       /**
-       * If a later call of this caller is outstanding, respond `Refused`. Otherwise add 1 to `credit`, up to
-       * `reserve × callsPerRetry`, record the call, and forward it.
+       * Add 1 to `credit`, up to `reserve × callsPerRetry`. Record the call, and forward it. Respond `Failed` to any
+       * call that it replaces.
        */
       Call: ({ credit, underWay }, call, { from }) =>
-        isOvertaken(call, underWay[call.caller]?.call)
-          ? next({ credit, underWay }, send(from, { _tag: "Refused", caller: call.caller, id: call.id }))
-          : next(
-            {
-              credit: Math.min(maxCredit, credit + 1),
-              underWay: { ...underWay, [call.caller]: { call, from, attempt: 1 } },
-            },
-            send(service, call),
-          ),
+        next(
+          {
+            credit: Math.min(maxCredit, credit + 1),
+            underWay: { ...underWay, [call.caller]: { call, from, attempt: 1 } },
+          },
+          settings.rules.failsReplaced ? failuresOfReplaced(call, underWay[call.caller]) : [],
+          send(service, call),
+        ),
       Answer: end,
       Refused: end,
       /**
@@ -235,7 +238,7 @@ export const retrier = (
       ]),
     ),
   })
-  return withSettings(handlers, resolveSettings("retrier"))
+  return withSettings(handlers, settings, (earlier): AnyProcess => retrier({ ...definition, ...earlier }))
 }
 
 /**

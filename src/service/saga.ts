@@ -49,7 +49,7 @@ import type { Clock } from "../system/environment/clock.ts"
 import type { AnyNetwork } from "../system/environment/network.ts"
 import { wholeTicks } from "../system/environment/ticks.ts"
 import type { Faults } from "../system/faults/fault.ts"
-import { andThen, defer, ignore, type MessageContext } from "../system/process/process.ts"
+import { andThen, type AnyProcess, defer, ignore, type MessageContext } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { resolveSettings } from "../system/rules/settings.ts"
 import { withSettings } from "../system/rules/with-settings.ts"
@@ -77,7 +77,8 @@ const orchestrator = machine({
  * The orchestrator of one saga. The input `begin` starts it. It replies with the outcome, and again after each restart.
  *
  * @param definition - the name of the `saga`, which identifies it to the services; its `steps`; the `retry` interval in
- *   ticks (default: 1); and an optional `deadline` in ticks, after which it aborts if it still can.
+ *   ticks (default: 1); and an optional `deadline` in ticks, after which it aborts if it still can. On ordered
+ *   channels, a deadline needs participants with `dropsWaiting`.
  * @throws InvalidSaga when the steps do not form a valid saga; InvalidDefinition when a time is not a positive integer.
  *
  * @example
@@ -215,7 +216,7 @@ export const sagaParticipant = (
       readonly keeps: Schema.Json
     }),
 ) => {
-  const { dropsWaiting = false, initialData, self, steps } = knownOptions(
+  const { dropsWaiting, initialData, self, steps } = knownOptions(
     "sagaParticipant",
     withCurrentNames("sagaParticipant", definition, { keeps: "initialData" }),
     ["self", "initialData", "steps", "dropsWaiting"],
@@ -255,7 +256,10 @@ export const sagaParticipant = (
     },
     observed: ["kept", "steps"],
   })
-  return withSettings(handlers, resolveSettings("sagaParticipant"))
+  // Without the option, nothing says that the rule applies. With it, a stored run may still be from before the rule.
+  if (dropsWaiting === undefined) return handlers
+  const settings = resolveSettings("sagaParticipant", dropsWaiting ? {} : { dropsWaiting })
+  return withSettings(handlers, settings, (earlier): AnyProcess => sagaParticipant({ ...definition, ...earlier }))
 }
 
 /**
@@ -309,7 +313,7 @@ export const saga = (definition: {
         named(saga, sagaOrchestrator({ saga, steps, ...deadline !== undefined && { deadline } }))
       ),
       ...Object.entries(services).map(([self, initialData]) =>
-        named(self, sagaParticipant({ self, initialData, steps: all, dropsWaiting }))
+        named(self, sagaParticipant({ self, initialData, steps: all, ...dropsWaiting && { dropsWaiting } }))
       ),
     ],
     network,

@@ -47,8 +47,9 @@
  *
  * **Assumes** that the balancer does not stop permanently, that the stores and their clients tolerate the faults, and
  * that each customer has one order. With a bounded number of recoveries, an order service that loses its disk counts as
- * stopped. A store may throw on a reservation, which rejects the order. If it throws on a veto, a commit or an abort,
- * the order stays unanswered until a retry or a recovery succeeds.
+ * stopped, and no connection may break, since that loses any number of messages. A store may throw on a reservation;
+ * the service then sends it `Veto`, which rejects the order unless the store has voted yes. If it throws on a veto, a
+ * commit or an abort, or does not know `Veto`, the order stays unanswered until a retry or a recovery succeeds.
  *
  * **Costs** 13 sequential messages for an accepted order, one more to report it to the balancer, and the replication
  * within the stores. The balancer forces two writes per order.
@@ -200,7 +201,7 @@ export const shop = (
     if (!Object.hasOwn(money, card)) throw new UnknownItem({ store: "payment", item: card, known: Object.keys(money) })
   }
   const servers = names("o", services)
-  const losses = network.disconnects === "unbounded" ? Infinity : atMost("loss", network.loss)
+  const losses = atMost("loss", network.loss)
   // Every service gets a turn, and one more for each message that may be lost.
   const turns = Math.max(0, (losses + 1) * services - 1)
   const recoveries = givenRecoveries ?? (turns === Infinity ? "unbounded" : turns)
@@ -208,13 +209,13 @@ export const shop = (
   const renewsRecoveries = givenRenewal ??
     (givenRecoveries === undefined && (turns > 0 || Boolean(faults.crashRecovery)))
   const isRenewed = renewsRecoveries && recoveries !== "unbounded"
-  const reportsFinished = recoveries !== 0 || countsRequests(balancer)
+  const restartCopies = !isRenewed ? 0 : losses === Infinity ? 1 : losses + 1
   const taking = {
     commitment,
     goods,
     transactionOf,
-    ...reportsFinished && { balancer: "balancer" },
-    ...isRenewed && { restartNotices: { to: "balancer", copies: losses === Infinity ? 1 : losses + 1 } },
+    ...recoveries !== 0 && { balancer: "balancer" },
+    ...(isRenewed || countsRequests(balancer)) && { notices: { to: "balancer", restartCopies } },
   }
   // The store clients have no workload of their own: the order service supplies their operations.
   const clients = servers.map(() => ({ operations: [], requests: "unbounded" as const }))
@@ -237,7 +238,7 @@ export const shop = (
         loadBalancer(servers, balancer, {
           recoveries,
           renewsRecoveries,
-          releasesFinished: reportsFinished,
+          releasesFinished: countsRequests(balancer),
           ...recoverAfter !== undefined && { recoverAfter },
         }),
       ),

@@ -1,4 +1,4 @@
-/** Version 0.6.0 wrote these files for `systems.mjs`, whose protocols have since gained rules or corrections. */
+/** Version 0.6.0 wrote these files for `systems.mjs` and `services.mjs`, whose protocols have since changed. */
 import { Effect } from "effect"
 import { spawnSync } from "node:child_process"
 import { cpSync, mkdtempSync, readdirSync, readFileSync } from "node:fs"
@@ -21,6 +21,7 @@ import { releasedProject } from "./project.ts"
 
 const project = releasedProject("0.6.0")
 const { failing, holding, systems } = await import(pathToFileURL(join(project, "systems.mjs")).href)
+const services = await import(pathToFileURL(join(project, "services.mjs")).href)
 
 const rowsOf = (file: string): ReadonlyArray<any> => {
   const bytes = readFileSync(join(project, file))
@@ -40,19 +41,24 @@ const checked = (model: Model<any>, options: CheckOptions) =>
 const eventsOf = ({ steps }: any) =>
   steps.slice(1).map(({ action, parameters, state: { state } }: any) => ({ action, parameters, state: { state } }))
 
-describe.each(rowsOf("walks.jsonl.gz"))("a run of $name", ({ name, path, trace }) => {
-  it("replays with the same states", () => {
-    expect(replay(holding[name], trace).difference).toBeUndefined()
-  })
+describe.each(["walks.jsonl.gz", "service-walks.jsonl.gz"].flatMap(rowsOf))(
+  "a run of $name",
+  ({ name, path, trace }) => {
+    const model: Model<any> = holding[name] ?? services.holding[name]
 
-  it("is consistent", () => {
-    expect(new Oracle(holding[name]).judge(eventsOf(trace)).verdict).toBe("consistent")
-  })
+    it("replays with the same states", () => {
+      expect(replay(model, trace).difference).toBeUndefined()
+    })
 
-  it("opens in the explorer", () => {
-    expect(new Explorer(holding[name]).sceneAt(parsePath(path)).steps).toBe(trace.steps.length - 1)
-  })
-})
+    it("is consistent", () => {
+      expect(new Oracle(model).judge(eventsOf(trace)).verdict).toBe("consistent")
+    })
+
+    it("opens in the explorer", () => {
+      expect(new Explorer(model).sceneAt(parsePath(path)).steps).toBe(trace.steps.length - 1)
+    })
+  },
+)
 
 it("a chosen profile is read as 0.6.0 defined it, unless the new rules are explicit too", () => {
   const events = eventsOf(rowsOf("walks.jsonl.gz").find(({ name }) => name === "raft-full").trace)

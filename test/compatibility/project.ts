@@ -14,6 +14,7 @@ import { root } from "../model-check/touchstone.ts"
 
 const ENTRY_POINTS = {
   index: "src/index.ts",
+  balance: "src/balance/index.ts",
   commit: "src/commit/index.ts",
   consensus: "src/consensus/index.ts",
   lock: "src/lock/index.ts",

@@ -4,8 +4,8 @@
  * @module
  */
 import { sagaEnds, sagaProperties, withJournal } from "../../../spec/service/index.ts"
-import { type Faults, fifo, ignore, type Network, system, unordered } from "../../../src/index.ts"
-import { choreographedSaga } from "../../../src/service/index.ts"
+import { type Faults, fifo, ignore, named, type Network, system, unordered } from "../../../src/index.ts"
+import { choreographedParticipant, choreographedSaga } from "../../../src/service/index.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { next } from "../sabotage.ts"
@@ -49,10 +49,13 @@ const { broken, claiming, violating } = configurationRows(shop, [safety, ends], 
 /** Services crash and recover without bound, one at a time. */
 const crashes: Scenario = { faults: { crashRecovery: { total: "unbounded", maxConcurrent: 1 } } }
 
-/** Two sagas compete for a lock on ordered channels, with the services that are built for a network. */
-const lockOnFifo = (builtFor: Network) => () => {
+/** Two sagas compete for a lock on ordered channels. */
+const lockOnFifo = (storesWaiting: boolean) => () => {
   const { sagas, services } = withJournal(contending(false))
-  const ordered = system({ ...choreographedSaga({ sagas, services, network: builtFor }).definition, network: fifo() })
+  const processes = Object.entries(services).map(([self, initialData]) =>
+    named(self, choreographedParticipant({ self, initialData, sagas, storesWaiting }))
+  )
+  const ordered = system({ ...choreographedSaga({ sagas, services, network: fifo() }).definition, processes })
   return ordered.model({ ...sagaProperties(ordered, sagas), ends: sagaEnds(ordered, sagas) })
 }
 
@@ -78,11 +81,11 @@ export const choreographedSagaSuite: Suite = suite({
       "compensation + duplication + crashRecovery",
     ),
     holds("step-throws", refused, claiming({ ...crashes, throws: true }, safety, ends)),
-    holds<OrderConstants>("lock-on-fifo", { ...accepted, orders: 2 }, lockOnFifo(fifo())),
+    holds<OrderConstants>("lock-on-fifo", { ...accepted, orders: 2 }, lockOnFifo(true)),
     violated<OrderConstants>(
       "sabotage-waiting-blocks-channel",
       { ...accepted, orders: 2 },
-      lockOnFifo(unordered()),
+      lockOnFifo(false),
       "ends",
       4,
     ),

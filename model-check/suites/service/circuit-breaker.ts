@@ -138,7 +138,7 @@ const callerRestarts = (bug: Change = {}) => ({ failures }: Constants) => {
   })
 }
 
-/** A proxy lets any call replace the outstanding one, even an earlier call that was delayed. */
+/** A proxy forgets a call that another replaces, although the other may be an earlier call that was delayed. */
 export const overtakenCall: Change = {
   receive: { Call: (usual, state, { caller }) => usual({ ...state, underWay: Record.remove(state.underWay, caller) }) },
 }

@@ -53,7 +53,6 @@ const FLAGS: ReadonlySet<string> = new Set([
   "rmMayFail",
   "sendsNacks",
   "storesFailures",
-  "storesWaiting",
   "strict",
   "takesSnapshots",
   "tmMayFail",

@@ -207,9 +207,12 @@ export const loadBalancer = (
     },
     timers: (maxRecoveries === 0 ? {} : { recover }) as { readonly recover: typeof recover },
   })
-  // The rule is off only where that matters: for a bounded number of recoveries.
+  // A rule is off only where that matters: for a bounded number of recoveries, or an algorithm that counts requests.
   const isBounded = 0 < maxRecoveries && maxRecoveries < Infinity
-  const settings = resolveSettings("loadBalancer", isBounded && !renews ? { renewsRecoveries } : {})
+  const settings = resolveSettings("loadBalancer", {
+    ...isBounded && !renews && { renewsRecoveries },
+    ...countsRequests(balancer) && !releases && { releasesFinished },
+  })
   return withSettings(
     handlers,
     settings,

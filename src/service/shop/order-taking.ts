@@ -99,9 +99,9 @@ const taking = machine({
  * @param self - the name of the service.
  * @param how - the {@link OrderTaking} options; the `balancer` to which it reports finished orders, if that recovers
  *   them; and the `keyScope` (default: `"client"`). Release 0.3.0 used the `"global"` scope: keep that while stores
- *   hold unfinished orders from it, unless their keys are those of {@link shop}. `restartNotices` names a
- *   balancer that renews its recoveries: the service reports to it too, and sends it some `copies` of `Restarted`
- *   after a crash. `announcesRestart: false` turns that off.
+ *   hold unfinished orders from it, unless their keys are those of {@link shop}. `notices` names a balancer that
+ *   counts requests or renews its recoveries: the service reports finished orders `to` it, and after a crash sends it
+ *   `restartCopies` of `Restarted`. `sendsNotices: false` turns both off.
  *
  * @example
  * ```ts
@@ -123,11 +123,11 @@ export const orderTaking = (
   how: OrderTaking & {
     readonly balancer?: string
     readonly keyScope?: KeyScope
-    readonly restartNotices?: { readonly to: string; readonly copies: number }
-    readonly announcesRestart?: boolean
+    readonly notices?: { readonly to: string; readonly restartCopies: number }
+    readonly sendsNotices?: boolean
   },
 ) => {
-  const { balancer, commitment, goods, keyScope = "client", restartNotices, transactionOf } = knownOptions(
+  const { balancer, commitment, goods, keyScope = "client", transactionOf } = knownOptions(
     "orderTaking",
     how,
     [
@@ -136,8 +136,8 @@ export const orderTaking = (
       "commitment",
       "balancer",
       "keyScope",
-      "restartNotices",
-      "announcesRestart",
+      "notices",
+      "sendsNotices",
     ],
   )
   const { input, next, process, reply, send } = taking
@@ -145,7 +145,7 @@ export const orderTaking = (
   type Work = NonNullable<State["working"]>
 
   const settings = resolveSettings("orderTaking", how)
-  const notices = settings.rules.announcesRestart ? restartNotices : undefined
+  const notices = settings.rules.sendsNotices ? how.notices : undefined
   const reportsTo = balancer ?? notices?.to
   const steps = STEPS[commitment]
   const isScoped = isPerClient(keyScope)
@@ -196,10 +196,10 @@ export const orderTaking = (
 
   const handlers = process({
     initial: { working: null, told: {} },
-    ...notices !== undefined && {
+    ...notices !== undefined && notices.restartCopies > 0 && {
       /** Send `Restarted` to the balancer, since the crash may have interrupted an order. */
       restart: (state: State) =>
-        next(state, Array.from({ length: notices.copies }, () => send(notices.to, { _tag: "Restarted" }))),
+        next(state, Array.from({ length: notices.restartCopies }, () => send(notices.to, { _tag: "Restarted" }))),
     },
     receive: {
       /**

@@ -34,34 +34,8 @@ export const CORRECTIONS = {
   // Services and balancers
   retrier: [{
     after: "0.6.0",
-    handlers: ["Call"],
-    description:
-      "a delayed call does not replace a later call of the same caller, and a call is not repeated by the timer of an earlier one",
-  }],
-  circuitBreaker: [{
-    after: "0.6.0",
-    handlers: ["Call"],
-    description: "a delayed call does not replace a later call of the same caller",
-  }],
-  timedService: [{
-    after: "0.6.0",
-    handlers: ["TimedCall"],
-    description: "a delayed call does not replace a later call of the same caller",
-  }],
-  sagaParticipant: [{
-    after: "0.6.0",
-    handlers: ["DoStep", "UndoStep"],
-    description: "a step that throws is rejected, and a waiting request does not block an ordered channel",
-  }],
-  choreographedParticipant: [{
-    after: "0.6.0",
-    handlers: ["StepDone", "StepUndone"],
-    description: "a step that throws is rejected, and a waiting event does not block an ordered channel",
-  }],
-  loadBalancer: [{
-    after: "0.6.0",
-    handlers: ["KeyedRequest", "Finished"],
-    description: "a balancer that counts requests releases the finished ones",
+    handlers: ["call-<caller>"],
+    description: "a call is not repeated by the timer of an earlier one",
   }],
   orderTaking: [{
     after: "0.6.0",

@@ -20,6 +20,7 @@ export type Rule =
   & { readonly full: boolean | number; readonly core?: boolean | number; readonly offUnderRedelivery?: true }
   & { readonly [release in Release]?: boolean | number }
 
+const PROXY = { failsReplaced: { full: true, "0.6.0": false } }
 const SESSIONS = { reportsHighestSequence: { full: true, "0.5.0": false } }
 const REPLICA = { ...SESSIONS, chunkedTransfer: { full: true, "0.5.0": false } }
 
@@ -57,8 +58,13 @@ export const RULE_TABLE = {
   },
 
   // Services and balancers
-  loadBalancer: { renewsRecoveries: { full: true, "0.6.0": false } },
-  orderTaking: { announcesRestart: { full: true, "0.6.0": false } },
+  retrier: PROXY,
+  circuitBreaker: PROXY,
+  timedService: PROXY,
+  sagaParticipant: { dropsWaiting: { full: true, "0.6.0": false } },
+  choreographedParticipant: { storesWaiting: { full: true, "0.6.0": false } },
+  loadBalancer: { renewsRecoveries: { full: true, "0.6.0": false }, releasesFinished: { full: true, "0.6.0": false } },
+  orderTaking: { sendsNotices: { full: true, "0.6.0": false } },
 
   // Other replicated services
   primaryBackupServer: REPLICA,

@@ -36,7 +36,7 @@ export const matrices = [
       service: ["o1", "o2"],
       store: ["inventory.server", "payment.server"],
     },
-    networks: ["unordered", "fifo"],
+    networks: ["unordered", "fifo", "connections"],
     system: (environment) => shop({ ...common(environment, atomicStore), orders: one, services: 2, attempts: 1 }),
     safety: (system) => shopProperties(system, one, { ...stock, ...money }),
     progress: (system) => ordersFinish(system, one),
@@ -59,7 +59,7 @@ export const matrices = [
       },
       {
         text: "The stores tolerate the faults. The atomic service has no retransmission.",
-        brokenBy: ["loss", "crashRecovery of store"],
+        brokenBy: ["loss", "disconnects", "crashRecovery of store"],
         forfeits: ["neverBlocked", "commitsInBoth"],
       },
       {
@@ -82,7 +82,7 @@ export const matrices = [
   faultMatrix({
     title: "Two customers that retry, and stores on Multi-Paxos",
     roles: { customer: ["c1", "c2"], balancer: ["balancer"], service: ["o1"], store: ["inventory.s1", "payment.s1"] },
-    networks: ["unordered"],
+    networks: ["unordered", "connections"],
     hasThrown: (s) => stateOf(copyOf(s, "payment.s1"), "order of c2") === "aborted",
     system: (environment) =>
       shop({ ...common(environment, paxosStore(1)), orders: two, services: 1, recoveries: "unbounded" }),

@@ -76,7 +76,10 @@ describe("a call with a deadline", () => {
     receive(message("TimedCall", 2), "proxy")
     expect([receive(message("Answer", 1), "s2"), receive(message("Answer", 3), "s2")]).toEqual([false, false])
     run.timeout("s1", "call-c1")
-    expect(run.inTransit).toMatchObject([{ to: "proxy", message: { _tag: "Failed", id: 2 } }])
+    expect(run.inTransit).toMatchObject([
+      { to: "c1", message: { _tag: "Failed", id: 1 } },
+      { to: "proxy", message: { _tag: "Failed", id: 2 } },
+    ])
     expect(run.dispatch("s1", work)).toBe(false)
   })
 

@@ -1,4 +1,4 @@
-import { expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { type AnyProcess, named } from "../../../src/index.ts"
 import { circuitBreaker, retrier, timedService } from "../../../src/service/index.ts"
 import { HandDriven } from "../hand-driven.ts"
@@ -15,22 +15,30 @@ const receiving = (process: AnyProcess, ...messages: ReadonlyArray<readonly [tag
   return run
 }
 
-it.each([
-  ["a retrier", retrier({ ...proxy, attempts: 2 }), "Call", "Refused"],
-  ["a circuit breaker", circuitBreaker(proxy), "Call", "Refused"],
-  ["a service with deadlines", timedService({ callers: ["c1"], next: "service", allowance: 1 }), "TimedCall", "Failed"],
-])("%s answers a call although an earlier one arrives after it", (_, process, call, rejection) => {
-  const { inTransit } = receiving(process, [call, 2], [call, 1], ["Answer", 2])
-  expect(inTransit.filter(({ to }) => to === "c1").map(({ message }) => message)).toMatchObject([{
-    _tag: rejection,
-    id: 1,
-  }, { _tag: "Answer", id: 2 }])
+const sentTo = (receiver: string, { inTransit }: HandDriven) =>
+  inTransit.filter(({ to }) => to === receiver).map(({ message }) => message)
+
+describe.each([
+  ["a retrier", retrier({ ...proxy, attempts: 2 }), "Call"],
+  ["a circuit breaker", circuitBreaker(proxy), "Call"],
+  ["a service with deadlines", timedService({ callers: ["c1"], next: "service", allowance: 1 }), "TimedCall"],
+])("%s", (_, process, call) => {
+  const outcomes = (first: number, second: number) =>
+    sentTo("c1", receiving(process, [call, first], [call, second], ["Answer", second]))
+
+  it.each([[1, 2], [2, 1]])("fails the call %i when the call %i replaces it, and serves that one", (first, second) => {
+    expect(outcomes(first, second)).toMatchObject([{ _tag: "Failed", id: first }, { _tag: "Answer", id: second }])
+  })
+
+  it("does not fail a call that is repeated", () => {
+    expect(outcomes(1, 1)).toMatchObject([{ _tag: "Answer", id: 1 }])
+  })
 })
 
 it("a retrier does not repeat a call when the back-off of the previous one ends", () => {
   const run = receiving(retrier({ ...proxy, attempts: 2 }), ["Call", 1], ["Failed", 1], ["Call", 2])
   run.timeout("proxy", "call-c1")
-  expect(run.inTransit).toMatchObject([{ message: { id: 1 } }, { message: { id: 2 } }])
+  expect(sentTo("service", run)).toMatchObject([{ id: 1 }, { id: 2 }])
 })
 
 it("a circuit breaker forwards a rejection by the next proxy, and counts it as a failure", () => {

@@ -104,7 +104,7 @@ export const circuitBreakerPage: ProtocolPage = {
   },
   configurations: {
     "call-overtaken": { fails: "A caller restarts, and its new call overtakes the old one" },
-    "sabotage-overtaken-call": { fails: "A delayed call replaces a later one" },
+    "sabotage-overtaken-call": { fails: "A delayed call replaces a later one, which gets no outcome" },
     "somebody-calls": { fails: "The service crashes repeatedly" },
     "two-callers": { fails: "Any call may time out" },
     "two-failures": {

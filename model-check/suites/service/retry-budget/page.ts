@@ -84,7 +84,7 @@ export const retryBudgetPage: ProtocolPage = {
   configurations: {
     "caller-restarts": { fails: "A caller restarts while its call is outstanding" },
     "sabotage-stale-timer": { fails: "The timer of an earlier call repeats the current one" },
-    "sabotage-overtaken-call": { fails: "A delayed call replaces a later one" },
+    "sabotage-overtaken-call": { fails: "A delayed call replaces a later one, which gets no outcome" },
     budget: { fails: "The last service fails; three services have three attempts each, and a budget" },
     "budget-grows": { fails: "Every two calls earn one retry" },
     "two-callers": { fails: "Two callers share the budgets" },
