@@ -119,6 +119,7 @@ export type ReplicatedStore = (service: ServiceDefinition) => SystemDefinition<a
  *   `payment`; the `balancer` (default: {@link roundRobin}); the {@link OrderTaking} options; the {@link OrderRecovery}
  *   options; the `network`; and `faults` in addition to those of the stores. By default, `recoveries` gives every
  *   service one turn, and one more for each message that the network may lose, and starts again after each restart.
+ *   On `connections`, pass `recoveries: "unbounded"`.
  * @throws {@link UnknownItem} when an order names an unknown item or card.
  *
  * @example

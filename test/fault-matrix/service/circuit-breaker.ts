@@ -19,11 +19,6 @@ export const matrices = [faultMatrix({
   completes: endsCall,
   assumptions: [
     {
-      text: "Calls are not duplicated.",
-      brokenBy: ["duplication"],
-      forfeits: ["learnsFromThese"],
-    },
-    {
       text: "The breaker and its connection to the caller do not fail, since the caller has no timeout of its own.",
       brokenBy: ["crashStop of breaker", "crashRecovery of breaker", "replacement of breaker", "loss", "disconnects"],
       forfeits: ["callsEnd", WITNESS],

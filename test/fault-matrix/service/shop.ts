@@ -36,7 +36,8 @@ export const matrices = [
       service: ["o1", "o2"],
       store: ["inventory.server", "payment.server"],
     },
-    networks: ["unordered", "fifo", "connections"],
+    // A broken connection can lose the last recovery, so only the unbounded recoveries below claim that network.
+    networks: ["unordered", "fifo"],
     system: (environment) => shop({ ...common(environment, atomicStore), orders: one, services: 2, attempts: 1 }),
     safety: (system) => shopProperties(system, one, { ...stock, ...money }),
     progress: (system) => ordersFinish(system, one),
@@ -59,7 +60,7 @@ export const matrices = [
       },
       {
         text: "The stores tolerate the faults. The atomic service has no retransmission.",
-        brokenBy: ["loss", "disconnects", "crashRecovery of store"],
+        brokenBy: ["loss", "crashRecovery of store"],
         forfeits: ["neverBlocked", "commitsInBoth"],
       },
       {
