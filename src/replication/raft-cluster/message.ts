@@ -87,14 +87,14 @@ export const RaftMessage = Schema.TaggedUnion({
     done: Schema.Boolean,
   },
   /**
-   * The response to a chunk that does not complete the snapshot: the `offset` that the follower needs next. `isMissing`
-   * rejects a heartbeat: the chunk before it has not arrived.
+   * The response to a chunk that does not complete the snapshot: the `offset` that the follower needs next. The
+   * response to a heartbeat also says whether the chunk before it `isMissing`.
    */
   ChunkReceived: {
     term: Schema.Int,
     lastIncludedIndex: Schema.Int,
     offset: Schema.Int,
-    isMissing: Schema.optionalKey(Schema.Literal(true)),
+    isMissing: Schema.optionalKey(Schema.Boolean),
   },
 })
 

@@ -101,8 +101,8 @@ export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
       if (lastIncludedIndex < incoming.lastIncludedIndex) return ignore
       const received = lastIncludedIndex === incoming.lastIncludedIndex ? incoming.data : ""
       const response = { _tag: "ChunkReceived", term, lastIncludedIndex, offset: received.length } as const
-      // A heartbeat follows the chunk at its offset, so that chunk was lost or overtaken.
-      if (data === "" && offset >= received.length) return next(state, send(leader, { ...response, isMissing: true }))
+      // A heartbeat follows the chunk at its offset, so that chunk has arrived, unless it was lost or overtaken.
+      if (data === "") return next(state, send(leader, { ...response, isMissing: offset >= received.length }))
       // The chunk is a duplicate, or the follower has lost the earlier ones in a crash.
       if (offset !== received.length) return next(state, send(leader, response))
       const text = received + data
@@ -115,7 +115,7 @@ export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
     },
     /**
      * As the leader of this `term`, if `offset` is new for the current transfer, record it, and send that chunk. If the
-     * chunk in flight `isMissing`, probe the follower instead.
+     * chunk in flight `isMissing`, or a response without that field repeats the offset, probe the follower instead.
      */
     ChunkReceived: (state, { isMissing, lastIncludedIndex, offset, term }, { from: follower }) => {
       const { currentTerm, role } = state
@@ -124,10 +124,13 @@ export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
       const transfer = progress.transfer ?? { lastIncludedIndex, offset: 0 }
       // The response is from a transfer that has finished, or from one that a later transfer has replaced.
       if (lastIncludedIndex <= progress.matchIndex || lastIncludedIndex < transfer.lastIncludedIndex) return ignore
+      const isRepeated = lastIncludedIndex === transfer.lastIncludedIndex && offset === transfer.offset
+      // A follower of version 0.6.0 or earlier only repeats its offset, whether the chunk is lost or still in flight.
+      const mayBeLost = isMissing ?? (isRepeated && settings.emptyHeartbeats)
       // Every heartbeat after a lost chunk reports it, and only the first report counts.
-      if (isMissing) return progress.mode === "snapshot" ? sendProbe(settings, state, progress) : ignore
+      if (mayBeLost) return progress.mode === "snapshot" ? sendProbe(settings, state, progress) : ignore
       // Answering duplicates too would multiply the chunks in flight.
-      if (lastIncludedIndex === transfer.lastIncludedIndex && offset === transfer.offset) return ignore
+      if (isRepeated) return ignore
       return sendFromNextIndex(settings, state, { ...progress, transfer: { lastIncludedIndex, offset } })
     },
   },

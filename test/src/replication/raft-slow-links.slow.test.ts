@@ -1,5 +1,7 @@
 /** Raft on links that need several heartbeat intervals for one message. Time is in milliseconds. */
+import { Struct } from "effect"
 import { describe, expect, it } from "vitest"
+import { type SeededChange, withBug } from "../../../model-check/suites/sabotage.ts"
 import { names, range, unordered } from "../../../src/index.ts"
 import { raftCluster, type RaftOptions } from "../../../src/replication/index.ts"
 import { VirtualCluster } from "../../support/virtual-cluster.ts"
@@ -8,20 +10,21 @@ import { VirtualCluster } from "../../support/virtual-cluster.ts"
 const LARGE = " ".repeat(20_000)
 
 /** Three servers that store the latest write, led by s1. The `slow` ones receive 100 bytes per millisecond. */
-const cluster = (slow: ReadonlyArray<string>, options: Partial<RaftOptions> = {}) => {
+const cluster = (slow: ReadonlyArray<string>, options: Partial<RaftOptions> = {}, change?: SeededChange) => {
   /** The tags of the large messages to s3, and the position of one that is lost. */
   const link = { sent: [] as Array<string>, lost: 0 }
+  const { definition } = raftCluster({
+    object: { initial: "", apply: (_: string, value: string) => [value, null] as const },
+    servers: names("s", 3),
+    terms: { s2: 0, s3: 0 },
+    clients: [{ operations: [""], requests: "unbounded" }],
+    timing: { heartbeat: 50, election: 2_000 },
+    takesSnapshots: true,
+    network: unordered(),
+    ...options,
+  })
   const run = new VirtualCluster(
-    raftCluster({
-      object: { initial: "", apply: (_: string, value: string) => [value, null] as const },
-      servers: names("s", 3),
-      terms: { s2: 0, s3: 0 },
-      clients: [{ operations: [""], requests: "unbounded" }],
-      timing: { heartbeat: 50, election: 2_000 },
-      takesSnapshots: true,
-      network: unordered(),
-      ...options,
-    }),
+    { definition: { processes: withBug(definition.processes, change) } },
     {
       bandwidth: (_, to) => slow.includes(to) ? 100 : Infinity,
       latency: ({ bytes, message, to }) =>
@@ -41,6 +44,22 @@ const cluster = (slow: ReadonlyArray<string>, options: Partial<RaftOptions> = {}
     },
     catchesUp: (): boolean => run.run(5_000, () => run.state("s3").commitIndex === run.state("s1").commitIndex),
   }
+}
+
+/** s3 responds to chunks as in version 0.6.0. */
+const earlierFollower: SeededChange = {
+  who: "s3",
+  change: {
+    receive: {
+      SnapshotChunk: (usual) => {
+        const step: any = usual()
+        const commands = step.commands.map((command: any) =>
+          command._tag === "Send" ? { ...command, message: Struct.omit(command.message, ["isMissing"]) } : command
+        )
+        return { ...step, commands }
+      },
+    },
+  },
 }
 
 describe("Raft on a slow link", () => {
@@ -64,21 +83,23 @@ describe("Raft on a slow link", () => {
     expect([catchesUp(), link.sent.length]).toEqual([true, 5 + 4])
   })
 
-  it.each([
+  describe.each([
     { batchBytes: 2 ** 18, lost: 0, messages: 1 },
     { batchBytes: 2 ** 18, lost: 1, messages: 2 },
     { batchBytes: 60_000, lost: 0, messages: 3 },
     { batchBytes: 60_000, lost: 2, messages: 4 },
     { batchBytes: 60_000, lost: 3, messages: 4 },
   ])("sends each part of a snapshot once, and a lost one twice: %j", ({ batchBytes, lost, messages }) => {
-    const { catchesUp, link, run, write } = cluster(["s3"], { limits: { batchBytes } })
-    run.crash("s3")
-    write(" ".repeat(55_000))
-    run.input("s1", "compact")
-    Object.assign(link, { sent: [], lost })
-    run.run(1_000)
-    run.restart("s3")
-    expect([catchesUp(), link.sent.length]).toEqual([true, messages])
+    it.each([["this version", undefined], ["0.6.0", earlierFollower]])("to a follower of %s", (_, change) => {
+      const { catchesUp, link, run, write } = cluster(["s3"], { limits: { batchBytes } }, change)
+      run.crash("s3")
+      write(" ".repeat(55_000))
+      run.input("s1", "compact")
+      Object.assign(link, { sent: [], lost })
+      run.run(1_000)
+      run.restart("s3")
+      expect([catchesUp(), link.sent.length]).toEqual([true, messages])
+    })
   })
 
   it("sends one snapshot if the log is compacted behind a full window", () => {
