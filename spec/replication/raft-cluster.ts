@@ -89,7 +89,7 @@ export const isSameUpTo = (last: number, one: Server, other: Server): boolean =>
  * | `leaderCompleteness` | a leader has every entry that is known to be committed in its term or an earlier one | `∀ l, s : leader(l) ∧ currentTerm[s] ≤ currentTerm[l] ⇒ IsPrefix(log[s][1..commitIndex[s]], log[l])` |
  * | `stateMachineSafety` | no two servers apply different entries at one index, or reach different states there | `∀ s, t : (∀ i ≤ min(commitIndex[s], commitIndex[t]) : log[s][i] = log[t][i]) ∧ (commitIndex[s] = commitIndex[t] ⇒ sessions[s] = sessions[t])` |
  * | `runsOnce` | a request is applied once, however often it is in the log | `∀ s : snapshot[s].lastIncludedIndex = 0 ⇒ object[s] = Apply(Distinct(log[s][1..commitIndex[s]]))` |
- * | `serversWait` | only a leader has a heartbeat timer, and the election timer is set exactly when it is needed | |
+ * | `serversWait` | only a leader has a heartbeat or lease timer, every lease has its timer, and the election timer is set exactly when it is needed | |
  *
  * @param language - the constructors of properties over the variables of the cluster.
  * @param definition - the `object`; per server, the last term in which it may be a candidate.
@@ -145,8 +145,13 @@ export const raftClusterProperties = (
       )
       return encode(raftObject(state[server] as Server)) === encode(once)
     }),
-    serversWait: waits(language, servers, ({ currentTerm, isLoyal, role }: Server, name) => {
-      if (role._tag === "Leader") return (role.active ?? role.learner) ? ["heartbeat", "election"] : ["heartbeat"]
+    serversWait: waits(language, servers, ({ currentTerm, isLoyal, role }: Server, name, { timers }) => {
+      if (role._tag === "Leader") {
+        // A late confirmation ends a lease whose timer is due, before that timer fires.
+        const hasLeaseTimer = role.lease !== "over" ||
+          timers.where({ _tag: "Timer", process: name }).some(({ timer }) => timer === "lease")
+        return ["heartbeat", ...(role.active ?? role.learner) ? ["election"] : [], ...hasLeaseTimer ? ["lease"] : []]
+      }
       const last = terms[name]!
       return last === "unbounded" || currentTerm < last || isLoyal ? ["election"] : []
     }),
