@@ -22,6 +22,8 @@ export interface ProcessRules {
     readonly value: boolean | number | "unbounded"
     readonly deployed: boolean | number | "unbounded"
   }>
+  /** The options that are on and can multiply the states of a model, if there are any. */
+  readonly costly?: ReadonlyArray<string>
 }
 
 /**
@@ -118,6 +120,14 @@ export const describeRules = ({ release, rules = [] }: AppliedRules): ReadonlyAr
       ? `${subject}: profile "${group.profile}", with ${options}; pass profile: "full" for the defaults of a deployment`
       : `${subject}: ${options}`
   })
+
+/** Advice for a search that has ended at a limit: at most one line, with the costly rules that are on. */
+export const describeCostlyRules = ({ rules = [] }: AppliedRules): ReadonlyArray<string> => {
+  const options = [...new Set(rules.flatMap(({ costly = [] }) => costly))].map((option) => `${option}: false`)
+  return options.length === 0
+    ? []
+    : [`some deployed rules can multiply the states; to check without them, pass ${options.join(", ")}`]
+}
 
 /** A line for each correction. */
 export const describeCorrections = ({ corrections = [] }: AppliedRules): ReadonlyArray<string> =>

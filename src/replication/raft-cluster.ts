@@ -92,7 +92,8 @@
  * (`disk-replaced`), if it never was the only member and other removed servers stay stopped.
  * A client has one request outstanding. `maxSessions` never changes during the life of a cluster.
  * Safety needs no clocks, except with a lease. Progress needs a majority of the members to be up or to recover, and links
- * that transmit one batch (`limits.batchBytes`) well within an election timeout.
+ * that transmit one batch (`limits.batchBytes`) well within an election timeout. A slow link should keep messages in order,
+ * as TCP does: the leader takes overtaken data for lost, and its copies can congest the link.
  *
  * **Reads** go through the log by default. With `reads`, the leader has a majority confirm its leadership and answers
  * from its state machine, without a write. With a `lease`, it skips that round for a while, which assumes bounded clock

@@ -373,12 +373,11 @@ const systemOf = <
   G extends Ghosts<AllStates<L>>,
 >(definition: SystemDefinition<L, N, C, R, G>, isDeployed: boolean): System<L, N, C, R, G> => {
   const validated = blueprint(definition)
-  const reduced = !isDeployed && retainsDelivered(definition.network)
-    ? underRedelivery(definition.processes)
-    : undefined
-  const omission = isDeployed ? undefined : withoutAliases(reduced ?? definition.processes)
+  const omission = isDeployed ? undefined : withoutAliases(definition.processes)
+  const unaliased = omission?.processes ?? definition.processes
+  const reduced = !isDeployed && retainsDelivered(definition.network) ? underRedelivery(unaliased) : undefined
   // A deployment reads the original definition, which keeps all inputs and rules.
-  const modelled = omission?.processes ?? reduced
+  const modelled = reduced ?? omission?.processes
   const plan = modelled === undefined ? validated : blueprint({ ...definition, processes: modelled })
   type Of = SystemVariables<L, N, C, R, G>
   const compiled = compile<Of>(plan)
@@ -414,9 +413,15 @@ const systemOf = <
     const model = earlier.model(properties)
     return isPatient ? model.patient!() : model
   }
-  let deployedSystem: System<L, N, C, R, G> | undefined
-  const deployedModel = ({ constraint, initial, name, properties }: Model<any>, isPatient: boolean): Model<any> => {
-    const model = (deployedSystem ??= systemOf(definition, true)).model(properties, constraint)
+  const deployedSystems = new Map<L, System<L, N, C, R, G>>()
+  const deployedModel = (
+    processes: L,
+    { constraint, initial, name, properties }: Model<any>,
+    isPatient: boolean,
+  ): Model<any> => {
+    const deployed = deployedSystems.get(processes) ?? systemOf({ ...definition, processes }, true)
+    deployedSystems.set(processes, deployed)
+    const model = deployed.model(properties, constraint)
     return { ...isPatient ? model.patient!() : model, name, initial }
   }
   let clocked: Model<Of> | undefined
@@ -446,8 +451,8 @@ const systemOf = <
         applyTo: (derived) =>
           redirection!.rebase(derived, own, earlierModel(settings, properties, isPatient), settings.release),
       })),
-      ...(reduced !== undefined && omission === undefined && {
-        asDeployed: (derived) => redirection!.rebase(derived, own, deployedModel(own, isPatient)),
+      ...(reduced !== undefined && {
+        asDeployed: (derived) => redirection!.rebase(derived, own, deployedModel(unaliased, own, isPatient)),
       }),
     }
     const legacy = shipped.earlier.findLast(({ isExact, release }) => isExact && release === "0.5.0")
@@ -471,7 +476,8 @@ const systemOf = <
       ...assumed,
       ...(omission !== undefined && { assumptions: [omission.assumption, ...assumed.assumptions] }),
       ...(omission?.isRestricted === false && {
-        withAliases: (derived) => derived.actions === actions ? deployedModel(derived, isPatient) : undefined,
+        withAliases: (derived) =>
+          derived.actions === actions ? deployedModel(definition.processes, derived, isPatient) : undefined,
       }),
       legacy: (current) => current === actions ? legacy?.applyTo(own) : undefined,
       ...(constructors.length > 0 && { shipped }),

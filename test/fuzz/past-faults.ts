@@ -120,7 +120,7 @@ export const RAFT_FAULTS: ReadonlyArray<PastFault> = [
     symptom: "a client that has lost its disk reuses its numbers",
     bug: blankClient,
     configuration: "basic-all-faults-3",
-    property: "recoversInTime",
+    property: "linearizable",
   },
 ]
 

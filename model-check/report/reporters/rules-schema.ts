@@ -15,6 +15,9 @@ export const appliedRulesFields = {
     of: Constructor,
     profile: Schema.optionalKey(Schema.Literals(["full", "core", "legacy"])),
     differences: Schema.Array(Schema.Struct({ option: Schema.String, value: Value, deployed: Value })),
+    costly: Schema.optionalKey(Schema.Array(Schema.String)).annotate({
+      description: "the options that are on and can multiply the states of a model",
+    }),
   }))).annotate({ description: "the profiles of shipped processes, and the options that differ from a deployment's" }),
   release: Schema.optionalKey(Schema.String).annotate({
     description: "the earlier release whose settings a stored trace, walk or checkpoint needed",

@@ -7,7 +7,12 @@
  */
 import widthOf from "fast-string-width"
 import type { LivenessKind } from "../../../src/model/properties/liveness.ts"
-import { describeCorrections, describeRules, hasReducedProfile } from "../../../src/model/shipped-rules.ts"
+import {
+  describeCorrections,
+  describeCostlyRules,
+  describeRules,
+  hasReducedProfile,
+} from "../../../src/model/shipped-rules.ts"
 import type { Growing, Progress, Report, Stopped, Vacuous } from "../../engine/report.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import type { Expected } from "../../suite-definition/expected.ts"
@@ -142,6 +147,10 @@ const LIVENESS: ReadonlySet<string> = new Set<LivenessKind>([
   "leadsToAlways",
 ])
 
+/** Whether an exhaustive search has run out of states, time or memory. */
+const isTooLarge = ({ stopped, walks }: TextReport): boolean =>
+  walks === undefined && ["max-states", "max-seconds", "memory"].includes(stopped ?? "")
+
 /** Lists the variables that may be unbounded, with advice if a view misses them or liveness is undecided. */
 const growingLines = (
   { assumptions, growing = [], properties }: TextReport,
@@ -173,7 +182,7 @@ const TRY_SYMBOLIC = "the actions read few variables, so symbolic search may get
  * little of the state; growing numbers and queues suggest an infinite state space, which no search can finish.
  */
 const suitsDiagrams = (report: TextReport): boolean =>
-  report.distinctExact === undefined && ["max-states", "max-seconds", "memory"].includes(report.stopped ?? "") &&
+  report.distinctExact === undefined && isTooLarge(report) &&
   report.distinct > 100 * report.userCalls && (report.growing ?? []).every(({ how }) => how === "more") &&
   report.properties.some(({ kind, verdict }) => verdict === "incomplete" && !LIVENESS.has(kind))
 
@@ -478,6 +487,7 @@ export const renderedText = (outcome: TextOutcome, paint: Paint, options: TextOp
     ...(complete || stopped === "violation" ? [] : [`  ${paint("yellow", `stopped: ${reasonOf(report)}`)}`]),
     ...growingLines(report, paint),
     ...(suitsDiagrams(report) ? [`  ${paint("yellow", TRY_SYMBOLIC)}`] : []),
+    ...(isTooLarge(report) ? describeCostlyRules(report) : []).map((line) => `  ${paint("yellow", line)}`),
     ...outsideLines(report, paint),
     ...stutteringLines(outcome, paint),
     ...vacuousLines(report, paint),

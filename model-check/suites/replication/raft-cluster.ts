@@ -18,11 +18,13 @@ import { raftSabotage } from "./raft-cluster/sabotage.ts"
 import {
   afterCrash,
   deafLeader,
+  despiteRedelivery,
   extended,
   inLockstep,
   lagging,
   longTimeouts,
   removedServer,
+  stableLeaders,
   tinyMessages,
   unreachableJoiner,
 } from "./raft-cluster/scenarios.ts"
@@ -113,9 +115,13 @@ const withoutLearners = { options: { learners: false } }
 /** Message sizes are limited, and a monitored server rule checks the limits. */
 const limited = { isWatched: true, bounds: tinyMessages, options: { limits: tinyMessages } }
 
+/** All rules of a deployment. */
+const deployed: Scenario = { isWatched: true, options: extended, timers: stableLeaders }
+const deployedAndLimited: Scenario = { ...deployed, ...limited, options: { ...extended, ...limited.options } }
+
 /**
  * With unbounded duplication, each rejection stays in the network, and restarts replication in every later state. So
- * these configurations omit the two rules under which reordering causes rejections. `entries-repeated`,
+ * these configurations omit the two rules under which reordering causes rejections. `rejections-repeated`,
  * `slow-link-reordered` and the fuzzed configurations check those with duplication.
  */
 const resending = { pipelining: false, emptyHeartbeats: false }
@@ -674,6 +680,49 @@ export const raftClusterSuite: Suite = suite({
       watched,
     ),
     broken("sabotage-votes-kept", twoElections, "countsCurrentVotes", 4, "s", sabotage.votesKept, watched),
+    holds(
+      "rejections-repeated",
+      { ...base, terms: [1, 0], requests: 2 },
+      claiming({ ...duplicating, options: despiteRedelivery, isWatched: true, takesSnapshots: true }, safe, lemmas),
+    ),
+    holds(
+      "no-op-repeated",
+      { ...base, terms: [1, 2] },
+      claiming({ ...duplicating, options: { ...resending, leaderNoOp: true }, isWatched: true }, safe, lemmas),
+    ),
+    holds(
+      "defaults-later-log-leads",
+      { ...base, terms: [4, 0, 0] },
+      claiming({ ...deployed, past: diverged }, safe, lemmas, settled, makesProgress),
+    ),
+    holds(
+      "defaults-longer-log-leads",
+      { ...base, terms: [0, 4, 0] },
+      claiming({ ...deployed, past: diverged }, safe, lemmas, settled, makesProgress),
+    ),
+    holds("defaults-lost", base, claiming({ ...deployed, network: fifo({ loss: 1 }) }, safe, lemmas)),
+    holds(
+      "defaults-joins",
+      base,
+      claiming({ ...deployed, members: ["s1", "s2"], changes: 1 }, safe, lemmas, changes, makesProgress),
+    ),
+    holds(
+      "defaults-chunks-crash",
+      { ...base, terms: [2, 0], crashes: 1 },
+      claiming(
+        crashing({ ...deployedAndLimited, of: ["s2"], past: lagging }),
+        safe,
+        lemmas,
+        bounded,
+        makesProgress,
+        reaching({ mayGetChunks }),
+      ),
+    ),
+    holds(
+      "defaults-snapshots",
+      { ...base, terms: [2, 0], requests: 2, crashes: 1 },
+      claiming(crashing({ ...deployed, takesSnapshots: true }), safe, lemmas, makesProgress, usesAll),
+    ),
     ...withDefaultOptions,
     ...withSlowLinks,
   ],

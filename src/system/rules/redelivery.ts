@@ -2,7 +2,8 @@
  * Turns off the rules that a model cannot afford under unbounded duplication.
  *
  * Each redelivery of an old acknowledgement would flip an alternating bit again. That multiplies the states, and leaves
- * a blocked run without a terminal state, so `deadlockFree` would miss it.
+ * a blocked run without a terminal state, so `deadlockFree` would miss it. In Raft, each redelivered rejection would
+ * likewise restart replication, and empty heartbeats and no-ops both cause such rejections.
  *
  * @module
  */

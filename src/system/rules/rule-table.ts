@@ -47,8 +47,8 @@ export const RULE_TABLE = {
     checkQuorum: { full: true },
     stickyLeader: { full: true },
     pipelining: { full: true, core: false, "0.5.0": false },
-    emptyHeartbeats: { full: true, core: false, "0.6.0": false },
-    leaderNoOp: { full: true, "0.6.0": false },
+    emptyHeartbeats: { full: true, core: false, "0.6.0": false, offUnderRedelivery: true },
+    leaderNoOp: { full: true, "0.6.0": false, offUnderRedelivery: true },
     "limits.retention": { full: 16, core: 0, "0.5.0": 0 },
     idempotentChanges: { full: true, core: false, "0.5.0": false },
     catchesUpReplacedDisk: { full: true, core: false, "0.5.0": false },
@@ -81,3 +81,12 @@ export const RULE_TABLE = {
     acknowledgedHeartbeats: { full: true, core: false, "0.5.0": false },
   },
 } satisfies { readonly [constructor: string]: { readonly [option: string]: Rule } }
+
+/** The rules that can multiply the states of a model. A search that ends at a limit names those that are on. */
+export const COSTLY_RULES: ReadonlyArray<string> = [
+  "acknowledgedHeartbeats",
+  "pacedRetransmission",
+  "pipelining",
+  "emptyHeartbeats",
+  "leaderNoOp",
+]

@@ -8,7 +8,7 @@ import type { Correction, EarlierSettings, ProcessRules } from "../../model/ship
 import type { Processes } from "../blueprint.ts"
 import { type CorrectedStep, CORRECTIONS } from "./corrections.ts"
 import { earlierProcess, isUnchanged, optionsIn } from "./earlier-process.ts"
-import { RELEASES } from "./rule-table.ts"
+import { COSTLY_RULES, RELEASES } from "./rule-table.ts"
 import { type Constructor, type ProcessSettings, rowsOf } from "./settings.ts"
 
 /** The settings of all shipped processes among these, and within them. */
@@ -24,12 +24,14 @@ export const rulesOf = (processes: Processes): ReadonlyArray<ProcessRules> => {
   const groups = Array.groupBy(all, ({ of, profile, rules }) => JSON.stringify([of, profile?.name, rules]))
   return Object.values(groups).map((group): ProcessRules => {
     const [{ of, profile, rules }] = group
+    const costly = COSTLY_RULES.filter((option) => rules[option] === true)
     return {
       processes: [...new Set(group.map(({ name }) => name))],
       of,
       ...profile !== undefined && { profile: profile.name },
       differences: rowsOf(of).filter(([option, { full }]) => rules[option] !== full)
         .map(([option, { full }]) => ({ option, value: reported(rules[option]), deployed: reported(full) })),
+      ...costly.length > 0 && { costly },
     }
   })
 }

@@ -14,7 +14,7 @@ import type { PropertySource } from "../../configuration-rows.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { acceptingDataLoss } from "../../data-loss.ts"
 import { raftSabotage } from "./sabotage.ts"
-import { extended, longTimeouts, tinyMessages } from "./scenarios.ts"
+import { extended, longTimeouts, stableLeaders, tinyMessages } from "./scenarios.ts"
 import {
   appliesLog,
   broken,
@@ -24,7 +24,6 @@ import {
   followersCatchUp,
   furtherRules,
   joinsOnce,
-  lazyHeartbeats,
   lemmas,
   makesProgress,
   reaching,
@@ -44,15 +43,6 @@ const base = { terms: [1, 0], clients: 1, requests: 1, crashes: 0 }
 const idle = { ...base, clients: 0, requests: 0 }
 
 const leads = ({ role }: any): boolean => role?._tag === "Leader"
-
-/** No leader is deposed by a timeout. Runs then end, so their terminal states can be checked for progress. */
-const stableLeaders = (model: Model<any>): Model<any> =>
-  withTiming(
-    lazyHeartbeats(model),
-    "stable leaders",
-    "election timers fire only when no message is in flight and no server leads",
-    (s, { timer }) => timer !== "election" || (isQuiet(s) && !Object.values(s.state).some(leads)),
-  )
 
 /** Like `stableLeaders`, and symmetric clients start in a fixed order. */
 const writingInOrder = (model: Model<any>): Model<any> =>

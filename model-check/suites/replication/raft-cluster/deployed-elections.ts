@@ -5,16 +5,18 @@
  */
 import type { Model } from "../../../../src/index.ts"
 import type { RaftOptions } from "../../../../src/replication/index.ts"
-import { extended } from "./scenarios.ts"
+import { despiteRedelivery, extended } from "./scenarios.ts"
 
 /**
- * Builds models with the options {@link extended}. Stored traces and paths are read with the `former` options, and
+ * Builds models with all rules of a deployment. Stored traces and paths are read with the `former` options, and
  * checkpoints are searched again.
  */
 export const withDeployedElections =
   <K>(modelOf: (options: Partial<RaftOptions>) => (constants: K) => Model<any>, former: Partial<RaftOptions> = {}) =>
   (constants: K): Model<any> => {
-    const [model, released] = [extended, former].map((options) => modelOf(options)(constants))
+    const [model, released] = [{ ...extended, ...despiteRedelivery }, former].map((options) =>
+      modelOf(options)(constants)
+    )
     const earlier = released.shipped!.earlier.map((settings) => ({
       ...settings,
       isExact: false,

@@ -9,8 +9,11 @@ import type { InitialDisks } from "./initial-disks.ts"
 import { awaitingLeader, lazyHeartbeats, type Scenario } from "./service.ts"
 import { dropping, stepsWhen } from "./steps-when.ts"
 
-/** The elections of a deployed `raftCluster`. With these, a configuration has no rule off. */
+/** The elections of a deployed `raftCluster`. */
 export const extended = { preVote: true, checkQuorum: true, stickyLeader: true } as const
+
+/** The rules that a check with unbounded duplication has only if they are explicit. */
+export const despiteRedelivery = { emptyHeartbeats: true, leaderNoOp: true } as const
 
 const leads = (s: any, server: string): boolean => s.state[server].role._tag === "Leader"
 
@@ -25,6 +28,16 @@ const electingWhen = (assumption: string, may: (s: any, server: string) => boole
 
 /** Pre-vote and check-quorum retry forever, so their timeouts must be long for the channels to be finite. */
 export const longTimeouts = electingWhen("", () => true)
+
+/** No leader is deposed by a timeout. Runs then end, so their terminal states can be checked for progress. */
+export const stableLeaders = (model: Model<any>): Model<any> =>
+  withTiming(
+    lazyHeartbeats(model),
+    "stable leaders",
+    "election timers fire only when no message is in flight and no server leads",
+    (s, { timer }) =>
+      timer !== "election" || (isQuiet(s) && !Object.values<any>(s.state).some(({ role }) => role?._tag === "Leader")),
+  )
 
 /** The leader crashes, and the second server takes over. */
 export const afterCrash = (model: Model<any>): Model<any> =>

@@ -8,6 +8,7 @@ import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { majority, multiPaxos } from "../../../../src/consensus/index.ts"
 import { fifo, type Model, system, unordered } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
+import { raftCluster } from "../../../../src/replication/index.ts"
 import { rulesOf } from "../../../../src/system/rules/system-rules.ts"
 
 const network = unordered({ duplication: "unbounded" })
@@ -73,5 +74,44 @@ describe("paced retransmission under unbounded duplication", () => {
       ])
     expect(judged({ _tag: "Prepare", keepAlive: true }).verdict).toBe("consistent")
     expect(judged({ _tag: "Accept" }).verdict).toBe("inconsistent")
+  })
+})
+
+describe("Raft under unbounded duplication", () => {
+  const modelWith = (options: object): Model<any> =>
+    raftCluster({
+      object: counter,
+      servers: ["s1", "s2"],
+      terms: { s1: 1, s2: 2 },
+      clients: [{ operations: ["increment"], requests: 1 }],
+      preVote: false,
+      checkQuorum: false,
+      stickyLeader: false,
+      network,
+      ...options,
+    }).model()
+
+  it("has as many states as in version 0.6.0", async () => {
+    const report = await Effect.runPromise(check(modelWith({ profile: "full" }), { maxStates: 5_000 }))
+    expect(report).toMatchObject({ verdict: "holds", distinct: 2_524 })
+  })
+
+  // This model also omits the inputs `addServer` and `removeServer`.
+  const changing = modelWith({ changes: "unbounded" })
+  const timeout = (timer: string) => ({ action: "timeout", parameters: { timer: { process: "s1", timer } } })
+  const delivery = (message: object) => ({ action: "deliver", parameters: { envelope: { message } } })
+  const elected = [timeout("election"), delivery({ _tag: "RequestVote" }), delivery({ _tag: "Vote" })]
+
+  it.each([
+    ["the system's model", changing],
+    ["a variant", restricted("any step", () => true)(changing)],
+  ])("has empty heartbeats when %s validates a trace", (_, model) => {
+    const events = [...elected, timeout("heartbeat"), delivery({ _tag: "AppendEntries", prevLogIndex: 1 })]
+    expect(new Oracle(model).judge(events).verdict).toBe("consistent")
+  })
+
+  it("validates a trace with an omitted input", () => {
+    const events = [...elected, { action: "s1.addServer", parameters: { server: "s2" } }]
+    expect(new Oracle(changing).judge(events).verdict).toBe("consistent")
   })
 })

@@ -51,6 +51,13 @@ describe("a report", () => {
     expect(outcomeText(outcome, plain)).toContain("s1, s2: sendsNacks off, batchBytes unbounded instead of 262144\n")
   })
 
+  it("names the costly rules that are on, if the search ends at a limit", () => {
+    const textOf = (options: Options) => outcomeText(outcomeOf(paxos(options).model()), plain)
+    expect(textOf({ profile: "full" })).toContain("pass acknowledgedHeartbeats: false, pacedRetransmission: false\n")
+    expect(textOf({ profile: "core" })).not.toContain("multiply")
+    expect(textOf({ profile: "full", rounds: [0, 0] })).not.toContain("multiply")
+  })
+
   it("tells apart servers with different profiles", () => {
     expect(outcomeOf(paxos({ rounds: ["unbounded", 0] }).model()).report.rules)
       .toMatchObject([{ processes: ["s1"], profile: "full", differences: [] }, { processes: ["s2"], ...CORE }])
