@@ -155,7 +155,7 @@ export const replicatedLockWaits = (system: WaitingLock): Properties => ({
   replicaWaits: waits(
     system,
     ["replica"],
-    ({ serves }: StateOf<ReturnType<typeof replicatedLockServer>>) => serves ? [] : ["primary"],
+    ({ isRetired, serves }: StateOf<ReturnType<typeof replicatedLockServer>>) => serves || isRetired ? [] : ["primary"],
   ),
   clientsWait: waits(
     system,

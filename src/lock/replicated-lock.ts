@@ -13,12 +13,15 @@
  * | `afterCopy`: synchronous replication | the replica knows the holder | `fails-over-2`, `wrongly-suspected-2`; otherwise `sabotage-late-copy` |
  *
  * **Guarantees**, with synchronous replication, that no two clients believe that they hold the lock, even if a slow
- * primary is wrongly suspected.
+ * primary is wrongly suspected, and whichever processes crash.
  *
- * **Assumes** reliable FIFO channels, that the replica does not fail (`replica-restarts-2`), and that a restarted client
- * knows that it has run before. The servers keep the lock in memory, so one that restarts after a crash no longer
- * serves, and progress needs all processes to suspect it. A primary that is replaced by a blank one does serve, so the
- * replica takes over when it sees a second grant (`primary-replaced-2`; otherwise `sabotage-copies-second-grant`).
+ * **Assumes** FIFO channels that deliver each message exactly once, and that a restarted replica or client knows that it
+ * has run before. Progress also needs a replica that does not fail, and all processes to suspect a failed primary.
+ *
+ * **The servers keep the lock in memory,** so one that restarts no longer serves. A restarted replica no longer
+ * acknowledges replication either (`replica-restarts-2`; otherwise `sabotage-copies-after-restart`). A primary that is
+ * replaced by a blank one does serve, so the replica takes over when it sees a second grant (`primary-replaced-2`;
+ * otherwise `sabotage-copies-second-grant`).
  *
  * **Does not guarantee** anything with asynchronous replication. In either mode, the lock stays taken if its holder
  * fails: there is no lease here, because the failure shown does not depend on time. A wrongly suspected primary may be
@@ -56,7 +59,7 @@ export { type ReplicatedLockAnswers, replicatedLockServer } from "./replicated-l
  * and FIFO.
  *
  * @param definition - `clients`: their number; `answers`: when the primary responds; `requests` per client; the
- *   `detector` of the primary's failure; optional `faults`.
+ *   `detector` of the primary's failure; optional `faults`. For `retiresAfterRestart`, see {@link replicatedLockServer}.
  *
  * @category Replicated locks
  * @example
@@ -77,22 +80,21 @@ export const replicatedLock = (definition: {
   readonly clients: number
   readonly answers: ReplicatedLockAnswers
   readonly requests: Budget
+  readonly retiresAfterRestart?: boolean
   readonly detector: DetectorKind | Detector
   readonly faults?: Faults
 }) => {
-  const { answers, clients, detector, faults = {}, requests } = knownOptions("replicatedLock", definition, [
-    "clients",
-    "answers",
-    "requests",
-    "detector",
-    "faults",
-  ])
+  const { answers, clients, detector, faults = {}, requests, retiresAfterRestart } = knownOptions(
+    "replicatedLock",
+    definition,
+    ["clients", "answers", "requests", "retiresAfterRestart", "detector", "faults"],
+  )
   return system({
     options: definition,
     name: "a lock with a replica",
     processes: [
-      named("primary", replicatedLockServer("primary", "replica", answers)),
-      named("replica", replicatedLockServer("replica", "primary", answers)),
+      named("primary", replicatedLockServer("primary", "replica", answers, { retiresAfterRestart })),
+      named("replica", replicatedLockServer("replica", "primary", answers, { retiresAfterRestart })),
       ...names("c", clients).map((name) => named(name, replicatedLockClient("primary", "replica", requests))),
     ],
     network: fifo(),

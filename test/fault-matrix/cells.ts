@@ -103,7 +103,7 @@ const faultsOn = (matrix: FaultMatrix, network: Order): ReadonlyArray<RoleFault>
       links: isTimed,
       // An unreliable detector errs in every cell.
       wrongSuspicions: detector !== undefined && (detector.kind ?? detector) !== "unreliable",
-      jumps: clock?.horizon !== undefined,
+      jumps: clock?.horizon !== undefined || clock?.jumps !== undefined,
       throws: hasThrown !== undefined,
     }).map((kind) => ({ kind })),
   ]

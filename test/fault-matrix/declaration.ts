@@ -19,7 +19,7 @@ export interface Environment {
   readonly faults: Faults
   /** The budget for a detector of the kind `eventuallyPerfect`. It is 0 unless the system has a detector. */
   readonly wrongSuspicions: number
-  /** The budget for `clock.jumps`. It is 0 unless the system's clock has a horizon. */
+  /** The budget for `clock.jumps`. It is 0 unless the system's clock has a horizon or `jumps`. */
   readonly jumps: number
   /** Whether the user's callback must throw. */
   readonly throws: boolean

@@ -80,17 +80,16 @@ const replaced: Scenario = {
   faults: { replacement: { total: 1, each: 1, of: ["primary"] } },
 }
 
+/** The replica restarts, possibly after it has taken over from a primary that is only slow. */
+const replicaRestarts: Scenario = { detector: "unreliable", faults: { crashRecovery: { total: 1, of: ["replica"] } } }
+
 const base = { clients: 2, requests: 1 }
 
-/** Every kind of fault except a restart of the replica, with a failure detector that can be wrong. */
-const allFaults = claiming(({ clients }) => ({
+/** Every kind of fault, with a failure detector that can be wrong. */
+const allFaults = claiming({
   detector: { kind: "eventuallyPerfect", wrongSuspicions: 2 },
-  faults: {
-    crashStop: 1,
-    crashRecovery: { total: 2, of: ["primary", ...names("c", clients)] },
-    replacement: { total: 1, of: ["primary"] },
-  },
-}), mutualExclusion)
+  faults: { crashStop: 1, crashRecovery: 2, replacement: { total: 1, of: ["primary"] } },
+}, mutualExclusion)
 
 /** The suite `lock/replicated-lock`. */
 export const replicatedLockSuite: Suite = suite({
@@ -109,6 +108,7 @@ export const replicatedLockSuite: Suite = suite({
     holds("fails-over-2", { ...base, requests: 2 }, claiming({}, allProperties)),
     holds("wrongly-suspected-2", { ...base, requests: 2 }, suspected),
     holds("restarts-2", base, restarting),
+    holds("replica-restarts-2", base, claiming(replicaRestarts, mutualExclusion, replicatedLockWaits)),
     holds("primary-replaced-2", base, claiming(replaced, mutualExclusion, replicatedLockWaits)),
     fuzzed(
       "all-faults-5",
@@ -126,10 +126,9 @@ export const replicatedLockSuite: Suite = suite({
       faults: {},
     }),
     // The replica takes over from a slow primary, restarts, and acknowledges that primary's grant.
-    violating("replica-restarts-2", base, "exclusive", 12, {
-      detector: "unreliable",
-      faults: { crashRecovery: { total: 1, of: ["replica"] } },
-    }),
+    broken("sabotage-copies-after-restart", base, "exclusive", 12, "replica", {
+      restart: (_, state) => next(state),
+    }, replicaRestarts),
     // The replica accepts replication messages after it has taken over.
     broken("sabotage-late-copy", base, "exclusive", 12, "replica", {
       receive: {

@@ -4,7 +4,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { defer, ignore } from "../../system/process/process.ts"
+import { knownOptions } from "../../model/validation/options.ts"
+import { type AnyProcess, defer, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { withSettings } from "../../system/rules/with-settings.ts"
@@ -25,6 +26,8 @@ export type ReplicatedLockAnswers = "atOnce" | "afterCopy"
  * @param role - its initial role.
  * @param other - the name of the other server.
  * @param answers - when the primary responds.
+ * @param options - `retiresAfterRestart` (default: true): whether a restarted replica ignores replication. Without it,
+ *   a primary with `afterCopy` can still grant the lock, even if the replica had granted it to another client.
  *
  * @category Replicated locks
  * @example
@@ -46,7 +49,10 @@ export const replicatedLockServer = (
   role: "primary" | "replica",
   other: string,
   answers: ReplicatedLockAnswers,
+  options: { readonly retiresAfterRestart?: boolean | undefined } = {},
 ) => {
+  knownOptions("replicatedLockServer", options, ["retiresAfterRestart"])
+  const settings = resolveSettings("replicatedLockServer", options)
   const isPrimary = role === "primary"
   const server = machine({
     volatile: {
@@ -54,6 +60,8 @@ export const replicatedLockServer = (
       owner: Schema.NullOr(Schema.String),
       /** Whether it serves clients. */
       serves: Schema.Boolean,
+      /** Present at a replica that has restarted. */
+      isRetired: Schema.optionalKey(Schema.Literal(true)),
     },
     messages: ReplicatedLockMessage,
     timers: isPrimary ? [] : [other],
@@ -63,6 +71,7 @@ export const replicatedLockServer = (
   const { cancelTimer, next, process, send, setTimer } = server
   const copy = (owner: string | null) => isPrimary ? [send(other, { _tag: "Copy", owner })] : []
   const waits = isPrimary && answers === "afterCopy"
+  const retires = !isPrimary && settings.rules.retiresAfterRestart
   type Copied = Pick<State, "owner">
   const primary = {
     /** At the primary, with `afterCopy`: send `Granted` to the owner that the replica has stored. */
@@ -71,11 +80,11 @@ export const replicatedLockServer = (
   }
   const replica = {
     /**
-     * At the replica, unless it `serves`: store the owner, and respond `Copied`. But if another client still owns the
-     * lock, keep that owner and start serving.
+     * At the replica, unless it `serves` or `isRetired`: store the owner, and respond `Copied`. But if another client
+     * still owns the lock, keep that owner and start serving.
      */
     Copy: (state: State, { owner }: Copied) => {
-      if (state.serves) return ignore
+      if (state.serves || state.isRetired) return ignore
       // A release is copied before the next grant, so this primary has lost its memory without knowing it.
       const isGrantedTwice = state.owner !== null && owner !== null && owner !== state.owner
       return isGrantedTwice
@@ -87,8 +96,11 @@ export const replicatedLockServer = (
     initial: { owner: null, serves: isPrimary },
     /** The replica sets the timer that suspects the primary. */
     start: (state) => next(state, isPrimary ? [] : setTimer(other)),
-    /** Neither serve nor take over, since the crash lost the owner of the lock. */
-    restart: (state) => next({ ...state, serves: false }),
+    /**
+     * Neither serve nor take over, since the crash lost the owner of the lock. The replica also sets `isRetired`: it may
+     * have taken over and granted the lock, so it must not acknowledge a grant of the primary.
+     */
+    restart: (state) => next({ ...state, serves: false, ...retires && { isRetired: true } }),
     receive: {
       /**
        * Wait until it `serves`. If another client is the `owner`, respond `Refused`. Otherwise make the sender the
@@ -115,5 +127,9 @@ export const replicatedLockServer = (
       [other]: (state) => next({ ...state, serves: true }),
     },
   })
-  return withSettings(rules, resolveSettings("replicatedLockServer"))
+  return withSettings(
+    rules,
+    settings,
+    (earlier): AnyProcess => replicatedLockServer(role, other, answers, { ...options, ...earlier }),
+  )
 }

@@ -38,6 +38,7 @@ export const RULE_TABLE = {
   leaderElectionCandidate: { drainsAfterRestart: { full: true, "0.6.0": false } },
   pessimisticLockClient: { resendsExtend: { full: true, "0.6.0": false } },
   queueClient: { closesOldSession: { full: true, "0.6.0": false } },
+  replicatedLockServer: { retiresAfterRestart: { full: true, "0.6.0": false } },
 
   // Raft
   raftServer: {

@@ -10,22 +10,22 @@ import {
 import { endsIn } from "../../../spec/quiescence.ts"
 import { fencedLease } from "../../../src/lock/index.ts"
 import { faultMatrix, WITNESS } from "../declaration.ts"
-import { CLIENTS, someAttemptArrives, withoutWitnesses } from "./shared.ts"
+import { CLIENTS, jumping, someAttemptArrives, withoutWitnesses } from "./shared.ts"
 
 export const matrices = [faultMatrix({
   title: "Two clients, and a resource that checks all tokens",
   roles: { server: ["server"], resource: ["resource"], client: CLIENTS },
   networks: ["unordered", "fifo"],
-  system: ({ faults, network }) =>
+  system: ({ faults, jumps, network }) =>
     withReaders(
       withSections(
         fencedLease({
           clients: 2,
-          lease: { term: 1, lease: 2 },
+          lease: { term: 1, lease: 2, mayOverlap: jumps > 0 },
           fencing: "all",
           requests: 1,
           network,
-          clock: {},
+          clock: jumping(jumps, 2, 2),
           faults,
         }),
       ),

@@ -2,7 +2,7 @@ import { acquires } from "../../../model-check/suites/progress.ts"
 import { leaderElectionWaits, mutualExclusion } from "../../../spec/lock/index.ts"
 import { leaderElection } from "../../../src/lock/index.ts"
 import { faultMatrix, WITNESS } from "../declaration.ts"
-import { CLIENTS } from "./shared.ts"
+import { CLIENTS, jumping, noClockJumps } from "./shared.ts"
 
 export const matrices = [faultMatrix({
   title: "Two candidates, whose timeout is one round trip",
@@ -10,13 +10,14 @@ export const matrices = [faultMatrix({
   networks: ["unordered"],
   delay: { min: 1, max: 1 },
   limits: { safety: { maxStates: 80_000, walks: 10 }, progress: { maxStates: 3_000, walks: 5 } },
-  system: ({ faults, network }) =>
+  system: ({ faults, jumps, network }) =>
     leaderElection({
       candidates: 2,
       lease: { duration: 4, renewDeadline: 1, retryPeriod: 1, timeout: 2, expiryBy: "change" },
+      mayOverlap: jumps > 0,
       updates: 1,
       network,
-      clock: {},
+      clock: jumping(jumps, 4, 8),
       faults,
     }),
   safety: (system) => ({
@@ -64,5 +65,6 @@ export const matrices = [faultMatrix({
       brokenBy: ["crashStop of candidate + crashStop of candidate"],
       forfeits: [WITNESS],
     },
+    noClockJumps("exclusive", "leaseOutlastsLeader"),
   ],
 })]

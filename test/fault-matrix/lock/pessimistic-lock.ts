@@ -4,7 +4,7 @@ import { holdersOwn, mutualExclusion, noDeadlock, pessimisticLockWaits } from ".
 import { endsIn } from "../../../spec/quiescence.ts"
 import { pessimisticLock } from "../../../src/lock/index.ts"
 import { faultMatrix, WITNESS } from "../declaration.ts"
-import { CLIENTS, someClientSurvives } from "./shared.ts"
+import { CLIENTS, jumping, noClockJumps, someClientSurvives } from "./shared.ts"
 
 export const matrices = [
   faultMatrix({
@@ -12,14 +12,14 @@ export const matrices = [
     roles: { server: ["server"], client: CLIENTS },
     networks: ["unordered", "fifo"],
     limits: { safety: { maxStates: 60_000 } },
-    system: ({ faults, network }) =>
+    system: ({ faults, jumps, network }) =>
       pessimisticLock({
         clients: 2,
-        lease: { term: 1, lease: 2 },
+        lease: { term: 1, lease: 2, mayOverlap: jumps > 0 },
         requests: 1,
         extensions: 1,
         network,
-        clock: {},
+        clock: jumping(jumps, 2, 2),
         faults,
       }),
     safety: (system) => ({
@@ -39,6 +39,7 @@ export const matrices = [
         forfeits: ["exclusive", "holdersOwn"],
       },
       someClientSurvives,
+      noClockJumps("exclusive", "holdersOwn"),
     ],
   }),
   faultMatrix({

@@ -3,7 +3,7 @@ import { noDeadlock, notOvertaken, readersAndWriters, sharedLockWaits } from "..
 import { endsIn } from "../../../spec/quiescence.ts"
 import { readerWriterLock } from "../../../src/lock/index.ts"
 import { faultMatrix } from "../declaration.ts"
-import { placedIn, sharedLockAssumptions, someClientSurvives } from "./shared.ts"
+import { jumping, noClockJumps, placedIn, sharedLockAssumptions, someClientSurvives } from "./shared.ts"
 
 export const matrices = [faultMatrix({
   title: "One reader and one writer",
@@ -16,10 +16,10 @@ export const matrices = [faultMatrix({
       readerWriterLock({
         readers: 1,
         writers: 1,
-        lease: { term: 1, lease: 3 },
+        lease: { term: 1, lease: 3, mayOverlap: environment.jumps > 0 },
         requests: 1,
         delay: environment.network.delay,
-        clock: {},
+        clock: jumping(environment.jumps, 3, 2),
       }),
     ),
   safety: (system) => ({
@@ -35,5 +35,6 @@ export const matrices = [faultMatrix({
   assumptions: [
     ...sharedLockAssumptions("noReaderWithWriter"),
     someClientSurvives,
+    noClockJumps("noReaderWithWriter"),
   ],
 })]

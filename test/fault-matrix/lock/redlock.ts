@@ -3,7 +3,7 @@ import { mutualExclusion, noDeadlock, redlockWaits } from "../../../spec/lock/in
 import { endsIn } from "../../../spec/quiescence.ts"
 import { redlock } from "../../../src/lock/index.ts"
 import { faultMatrix } from "../declaration.ts"
-import { CLIENTS, someClientSurvives } from "./shared.ts"
+import { CLIENTS, jumping, noClockJumps, someClientSurvives } from "./shared.ts"
 
 export const matrices =
   ([["Two clients, and three nodes with delayed restarts", ["n1", "n2", "n3"], "delayedRestart"], [
@@ -16,16 +16,16 @@ export const matrices =
       roles: { node: nodes, client: CLIENTS },
       networks: ["unordered"],
       limits: { safety: { maxStates: 70_000, walks: 20 } },
-      system: ({ faults, network }) =>
+      system: ({ faults, jumps, network }) =>
         redlock({
           nodes: nodes.length,
           clients: 2,
-          lease: { term: 1, lease: 2 },
+          lease: { term: 1, lease: 2, mayOverlap: jumps > 0 },
           persistence,
           requests: 1,
           timeout: 3,
           network,
-          clock: {},
+          clock: jumping(jumps, 2, 2),
           faults,
         }),
       safety: (system) => ({ exclusive: mutualExclusion(system).exclusive, ...redlockWaits(system) }),
@@ -46,6 +46,7 @@ export const matrices =
           brokenBy: ["replacement of node"],
           forfeits: ["exclusive"],
         }],
+        noClockJumps("exclusive"),
       ],
     })
   )

@@ -14,7 +14,8 @@ export const matrices = [faultMatrix({
       replicatedLock({
         clients: 2,
         answers: "afterCopy",
-        requests: 1,
+        // With one request, a client could not mistake an earlier response for the current one.
+        requests: 2,
         detector: { kind: "eventuallyPerfect", wrongSuspicions: environment.wrongSuspicions },
       }),
     ),
@@ -27,7 +28,7 @@ export const matrices = [faultMatrix({
     {
       text: "The replica does not fail.",
       brokenBy: ["crashStop of replica", "crashRecovery of replica", "replacement of replica"],
-      forfeits: ["exclusive", "nobodyWaits"],
+      forfeits: ["nobodyWaits"],
     },
     {
       text: "No message is lost.",
@@ -39,6 +40,12 @@ export const matrices = [faultMatrix({
       brokenBy: ["wrongSuspicions", "partitions", "links", "crashRecovery of primary", "replacement of primary"],
       forfeits: ["nobodyWaits"],
     },
+    {
+      text: "No message is duplicated.",
+      brokenBy: ["duplication"],
+      forfeits: ["exclusive"],
+    },
+    restartIsNoticed("replica", "exclusive"),
     restartIsNoticed("client", "exclusive"),
     someClientSurvives,
     someAttemptArrives,

@@ -3,7 +3,7 @@ import { noDeadlock, notOvertaken, permitsHeld, sharedLockWaits } from "../../..
 import { endsIn } from "../../../spec/quiescence.ts"
 import { semaphore } from "../../../src/lock/index.ts"
 import { faultMatrix } from "../declaration.ts"
-import { CLIENTS, placedIn, sharedLockAssumptions, someClientSurvives } from "./shared.ts"
+import { CLIENTS, jumping, noClockJumps, placedIn, sharedLockAssumptions, someClientSurvives } from "./shared.ts"
 
 export const matrices = [faultMatrix({
   title: "One permit, and two clients",
@@ -16,10 +16,10 @@ export const matrices = [faultMatrix({
       semaphore({
         permits: 1,
         clients: 2,
-        lease: { term: 1, lease: 3 },
+        lease: { term: 1, lease: 3, mayOverlap: environment.jumps > 0 },
         requests: 1,
         delay: environment.network.delay,
-        clock: {},
+        clock: jumping(environment.jumps, 3, 2),
       }),
     ),
   safety: (system) => ({ ...permitsHeld(system, 1), notOvertaken: notOvertaken(system), ...sharedLockWaits(system) }),
@@ -31,5 +31,6 @@ export const matrices = [faultMatrix({
   assumptions: [
     ...sharedLockAssumptions("atMost"),
     someClientSurvives,
+    noClockJumps("atMost"),
   ],
 })]

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Properties, system } from "../../../src/index.ts"
+import { type Clock, type Properties, system } from "../../../src/index.ts"
 import { type AnySystem, type Environment, type StatedAssumption, WITNESS } from "../declaration.ts"
 
 export const CLIENTS = ["c1", "c2"] as const
@@ -15,6 +15,19 @@ export const placedIn = <S extends AnySystem>({ faults, network }: Environment, 
 /** Leaves out a specification's witnesses, which are about runs without faults. The generator adds its own. */
 export const withoutWitnesses = (properties: Properties): Properties =>
   Object.fromEntries(Object.entries(properties).filter(([, { kind }]) => kind !== "reachable"))
+
+/** Exact clocks, apart from the cell's jumps. Only these need a horizon, so the other cells hold for unbounded time. */
+export const jumping = (total: number, by: number, horizon: number): Clock => ({
+  jumps: { total, by: [-by, by] },
+  ...total > 0 && { horizon },
+})
+
+/** The leases of the matrices have no margin for a jump. */
+export const noClockJumps = (...forfeits: ReadonlyArray<string>): StatedAssumption => ({
+  text: "No clock jumps by more than the margin of the lease.",
+  brokenBy: ["jumps"],
+  forfeits,
+})
 
 export const someClientSurvives: StatedAssumption = {
   text: "Some client survives.",

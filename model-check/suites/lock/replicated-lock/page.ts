@@ -18,7 +18,8 @@ export const replicatedLockPage: ProtocolPage = {
   surprise: "If the primary crashes before replicating a grant, the lock is granted twice.",
   promises:
     "At most one client believes that it holds the lock, provided that the primary responds only after the replica acknowledges.",
-  assumes: "Channels are FIFO, and the replica does not fail. A server that restarts no longer serves.",
+  assumes:
+    "Channels are reliable and FIFO. A server that restarts no longer serves, so progress needs a replica that does not fail.",
   doesNotPromise:
     "It is unsafe with asynchronous replication, which Redis uses. The lock stays taken if its holder crashes.",
   costs: "2 messages to acquire the lock with asynchronous replication, and 4 with synchronous replication.",
