@@ -24,7 +24,8 @@
  * stays forever if its client disappears, so an operator must decide whether that client is gone. With any lock, a
  * client may not know whether it committed, since the response can be lost.
  *
- * **Assumes** that the database keeps its committed data, and that each client has one connection to it at a time.
+ * **Assumes** that the database recovers from every crash with its committed data, and that each client has one
+ * connection to it at a time.
  *
  * **Costs** 4 messages in 4 rounds: a request and a response to lock and read, and the same to write and release. A
  * transaction forces one write, and a `uniqueRow` two.

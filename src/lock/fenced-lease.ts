@@ -13,7 +13,7 @@
  * again. The resource notifies a client whose request it rejects.
  *
  * **Assumes** that the server never issues a token twice, even after a crash; that the resource never forgets a token;
- * and that it checks *every* request, including reads.
+ * and that it checks *every* request, including reads. Progress needs the resource to recover from its crashes.
  *
  * **Does not guarantee** that only one client believes that it holds the lock, which would need timing bounds and no
  * pauses. It does not protect a resource that checks no tokens. The server has no queue, so a client can starve, as

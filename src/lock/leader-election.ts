@@ -8,9 +8,9 @@
  *
  * **Guarantees** that no two candidates believe that they lead, and that another can take over when the leader fails.
  *
- * **Assumes** known bounds on message delay and clock drift, and that no candidate is paused. A leader whose renewal
- * gets no response then steps down before another can take over. A partition may lose a response, but must not deliver
- * it late. A takeover also needs the store to recover from its crashes.
+ * **Assumes** known bounds on message delay, clock drift and jumps, and that no candidate is paused. A leader whose
+ * renewal gets no response then steps down before another can take over. A partition may lose a response, but must not
+ * deliver it late. A takeover also needs the store to recover from its crashes.
  *
  * **Does not guarantee** a single leader without these assumptions, as the package's documentation also states. A
  * leader's actions on other systems need a fencing token, and the record's version can serve as one.

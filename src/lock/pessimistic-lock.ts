@@ -10,8 +10,8 @@
  * extension either fails or extends the owner's own lease, and that a crashed owner's lock becomes free when the lease
  * expires. This holds under any message delay, loss and duplication, and crashes of clients and the server.
  *
- * **Assumes** a known bound on clock drift, that a live client checks its clock in time, and that the server's state
- * survives crashes.
+ * **Assumes** known bounds on clock drift and jumps, that a live client checks its clock in time, and that the server's
+ * state survives crashes.
  *
  * **Does not guarantee** mutual exclusion if a client is *paused while it holds the lock*: when it resumes, it still
  * believes that it is the holder. (A client that is paused earlier checks its clock when the response arrives.) Nor

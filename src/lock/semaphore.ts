@@ -8,9 +8,10 @@
  * **Guarantees.** No more clients rely on a permit than there are permits. A waiting client is never overtaken: it
  * waits only for its predecessors, each of which holds a permit for at most one lease.
  *
- * **Assumes** known bounds on message delay and clock drift, and that a live client checks its clock in time. The
- * server's state survives crashes. After a restart it renews the current leases and resends their grants, which the
+ * **Assumes** known bounds on message delay, clock drift and jumps, and that a live client checks its clock in time.
+ * The server's state survives crashes. After a restart it renews the current leases and resends their grants, which the
  * crash may have lost. The network loses no message and the server recovers, since a waiting client does not retry.
+ * So if a pause or a partition delays a grant beyond its lease, and a crash then loses it, that client waits forever.
  *
  * **Does not guarantee** the limit if a client is *paused*: when it resumes, it believes that it has a permit that was
  * reassigned. Permits do not protect a resource against this; see {@link fencedLease}.

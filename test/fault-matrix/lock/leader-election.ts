@@ -51,7 +51,8 @@ export const matrices = [faultMatrix({
       forfeits: ["exclusive", "leaseOutlastsLeader"],
     },
     {
-      text: "A restarted candidate drains old responses, as the runtime ensures in a new folder too.",
+      text:
+        "A restarted candidate drains old responses. The runtime ensures that in a new folder too, unless it records a trace.",
       brokenBy: ["replacement of candidate"],
       forfeits: ["exclusive", "leaseOutlastsLeader"],
     },

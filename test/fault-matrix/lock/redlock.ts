@@ -42,7 +42,8 @@ export const matrices =
         },
         someClientSurvives,
         ...persistence === "disk" ? [] : [{
-          text: "A node that has lost its key stays out for one lease, as the runtime ensures in a new folder too.",
+          text:
+            "A node that has lost its key stays out for one lease. The runtime ensures that in a new folder too, unless it records a trace.",
           brokenBy: ["replacement of node"],
           forfeits: ["exclusive"],
         }],

@@ -110,6 +110,22 @@ describe("a lock with a replica", () => {
     }
   })
 
+  it.each([
+    [{}, "waiting"],
+    [{ retiresAfterRestart: false }, "holding"],
+  ])("with %j, leaves a second client %s after the replica has granted the lock and restarted", (rules, phase) => {
+    const lock = replicatedLock({ clients: 2, answers: "afterCopy", requests: 1, detector: "unreliable", ...rules })
+    const run = new HandDriven(lock.definition)
+    for (const process of ["replica", "c1"]) run.timeout(process, "primary")
+    input(run, "c1", "acquire")
+    run.deliverAll()
+    run.crash("replica")
+    run.restart("replica")
+    input(run, "c2", "acquire")
+    run.deliverAll()
+    expect(phases(run)).toEqual(["holding", phase])
+  })
+
   it("ignores a rejection from a suspected primary", () => {
     const run = start("afterCopy")
     input(run, "c1", "acquire")
