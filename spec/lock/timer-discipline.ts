@@ -147,7 +147,7 @@ export const sharedLockWaits = (system: WaitingLock): Properties => ({
 })
 
 /**
- * The replica and the clients of a `replicatedLock` monitor the primary until they suspect it.
+ * The replica and the clients of a `replicatedLock` monitor the primary until they suspect it. A retired replica does not.
  *
  * @category Timers
  */

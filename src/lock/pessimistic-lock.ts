@@ -83,8 +83,8 @@ export const pessimisticLockProcesses = <N extends string>(
  *
  * @param definition - `clients`: their number; the `lease`, with the `term` for which a client relies on it; `requests`
  *   per client, and `extensions` per request; the `network`; the `clock`; optional `faults`. With `resendsExtend`
- *   (the default), the input `extend` retransmits an unconfirmed extension. Bounded `extensions` also bound the
- *   retransmissions of a request, as does the number of messages that the `network` and the `faults` can lose.
+ *   (the default), the input `extend` retransmits an unconfirmed extension. With bounded `extensions` or a horizon,
+ *   a request has no more retransmissions than `extensions`, or than messages that the `network` and the `faults` can lose.
  * @throws LeaseTooShort when, with these clocks, the lease can expire at the server while a client still relies on it.
  *
  * @category Leases
@@ -130,7 +130,9 @@ export const pessimisticLock = <N extends AnyNetwork>(
     .filter(({ kind, of }) => kind === "crashRecovery" && of.includes("server"))
   const losses = [network.loss, network.disconnects ?? 0, ...restarts.map(({ total }) => total)]
     .reduce<number>((sum, budget) => sum + atMost("losses", budget), 0)
-  const retransmissions = extensions === "unbounded" ? extensions : Math.min(extensions, losses)
+  const isBounded = extensions !== "unbounded" || clock.horizon !== undefined
+  const limit = isBounded ? Math.min(atMost("extensions", extensions), losses) : Infinity
+  const retransmissions = limit === Infinity ? "unbounded" : limit
   return system({
     name: "pessimistic lock",
     processes: pessimisticLockProcesses(all, checked, { requests, extensions, retransmissions, resendsExtend }),

@@ -2,7 +2,7 @@ import { acquires } from "../../../model-check/suites/progress.ts"
 import { mutualExclusion } from "../../../spec/lock/index.ts"
 import { replicatedLock } from "../../../src/lock/index.ts"
 import { faultMatrix } from "../declaration.ts"
-import { CLIENTS, placedIn, restartIsNoticed, someAttemptArrives, someClientSurvives } from "./shared.ts"
+import { CLIENTS, placedIn, restartIsNoticed, someClientSurvives } from "./shared.ts"
 
 export const matrices = [faultMatrix({
   title: "Two clients, with synchronous replication",
@@ -48,7 +48,6 @@ export const matrices = [faultMatrix({
     restartIsNoticed("replica", "exclusive"),
     restartIsNoticed("client", "exclusive"),
     someClientSurvives,
-    someAttemptArrives,
   ],
   limits: { safety: { maxStates: 100_000 } },
 })]

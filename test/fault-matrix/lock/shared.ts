@@ -17,10 +17,8 @@ export const withoutWitnesses = (properties: Properties): Properties =>
   Object.fromEntries(Object.entries(properties).filter(([, { kind }]) => kind !== "reachable"))
 
 /** Exact clocks, apart from the cell's jumps. Only these need a horizon, so the other cells hold for unbounded time. */
-export const jumping = (total: number, by: number, horizon: number): Clock => ({
-  jumps: { total, by: [-by, by] },
-  ...total > 0 && { horizon },
-})
+export const jumping = (total: number, by: number, horizon: number): Clock =>
+  total === 0 ? { jumps: { total, by: [] } } : { jumps: { total, by: [-by, by] }, horizon }
 
 /** The leases of the matrices have no margin for a jump. */
 export const noClockJumps = (...forfeits: ReadonlyArray<string>): StatedAssumption => ({

@@ -92,6 +92,7 @@ describe("the pessimistic lock", () => {
   it.each(
     [
       { extensions: "unbounded", network: unordered(), resent: 3 },
+      { extensions: "unbounded", network: unordered({ loss: 1 }), clock: { horizon: 8 }, resent: 1 },
       { extensions: 2, network: unordered({ loss: "unbounded" }), resent: 2 },
       { extensions: 9, network: unordered({ loss: 1 }), faults: { crashRecovery: 1 }, resent: 2 },
     ] as const,
