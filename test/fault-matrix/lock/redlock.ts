@@ -15,7 +15,7 @@ export const matrices =
       title,
       roles: { node: nodes, client: CLIENTS },
       networks: ["unordered"],
-      limits: { safety: { maxStates: 70_000, walks: 20 } },
+      limits: { safety: { maxStates: 100_000, walks: 20 } },
       system: ({ faults, jumps, network }) =>
         redlock({
           nodes: nodes.length,
@@ -25,7 +25,8 @@ export const matrices =
           requests: 1,
           timeout: 3,
           network,
-          clock: jumping(jumps, 2, 2),
+          // With three nodes, the search reaches the failure of a jump within its limit only if no other time passes.
+          clock: jumping(jumps, 2, nodes.length > 1 ? 0 : 2),
           faults,
         }),
       safety: (system) => ({ exclusive: mutualExclusion(system).exclusive, ...redlockWaits(system) }),
