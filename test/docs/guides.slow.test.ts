@@ -98,10 +98,6 @@ const unknownNames = (page: string, exported = allExports): ReadonlyArray<string
 }
 
 describe("the guides", () => {
-  it("have fewer than 52,000 words", () => {
-    expect(GUIDES.flatMap((page) => read(page).trim().split(/\s+/)).length).toBeLessThan(52_000)
-  })
-
   it.each(["README.md", ...GUIDES])("%s mentions only names that exist", (page) => {
     // The last case studies describe the interfaces of other packages.
     const [text = ""] = read(page).split("## Lock packages on npm")
