@@ -7,8 +7,13 @@
 /** `undefined` in a browser, even if a bundler supplies a `process` shim. */
 const node = globalThis.process?.getBuiltinModule === undefined ? undefined : globalThis.process
 
-/** The bytes of V8's heap that are reserved for the young generation. */
-const YOUNG_GENERATION_BYTES = 192 * 2 ** 20
+const MIB = 2 ** 20
+
+/** Upper bounds on V8's default young generation: in bytes, and as a fraction of the default heap. */
+const [MAX_YOUNG_BYTES, MAX_YOUNG_FRACTION] = [192 * MIB, 1 / 4]
+
+/** The fraction of a Mac's memory that always counts as available. */
+const MIN_MACOS_FRACTION = 1 / 4
 
 /** The free memory that is assumed if it cannot be measured, in bytes. */
 const DEFAULT_AVAILABLE_BYTES = 2 ** 30
@@ -43,6 +48,8 @@ export const cachedFiles = (read: (path: string) => string | undefined): number 
 export const availableMemory = (): number => {
   if (node === undefined) return DEFAULT_AVAILABLE_BYTES
   const { freemem, totalmem } = node.getBuiltinModule("node:os")
+  // macOS keeps few pages free. `freemem` omits the reclaimable ones, and so does `availableMemory` with an older libuv.
+  if (node.platform === "darwin") return Math.max(node.availableMemory(), MIN_MACOS_FRACTION * totalmem())
   const limit = node.constrainedMemory()
   if (limit === 0 || limit > totalmem()) return freemem()
   const { readFileSync } = node.getBuiltinModule("node:fs")
@@ -57,6 +64,21 @@ export const availableMemory = (): number => {
 }
 
 /**
+ * The limit of V8's old generation, in bytes. V8 reports only its sum with the young generation, whose size depends on
+ * the version and the machine.
+ */
+const oldGenerationLimit = (process: NodeJS.Process, heapLimit: number): number => {
+  const flags = [process.env["NODE_OPTIONS"], ...process.execArgv].join(" ").replaceAll("_", "-")
+  const given = Number(/^.*--max-old-space-size="?(\d+)/s.exec(flags)?.[1]) * MIB
+  // The variable may have been changed for child processes, after this one started.
+  if (given > 0 && given < heapLimit) return given
+  // Only a worker thread knows its limits.
+  const young = process.getBuiltinModule("node:worker_threads").resourceLimits.maxYoungGenerationSizeMb
+  const isKnown = young !== undefined && young * MIB < heapLimit
+  return heapLimit - (isKnown ? young * MIB : Math.min(MAX_YOUNG_BYTES, MAX_YOUNG_FRACTION * heapLimit))
+}
+
+/**
  * Whether the JavaScript heap is fuller than the fraction `part`. Interned values are stored there, and exceeding its
  * separate limit would kill the process.
  */
@@ -64,5 +86,5 @@ export const isHeapFull = (part: number): boolean => {
   // Bun has no such limit: it reports a nominal one, and counts typed arrays as heap.
   if (node === undefined || node.versions["bun"] !== undefined) return false
   const { heap_size_limit, used_heap_size } = node.getBuiltinModule("node:v8").getHeapStatistics()
-  return used_heap_size > part * (heap_size_limit - YOUNG_GENERATION_BYTES)
+  return used_heap_size > part * oldGenerationLimit(node, heap_size_limit)
 }

@@ -1,5 +1,7 @@
-import { describe, expect, it } from "vitest"
-import { cachedFiles } from "../../../model-check/check/process-memory.ts"
+import os from "node:os"
+import v8 from "node:v8"
+import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest"
+import { availableMemory, cachedFiles, isHeapFull } from "../../../model-check/check/process-memory.ts"
 
 /** A fake file system, given the contents by path. */
 const reading = (files: { readonly [path: string]: string }) => (path: string): string | undefined => files[path]
@@ -27,4 +29,42 @@ describe("the size of the reclaimable page cache", () => {
   it("is 0 without cgroup files", () => {
     expect(cachedFiles(reading({}))).toBe(0)
   })
+})
+
+const MIB = 2 ** 20
+
+afterEach(() => {
+  vi.restoreAllMocks()
+  vi.unstubAllEnvs()
+})
+
+it.each([
+  ["darwin", 9_000, 9_000],
+  ["darwin", 80, 4_000],
+  ["linux", 80, 80],
+])("on %s with 16,000 MiB, of which Node reports %i as available, allows %i", (value, reported, expected) => {
+  const { platform } = process
+  Object.defineProperty(process, "platform", { value })
+  onTestFinished(() => void Object.defineProperty(process, "platform", { value: platform }))
+  vi.spyOn(os, "totalmem").mockReturnValue(16_000 * MIB)
+  vi.spyOn(os, "freemem").mockReturnValue(80 * MIB)
+  vi.spyOn(process, "constrainedMemory").mockReturnValue(0)
+  vi.spyOn(process, "availableMemory").mockReturnValue(reported * MIB)
+  expect(availableMemory()).toBe(expected * MIB)
+})
+
+it.each([
+  { options: "--max-old-space-size=128", old: 128, young: 48 },
+  { options: "--max-old-space-size=128", old: 128, young: 192 },
+  { options: "--max-old-space-size=64 --max_old_space_size=128", old: 128, young: 768 },
+  { options: "", old: 256, young: 3 },
+  { options: "", old: 4_096, young: 192 },
+])("finds the heap full near $old MiB, beside a young generation of $young MiB", ({ old, options, young }) => {
+  vi.stubEnv("NODE_OPTIONS", options)
+  const heap = { ...v8.getHeapStatistics(), heap_size_limit: (old + young) * MIB }
+  const isFullAt = (fraction: number): boolean => {
+    vi.spyOn(v8, "getHeapStatistics").mockReturnValue({ ...heap, used_heap_size: fraction * old * MIB })
+    return isHeapFull(0.9)
+  }
+  expect([0.6, 0.91].map(isFullAt)).toEqual([false, true])
 })
