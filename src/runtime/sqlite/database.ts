@@ -35,9 +35,17 @@ const isPath = (file: string): boolean => file !== "" && file !== ":memory:" && 
 
 const first = (database: DatabaseSync, query: string): unknown => Object.values(database.prepare(query).get() ?? {})[0]
 
+/** Creates the missing folders above a file. Until its parent is fsynced, a power failure can lose a whole folder. */
+const createFolderOf = (file: string): void => {
+  const missing: Array<string> = []
+  for (let path = dirname(file); !existsSync(path) && path !== dirname(path); path = dirname(path)) missing.push(path)
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
+  for (const folder of missing) flushFolderOf(folder)
+}
+
 /** The checks that must come before SQLite sees the files: it deletes the `-wal` of an empty database. */
 const prepareFiles = (file: string): void => {
-  mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
+  createFolderOf(file)
   const [size, marked] = [sizeOf(file), readMarker(file)]
   if ((size ?? 0) > 0) return
   // A marker with 0 comes first, so that a crash during the creation does not look like a loss.
@@ -201,7 +209,7 @@ export class Database {
   /** Writes a consistent copy to one new file, which appears whole or not at all. */
   backup(target: string): void {
     if (filesOf(target).some(existsSync)) throw new Error(`${target} exists already; give the backup a new name`)
-    mkdirSync(dirname(target), { recursive: true, mode: 0o700 })
+    createFolderOf(target)
     const partial = `${target}.partial`
     try {
       rmSync(partial, { force: true })
