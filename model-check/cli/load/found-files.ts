@@ -2,7 +2,7 @@
  * Expands folders and glob patterns on the command line into model files.
  *
  * Finding the exports of a file means running it, which might start a server or a test. So only files that import
- * Touchstone are selected, and test files, packages and build output are skipped.
+ * Touchstone and export a value are selected. Test files, packages and build output are skipped.
  *
  * @module
  */
@@ -30,11 +30,20 @@ const SKIPPED_FOLDERS = /^(?:\..+|node_modules|dist|build|out|coverage)$/
 /** Matches an import of Touchstone. Anchoring it to the start of a line excludes comments. */
 const IMPORTS = /^\s*(?:import|export)\b[^;"'`]*["']touchstone(?:\/[\w/-]+)?["']|\brequire\(\s*["']touchstone\b/m
 
+/** Matches an `export` statement, unless it is empty or exports only types. */
+const EXPORTS = /(?:^|[;}]|\*\/)\s*export\b(?!\s+(?:type|interface)\b|\s*\{\s*\})/m
+
+/** Matches a use of CommonJS's `exports`. */
+const COMMONJS_EXPORTS = /\bmodule\s*(?:\.\s*|\[["'])exports\b|\bexports\s*(?:\.\s*[^\s/*]|[[,)=])/
+
 /** Whether a file is a test, by its name. */
 const isTest = (path: string): boolean => TEST.test(path)
 
-const isModelFile = (path: string): boolean =>
-  SOURCE.test(path) && !isTest(path) && IMPORTS.test(readFileSync(path, "utf8"))
+const isModelFile = (path: string): boolean => {
+  if (!SOURCE.test(path) || isTest(path)) return false
+  const text = readFileSync(path, "utf8")
+  return IMPORTS.test(text) && (EXPORTS.test(text) || COMMONJS_EXPORTS.test(text))
+}
 
 /** The files under a folder, sorted by name. Symbolic links are not followed, since they may form cycles. */
 const filesBelow = (folder: string, maxEntries: number): ReadonlyArray<string> => {

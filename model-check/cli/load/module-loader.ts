@@ -5,7 +5,7 @@
  * version. This loader decides from the source on every version: a file with `import`, `export` or top-level `await` is
  * an ES module. Circular imports and top-level `await` therefore have ES module semantics. Imports resolve as in a
  * TypeScript project: without an extension, with a `.js` extension for a `.ts` file, or through the `paths` of
- * tsconfig.json.
+ * tsconfig.json or the `imports` of package.json.
  *
  * @module
  */
@@ -51,17 +51,28 @@ const asModule = (path: string): string => {
 
 const EXTENSIONS = [".ts", ".tsx", ".mts", ".cts", ".js", ".mjs", ".cjs", ".json"]
 
-/** Resolves an import by TypeScript's rules, for use when Node's resolution fails. */
-const resolveAsTypeScript = (specifier: string, from: string): string | undefined => {
-  const file = fileURLToPath(from)
-  const named = /^\.{0,2}\//.test(specifier) ? [resolvePath(dirname(file), specifier)] : pathsOf(specifier, file)
-  const path = named.flatMap((path) => [
-    path,
-    path.replace(/\.([cm]?)js$/, ".$1ts"),
-    path.replace(/\.jsx?$/, ".tsx"),
-    ...EXTENSIONS.map((extension) => path + extension),
-    ...EXTENSIONS.map((extension) => join(path, `index${extension}`)),
-  ]).find((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true)
+/** The paths that an import may mean, before extensions are tried. */
+const targetsOf = (specifier: string, file: string, failure: unknown): ReadonlyArray<string> => {
+  if (/^(?:\.{0,2}\/|\.{1,2}$)/.test(specifier)) return [resolvePath(dirname(file), specifier)]
+  // Node has already applied the `imports` of package.json, and its error has the file that it did not find.
+  const isMapped = specifier.startsWith("#") && failure instanceof Error && "url" in failure
+  return [...pathsOf(specifier, file), ...isMapped ? [fileURLToPath(String(failure.url))] : []]
+}
+
+/** Resolves an import by TypeScript's rules, after Node's resolution has thrown `failure`. */
+const resolveAsTypeScript = (specifier: string, from: string, failure: unknown): string | undefined => {
+  // `.`, `..` and `lib/` mean a folder, even if a file has the same name.
+  const isFolder = /(?:^|\/)\.{0,2}$/.test(specifier)
+  const path = targetsOf(specifier, fileURLToPath(from), failure).flatMap((path) => {
+    const files = [
+      path,
+      path.replace(/\.([cm]?)js$/, ".$1ts"),
+      path.replace(/\.jsx?$/, ".tsx"),
+      ...EXTENSIONS.map((extension) => path + extension),
+    ]
+    const indexes = EXTENSIONS.map((extension) => join(path, `index${extension}`))
+    return isFolder ? [...indexes, ...files] : [...files, ...indexes]
+  }).find((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true)
   return path === undefined ? undefined : pathToFileURL(path).href
 }
 
@@ -146,7 +157,7 @@ const located: ResolveHookSync = (specifier, context, next) => {
       return { url: import.meta.resolve(specifier), shortCircuit: true }
     }
     const url = parentURL !== undefined && USER_FILE.test(parentURL)
-      ? resolveAsTypeScript(specifier, parentURL)
+      ? resolveAsTypeScript(specifier, parentURL, error)
       : undefined
     if (url === undefined) throw error
     return next(url, context)

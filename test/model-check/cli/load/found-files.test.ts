@@ -9,6 +9,7 @@ import { suites } from "../../../../model-check/suites/index.ts"
 const model = `import {
   variables,
 } from "touchstone"
+export const lease = variables({}).model({})
 `
 
 /** A project, by path. */
@@ -18,8 +19,10 @@ const project = {
   "server.ts": "throw new Error('a server would start here')\n",
   "types.d.ts": model,
   "note.ts": "/**\n * import { check } from \"touchstone\"\n */\n",
-  "consensus/old.cjs": "const { variables } = require(\"touchstone\")\n",
-  "consensus/deep/paxos.mts": `import { TwoPhase } from "touchstone/spec/tla"\n`,
+  "consensus/old.cjs": "const { variables } = require(\"touchstone\")\nmodule.exports = {}\n",
+  "consensus/deep/paxos.mts": `import { TwoPhase } from "touchstone/spec/tla"; export default TwoPhase()\n`,
+  "script.ts": `import { roundRobin } from "touchstone/balance"\n// This exports metrics.\nlisten()\nexport {}\n`,
+  "typed-script.ts": `import { roundRobin } from "touchstone/balance"\nexport type Port = number\nlisten()\n`,
   "dist/lease.js": model,
   "node_modules/other/lease.js": model,
   ".cache/lease.js": model,
@@ -40,7 +43,7 @@ describe("model file discovery", () => {
   const found = (...given: ReadonlyArray<string>): Promise<ReadonlyArray<string>> =>
     Effect.runPromise(Effect.map(withFiles(suites, given), ({ targets }) => targets))
 
-  it("finds files that import Touchstone, skipping tests, packages and build output", async () => {
+  it("finds files that import Touchstone, skipping scripts, tests, packages and build output", async () => {
     expect(await found(".")).toEqual(["./consensus/deep/paxos.mts", "./consensus/old.cjs", "./lease.ts"])
     expect(await found("./consensus/")).toEqual(["./consensus/deep/paxos.mts", "./consensus/old.cjs"])
     expect(await found("dist")).toEqual(["dist/lease.js"])
