@@ -232,9 +232,9 @@ export const jepsenMap = (written: WrittenValue, mayBeAnonymous = false): Jepsen
 /**
  * `0	:invoke	:write	3`, as in a `history.txt`, with spaces or tabs between the fields; in a log it has a prefix, such
  * as `INFO [2017-03-30 15:28:17,423] jepsen worker 0 - jepsen.util`, or `INFO  jepsen.util -`, or `INFO [jepsen worker
- * 0] jepsen.util:`.
+ * 0] jepsen.util:`. Newer versions log as `jepsen.print`.
  */
-const LOGGED = /(?:^\uFEFF?|\bjepsen\.util\b)[\s:-]*(?=\d+\s+:)(\d+)\s+(:\S+)(?:\s+(:\S+))?\s*/
+const LOGGED = /(?:^\uFEFF?|\bjepsen\.(?:util|print)\b)[\s:-]*(?=\d+\s+:)(\d+)\s+(:\S+)(?:\s+(:\S+))?\s*/
 
 /**
  * Parses an operation from a line of Jepsen's log. Any text after the value, such as an error, is ignored.

@@ -26,6 +26,9 @@ type Values = { readonly [name: string]: unknown }
 const ACTION = "mbt::actionTaken"
 const CHOSEN = "mbt::nondetPicks"
 
+/** The variables that Apalache adds when it reduces a temporal property to an invariant. */
+const AUXILIARY = /^__(?:InLoop$|saved_|temporal_|.+_init$)/
+
 /** Whether a value is a variant of a sum type, in the encoding of Quint and Apalache. */
 const isVariant = (value: Values): value is { readonly tag: string; readonly value: unknown } =>
   typeof value["tag"] === "string" && "value" in value && Object.keys(value).length === 2
@@ -102,11 +105,13 @@ export const itfEvents = (json: JsonText, model: Model<any>): ReadonlyArray<Trac
   }
   // Apalache puts constants into the first state.
   const isConstant = (name: string) => params.includes(name) && !Object.hasOwn(model.variables, name)
+  const isAuxiliary = (name: string): boolean =>
+    "__InLoop" in states[0] && AUXILIARY.test(name) && !Object.hasOwn(model.variables, name)
   const events = states.map((state, index): TraceEvent => {
     const { [ACTION]: taken, [CHOSEN]: chosen } = state
     const variables = new Map<string, unknown>()
     for (const [whole, value] of Object.entries(state)) {
-      if (whole === "#meta" || whole.startsWith("mbt::") || isConstant(whole)) continue
+      if (whole === "#meta" || whole.startsWith("mbt::") || isConstant(whole) || isAuxiliary(whole)) continue
       const path = ["states", index, whole]
       // Quint qualifies variable names with their modules.
       const name = whole.split("::").at(-1) as string

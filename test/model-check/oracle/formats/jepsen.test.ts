@@ -305,6 +305,7 @@ describe("a drained queue", () => {
 describe("Jepsen's log", () => {
   it.each([
     ["INFO  jepsen.util - ", ""],
+    ["INFO [2026-05-04 12:30:00,000] jepsen worker 2 - jepsen.print ", ""],
     ["INFO [2017-03-30 15:28:17,423] jepsen worker 2 - jepsen.util ", ""],
     ["2024-05-02 10:00:00,000{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ", ""],
     ["", "\t[:key-does-not-exist \"it isn't"],

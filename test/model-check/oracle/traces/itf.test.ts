@@ -46,3 +46,18 @@ it.each([[2, "there is no state 2"], [-1, "there is no state -1"], ["0", "at loo
   "rejects the loop %j",
   (loop, message) => expect(() => read(graph([]), [0, 1], loop)).toThrow(message),
 )
+
+it("ignores the auxiliary variables of a temporal counterexample, and no others", () => {
+  const auxiliary = ["__InLoop", "__saved_at", "__saved_m::at", "__temporal_t_2_unroll", "__q::temporalProps_init"]
+  const verdictOf = (path: ReadonlyArray<number>, others: ReadonlyArray<string>): string => {
+    const cycle = graph([[0, 1], [1, 0]])
+    const states = path.map((at) => ({ at, ...Object.fromEntries(others.map((name) => [name, false])) }))
+    const reader = new TraceReader(cycle, "itf")
+    const events = [...reader.read(JSON.stringify({ states })), ...reader.end()]
+    return new Oracle(cycle, { unlogged: 1 }).judge(events).verdict
+  }
+  expect(verdictOf([0, 1, 0], auxiliary)).toBe("consistent")
+  expect(verdictOf([0, 2, 0], auxiliary)).toBe("inconsistent")
+  expect(() => verdictOf([0], [...auxiliary, "__mine"])).toThrow("unknown variable __mine")
+  expect(() => verdictOf([0], ["__saved_at"])).toThrow("unknown variable __saved_at")
+})
