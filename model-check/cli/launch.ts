@@ -1,5 +1,5 @@
 /**
- * Starts the command: checks run in a supervised worker thread, and everything else in the main thread.
+ * Starts the command: checks and `judge` run in worker threads, and everything else in the main thread.
  *
  * @module
  */
@@ -8,13 +8,14 @@ import { endWhenOutputCloses } from "./closed-output.ts"
 
 endWhenOutputCloses()
 
-/** Only `check`, `resume` and `cluster` need a supervisor, and not for help, version or completions. */
-const runsUnsupervised = (words: ReadonlyArray<string>): boolean =>
-  !words.some((word) => ["check", "resume", "cluster"].includes(word)) ||
-  words.some((word) => ["--help", "-h", "--version", "--completions"].includes(word))
+const words = process.argv.slice(2)
+const hasAny = (...wanted: ReadonlyArray<string>): boolean => words.some((word) => wanted.includes(word))
+const mayStartThread = isMainThread && !hasAny("--help", "-h", "--version", "--completions")
 
-if (!isMainThread || runsUnsupervised(process.argv.slice(2))) await import("./program.ts")
-else {
+if (mayStartThread && words[0] === "judge") {
+  const { judgeInThread } = await import("./judge/judge-thread.ts")
+  process.exitCode = await judgeInThread(words)
+} else if (mayStartThread && hasAny("check", "resume", "cluster")) {
   const { supervise } = await import("./check/supervisor.ts")
   process.exitCode = await supervise()
-}
+} else await import("./program.ts")

@@ -11,13 +11,14 @@ import type { TraceFormat } from "../../oracle/traces/trace-reader.ts"
 import type { IsolationLevel } from "../../oracle/transactions/isolation-level.ts"
 import { UsageError } from "../usage-error.ts"
 import { formatOf, type JudgeFlags, judgeFlags, type Kind, misplaced, names } from "./judge-flags.ts"
-import { STANDARD_INPUT } from "./recorded-file.ts"
+import { expandPattern, STANDARD_INPUT } from "./recorded-file.ts"
 
 /** The command. */
 export const judgeCommand = Command.make("judge", judgeFlags, (given) =>
   Effect.gen(function*() {
-    const { as, files } = given
-    const flags: JudgeFlags = { ...given, format: Option.getOrElse(given.format, () => formatOf(files)) }
+    const { as } = given
+    const files = given.files.flatMap(expandPattern)
+    const flags: JudgeFlags = { ...given, files, format: Option.getOrElse(given.format, () => formatOf(files)) }
     const limits = {
       ...(Option.isSome(flags.maxSeconds) && { milliseconds: 1_000 * flags.maxSeconds.value }),
       ...(Option.isSome(flags.memory) && { bytes: flags.memory.value }),

@@ -4,8 +4,9 @@
  * @module
  */
 import { Effect } from "effect"
-import { createReadStream } from "node:fs"
+import { createReadStream, globSync } from "node:fs"
 import { stat } from "node:fs/promises"
+import { isPattern } from "../load/argument.ts"
 import { UsageError } from "../usage-error.ts"
 
 /** An incremental parser: consumes chunks of text, and returns its result from `end`. */
@@ -16,6 +17,12 @@ interface Reader<A> {
 
 /** The file name that means standard input. */
 export const STANDARD_INPUT = "-"
+
+/** Expands a glob pattern, which the shells of Windows do not. As in a POSIX shell, one without a match is kept. */
+export const expandPattern = (argument: string): ReadonlyArray<string> => {
+  const matches = isPattern(argument) ? globSync(argument).toSorted() : []
+  return matches.length > 0 ? matches : [argument]
+}
 
 /** A million operations take less than half of this, even if each is written with its times and the stack of an error. */
 const MAX_FILE_BYTES = 2 ** 31
