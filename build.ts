@@ -1,5 +1,5 @@
 /**
- * `npm run build`: compiles the package into `dist`.
+ * `npm run build`: compiles the package into `dist`, unless the inputs and outputs are those of the last build.
  *
  * Every module ships as JavaScript. Its declaration and source ship only if the types of an entry point reach it:
  * editors open no others. Each small file takes a block on the user's disk, so declaration maps are inlined.
@@ -7,7 +7,8 @@
  * @module
  */
 import { execFileSync } from "node:child_process"
-import { chmodSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { createHash } from "node:crypto"
+import { chmodSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { posix, sep } from "node:path"
 
 process.chdir(import.meta.dirname)
@@ -28,6 +29,19 @@ const importsOf = (declaration: string): ReadonlyArray<string> =>
     readFileSync(declaration, "utf8").matchAll(/(?:from |import[ (])"(\.[^"]*)\.[jt]s"/g),
     ([, path = ""]) => posix.join(posix.dirname(declaration), `${path}.d.ts`),
   )
+
+/** A digest of the names and contents of the matching files. */
+const digestOf = (patterns: ReadonlyArray<string>): string => {
+  const hash = createHash("sha256")
+  for (const file of globSync(patterns).toSorted()) hash.update(`\0${file}\0`).update(readFileSync(file))
+  return hash.digest("hex")
+}
+
+const STAMP = "node_modules/.cache/touchstone-build"
+// The inputs are read first, so that an edit during this build causes another.
+const inputs = digestOf(["{src,spec,model-check}/**/*.ts", "{package,tsconfig}*.json", "build.ts"])
+const stamp = (): string => `${inputs} ${digestOf(["dist/**/*.{js,ts}", "{src,spec,model-check}/.npmignore"])}\n`
+if (existsSync(STAMP) && readFileSync(STAMP, "utf8") === stamp()) process.exit()
 
 rmSync("dist", { recursive: true, force: true })
 compile("--emitDeclarationOnly")
@@ -56,3 +70,6 @@ for (const folder of ["src", "spec", "model-check"]) {
   // npm reads an ignore file inside a folder of `files`; git ignores it.
   writeFileSync(`${folder}/.npmignore`, unreached.map((source) => `/${source}\n`).join(""))
 }
+
+mkdirSync(posix.dirname(STAMP), { recursive: true })
+writeFileSync(STAMP, stamp())

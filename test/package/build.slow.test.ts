@@ -1,0 +1,34 @@
+import { execFileSync } from "node:child_process"
+import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs"
+import { delimiter, join } from "node:path"
+import { expect, it } from "vitest"
+import { root } from "../model-check/touchstone.ts"
+import { scratchFolder } from "../support/scratch-folder.ts"
+
+it("builds again only if an input or an output has changed", () => {
+  const cwd = scratchFolder({
+    "build.ts": readFileSync(join(root, "build.ts"), "utf8"),
+    "package.json": JSON.stringify({ type: "module", bin: { touchstone: "dist/model-check/main.js" }, exports: {} }),
+    "tsconfig.build.json": JSON.stringify({
+      compilerOptions: { declaration: true, lib: ["es5"], outDir: "dist", rootDir: "." },
+      include: ["src", "spec", "model-check"],
+    }),
+    "model-check/main.ts": "export {}",
+    "spec/lock.ts": "export {}",
+    "src/lock.ts": "export {}",
+  })
+  const env = { ...process.env, PATH: [join(root, "node_modules/.bin"), process.env["PATH"]].join(delimiter) }
+  const main = join(cwd, "dist/model-check/main.js")
+  const compiles = (): boolean => {
+    if (existsSync(main)) utimesSync(main, 0, 0)
+    execFileSync(process.execPath, ["build.ts"], { cwd, env })
+    return statSync(main).mtimeMs > 0
+  }
+  expect([compiles(), compiles()]).toEqual([true, false])
+  writeFileSync(join(cwd, "src/lock.ts"), "export const holders = 1")
+  expect(compiles()).toBe(true)
+  for (const output of ["dist/src/lock.js", "spec/.npmignore"]) {
+    rmSync(join(cwd, output))
+    expect(compiles()).toBe(true)
+  }
+})
