@@ -5,19 +5,11 @@
  */
 import { Cause } from "effect"
 import { isModelError } from "./errors.ts"
-
-/**
- * Matches a stack frame such as ` at f (file:///a/b.ts:1:2)`. The function is optional, and a loader may append a
- * query.
- */
-const FRAME = /^\s+at (?:async )?(?:.*? \()?((?:file:\/\/|\/|[A-Za-z]:\\).*?)(?:\?[^:]*)?:(\d+):(\d+)\)?$/
-
-const pathOf = (location: string): string =>
-  location.startsWith("file://") ? decodeURIComponent(new URL(location).pathname) : location
+import { isInPackage, nativePath, parseStack, type StackFrame } from "./stack-frames.ts"
 
 /** A single-script bundle has no `import.meta.url`; then no path matches the folders below. */
 const here = import.meta.url ?? "bundled:///"
-const folder = (path: string): string => pathOf(new URL(path, here).href)
+const folder = (path: string): string => nativePath(new URL(path, here).href)
 
 /** The folders of the languages and the engine, as sources or compiled. Protocols and suites count as user code. */
 const languages = ["./", "../history/", "../system/"].map(folder)
@@ -31,21 +23,16 @@ export const originalError = (thrown: unknown): unknown =>
   thrown instanceof Error && Cause.isCause(thrown.cause) ? originalError(Cause.squash(thrown.cause)) : thrown
 
 /** The stack frames of an exception that are outside `node_modules`, innermost first. */
-const stackFrames = function*(thrown: unknown): Generator<{ readonly path: string; readonly place: string }> {
+const stackFrames = (thrown: unknown): ReadonlyArray<StackFrame> => {
   const cause = originalError(thrown)
-  if (!(cause instanceof Error) || typeof cause.stack !== "string") return
-  for (const line of cause.stack.split("\n")) {
-    const [, location, row, column] = FRAME.exec(line) ?? []
-    if (location === undefined) continue
-    const path = pathOf(location)
-    if (!path.includes("/node_modules/")) yield { path, place: `${path}:${row}:${column}` }
-  }
+  if (!(cause instanceof Error) || typeof cause.stack !== "string") return []
+  return parseStack(cause.stack).filter((frame) => !isInPackage(frame))
 }
 
 /** Whether user code threw the exception directly, rather than library code that it called. */
 export const isThrownByUser = (cause: unknown): boolean => {
-  const { done, value } = stackFrames(cause).next()
-  return done !== true && !isLibraryPath(value.path)
+  const innermost = stackFrames(cause).at(0)
+  return innermost !== undefined && !isLibraryPath(innermost.path)
 }
 
 /**
@@ -54,8 +41,8 @@ export const isThrownByUser = (cause: unknown): boolean => {
  */
 export const userLocationOf = (cause: unknown): string | undefined => {
   if (isModelError(cause) && "at" in cause && cause.at !== undefined) return cause.at
-  for (const { path, place } of stackFrames(cause)) if (!isLibraryPath(path)) return place
-  return undefined
+  const frame = stackFrames(cause).find(({ path }) => !isLibraryPath(path))
+  return frame && `${frame.path}:${frame.line}:${frame.column}`
 }
 
 /**

@@ -3,8 +3,9 @@
  *
  * @module
  */
-import { relative, sep } from "node:path"
+import { relative } from "node:path"
 import { fileURLToPath } from "node:url"
+import { isInPackage, parseStack } from "../../../src/model/stack-frames.ts"
 
 /** The simulation, and the conformance kits that drive it. */
 const OWN_FOLDER = fileURLToPath(new URL("..", import.meta.url))
@@ -35,14 +36,9 @@ const sourceMapped = (stack: string): string => {
 /** `file:line` of the innermost frame in the user's own code or, if there is none, in a package. */
 export const placeIn = (stack: string | undefined): string | undefined => {
   if (stack === undefined) return undefined
-  const frames = sourceMapped(stack).split("\n").flatMap((frame) => {
-    const [, location, line] = /^\s*at (?:.*?[ (])??((?:file:|\/|[A-Za-z]:[\\/]).*?):(\d+):\d+\)?$/.exec(frame) ?? []
-    if (location === undefined) return []
-    const file = location.startsWith("file:") ? fileURLToPath(location) : location
-    return !file.startsWith(OWN_FOLDER) ? [{ file, line }] : []
-  })
-  const frame = frames.find(({ file }) => !file.includes(`${sep}node_modules${sep}`)) ?? frames[0]
-  return frame && `${relative(process.cwd(), frame.file)}:${frame.line}`
+  const frames = parseStack(sourceMapped(stack)).filter(({ path }) => !path.startsWith(OWN_FOLDER))
+  const frame = frames.find((one) => !isInPackage(one)) ?? frames[0]
+  return frame && `${relative(process.cwd(), frame.path)}:${frame.line}`
 }
 
 /** ` at file:line`, or nothing if the stack has no such frame. */

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { nativePath } from "../../model/stack-frames.ts"
 
 /** The numbers of proofs with one module and name. */
 interface Counts {
@@ -30,8 +31,8 @@ const isLoading = (module: string): boolean => {
     Reflect.set(Error, "stackTraceLimit", Infinity)
     Reflect.set(Error, "prepareStackTrace", (_: Error, sites: unknown) => sites)
     const sites: unknown = new Error().stack
-    // Node names a module by its URL, and Vitest by its path, which on Windows starts with the drive.
-    const files = new Set([module, decodeURIComponent(new URL(module).pathname).replace(/^\/(?=\w:)/, "")])
+    // Node names a module by its URL, and Vitest by its path, with forward slashes even on Windows.
+    const files = new Set([module, nativePath(module).replaceAll("\\", "/")])
     // The top level is the anonymous function that starts where the file does.
     return Array.isArray(sites) && sites.some((site) =>
       files.has(site.getFileName()) && !site.getFunctionName() &&
