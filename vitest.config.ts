@@ -1,6 +1,6 @@
 import { globSync } from "node:fs"
 import { tmpdir } from "node:os"
-import { join } from "node:path"
+import { join, sep } from "node:path"
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
 import { BaseSequencer, type TestSpecification } from "vitest/node"
 import { dependsOnTier } from "./test/support/tier-dependence.ts"
@@ -8,7 +8,10 @@ import { dependsOnTier } from "./test/support/tier-dependence.ts"
 // Inherited by the workers and by every process that a test starts. Node validates each entry against its source.
 process.env["NODE_COMPILE_CACHE"] ??= join(tmpdir(), "touchstone-compile-cache")
 
-const source = (path: string): string => new URL(path, import.meta.url).pathname
+/** Vitest's patterns and module ids have forward slashes, even on Windows. */
+const withSlashes = (path: string): string => path.replaceAll(sep, "/")
+
+const source = (path: string): string => withSlashes(join(import.meta.dirname, path))
 
 /** The longest files start first, so that no core is idle at the end. */
 const LONGEST = [
@@ -43,6 +46,7 @@ const CONFORMANCE = "test/conformance/**/*.test.ts"
 const LONG = process.env["TOUCHSTONE_ALL"] === "true" ? [] : ["test/**/*.long.test.ts"]
 
 const files = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [CONFORMANCE, ...PACKAGE, ...LONG] })
+  .map(withSlashes)
 /** The quick tier leaves these out, and runs a slice of the other files. The slow tier runs every file in full. */
 const isSlow = (name: string): boolean => /\.(slow|long)\.test\.ts$/.test(name)
 

@@ -5,6 +5,7 @@
  */
 import { build, type BuildOptions } from "esbuild"
 import { readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
 import { TRACE_SCRIPT, TRACE_STYLE } from "../../model-check/report/diagram/space-time-drawing.ts"
 import { type SearchEntry, searchIndex } from "./browser/search.ts"
 
@@ -23,12 +24,12 @@ const OPTIONS = {
 
 /** Bundles a module, whose imports are relative to the repository, into a classic script: those also load from disk. */
 export const bundled = async (contents: string): Promise<string> => {
-  const resolveDir = new URL("../..", import.meta.url).pathname
+  const resolveDir = fileURLToPath(new URL("../..", import.meta.url))
   return (await build({ ...OPTIONS, stdin: { contents, resolveDir } })).outputFiles[0]?.text ?? ""
 }
 
 const script = async (file: string): Promise<string> => {
-  const entryPoints = [new URL(`browser/${file}`, import.meta.url).pathname]
+  const entryPoints = [fileURLToPath(new URL(`browser/${file}`, import.meta.url))]
   return (await build({ ...OPTIONS, entryPoints })).outputFiles[0]?.text ?? ""
 }
 

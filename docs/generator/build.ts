@@ -7,8 +7,9 @@
  *
  * @module
  */
-import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
+import { fileURLToPath } from "node:url"
 import { parseArgs } from "node:util"
 import { isAsExpected } from "../../model-check/index.ts"
 import { missingRules } from "./algorithm/roles.ts"
@@ -20,6 +21,7 @@ import { deadLinks } from "./dead-links.ts"
 import { tryPage } from "./explorer-page.ts"
 import { guidePages, MEASURED } from "./guides.ts"
 import { homePage } from "./home-page.ts"
+import { matchingFiles } from "./matching-files.ts"
 import { guidePath, navigation } from "./navigation.ts"
 import { type Page, sitePage } from "./site-page.ts"
 import { sourcePage } from "./source-page.ts"
@@ -29,7 +31,7 @@ import { storyConfigurations } from "./story.ts"
 import type { Subject } from "./subject.ts"
 import { checkedOf, linksOf, readSubjects } from "./subjects.ts"
 
-process.chdir(new URL("../..", import.meta.url).pathname)
+process.chdir(fileURLToPath(new URL("../..", import.meta.url)))
 const SITE = "docs/site"
 
 /** A specification page is complete without further requests, so its size is its loading time. */
@@ -82,7 +84,7 @@ const measured = pages.filter(({ path }) => path === guidePath(MEASURED.file)).m
 const sidebar = navigation({ Protocols: specificationLinks(all), Reference: [api.link], Contributing: measured })
 const files = new Map([
   ...pages.map((page) => [page.path, sitePage(page, sidebar)] as const),
-  ...globSync("docs/*.svg").map((path) => [`files/${path}`, readFileSync(path, "utf8")] as const),
+  ...matchingFiles("docs/*.svg").map((path) => [`files/${path}`, readFileSync(path, "utf8")] as const),
   ...Object.entries(await assets(pages.flatMap(({ search = [] }) => search))),
 ])
 if (isFullBuild) files.set("explore.html", await tryPage())

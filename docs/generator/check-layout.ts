@@ -5,13 +5,14 @@
  *
  * @module
  */
-import { globSync, readFileSync, statSync } from "node:fs"
+import { readFileSync, statSync } from "node:fs"
 import { createRequire } from "node:module"
 import { resolve } from "node:path"
-import { pathToFileURL } from "node:url"
+import { fileURLToPath, pathToFileURL } from "node:url"
 import { inBrowser } from "../../test/support/browser.ts"
+import { matchingFiles } from "./matching-files.ts"
 
-process.chdir(new URL("../site", import.meta.url).pathname)
+process.chdir(fileURLToPath(new URL("../site", import.meta.url)))
 
 /** The greatest height of a specification page on a large screen, besides its algorithm and collapsed parts. */
 const MAX_HEIGHT = 8_000
@@ -38,7 +39,7 @@ const DARK_TOO = new Set(["index.html", "explore.html", "specifications/balance-
 const SAMPLE = process.env["TOUCHSTONE_ALL"] === "true" ? Infinity : 5
 
 const largest = (folder: string): ReadonlyArray<string> =>
-  globSync(`${folder}/*.html`).filter((page) => !page.endsWith("-source.html"))
+  matchingFiles(`${folder}/*.html`).filter((page) => !page.endsWith("-source.html"))
     .toSorted((one, other) => statSync(other).size - statSync(one).size).slice(0, SAMPLE)
 
 const problems: Array<string> = []

@@ -3,8 +3,9 @@
  *
  * @module
  */
-import { existsSync, globSync, readFileSync, statSync } from "node:fs"
+import { existsSync, readFileSync, statSync } from "node:fs"
 import { filePage, guidePage } from "./guide-page.ts"
+import { matchingFiles } from "./matching-files.ts"
 import { type Guide, guidePath, GUIDES } from "./navigation.ts"
 import type { Page } from "./site-page.ts"
 import { pathOf, type Subject } from "./subject.ts"
@@ -19,7 +20,7 @@ export const MEASURED: Guide = { file: "measured.md", label: "Mutation and fuzzi
  */
 export const guidePages = (subjects: ReadonlyArray<Subject>): ReadonlyArray<Page> => {
   const guides = Object.values(GUIDES).flat()
-  const unlisted = globSync("docs/*.md").filter((path) => !guides.some(({ file }) => file === path))
+  const unlisted = matchingFiles("docs/*.md").filter((path) => !guides.some(({ file }) => file === path))
   if (unlisted.length > 0) throw new Error(`add ${unlisted.join(", ")} to docs/generator/navigation.ts`)
   const known = new Map([
     ...subjects.flatMap((subject) => subject.files.map(({ path }) => [path, pathOf(subject)] as const)),
@@ -35,9 +36,7 @@ export const guidePages = (subjects: ReadonlyArray<Subject>): ReadonlyArray<Page
       if (!files.has(file)) files.set(file, filePage(file, readFileSync(file, "utf8")))
       return files.get(file)?.path
     })
-  const measured = globSync("measured/*.md").toSorted().map((path) =>
-    readFileSync(path, "utf8").replaceAll(/^#/gm, "##")
-  )
+  const measured = matchingFiles("measured/*.md").map((path) => readFileSync(path, "utf8").replaceAll(/^#/gm, "##"))
   return [
     // A listed guide that does not exist is reported as a dead link of the sidebar.
     ...guides.filter(({ file }) => existsSync(file)).map((guide) => pageOf(guide, readFileSync(guide.file, "utf8"))),

@@ -4,14 +4,13 @@
  *
  * @module
  */
-import { globSync } from "node:fs"
-import { join } from "node:path"
 import { type Suite, suites } from "../../model-check/index.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { proofs } from "../../model-check/suites/proofs.ts"
 import { rolesIn, rolesUsedBy } from "./algorithm/roles.ts"
 import { Sources } from "./algorithm/sources.ts"
 import { type DocumentedFile, readDocumented } from "./doc-comment.ts"
+import { matchingFiles } from "./matching-files.ts"
 import { type Checked, type Links, modelOf, pageOf, type Subject, titleOf } from "./subject.ts"
 import { checked } from "./suite-results.ts"
 
@@ -20,8 +19,8 @@ const nameOf = (path: string): string => path.replace(/(-proof)?\.ts$/, "").spli
 
 /** The file of a suite, merged with those in the folder of its name. */
 const suiteFile = (name: string): DocumentedFile => {
-  const file = readDocumented(join("model-check/suites", `${name}.ts`))
-  const all = [file, ...globSync(join("model-check/suites", name, "*.ts")).toSorted().map(readDocumented)]
+  const file = readDocumented(`model-check/suites/${name}.ts`)
+  const all = [file, ...matchingFiles(`model-check/suites/${name}/*.ts`).map(readDocumented)]
   return {
     ...file,
     functions: all.flatMap(({ functions }) => functions),
@@ -53,8 +52,8 @@ export const checkedOf = async (
  * @throws if two have the same title.
  */
 export const readSubjects = (): ReadonlyArray<Subject> => {
-  const files = globSync(["spec/*/*.ts", "src/*/**/*.ts"], { exclude: ["src/{model,history,system,runtime}/**"] })
-    .toSorted().map(readDocumented)
+  const files = matchingFiles(["spec/*/*.ts", "src/*/**/*.ts"], { exclude: ["src/{model,history,system,runtime}/**"] })
+    .map(readDocumented)
   const names = suites.map(({ name }) => name)
   const suiteFiles = new Map(names.map((name) => [name, suiteFile(name)]))
   const uses = (user: DocumentedFile | undefined, { exported }: DocumentedFile): boolean =>
@@ -114,5 +113,5 @@ export const linksOf = (subjects: ReadonlyArray<Subject>, api: Links["api"] = ne
     ),
   ),
   api,
-  specifications: globSync("spec/**/*.ts").toSorted().map(readDocumented),
+  specifications: matchingFiles("spec/**/*.ts").map(readDocumented),
 })

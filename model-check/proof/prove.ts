@@ -6,6 +6,7 @@
 import { Data, Effect } from "effect"
 import { createRequire } from "node:module"
 import { extname } from "node:path"
+import { fileURLToPath } from "node:url"
 import { Worker } from "node:worker_threads"
 import { isProof, type Proof, serialOf } from "../../src/system/proof/proof.ts"
 import { type ProveOptions, withDefaults } from "./options.ts"
@@ -75,7 +76,7 @@ export const proveAll = Effect.fnUntraced(function*(
   if (!["z3-solver", "acorn"].every(isInstalled)) return yield* new SolverMissing()
   const { behaviourOf } = yield* Effect.promise(() => import("./checking/behaviour.ts"))
   // This file runs from the sources and from `dist`.
-  const file = new URL(`./worker${extname(new URL(import.meta.url).pathname)}`, import.meta.url)
+  const file = new URL(`./worker${extname(fileURLToPath(import.meta.url))}`, import.meta.url)
   return yield* Effect.acquireUseRelease(
     Effect.sync(() => new Worker(file, { workerData, execArgv: ["--disable-warning=ExperimentalWarning"] })),
     (worker) =>

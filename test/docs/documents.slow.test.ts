@@ -1,6 +1,7 @@
 import { marked, type Tokens } from "marked"
 import { copyFileSync, existsSync, globSync, mkdirSync, readFileSync } from "node:fs"
 import { basename, join } from "node:path"
+import { fileURLToPath } from "node:url"
 import { beforeAll, describe, expect, it } from "vitest"
 import type { Expected } from "../../model-check/suite-definition/expected.ts"
 import { suites } from "../../model-check/suites/index.ts"
@@ -8,7 +9,7 @@ import { emptyFolder, install, installNode, pack } from "../package/packed-packa
 import { problemsOf } from "../support/compiler.ts"
 import { transcribe } from "./transcript.ts"
 
-const root = new URL("../..", import.meta.url).pathname
+const root = fileURLToPath(new URL("../..", import.meta.url))
 /** The options that `tsc --init` generates, plus Node's types. */
 const AS_INITIALIZED = {
   noEmit: true,

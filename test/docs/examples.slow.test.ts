@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs"
 import { registerHooks } from "node:module"
 import { join } from "node:path"
-import { pathToFileURL } from "node:url"
+import { fileURLToPath, pathToFileURL } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
 import { entryPointSources } from "../package/entry-points.ts"
 import { problemsOf } from "../support/compiler.ts"
 import { examples, moduleOf, tested } from "./examples.ts"
 
-const root = new URL("../../", import.meta.url).pathname
+const root = fileURLToPath(new URL("../../", import.meta.url))
 
 /** Each example runs as a module in the root folder, from which it imports the sources by the package's name. */
 const modules = new Map(examples.map((example, at) => [pathToFileURL(join(root, `example-${at}.js`)).href, example]))

@@ -9,9 +9,10 @@
 import { marked } from "marked"
 import { readdirSync, readFileSync } from "node:fs"
 import { join, relative } from "node:path"
+import { fileURLToPath } from "node:url"
 import ts from "typescript"
 
-const root = new URL("../..", import.meta.url).pathname
+const root = fileURLToPath(new URL("../..", import.meta.url))
 
 /** A block of code in the doc comment of a declaration, or on a page. */
 export interface Example {

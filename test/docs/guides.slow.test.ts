@@ -3,11 +3,12 @@ import { Schema } from "effect"
 import { marked } from "marked"
 import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
+import { fileURLToPath } from "node:url"
 import ts from "typescript"
 import { describe, expect, it } from "vitest"
 import { machine, variables } from "../../src/index.ts"
 
-const root = new URL("../..", import.meta.url).pathname
+const root = fileURLToPath(new URL("../..", import.meta.url))
 const read = (path: string): string => readFileSync(join(root, path), "utf8")
 const GUIDES = globSync("docs/*.md", { cwd: root }).toSorted()
 

@@ -4,6 +4,7 @@ import * as fc from "fast-check"
 import { mkdtempSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { fileURLToPath } from "node:url"
 import { afterEach, describe, expect, it } from "vitest"
 import { cliServices } from "../../model-check/cli/cli-services.ts"
 import { presenter, touchstoneFor } from "../../model-check/cli/cli.ts"
@@ -154,7 +155,7 @@ describe("a model file may", () => {
     return path
   }
   const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
-  const models = JSON.stringify(new URL("fixtures/models.ts", import.meta.url).pathname)
+  const models = JSON.stringify(fileURLToPath(new URL("fixtures/models.ts", import.meta.url)))
   const files: ReadonlyArray<
     readonly [what: string, name: string, text: string, configurations: ReadonlyArray<string>]
   > = [

@@ -3,6 +3,7 @@ import { once } from "node:events"
 import { existsSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { fileURLToPath } from "node:url"
 import { afterAll, expect, it } from "vitest"
 import { freePorts } from "../src/runtime/free-ports.ts"
 import { models } from "../support/replay.ts"
@@ -13,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 /** Searches in a child process, which is killed after `milliseconds`. Returns its result if it finished first. */
 const searched = async (checkpoint: string, threads: number, milliseconds = 2 ** 30) => {
-  const script = new URL("fixtures/checkpointed-search.ts", import.meta.url).pathname
+  const script = fileURLToPath(new URL("fixtures/checkpointed-search.ts", import.meta.url))
   const child = spawn(process.execPath, [script, checkpoint, String(threads)], {
     env,
     stdio: ["ignore", "pipe", "inherit"],

@@ -5,9 +5,10 @@
  */
 import { type ChildProcess, spawn } from "node:child_process"
 import { join } from "node:path"
+import { fileURLToPath } from "node:url"
 
 /** The folder of the package. */
-export const root = new URL("../..", import.meta.url).pathname
+export const root = fileURLToPath(new URL("../..", import.meta.url))
 
 const command = [process.execPath, join(root, "model-check/main.ts")] as const
 /** The environment of the command. */

@@ -5,6 +5,7 @@
  */
 import { type ChildProcess, fork } from "node:child_process"
 import { readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
 import type { CheckerRequest, CheckerResponse } from "./checker-protocol.ts"
 
 const PROGRAM = new URL("checking-process.ts", import.meta.url)
@@ -31,7 +32,7 @@ export type RequestResult<Q extends CheckerRequest = CheckerRequest> =
 const started = async (): Promise<ChildProcess> => {
   const child = fork(PROGRAM, [], { stdio: ["ignore", "ignore", "pipe", "ipc"] })
   const first = await new Promise<unknown>((resolve) => child.once("message", resolve).once("exit", resolve))
-  if (!child.connected) throw new Error(`${PROGRAM.pathname} cannot be started (${String(first)})`)
+  if (!child.connected) throw new Error(`${fileURLToPath(PROGRAM)} cannot be started (${String(first)})`)
   return child
 }
 

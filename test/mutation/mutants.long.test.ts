@@ -1,9 +1,10 @@
+import { fileURLToPath } from "node:url"
 import ts from "typescript"
 import { describe, expect, it } from "vitest"
 import type { Kind, Mutant } from "./mutant.ts"
 import { mutantsOf } from "./mutants.ts"
 
-const root = new URL("../..", import.meta.url).pathname
+const root = fileURLToPath(new URL("../..", import.meta.url))
 
 const preamble = `import { Schema } from "effect"
 import { ignore, machine, type MachineState } from "../../src/index.ts"

@@ -5,12 +5,13 @@ import { createServer } from "node:http"
 import type { AddressInfo } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { fileURLToPath } from "node:url"
 import { createContext, runInContext } from "node:vm"
 import { describe, expect, it } from "vitest"
 import { suites } from "../../model-check/suites/index.ts"
 import { entryPointSources } from "./entry-points.ts"
 
-const root = new URL("../..", import.meta.url).pathname
+const root = fileURLToPath(new URL("../..", import.meta.url))
 
 /** Bundles a module for browsers, as a user's bundler would. Importing a Node module is an error. */
 const bundle = async (contents: string): Promise<string> => {

@@ -2,6 +2,7 @@ import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/co
 import { execFile } from "node:child_process"
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
+import { fileURLToPath } from "node:url"
 import { publint } from "publint"
 import ts from "typescript"
 import { beforeAll, describe, expect, it } from "vitest"
@@ -10,7 +11,7 @@ import { long } from "../support/slow.ts"
 import { entryPointSources } from "./entry-points.ts"
 import { emptyFolder, install, installNode, pack } from "./packed-package.ts"
 
-const root = new URL("../..", import.meta.url).pathname
+const root = fileURLToPath(new URL("../..", import.meta.url))
 const execute = (file: string, args: ReadonlyArray<string>, cwd: string) =>
   new Promise<{ readonly status: number; readonly output: string }>((resolve) => {
     execFile(file, args, { cwd }, (error, stdout, stderr) => {

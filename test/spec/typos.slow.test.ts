@@ -1,4 +1,5 @@
 import { globSync, readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
 import ts from "typescript"
 import { describe, expect, it } from "vitest"
 import { problemsOf } from "../support/compiler.ts"
@@ -8,7 +9,7 @@ import { all, replay } from "../support/replay.ts"
  * Misspells, in turn, each property access and string literal in the actions and properties of `spec` and the suites,
  * and expects a compiler error for each.
  */
-const root = new URL("../..", import.meta.url).pathname
+const root = fileURLToPath(new URL("../..", import.meta.url))
 const { compilerOptions } = JSON.parse(readFileSync(`${root}tsconfig.json`, "utf8")) as {
   readonly compilerOptions: object
 }

@@ -6,10 +6,11 @@
  * @module
  */
 import { readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
 import ts from "typescript"
 import { type Problem, problemsOf } from "./compiler.ts"
 
-const root = new URL("../../", import.meta.url).pathname
+const root = fileURLToPath(new URL("../../", import.meta.url))
 const { config } = ts.readConfigFile(`${root}tsconfig.json`, (path) => readFileSync(path, "utf8")) as {
   readonly config: { readonly compilerOptions: object }
 }

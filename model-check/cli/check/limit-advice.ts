@@ -9,10 +9,9 @@ import type { CheckOptions } from "../../check/options.ts"
 import { plan } from "../../check/plan.ts"
 import type { Report, Stopped } from "../../engine/report.ts"
 import type { Selected } from "../load/selection.ts"
+import { shellWord } from "../shell-word.ts"
 
 const LIMITS: ReadonlySet<Stopped | undefined> = new Set(["max-states", "max-depth", "max-seconds", "memory"])
-
-const shellWord = (word: string): string => /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
 
 /** Whether `--reduce` is not given, and would apply to some phase of this check. */
 export const couldReduce = (model: Model<any>, options: CheckOptions): boolean =>
@@ -38,11 +37,12 @@ export const limitAdvice = (
   if (verdict !== "incomplete" || !LIMITS.has(stopped) || options.search === "walk") return []
   const own = Object.entries(settings).filter(([name]) => Object.hasOwn(constants, name))
   const words = [target, ...own.flatMap(([name, value]) => ["--set", `${name}=${value}`]), "--search", "walk"]
+    .map((word) => shellWord(word))
   return [
     ...options.checkpoint === undefined || options.cluster !== undefined
       ? []
       : [`to continue, run: touchstone resume ${shellWord(options.checkpoint.folder)}`],
     ...couldReduce(model, options) ? [REDUCE_ADVICE] : [],
-    `to look for deeper violations by fuzzing, run: touchstone check ${words.map(shellWord).join(" ")}`,
+    `to look for deeper violations by fuzzing, run: touchstone check ${words.join(" ")}`,
   ]
 }

@@ -4,12 +4,13 @@
  * @module
  */
 import { Console, Effect } from "effect"
-import { execFile } from "node:child_process"
+import { exec, execFile } from "node:child_process"
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs"
 import { findPackageJSON } from "node:module"
 import { dirname, join, resolve } from "node:path"
 import { promisify } from "node:util"
 import { write } from "../output-file.ts"
+import { shellWord } from "../shell-word.ts"
 import { UsageError } from "../usage-error.ts"
 
 const manifest = findPackageJSON(import.meta.url) ?? "package.json"
@@ -101,10 +102,12 @@ const packInto = (folder: string): Effect.Effect<void, UsageError> =>
   Effect.tryPromise({
     try: () => {
       const scripts = import.meta.url.endsWith(".ts") ? [] : ["--ignore-scripts"]
-      return promisify(execFile)("npm", ["pack", "--silent", ...scripts, "--pack-destination", folder], {
-        cwd: dirname(manifest),
-        shell: process.platform === "win32",
-      })
+      const words = ["pack", "--silent", ...scripts, "--pack-destination", folder]
+      const options = { cwd: dirname(manifest) }
+      // On Windows npm is a batch file, which only a shell can start.
+      return process.platform === "win32"
+        ? promisify(exec)(`npm ${words.map((word) => shellWord(word)).join(" ")}`, options)
+        : promisify(execFile)("npm", words, options)
     },
     catch: (error) =>
       new UsageError(
@@ -136,7 +139,7 @@ export const createProject = Effect.fnUntraced(function*(folder: string) {
   })
   yield* Effect.tapError(packInto(resolve(folder)), () => clean)
   const steps = [
-    ...(resolve(folder) === resolve() ? [] : [`cd ${/[^\w./-]/.test(folder) ? `'${folder}'` : folder}`]),
+    ...(resolve(folder) === resolve() ? [] : [`cd ${shellWord(folder)}`]),
     "npm install",
     "npx touchstone check .",
     "npm test",

@@ -6,7 +6,7 @@
 import { Console, Effect } from "effect"
 import { statSync } from "node:fs"
 import { extname, resolve } from "node:path"
-import { pathToFileURL } from "node:url"
+import { fileURLToPath, pathToFileURL } from "node:url"
 import { type Proof, proofsIn } from "../../../src/system/proof/proof.ts"
 import type { ProveOptions } from "../../proof/options.ts"
 import { proveAll } from "../../proof/prove.ts"
@@ -22,7 +22,7 @@ import { UsageError } from "../usage-error.ts"
 const FORMAT = 1
 
 /** The prover's thread loads a user's files as this one does. */
-const LOADER = new URL(`../load/module-loader${extname(new URL(import.meta.url).pathname)}`, import.meta.url).href
+const LOADER = new URL(`../load/module-loader${extname(fileURLToPath(import.meta.url))}`, import.meta.url).href
 
 const shipped = Effect.promise(async () => (await import("../../suites/proofs.ts")).proofs)
 

@@ -17,6 +17,7 @@ import { fileIn } from "../load/argument.ts"
 import { isOurs } from "../load/known-modules.ts"
 import { loadedFiles } from "../load/module-loader.ts"
 import type { Selected } from "../load/selection.ts"
+import { shellWord } from "../shell-word.ts"
 import { UsageError } from "../usage-error.ts"
 import type { ResumeFlags } from "./resume-flags.ts"
 
@@ -108,7 +109,7 @@ const located = (folder: string, search: SearchIdentity, configuration: string):
   if (found === undefined) {
     return new UsageError(
       `the checkpoint in ${folder} belongs to ${path}, which was found neither here nor in ${started}; ` +
-        `resume from its project folder, or pass its path: touchstone check … --checkpoint ${folder}`,
+        `resume from its project folder, or pass its path: touchstone check … --checkpoint ${shellWord(folder)}`,
     )
   }
   return Effect.succeed(found === resolve(path) ? argument : `${found}/${wanted}`)
@@ -126,7 +127,9 @@ export const storedCommand = Effect.fnUntraced(function*({ folder, ...flags }: R
   const configuration = search?.[CONFIGURATION]
   if (search === undefined || configuration === undefined) {
     return yield* new UsageError(
-      `${folder} has no checkpoint written by the CLI; create one with touchstone check … --checkpoint ${folder}`,
+      `${folder} has no checkpoint written by the CLI; create one with touchstone check … --checkpoint ${
+        shellWord(folder)
+      }`,
     )
   }
   if (RUNNER in search) {

@@ -6,12 +6,13 @@
  */
 import { type LoadHookSync, registerHooks, type ResolveHookSync, stripTypeScriptTypes } from "node:module"
 import { extname } from "node:path"
+import { fileURLToPath } from "node:url"
 import { replaceLibrary } from "./library.ts"
 import { SYMBOLIC } from "./refusal.ts"
 import { rewrite } from "./rewriter.ts"
 
 /** The library runs from its sources or from `dist`. */
-const EXTENSION = extname(new URL(import.meta.url).pathname)
+const EXTENSION = extname(fileURLToPath(import.meta.url))
 const ROOT = new URL("../../../", import.meta.url).href
 const own = (path: string): string => `${ROOT}${path}${EXTENSION}`
 

@@ -40,6 +40,7 @@ it("requires the secret URL and a valid Host header", () =>
 
 it("redirects a ticket to the page only once", () =>
   served(async ({ address, ticket }) => {
+    // oxlint-disable-next-line no-restricted-properties -- this is an HTTP path
     expect(await send(ticket)).toMatchObject({ status: 302, headers: { location: new URL(address).pathname } })
     expect((await send(ticket)).status).toBe(404)
   }))

@@ -73,6 +73,7 @@ const respond = async (server: HttpServer, request: HttpRequest, signal: AbortSi
     const response = await handle(received)
     if (!(response instanceof Response)) {
       throw network.abort(invalid(
+        // oxlint-disable-next-line no-restricted-properties -- this is an HTTP path
         `${remote.name} returns ${shown(response)} for ${method} ${url.pathname}; a handler must return a Response`,
       ))
     }
@@ -106,6 +107,7 @@ class HttpCall extends Call {
   constructor(server: HttpServer, caller: Actor, request: HttpRequest) {
     super(server.connection, caller, request.stack)
     const { body, method, sources, url } = request
+    // oxlint-disable-next-line no-restricted-properties -- this is an HTTP path
     this.label = `${method} ${url.pathname}`
     this.name = `${server.connection.remote.name} ${this.label}`
     // Bodies are not compared, since they often carry the ids and timestamps of a real database.

@@ -68,6 +68,7 @@ export const inject = async (listener: RequestListener, request: Request): Promi
   const socket = socketFor(url, written)
   const incoming = Object.assign(new IncomingMessage(socket), {
     method: request.method,
+    // oxlint-disable-next-line no-restricted-properties -- this is an HTTP path
     url: url.pathname + url.search,
     headers: Object.fromEntries(request.headers),
     rawHeaders: [...request.headers].flat(),

@@ -2,11 +2,12 @@ import { Effect } from "effect"
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { fileURLToPath } from "node:url"
 import { describe, expect, it, vi } from "vitest"
 import { typeCheck } from "../../../../model-check/cli/load/type-check.ts"
 import { pathsOf } from "../../../../model-check/cli/load/type-settings.ts"
 
-const modules = new URL("../../../../node_modules", import.meta.url).pathname
+const modules = fileURLToPath(new URL("../../../../node_modules", import.meta.url))
 
 /** Creates a folder with these files and, optionally, a compiler. */
 const project = (files: { readonly [name: string]: string }, compiler?: string): string => {

@@ -1,6 +1,7 @@
 import { Schema, SchemaRepresentation } from "effect"
 import * as fc from "fast-check"
 import { readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import {
   historyLineJsonSchema,
@@ -60,7 +61,7 @@ describe("JSON Lines histories", () => {
   })
 
   it("have a published schema", async () => {
-    const published = new URL("../../../../docs/history-line.schema.json", import.meta.url).pathname
+    const published = fileURLToPath(new URL("../../../../docs/history-line.schema.json", import.meta.url))
     await expect(`${JSON.stringify(historyLineJsonSchema(), null, 2)}\n`).toMatchFileSnapshot(published)
     expect(readFileSync(published, "utf8")).toContain("Invoked")
   })

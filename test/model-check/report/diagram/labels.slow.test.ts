@@ -2,6 +2,7 @@
 import { Graphviz } from "@hpcc-js/wasm-graphviz"
 import { Schema } from "effect"
 import { Window } from "happy-dom"
+import { fileURLToPath } from "node:url"
 import { expect, it } from "vitest"
 import { dot } from "../../../../model-check/report/diagram/dot.ts"
 import { mermaid } from "../../../../model-check/report/diagram/mermaid.ts"
@@ -107,7 +108,7 @@ it("Mermaid renders every label verbatim", async () => {
       return [...drawn.querySelectorAll("text, foreignObject")].flatMap((text) => text.textContent.split("\\n"))
     }
     return [await texts("a", ${JSON.stringify(mermaid(odd, graph))}), await texts("b", ${JSON.stringify(sequence)})]`,
-    [new URL("../../../../node_modules/mermaid/dist/mermaid.min.js", import.meta.url).pathname],
+    [fileURLToPath(new URL("../../../../node_modules/mermaid/dist/mermaid.min.js", import.meta.url))],
   ) as readonly [ReadonlyArray<string>, ReadonlyArray<string>] | undefined
   if (drawn === undefined) return
   const [states, messages] = drawn.map((texts) => texts.map(plain)) as [Array<string>, Array<string>]

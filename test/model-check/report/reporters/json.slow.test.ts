@@ -1,5 +1,6 @@
 import { Effect, Option, Schema, SchemaRepresentation } from "effect"
 import { readFileSync } from "node:fs"
+import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import type { Outcome } from "../../../../model-check/report/outcome/judgement.ts"
@@ -26,7 +27,7 @@ const about = { suite: "file.ts", configuration: "odd", constants: {}, expected:
 describe("a result as JSON", () => {
   it("has a schema, which is published", async () => {
     // `vitest -u` regenerates the file.
-    await expect(`${JSON.stringify(checkResultJsonSchema(), null, 2)}\n`).toMatchFileSnapshot(published.pathname)
+    await expect(`${JSON.stringify(checkResultJsonSchema(), null, 2)}\n`).toMatchFileSnapshot(fileURLToPath(published))
   })
 
   it("obeys the published schema", () => {

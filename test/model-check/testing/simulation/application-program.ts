@@ -84,6 +84,7 @@ const connect = ({ fetch, notify, remote, wire }: Platform, writes: Array<string
   })
   const db = remote("db", store, { callbacks: false, ordered })
   const service = remote("service", (value: string) => wire(() => db.swap(value)), { ordered })
+  // oxlint-disable-next-line no-restricted-properties -- this is an HTTP path
   const get = fetch(({ url }) => wire(async () => Response.json(await db.swap(new URL(url).pathname.slice(1)))))
   const routes: Record<Statement["route"], (value: string) => Promise<unknown>> = {
     direct: (value) => db.swap(value),
