@@ -31,7 +31,8 @@ const WORKLOADS = [
 const MAX_SECONDS = 120
 
 /** Preloaded into each process, which then prints its resource usage when it exits. */
-const USAGE = "data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))"
+const USAGE = "data:text/javascript,import { isMainThread } from 'node:worker_threads';" +
+  "if (isMainThread) process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))"
 
 /** A program that checks a file through the library, and exits with 0 if it is linearizable. */
 const LIBRARY = `
