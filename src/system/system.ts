@@ -401,7 +401,7 @@ const systemOf = <
   }
   const processes = definition.processes.map(({ name }) => name)
   const handlers = handlersOf(plan.definition)
-  const constructors = settingsIn(definition.processes).map(({ of }) => of)
+  const shippedSettings = settingsIn(definition.processes)
   const earlierSystems = new Map<string, System<L, N, C, R, G>>()
   const earlierModel = (
     { id, processes }: EarlierProcesses,
@@ -445,7 +445,7 @@ const systemOf = <
     })
     const shipped: ShippedRules<Model<any>> = {
       rules: rulesOf(reduced ?? definition.processes),
-      corrections: correctionsOf(constructors),
+      corrections: correctionsOf(shippedSettings),
       earlier: earlierProcessesOf(definition.processes).map((settings) => ({
         ...settings,
         applyTo: (derived) =>
@@ -480,7 +480,7 @@ const systemOf = <
           derived.actions === actions ? deployedModel(definition.processes, derived, isPatient) : undefined,
       }),
       legacy: (current) => current === actions ? legacy?.applyTo(own) : undefined,
-      ...(constructors.length > 0 && { shipped }),
+      ...(shippedSettings.length > 0 && { shipped }),
       ...(definition.options !== undefined && { options: definition.options }),
       withProperties: (properties) => modelOf(properties, constraint, isPatient),
       ...(plan.clock !== undefined && {

@@ -266,7 +266,7 @@ export const chainServer = (
   })
   return withSettings(
     chunkedTransfer ? withChunkedTransfer(rules, ["History"]) : rules,
-    settings,
+    { ...settings, features: isQuery === undefined ? [] : ["reads"] },
     (earlier): AnyProcess => chainServer({ ...definition, ...earlier }),
   )
 }

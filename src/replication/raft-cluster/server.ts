@@ -86,7 +86,7 @@ export const raftServer = (
   const knowsAliases = definition.profile !== undefined || definition.idempotentChanges !== undefined
   return withSettings(
     withAliases(withTimerRules(batching, timerRulesOf(lease)), knowsAliases, "change", CHANGE_ALIASES),
-    resolved,
+    { ...resolved, features: settings.isRead === undefined ? [] : ["reads"] },
     (earlier): AnyProcess => raftServer({ ...definition, ...earlier }),
   )
 }

@@ -8,7 +8,20 @@ import type { Correction } from "../../model/shipped-rules.ts"
 import type { Release } from "./rule-table.ts"
 
 /** One corrected step of a shipped process. */
-export type CorrectedStep = Omit<Correction, "of"> & { readonly after: Release }
+export type CorrectedStep = Omit<Correction, "of"> & {
+  readonly after: Release
+  /** It concerns only the processes that have this among the `features` of their settings. */
+  readonly onlyWith?: Feature
+}
+
+/** An optional part of a protocol. */
+export type Feature = "reads"
+
+const COUNTING_READ = {
+  after: "0.6.0",
+  onlyWith: "reads",
+  description: "a read that also changes the state returns its value instead of OperationFailed",
+} as const
 
 /** The corrections, by the constructor of the process. */
 export const CORRECTIONS = {
@@ -30,7 +43,7 @@ export const CORRECTIONS = {
     description: "the replica takes over when a primary that has lost its memory grants the lock a second time",
   }],
   // Raft
-
+  raftServer: [{ ...COUNTING_READ, handlers: ["Request", "Confirmed", "heartbeat", "change"] }],
   // Services and balancers
   retrier: [{
     after: "0.6.0",
@@ -43,4 +56,5 @@ export const CORRECTIONS = {
     description: "an order service takes neither a failure nor a stale result for a store's vote",
   }],
   // Other replicated services
+  chainServer: [{ ...COUNTING_READ, handlers: ["Request", "Version"] }],
 } satisfies { readonly [constructor: string]: ReadonlyArray<CorrectedStep> }

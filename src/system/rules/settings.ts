@@ -5,7 +5,7 @@
  */
 import { validateFlags } from "../../model/validation/flags.ts"
 import type { Budget } from "../faults/budget.ts"
-import type { CORRECTIONS } from "./corrections.ts"
+import type { CORRECTIONS, Feature } from "./corrections.ts"
 import { type Profiled, profileFor, type ServiceProfile, validProfile } from "./profile.ts"
 import { type Release, RELEASES, type Rule, RULE_TABLE } from "./rule-table.ts"
 
@@ -35,6 +35,8 @@ export interface ProcessSettings<Rules = RuleValues> {
   readonly rules: Rules
   /** The rules that were passed as options. */
   readonly given: ReadonlyArray<string>
+  /** The optional parts in use. A correction of another part is no reason to search a checkpoint again. */
+  readonly features?: ReadonlyArray<Feature>
 }
 
 /** The options to replace in the constructor that had these settings; `undefined` if there are none. */

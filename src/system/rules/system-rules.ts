@@ -6,7 +6,7 @@
 import { Array } from "effect"
 import type { Correction, EarlierSettings, ProcessRules } from "../../model/shipped-rules.ts"
 import type { Processes } from "../blueprint.ts"
-import { type CorrectedStep, CORRECTIONS } from "./corrections.ts"
+import { type CorrectedStep, CORRECTIONS, type Feature } from "./corrections.ts"
 import { earlierProcess, isUnchanged, optionsIn } from "./earlier-process.ts"
 import { COSTLY_RULES, RELEASES } from "./rule-table.ts"
 import { type Constructor, type ProcessSettings, rowsOf } from "./settings.ts"
@@ -36,10 +36,16 @@ export const rulesOf = (processes: Processes): ReadonlyArray<ProcessRules> => {
   })
 }
 
-/** The corrections of these constructors. */
-export const correctionsOf = (constructors: ReadonlyArray<Constructor>): ReadonlyArray<Correction> => {
+/** The corrections of the processes with these settings. */
+export const correctionsOf = (settings: ReadonlyArray<ProcessSettings>): ReadonlyArray<Correction> => {
   const table: { readonly [of in Constructor]?: ReadonlyArray<CorrectedStep> } = CORRECTIONS
-  return [...new Set(constructors)].flatMap((of) => table[of]?.map((step) => ({ of, ...step })) ?? [])
+  const uses = (of: Constructor, feature: Feature): boolean =>
+    settings.some((one) => one.of === of && one.features?.includes(feature))
+  return [...new Set(settings.map(({ of }) => of))].flatMap((of) =>
+    (table[of] ?? []).flatMap(({ onlyWith, ...step }) =>
+      onlyWith === undefined || uses(of, onlyWith) ? [{ of, ...step }] : []
+    )
+  )
 }
 
 /** The settings of an earlier release, and the processes with them. */

@@ -132,6 +132,17 @@ describe.each([["Raft", "isRead"], ["chain", "isQuery"]] as const)("a read in %s
     }])
   })
 
+  it("is named as a correction when a trace is rejected, unless the service has no reads", () => {
+    const rejection = (given: Partial<Given>) =>
+      new Oracle(load({ service, mistake: "counting", ...given })).record({
+        action: "c1.ask",
+        state: { state: { c1: { waiting: false } } },
+      })
+    const description = expect.stringContaining("instead of OperationFailed")
+    expect(rejection({ isQuery: () => true })).toMatchObject({ corrections: [{ after: "0.6.0", description }] })
+    expect(rejection({})).not.toHaveProperty("corrections")
+  })
+
   it(`fails the check if ${callback} has a typo`, async () => {
     const model = load({ service, mistake: "none", isQuery: (operation) => operation.kind.startsWith("get") })
     expect((await errorOf(model, { maxStates: 300 })).cause).toMatchObject({ _tag: "CallbackFailed", callback })
