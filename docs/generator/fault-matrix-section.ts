@@ -24,6 +24,7 @@ const FAULT_LABELS: { readonly [kind in RoleFault["kind"]]: string } = {
   wrongSuspicions: "wrong suspicion",
   jumps: "clock jump",
   throws: "callback throws",
+  deafness: "never receives",
 }
 
 const MARKS: { readonly [search in CellRecord[0]]: { readonly mark: string; readonly meaning: string } } = {

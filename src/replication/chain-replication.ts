@@ -198,7 +198,7 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
       const serverFor = (members: ReadonlyArray<string>, operation: unknown) =>
         isServedAsRead(isQuery, operation) ? members[Math.min(readsAt, members.length - 1)] : members[0]
       const needsSession = (operation: unknown) => !isServedAsRead(isQuery, operation)
-      return named(name, serviceClient({ ...requests, view, serverFor, maxSessions, needsSession }))
+      return named(name, serviceClient({ ...requests, view, views: "views", serverFor, maxSessions, needsSession }))
     }),
   ] as const
   const ruleOf = (name: string) =>

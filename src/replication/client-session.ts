@@ -98,6 +98,10 @@ export const clientSession = ({ block = 1_000_000, expires, maxOperations, needs
       return { ...state, reserved, session: { last: reserved, operations: 0, isOpen: false } }
     },
 
+    /** Whether the client may have lost a disk, and has run no operation since it started. */
+    isNewAfterDataLoss: ({ reserved = 0, session }: ClientSession): boolean =>
+      reserved > FIRST_TIMESTAMP && session?.operations === 0,
+
     /** Starts an operation. The caller sends `asked`. */
     invoked: <S extends ClientSession>(state: S, operation: Schema.Json): S | undefined => {
       const session = sessionOf(state)

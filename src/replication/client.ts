@@ -8,10 +8,11 @@ import { knownOptions } from "../model/validation/options.ts"
 import { atMost, type Budget } from "../system/faults/budget.ts"
 import { survivingDataLoss } from "../system/process/data-loss.ts"
 import { reportingLargeResults } from "../system/process/large-result.ts"
-import { ignore } from "../system/process/process.ts"
+import { andThen, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { clientSession, clientSessionFields, type SessionStep } from "./client-session.ts"
-import type { SessionLimit } from "./sessions.ts"
+import { PROBE, type SessionLimit } from "./sessions.ts"
+import { UNKNOWN_VIEW } from "./unknown-view.ts"
 import { ReplicaView, ViewMessage } from "./view-service.ts"
 
 /**
@@ -62,11 +63,13 @@ const client = (first: ReplicaView) =>
  * request is outstanding, it retries in the new view with the same sequence number, so the servers can deduplicate it.
  *
  * The client may crash and restart: it never reuses a sequence number. That also holds if the runtime
- * starts it without its disk (`acceptDataLoss`), but it then knows only the first view until the next is announced.
+ * starts it without its disk (`acceptDataLoss`). It then asks `views` or `replicas` for the current view; without
+ * these options, it knows only the first view until the next is announced.
  *
  * @param definition - the first `view`; the workload ({@link ServiceRequests}); `serverFor`, which picks the member
- *   that receives an operation; the servers' `maxSessions` ({@link SessionLimit}); and `needsSession`, which is false
- *   for operations that bypass the session table.
+ *   that receives an operation; the servers' `maxSessions` ({@link SessionLimit}); `needsSession`, which is false
+ *   for operations that bypass the session table; and who announces the views: the view service or failover manager
+ *   `views`, or the `replicas` of Viewstamped Replication.
  * @throws InvalidBudget
  *
  * @example
@@ -95,17 +98,20 @@ export const serviceClient = (
       readonly view: ReplicaView
       readonly serverFor: (members: ReadonlyArray<string>, operation: any) => string | undefined
       readonly needsSession?: (operation: any) => boolean
+      readonly views?: string
+      readonly replicas?: ReadonlyArray<string>
     },
 ) => {
-  const { maxSessions, needsSession = () => true, operations, requests, serverFor, view: first } = knownOptions(
-    "serviceClient",
-    definition,
-    ["operations", "requests", "maxSessions", "view", "serverFor", "needsSession"],
-  )
+  const { maxSessions, needsSession = () => true, operations, replicas = [], requests, serverFor, view: first, views } =
+    knownOptions(
+      "serviceClient",
+      definition,
+      ["operations", "requests", "maxSessions", "view", "serverFor", "needsSession", "views", "replicas"],
+    )
   const expires = maxSessions !== undefined
   const session = clientSession({ maxOperations: atMost("requests", requests), expires, needsSession })
   const constructors = client(first)
-  const { input, next, process, reply, send } = constructors
+  const { broadcast, input, next, process, reply, send } = constructors
   type State = MachineState<typeof constructors>
 
   /** Sends the outstanding request, if there is one. */
@@ -115,6 +121,14 @@ export const serviceClient = (
     const server = serverFor(view.members, asked.operation)
     return next(state, server === undefined ? [] : send(server, { _tag: "Request", view: view.number, ...asked }))
   }
+
+  /** Each view is announced only once, so the current one may have been lost with the disk. */
+  const askForView = (state: State) =>
+    next(
+      state,
+      views === undefined ? [] : send(views, { _tag: "Join", view: UNKNOWN_VIEW }),
+      broadcast(replicas, { _tag: "Request", view: UNKNOWN_VIEW, sequence: PROBE, operation: null }),
+    )
 
   const perform = (step: SessionStep<State> | undefined) =>
     step === undefined ? ignore : step._tag === "Send" ? transmit(step.state) : next(step.state, reply(step.result))
@@ -126,11 +140,13 @@ export const serviceClient = (
     inputs: {
       /**
        * Unless `waiting`, send a `Request` with the next sequence number, raising `reserved` if necessary. If sessions
-       * expire and none is open, first send a probe: a `Request` numbered 0.
+       * expire and none is open, first send a probe: a `Request` numbered 0. After the loss of a disk, also ask for the
+       * current view.
        */
       ask: input({ operation: operations }, (state, { operation }) => {
         const invoked = session.invoked(state, operation)
-        return invoked === undefined ? ignore : transmit(invoked)
+        if (invoked === undefined) return ignore
+        return session.isNewAfterDataLoss(state) ? andThen(transmit(invoked), askForView) : transmit(invoked)
       }),
     },
     receive: {

@@ -17,7 +17,7 @@
  * once, even if its client retries or restarts.
  *
  * **Liveness.** Every request completes if the failure detector is eventually accurate and such a member stays up.
- * With heartbeats, this includes a server that can send but not receive: see {@link FailoverHeartbeatRules}.
+ * With heartbeats, that member must be able to receive, but the others need not: see {@link FailoverHeartbeatRules}.
  *
  * All {@link Safeguards} are on by default. Products have lost data or availability because one was missing:
  *
@@ -175,7 +175,10 @@ const processesOf = (
       )
     ),
     ...clientNames.map((name, index) =>
-      named(name, serviceClient({ ...clients[index]!, view, maxSessions, serverFor: ([primary]) => primary }))
+      named(
+        name,
+        serviceClient({ ...clients[index]!, view, views: "manager", maxSessions, serverFor: ([primary]) => primary }),
+      )
     ),
     ...(promotions === 0 ? [] : [named("operator", operator(servers, promotions))]),
   ]

@@ -10,6 +10,7 @@ import type { Processes } from "../system/blueprint.ts"
 import { type Fault, type Faults, plan } from "../system/faults/fault.ts"
 import type { StateOf } from "../system/process/process.ts"
 import type { serviceClient, ServiceMessage } from "./client.ts"
+import { UNKNOWN_VIEW } from "./unknown-view.ts"
 import type { viewService } from "./view-service.ts"
 import type { ViewMessage } from "./view.ts"
 
@@ -56,4 +57,6 @@ export const obsoleteAtClient = (
 export const obsoleteAtViewService: ObsoleteRule<StateOf<ReturnType<typeof viewService>>, typeof ViewMessage.Type> = (
   { view },
   message,
-) => message._tag !== "NewView" && message._tag !== "StateQuery" && message.view < view.number
+) =>
+  message._tag !== "NewView" && message._tag !== "StateQuery" && message.view !== UNKNOWN_VIEW &&
+  message.view < view.number

@@ -147,7 +147,10 @@ export const primaryBackup = <R extends Recording | undefined = undefined>(
         named(self, primaryBackupServer({ ...rules, self, views: "views", view, object, maxSessions }))
       ),
       ...clientNames.map((name, index) =>
-        named(name, serviceClient({ ...clients[index]!, view, maxSessions, serverFor: ([primary]) => primary }))
+        named(
+          name,
+          serviceClient({ ...clients[index]!, view, views: "views", maxSessions, serverFor: ([primary]) => primary }),
+        )
       ),
     ],
     network,

@@ -7,6 +7,7 @@
 import { Schema } from "effect"
 import { andThen, ignore, type MessageContext, type Reaction } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { UNKNOWN_VIEW } from "./unknown-view.ts"
 import { nextView, ReplicaView, ViewMessage } from "./view.ts"
 
 /** The durable state of a process that decides views. */
@@ -34,7 +35,7 @@ export const viewChanges = ({ install, successors }: {
   readonly successors: (view: ReplicaView) => ReadonlyArray<string>
   readonly install: (view: ReplicaView, joined: string, previous: ReplicaView) => Reaction<State>
 }) => {
-  const { broadcast, next } = keeper
+  const { broadcast, next, send } = keeper
 
   /** No successor is known to have the state. One may have it anyway: the leader's crash can lose the `Complete`. */
   const inquire = (state: State, join: Message<"Join"> | null) => {
@@ -67,10 +68,13 @@ export const viewChanges = ({ install, successors }: {
       // A server that asks in an earlier view learns of the current one, and asks again.
       /**
        * If `view` is current, announce the next view with the sender as its last member. If no other member is known to
-       * have the state, keep the request in `vacancy` instead, and send `StateQuery` to the successors.
+       * have the state, keep the request in `vacancy` instead, and send `StateQuery` to the successors. If `view` is
+       * −1, only reply `NewView`.
        */
-      Join: (state: State, join: Message<"Join">, { from }: MessageContext) =>
-        join.view === state.view.number ? admit(state, from, join) : ignore,
+      Join: (state: State, join: Message<"Join">, { from }: MessageContext) => {
+        if (join.view === UNKNOWN_VIEW) return next(state, send(from, { _tag: "NewView", view: state.view }))
+        return join.view === state.view.number ? admit(state, from, join) : ignore
+      },
       /** If `view` is current, mark all members `complete`, and serve any `Join` in `vacancy`. */
       Complete: (state: State, { view }: Message<"Complete">) =>
         view === state.view.number ? completed(state, state.view.members) : ignore,

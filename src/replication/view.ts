@@ -87,7 +87,7 @@ export const nextView = (
 export const ViewMessage = Schema.TaggedUnion({
   /** Announces a view. */
   NewView: { view: ReplicaView },
-  /** A server has no state in this view, and asks to be added in the next one. */
+  /** A server has no state in this view, and asks to be added in the next one. With −1, a client asks for the view. */
   Join: { view: Schema.Int, incarnation: Schema.optionalKey(Schema.Int) },
   /** All members of a view have the state. */
   Complete: { view: Schema.Int },

@@ -55,7 +55,8 @@
  * the clients, and they retry. A replica defers a recovery request from the primary of its own view until another
  * replica leads. A recovering replica repeats its request when a `StartView` or `Recovered` message shows that a
  * response is outdated or may be lost. With `acknowledgedHeartbeats`, backups answer heartbeats, and a primary that gets
- * no response stops sending them, so that it is replaced. With `dataCountsAsHeartbeat`, a view change does not time
+ * no response stops sending them, so that it is replaced. A replica that cannot receive counts among the *f* that are
+ * down. With `dataCountsAsHeartbeat`, a view change does not time
  * out while the chunks of a log keep arriving. The network's `delay` must then cover the transmission of one request or
  * one chunk (262,144 characters), but not of the whole log.
  *
@@ -125,7 +126,7 @@ const processesOf = (
   return [
     ...replicas.map((self) => named(self, viewstampedReplica({ ...replica, self }))),
     ...clientNames.map((name, index) =>
-      named(name, serviceClient({ ...clients[index]!, view, maxSessions, serverFor: ([primary]) => primary }))
+      named(name, serviceClient({ ...clients[index]!, view, replicas, maxSessions, serverFor: ([primary]) => primary }))
     ),
   ]
 }

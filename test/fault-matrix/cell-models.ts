@@ -4,13 +4,14 @@
  * @module
  */
 import { acceptingDataLoss } from "../../model-check/suites/data-loss.ts"
-import { InvalidDefinition, type Model, type Properties, type Property } from "../../src/index.ts"
+import { withDeafServer } from "../../model-check/suites/replication/deaf-server.ts"
+import { InvalidDefinition, type Model, type Properties, type Property, system as systemOf } from "../../src/index.ts"
 import type { AnyState } from "../../src/model/actions/action.ts"
 import { isModel } from "../../src/model/model.ts"
 import { orderIndependent } from "../../src/model/reduction/order-independent.ts"
 import type { Processes } from "../../src/system/blueprint.ts"
-import { type Cell, environmentOf } from "./cells.ts"
-import { type FaultMatrix, type Limits, WITNESS } from "./declaration.ts"
+import { type Cell, environmentOf, type RoleFault } from "./cells.ts"
+import { type AnySystem, type FaultMatrix, type Limits, WITNESS } from "./declaration.ts"
 
 const DEFAULT_LIMITS: Limits = { maxStates: 10_000, walks: 50, depth: 100 }
 
@@ -28,17 +29,24 @@ const witness = (holds: (before: AnyState, after: AnyState) => boolean): Propert
   holds,
 })
 
+const deafened = ({ definition }: AnySystem, { role }: RoleFault): AnySystem =>
+  systemOf({ ...definition, processes: withDeafServer(definition.processes, role) })
+
 const build = (matrix: FaultMatrix, cell: Cell): ReadonlyArray<CellModel> => {
   const { completes, hasThrown = () => false, limits } = matrix
   const environment = environmentOf(matrix, cell)
-  const system = matrix.system(environment)
+  const system = cell.faults.filter(({ kind }) => kind === "deafness").reduce<AnySystem>(
+    deafened,
+    matrix.system(environment),
+  )
+  const events = cell.faults.filter(({ kind }) => kind !== "deafness")
   const processes: Processes = system.definition.processes
   const haveOccurred = (before: AnyState, after: AnyState): boolean =>
-    cell.faults.every(({ kind }) => kind === "throws" ? hasThrown(after) : before.left[kind] === 0)
+    events.every(({ kind }) => kind === "throws" ? hasThrown(after) : before.left[kind] === 0)
 
   const modelOf = (given: Properties | Model<any>, witnesses: Properties, own?: Partial<Limits>): CellModel => {
     const declared: Model<any> = isModel(given) ? given : system.model(given)
-    for (const [kind, { length }] of Map.groupBy(cell.faults, ({ kind }) => kind)) {
+    for (const [kind, { length }] of Map.groupBy(events, ({ kind }) => kind)) {
       if (kind !== "throws" && (declared.initial[0] as AnyState).left[kind] !== length) {
         throw new Error(`"${matrix.title}" does not pass the budget for ${kind} to its model`)
       }

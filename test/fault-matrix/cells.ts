@@ -14,7 +14,8 @@ import type { Environment, FaultMatrix } from "./declaration.ts"
 
 /** One occurrence of a fault. A fault of the network, the detector or the clocks has no role: it may hit any process. */
 export interface RoleFault {
-  readonly kind: BudgetName | "throws"
+  readonly kind: BudgetName | "throws" | "deafness"
+  /** For `deafness`, which lasts from the start, one process. */
   readonly role?: string
 }
 
@@ -70,7 +71,7 @@ const restrictsSchedules = ({ actions, assumptions = [] }: Model<any>): boolean 
 
 /** All faults that can occur on a network. */
 const faultsOn = (matrix: FaultMatrix, network: Order): ReadonlyArray<RoleFault> => {
-  const { hasThrown, progress, replaceable = [], roles, safety, title } = matrix
+  const { hasThrown, mayBeDeaf = [], progress, replaceable = [], roles, safety, title } = matrix
   const environment = environmentOf(matrix, { network, faults: [] })
   const system = matrix.system(environment)
   const { clock, detector } = system.definition
@@ -106,6 +107,7 @@ const faultsOn = (matrix: FaultMatrix, network: Order): ReadonlyArray<RoleFault>
       jumps: clock?.horizon !== undefined || clock?.jumps !== undefined,
       throws: hasThrown !== undefined,
     }).map((kind) => ({ kind })),
+    ...mayBeDeaf.map((role): RoleFault => ({ kind: "deafness", role })),
   ]
 }
 
@@ -115,7 +117,7 @@ const faultsOn = (matrix: FaultMatrix, network: Order): ReadonlyArray<RoleFault>
  */
 export const cellsOf = (matrix: FaultMatrix): ReadonlyArray<Cell> => {
   const canRecur = ({ kind, role = "" }: RoleFault): boolean =>
-    kind !== "throws" && (kind !== "crashStop" || matrix.roles[role].length > 1)
+    kind !== "throws" && kind !== "deafness" && (kind !== "crashStop" || matrix.roles[role].length > 1)
   const cells: Array<Cell> = []
   const earlier: Array<ReadonlySet<string>> = []
   for (const network of matrix.networks) {

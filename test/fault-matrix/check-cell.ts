@@ -88,6 +88,14 @@ export const checkCell = async (matrix: FaultMatrix, cell: Cell): Promise<CellRe
   }
   const results: Array<CellResult> = []
   for (const model of models) results.push(await checkModel(model, mayFail))
+  const breaksAssumption = matrix.assumptions.some(({ brokenBy }) => brokenBy.some((one) => includes(cell, one)))
+  for (const retry of breaksAssumption ? matrix.retries ?? [] : []) {
+    if (results.some(({ failures }) => failures.length > 0)) break
+    for (const [index, { limits, model }] of models.entries()) {
+      if (results[index].search === "exhaustive") continue
+      results[index] = await checkModel({ model, limits: { ...limits, ...retry } }, mayFail)
+    }
+  }
   const [safety, progress] = results.map(({ search }) => search)
   return {
     search: safety === "exhaustive" && progress === "fuzzed" ? "mixed" : safety,

@@ -66,6 +66,8 @@ export interface FaultMatrix<S extends AnySystem = any> {
   readonly delay?: Ticks
   /** The roles that claim to survive the loss of a disk, besides those that the runtime starts in a new folder anyway. */
   readonly replaceable?: ReadonlyArray<string>
+  /** The processes that the protocol claims to do without if they can send, but never receive: `"deafness of s1"`. */
+  readonly mayBeDeaf?: ReadonlyArray<string>
   /** If the protocol runs a user's callback: whether that has thrown. */
   readonly hasThrown?: (state: AnyState) => boolean
   readonly system: (environment: Environment) => S
@@ -78,6 +80,8 @@ export interface FaultMatrix<S extends AnySystem = any> {
   readonly assumptions: ReadonlyArray<StatedAssumption>
   /** Overrides the default limits. Safety and progress share one check, that of `safety`, unless either is a model. */
   readonly limits?: { readonly safety?: Partial<Limits>; readonly progress?: Partial<Limits> }
+  /** The limits of further attempts at a fuzzed cell that breaks an assumption, until one finds a counterexample. */
+  readonly retries?: ReadonlyArray<Partial<Limits>>
 }
 
 /** Declares a fault matrix, and infers the type of its system. */

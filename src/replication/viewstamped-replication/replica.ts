@@ -23,6 +23,7 @@ import {
   type SessionLimit,
   Sessions,
 } from "../sessions.ts"
+import { UNKNOWN_VIEW } from "../unknown-view.ts"
 import { validateReplicas, viewstampedView } from "./configuration.ts"
 import { ViewstampedMessage, ViewstampedReplicationMessage } from "./message.ts"
 
@@ -233,6 +234,12 @@ export const viewstampedReplica = (
   const inNormalView = (state: State, view: number, react: (status: Normal) => Reaction<State>): Reaction<State> =>
     view < state.view ? ignore : view > state.view || state.status._tag !== "Normal" ? defer : react(state.status)
 
+  /** Repeats the primary's announcement for a client that has lost it. A view change ends with a new one anyway. */
+  const announceView = (state: State, client: string): Reaction<State> =>
+    state.status._tag === "Normal" && self === primaryOf(state.view)
+      ? next(state, send(client, { _tag: "NewView", view: viewstampedView(replicas, state.view) }))
+      : ignore
+
   // Section 4.2: view changes.
 
   /** Whether the change to a view has completed or been superseded. */
@@ -333,10 +340,11 @@ export const viewstampedReplica = (
     receive: {
       /**
        * As the primary of `view`, append a new request to `log`, and broadcast `Prepare`. For an executed one, repeat
-       * the client's latest response. Defer it until the view has started.
+       * the client's latest response. Defer it until the view has started. If `view` is −1, a primary only replies
+       * `NewView`.
        */
       Request: (state, { operation, sequence, view }, { from: client }) =>
-        inNormalView(state, view, () => {
+        view === UNKNOWN_VIEW ? announceView(state, client) : inNormalView(state, view, () => {
           if (self !== primaryOf(view)) return ignore
           const request = { client, sequence, operation }
           if (isApplied(state.sessions, request)) {

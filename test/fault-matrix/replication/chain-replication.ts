@@ -3,12 +3,13 @@ import { chainKeepsAcknowledged, restoresRedundancy, updatePropagation } from ".
 import { chainReplication } from "../../../src/replication/index.ts"
 import { faultMatrix } from "../declaration.ts"
 import {
-  clientAssumptions,
+  clientRuns,
   detectorIn,
   FAILURES,
   hasThrown,
   linearizability,
   memberStaysUp,
+  messagesArrive,
   neverFails,
   object,
   responsiveness,
@@ -46,7 +47,8 @@ export const matrices = [faultMatrix({
   }),
   completes,
   assumptions: [
-    ...clientAssumptions(FAILURES),
+    messagesArrive,
+    { ...clientRuns, brokenBy: ["crashStop of client + crashStop of client"] },
     neverFails("view service", FAILURES),
     memberStaysUp(FAILURES),
     {
@@ -56,4 +58,5 @@ export const matrices = [faultMatrix({
     },
   ],
   limits: { safety: { maxStates: 6_000, walks: 30 } },
+  retries: [{ maxStates: 40_000 }],
 })]

@@ -7,14 +7,15 @@ import {
   restoresRedundancy,
 } from "../../../spec/replication/index.ts"
 import { failover, failoverByHeartbeats } from "../../../src/replication/index.ts"
-import { type FaultMatrix, faultMatrix } from "../declaration.ts"
+import { type FaultMatrix, faultMatrix, WITNESS } from "../declaration.ts"
 import {
-  clientAssumptions,
+  clientRuns,
   detectorIn,
   FAILURES,
   hasThrown,
   linearizability,
   memberStaysUp,
+  messagesArrive,
   neverFails,
   responsiveness,
   serviceIn,
@@ -44,7 +45,8 @@ export const matrices = [
     system: (environment) => failover({ ...serviceIn(environment), servers, detector: detectorIn(environment) }),
     progress: (system) => ({ ...responsiveness(system), regainsCopies: restoresRedundancy(system, servers) }),
     assumptions: [
-      ...clientAssumptions(FAILURES),
+      messagesArrive,
+      clientRuns,
       neverFails("manager", FAILURES),
       memberStaysUp(FAILURES),
     ],
@@ -53,11 +55,17 @@ export const matrices = [
   faultMatrix({
     ...shared,
     title: "Two servers with heartbeats",
+    mayBeDeaf: servers,
     delay: { min: 0, max: 1 },
     system: (environment) =>
       failoverByHeartbeats({ ...serviceIn(environment), servers, period: 2, timeout: 4, clock: {} }),
     progress: (system) => responsiveness(system),
-    assumptions: [...clientAssumptions(SILENCES), neverFails("manager", SILENCES), memberStaysUp(SILENCES)],
+    assumptions: [messagesArrive, clientRuns, neverFails("manager", SILENCES), memberStaysUp(SILENCES), {
+      text: "Some server can receive.",
+      brokenBy: ["deafness + deafness"],
+      forfeits: ["answers", WITNESS],
+    }],
     limits: { safety: { maxStates: 6_000, walks: 30, depth: 150 } },
+    retries: [600, 1_500, 3_000].map((walks, seed) => ({ maxStates: 0, walks, depth: 100, seed })),
   }),
 ]

@@ -8,12 +8,13 @@ import {
 import { primaryBackup } from "../../../src/replication/index.ts"
 import { faultMatrix } from "../declaration.ts"
 import {
-  clientAssumptions,
+  clientRuns,
   detectorIn,
   FAILURES,
   hasThrown,
   linearizability,
   memberStaysUp,
+  messagesArrive,
   neverFails,
   responsiveness,
   serviceIn,
@@ -36,7 +37,8 @@ export const matrices = [faultMatrix({
   progress: (system) => ({ ...responsiveness(system), regainsCopies: restoresRedundancy(system, servers, "views") }),
   completes,
   assumptions: [
-    ...clientAssumptions(FAILURES),
+    messagesArrive,
+    clientRuns,
     neverFails("view service", FAILURES),
     memberStaysUp(FAILURES),
   ],

@@ -61,30 +61,24 @@ export const SUSPICIONS = ["wrongSuspicions", "partitions", "links"]
 export const FAILURES = [...CRASHES, ...SUSPICIONS]
 
 /** The same with heartbeats, whose timeout is too short for a pause or for one lost heartbeat. */
-export const SILENCES = [...CRASHES, "partitions", "links", "pause of server", "loss"]
+export const SILENCES = [...CRASHES, "partitions", "links", "pause of server", "loss", "deafness"]
 
 /** The properties that fail if a service blocks. */
 const PROGRESS = ["answers", "regainsCopies"]
 
-/**
- * The assumptions about the network and the client.
- *
- * @param viewChanges - the faults that can change the view.
- */
-export const clientAssumptions = (viewChanges: ReadonlyArray<string>): ReadonlyArray<StatedAssumption> => [
-  // A loss can leave no message in flight for a second one.
-  {
-    text: "Messages between running processes arrive.",
-    brokenBy: ["loss"],
-    forfeits: [...PROGRESS, WITNESS, "faultsOccur"],
-  },
-  { text: "Some client keeps running.", brokenBy: ["crashStop of client"], forfeits: [WITNESS] },
-  {
-    text: "A client keeps its disk, which holds the current view.",
-    brokenBy: pairs(["replacement of client"], viewChanges),
-    forfeits: ["answers"],
-  },
-]
+/** No message is lost. A loss can also leave no message in flight for a second one. */
+export const messagesArrive: StatedAssumption = {
+  text: "Messages between running processes arrive.",
+  brokenBy: ["loss"],
+  forfeits: [...PROGRESS, WITNESS, "faultsOccur"],
+}
+
+/** The only client does not stop. */
+export const clientRuns: StatedAssumption = {
+  text: "Some client keeps running.",
+  brokenBy: ["crashStop of client"],
+  forfeits: [WITNESS],
+}
 
 /** The process that decides the views does not fail. Safety does not depend on that. */
 export const neverFails = (role: string, failures: ReadonlyArray<string>): StatedAssumption => ({

@@ -2,23 +2,22 @@ import { completes } from "../../../model-check/suites/replication/workload.ts"
 import { viewsSupersede, viewstampedProperties } from "../../../spec/replication/index.ts"
 import type { Detector, Faults } from "../../../src/index.ts"
 import { viewstampedReplication, viewstampedReplicationByHeartbeats } from "../../../src/replication/index.ts"
-import { type Environment, type FaultMatrix, faultMatrix } from "../declaration.ts"
+import { type Environment, type FaultMatrix, faultMatrix, WITNESS } from "../declaration.ts"
 import {
-  clientAssumptions,
+  clientRuns,
   CRASHES,
   detectorIn,
-  FAILURES,
   hasThrown,
   linearizability,
+  messagesArrive,
   pairs,
   responsiveness,
   serviceIn,
-  SILENCES,
 } from "./view-based-service.ts"
 
 const replicas = ["r1", "r2", "r3"]
 
-const shared = (failures: ReadonlyArray<string>): Omit<FaultMatrix, "title" | "system"> => ({
+const shared: Omit<FaultMatrix, "title" | "system"> = {
   roles: { server: replicas, client: ["c1"] },
   networks: ["unordered"],
   hasThrown,
@@ -30,14 +29,15 @@ const shared = (failures: ReadonlyArray<string>): Omit<FaultMatrix, "title" | "s
   progress: (system) => responsiveness(system),
   completes,
   assumptions: [
-    ...clientAssumptions(failures),
+    messagesArrive,
+    clientRuns,
     {
       text: "At most f of 2f + 1 replicas are down or recovering at a time.",
       brokenBy: pairs(CRASHES, CRASHES),
       forfeits: ["keepsAcknowledged", "answers"],
     },
   ],
-})
+}
 
 /** The detector must suspect a primary that is recovering. It infers that from a budget per process. */
 const suspectingRecovered = (environment: Environment): { readonly detector: Detector; readonly faults: Faults } => {
@@ -50,7 +50,7 @@ const suspectingRecovered = (environment: Environment): { readonly detector: Det
 
 export const matrices = [
   faultMatrix({
-    ...shared(FAILURES),
+    ...shared,
     title: "Three replicas with a failure detector and crash vectors",
     system: (environment) =>
       viewstampedReplication({
@@ -62,8 +62,9 @@ export const matrices = [
     limits: { safety: { maxStates: 6_000, walks: 40 } },
   }),
   faultMatrix({
-    ...shared(SILENCES),
+    ...shared,
     title: "Three replicas with heartbeats and the view on disk",
+    mayBeDeaf: ["r1", "r2"],
     delay: { min: 0, max: 1 },
     system: (environment) =>
       viewstampedReplicationByHeartbeats({
@@ -74,6 +75,11 @@ export const matrices = [
         timeout: 4,
         clock: {},
       }),
+    assumptions: [...shared.assumptions, {
+      text: "A replica that cannot receive counts among the f that are down.",
+      brokenBy: pairs(["deafness"], [...CRASHES, "deafness"]),
+      forfeits: ["answers", WITNESS],
+    }],
     limits: { safety: { maxStates: 4_000, walks: 40, depth: 150 } },
   }),
 ]

@@ -115,6 +115,38 @@ it("Raft applies the writes of a client in a new folder, while the only server t
     Logger.layer([]),
   )))
 
+it.each(SERVICES)(
+  "a client of %s in a new folder finds a leader that has changed",
+  (service) =>
+    simulated(Effect.provide(
+      Effect.gen(function*() {
+        const system = systemOf(service, { clients: 1 })
+        const { kept, run } = running(system)
+        const { clock, processes } = system.definition
+        const begin = (name: string, acceptDataLoss = false) => {
+          const timers = Object.keys(processes.find((one) => one.name === name)!.process.timers)
+          // The view service suspects only s1.
+          const durations = timers.map((timer) => [timer, timer === "s1" ? 2_000 : timeoutOf(name, timer)])
+          const milliseconds = clock ? 1 : Object.fromEntries(durations)
+          return Effect.tap(run(name, {}, { milliseconds, acceptDataLoss, trace: false }), (node) => node.begin())
+        }
+        const nodes = yield* Effect.all(Object.fromEntries(processes.map(({ name }) => [name, begin(name)])))
+        const write = (client = nodes["c1"]!) => Effect.raceFirst(client.request("ask", { operation: "x=1" }), pass(40))
+        expect(yield* write()).toBe(1)
+        yield* nodes["s1"]!.crash
+        expect(yield* write()).toBe(2)
+        // An announcement that the client has not acknowledged yet would be sent again.
+        yield* pass(5)
+        yield* nodes["c1"]!.crash
+        kept.set("c1", new Map())
+        // The new log must have a later wall-clock time than the lost one.
+        yield* Effect.promise(() => new Promise((resolve) => setTimeout(resolve, 5)))
+        expect(yield* write(yield* begin("c1", true))).toBe(3)
+      }),
+      Logger.layer([]),
+    )),
+)
+
 describe.each(["primary-backup", "failover", "chain"] as const)("%s", (service) => {
   it.each(SERVERS)(
     "readmits %s with an empty disk, after a view has excluded it",
