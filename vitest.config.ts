@@ -1,4 +1,4 @@
-import { globSync } from "node:fs"
+import { globSync, readFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join, sep } from "node:path"
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
@@ -55,8 +55,12 @@ const slowFiles = process.env["TOUCHSTONE_AFTER_QUICK"] === "true"
   ? files.filter((name) => isSlow(name) || dependsOnTier(join(import.meta.dirname, name)))
   : files
 
+/** Node 22 cannot parse a `using` declaration, which Vite compiles away. */
+const hasNewerSyntax = (name: string): boolean =>
+  process.version.startsWith("v22.") && /\busing \w+ =/.test(readFileSync(source(name), "utf8"))
+
 /** Node runs the tests as they are, in a third less time than Vite does. Only Vite can replace a module. */
-const needsVite = (name: string): boolean => name.includes(".mocked.")
+const needsVite = (name: string): boolean => name.includes(".mocked.") || hasNewerSyntax(name)
 const NATIVE = { experimental: { viteModuleRunner: false, nodeLoader: false } }
 
 /**
