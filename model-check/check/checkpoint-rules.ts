@@ -127,10 +127,12 @@ export const rulesOf = (model: Model<any>, options: CheckOptions, audited = AUDI
   if (isSampled && (isCorrected || earlier.some(({ isExact }) => !isExact))) return SEARCHED_AGAIN
 
   const candidates = candidatesFor(earlier, releasesOf(stored[RULES], [...full, ...safety]))
-  if (!isSampled) return candidates.find(fits) ?? SEARCHED_AGAIN
-  // If a sample fits several settings, the states outside it may fit only one.
-  const fitting = candidates.filter(fits)
-  return fitting.length === 1 ? fitting[0] : SEARCHED_AGAIN
+  const [first, ...others] = candidates.filter(fits)
+  const releaseOf = (rules: string) => earlier.find(({ id }) => id === rules)?.release
+  // If a sample fits several settings, the states outside it may fit only one. And a shipped configuration does not
+  // know which profile it had in a release.
+  const isAmbiguous = others.some((other) => isSampled || releaseOf(other) === releaseOf(first))
+  return first === undefined || isAmbiguous ? SEARCHED_AGAIN : first
 }
 
 /** The rules of a check for its report, with a remark if they may not be those that the program expects. */

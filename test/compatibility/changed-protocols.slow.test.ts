@@ -89,11 +89,16 @@ it.each(rowsOf("counts.jsonl"))("a checkpoint of $name resumes, twice", async ({
   expect({ distinct, generated }).toEqual(counts)
 })
 
-it.each(["client-crashes", "nothing-fails-2-F0"])("the shipped configuration %s resumes", (name) => {
-  const command = [join(root, "model-check/main.ts"), "resume", copyOf(name), "--json"]
-  const { status, stdout } = spawnSync(process.execPath, command, { cwd: project, env, encoding: "utf8" })
-  expect({ status, ...JSON.parse(stdout) }).toMatchObject({ status: 0, verdict: "holds" })
-})
+it.each(["client-crashes", "nothing-fails-2-F0"])(
+  "the shipped configuration %s finishes with its current counts",
+  (name) => {
+    const command = [join(root, "model-check/main.ts"), "resume", copyOf(name), "--json"]
+    const { status, stdout } = spawnSync(process.execPath, command, { cwd: project, env, encoding: "utf8" })
+    // Without `release`, the status also confirms the pinned counts.
+    const { release, verdict } = JSON.parse(stdout)
+    expect({ status, release, verdict }).toEqual({ status: 0, release: undefined, verdict: "holds" })
+  },
+)
 
 // `durable` is what 0.6.0 itself recovers. The timers are too long to fire, and no peer runs.
 it.each(rowsOf("recovered.jsonl"))("the log of $process in $name opens whole", async (stored) => {
