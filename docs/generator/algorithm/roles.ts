@@ -150,7 +150,7 @@ const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
  */
 export const rolesIn = (sources: Sources): ReadonlyArray<Role> =>
   sources.files.flatMap(descendants).filter(ts.isCallExpression)
-    .filter((call) => calleeOf(call) === "process" || calleeOf(call) === "balancer")
+    .filter((call) => calleeOf(call) === "process" || calleeOf(call) === "builtInBalancer")
     .map((call) => roleOf(sources, call))
 
 /** Those of the roles that the selected top-level constants are, or use. */
