@@ -41,6 +41,8 @@ it("knows every boolean option of a shipped constructor", () => {
   const names = [...new Set(text.match(/(?<=readonly )\w+(?=\?: boolean)/g))]
     // `changes` is a budget in Raft, so the tutorial validates its own.
     .filter((name) => text.includes(`"${name}"`) && name !== "changes")
+    // A deprecated option is validated under its current name.
+    .filter((name) => name !== "atOnce")
     // `resolveSettings` validates the rules.
     .filter((name) => !Object.values(RULE_TABLE).some((rules) => name in rules))
   expect(names).toContain("mayBeDisjoint")
