@@ -10,9 +10,9 @@ import {
   correctionsIn,
   type EarlierSettings,
   earlierSettingsOf,
+  RELEASES,
   rulesIn,
 } from "../../src/model/shipped-rules.ts"
-import { RELEASES } from "../../src/system/rules/rule-table.ts"
 import { CheckpointFailed, DifferentSearch } from "../engine/checkpoint/checkpoint-failed.ts"
 import {
   hadAnyCheckpoint,

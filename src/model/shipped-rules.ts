@@ -5,6 +5,12 @@
  * @module
  */
 
+/** The releases that had other settings than their successor, newest first. Those before 0.5.0 had its settings. */
+export const RELEASES = ["0.6.0", "0.5.0"] as const
+
+/** One of the {@link RELEASES}. */
+export type Release = (typeof RELEASES)[number]
+
 /**
  * The rules that some processes of a shipped protocol follow.
  *

@@ -4,8 +4,7 @@
  *
  * @module
  */
-import type { Correction } from "../../model/shipped-rules.ts"
-import type { Release } from "./rule-table.ts"
+import type { Correction, Release } from "../../model/shipped-rules.ts"
 
 /** One corrected step of a shipped process. */
 export type CorrectedStep = Omit<Correction, "of"> & {

@@ -4,8 +4,8 @@
  * @module
  */
 import { Record } from "effect"
+import type { Release } from "../../model/shipped-rules.ts"
 import { type AnyProcess, ignore } from "../process/process.ts"
-import type { Release } from "./rule-table.ts"
 import { defaultOf, type OptionsFor, rowsOf } from "./settings.ts"
 
 /**

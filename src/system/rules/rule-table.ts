@@ -4,12 +4,7 @@
  *
  * @module
  */
-
-/** The releases that had other settings than their successor, newest first. Those before 0.5.0 had its settings. */
-export const RELEASES = ["0.6.0", "0.5.0"] as const
-
-/** One of the {@link RELEASES}. */
-export type Release = (typeof RELEASES)[number]
+import type { Release } from "../../model/shipped-rules.ts"
 
 /**
  * The defaults of one option. `full` is that of a deployment, and `core` that of a bounded model, if it differs. A

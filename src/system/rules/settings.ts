@@ -3,11 +3,12 @@
  *
  * @module
  */
+import { type Release, RELEASES } from "../../model/shipped-rules.ts"
 import { validateFlags } from "../../model/validation/flags.ts"
 import type { Budget } from "../faults/budget.ts"
 import type { CORRECTIONS, Feature } from "./corrections.ts"
 import { type Profiled, profileFor, type ServiceProfile, validProfile } from "./profile.ts"
-import { type Release, RELEASES, type Rule, RULE_TABLE } from "./rule-table.ts"
+import { type Rule, RULE_TABLE } from "./rule-table.ts"
 
 type Table = typeof RULE_TABLE
 

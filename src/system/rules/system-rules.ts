@@ -4,11 +4,11 @@
  * @module
  */
 import { Array } from "effect"
-import type { Correction, EarlierSettings, ProcessRules } from "../../model/shipped-rules.ts"
+import { type Correction, type EarlierSettings, type ProcessRules, RELEASES } from "../../model/shipped-rules.ts"
 import type { Processes } from "../blueprint.ts"
 import { type CorrectedStep, CORRECTIONS, type Feature } from "./corrections.ts"
 import { earlierProcess, isUnchanged, optionsIn } from "./earlier-process.ts"
-import { COSTLY_RULES, RELEASES } from "./rule-table.ts"
+import { COSTLY_RULES } from "./rule-table.ts"
 import { type Constructor, type ProcessSettings, rowsOf } from "./settings.ts"
 
 /** The settings of all shipped processes among these, and within them. */
