@@ -342,6 +342,7 @@ export const checkSuite = (
   Effect.gen(function*() {
     const { configurations, name, unreachable } = suite
     const { all = false, ...how } = options
+    validateFlags({ all }, ["all"], "warn")
     const outcomes: Array<Outcome> = []
     const failures: Array<string> = []
     for (const { constants, expected, long = false, model: modelOf, name: configuration } of configurations) {

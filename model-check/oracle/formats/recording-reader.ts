@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { validateFlags } from "../../../src/model/validation/flags.ts"
 import {
   type HistoryEvent,
   HistoryRecorder,
@@ -79,6 +80,7 @@ export class RecordingReader {
    * @throws {@link UnreadableHistory} if the history is empty or malformed.
    */
   end({ allowEmpty = false }: { readonly allowEmpty?: boolean } = {}): ReadonlyArray<RecordedOperation<any, any>> {
+    validateFlags({ allowEmpty }, ["allowEmpty"], "warn")
     for (const written of this.#values.end()) {
       const isAfterEvents = this.#count > 0 && this.#timed.length === 0
       if (isAfterEvents && /^\{("|$)/.test(written.text)) this.#torn = written.line

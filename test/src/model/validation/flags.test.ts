@@ -3,7 +3,9 @@ import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it, vi } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
+import { HistoryReader } from "../../../../model-check/oracle/formats/history-reader.ts"
 import { judgeEvidence } from "../../../../model-check/oracle/histories/assertion.ts"
+import { checkSuite } from "../../../../model-check/testing/testing.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { majority, multiPaxosServer, quorumSystem, tutorialVoter } from "../../../../src/consensus/index.ts"
 import { register } from "../../../../src/index.ts"
@@ -25,6 +27,8 @@ it.each<[string, (options: object) => unknown]>([
   ["mayBeDisjoint", (options) => quorumSystem({ members: ["a", "b"], phase1: [["a"], ["b"]], ...options })],
   ["mayOverlap", (lease) => knownOptions("a lock", { lease }, ["lease"], { lease: ["mayOverlap"] })],
   ["allowEmpty", (options) => judgeEvidence(register(0), [], options)],
+  ["allowEmpty", (options) => new HistoryReader("register").end(options)],
+  ["all", (options) => Effect.runSync(checkSuite({ configurations: [] } as never, options))],
 ])(`%s rejects the string "false"`, (name, use) => {
   expect(() => use({ [name]: "false" })).toThrow(`${name} must be true or false, but is "false"`)
 })
