@@ -67,6 +67,8 @@ export interface Reachability {
   readonly values: { readonly [unknown: string]: unknown }
   /** The number of distinct states explored. */
   readonly states: number
+  /** An error outside the scope of the proof that ended the search, such as a value that fails its Schema. */
+  readonly error?: string
   /** The steps of the shortest violation, if there is one. */
   readonly trace?: ReadonlyArray<{ readonly action: string; readonly parameters: { readonly [name: string]: unknown } }>
 }

@@ -119,6 +119,7 @@ const verdictLines = (result: ProofResult): Lines => {
   switch (result.verdict) {
     case "proved": {
       const { checked, countingDistinct } = result
+      const stopped = checked?.find(({ error }) => error !== undefined)
       const lemmas = result.statements.filter(({ kind }) => kind === "lemma").map(({ name }) => name)
       return [
         ...result.statements.filter(({ kind }) => kind !== "lemma").map(({ description, name }) =>
@@ -128,6 +129,7 @@ const verdictLines = (result: ProofResult): Lines => {
         ...countingDistinct ? paragraph(`Equal messages count once in: ${countingDistinct.join(", ")}.`) : [],
         ...paragraph(result.scope),
         ...checked ? paragraph(`Also model-checked: ${checked.map(sizesText).join("; ")}.`) : [],
+        ...stopped ? paragraph(`warning: the model check stopped after ${sizesText(stopped)}: ${stopped.error}`) : [],
         ...paragraph(`Trusted: ${result.trusted}`),
         ...paragraph(`Not covered: ${result.notCovered}`),
       ]

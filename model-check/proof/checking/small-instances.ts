@@ -4,10 +4,11 @@
  * @module
  */
 import { Effect } from "effect"
+import { InvalidGhost, InvalidReaction } from "../../../src/model/errors.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { type InstanceValues, instantiate } from "../../../src/system/proof/instance.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
-import { check } from "../../check/check.ts"
+import { check, CheckFailed } from "../../check/check.ts"
 import type { Reachability } from "../result.ts"
 
 /** The sizes that are checked before the verdict `proved`. Three is the first at which a majority leaves a name out. */
@@ -25,7 +26,7 @@ export interface Exploration {
 /**
  * Searches one instance for a violation of any statement, or of `only` one.
  *
- * @throws a ModelError if the engine rejects the instance.
+ * @throws CheckFailed if the engine rejects the instance.
  */
 export const exploreInstance = async (
   proof: Proof,
@@ -35,7 +36,7 @@ export const exploreInstance = async (
 ): Promise<Exploration> => {
   const whole = proof.model(given)
   const model = only === undefined ? whole : whole.withProperties!({ [only]: whole.properties[only] })
-  const report = await Effect.runPromise(Effect.mapError(check(model, limits), ({ reason }) => reason))
+  const report = await Effect.runPromise(check(model, limits))
   const found = { verdict: report.verdict, values: instantiate(proof.define, given).values, states: report.distinct }
   const violated = report.properties.find(({ verdict }) => verdict === "violated")
   if (violated === undefined) return { reachability: found }
@@ -43,7 +44,21 @@ export const exploreInstance = async (
   return { reachability: { ...found, trace }, violated: violated.name }
 }
 
-/** Searches the smallest instances until one is violated. They share `maxStates`, and each leaves its rest to the next. */
+/**
+ * Whether a correct proof can meet this error. It holds for every insertion order, and its report excludes values that
+ * fail their Schemas and errors in untracked code.
+ */
+const isOutOfScope = ({ reason }: CheckFailed, hasFocus: boolean): boolean => {
+  if (reason._tag !== "FunctionThrew") return reason._tag === "OrderDependent"
+  const { asked, cause } = reason
+  return cause instanceof InvalidReaction || cause instanceof InvalidGhost || (hasFocus && asked.kind === "action")
+}
+
+/**
+ * Searches the smallest instances until one is violated. They share `maxStates`, and each leaves its rest to the next.
+ *
+ * @throws a ModelError that casts doubt on the proof, such as an impure function.
+ */
 export const exploreSmallest = async (proof: Proof, maxStates: number): Promise<ReadonlyArray<Exploration>> => {
   // A system without a list of names has the same instance at every size.
   const sizes = [...new Map(SIZES.map((size) => [encode(instantiate(proof.define, size).values), size])).values()]
@@ -52,6 +67,12 @@ export const exploreSmallest = async (proof: Proof, maxStates: number): Promise<
   for (const [index, size] of sizes.entries()) {
     const share = Math.max(1, Math.floor(remaining / (sizes.length - index)))
     const exploration = await exploreInstance(proof, size, { maxStates: share, maxDepth: MAX_DEPTH })
+      .catch((error: unknown): Exploration => {
+        if (!(error instanceof CheckFailed)) throw error
+        const { system, values } = instantiate(proof.define, size)
+        if (!isOutOfScope(error, system.focus !== undefined)) throw error.reason
+        return { reachability: { verdict: "incomplete", values, states: error.report.distinct, error: error.message } }
+      })
     explorations.push(exploration)
     if (exploration.violated !== undefined) break
     remaining -= exploration.reachability.states

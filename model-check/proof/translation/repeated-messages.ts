@@ -38,7 +38,10 @@ export class MessageCounts {
       refusal: () => refusalFor(sender, tag),
       suffice: (comparison) => {
         // Each comparison on a path needs its own symbol, and the same one when the path is run again.
-        const symbol = `#repeats${JSON.stringify([tag, currentRun()!.known.size, comparison.text])}`
+        const { known } = currentRun()!
+        let symbol = `#repeats${JSON.stringify([tag, known.size, comparison.text])}`
+        // An earlier comparison inside a quantifier may have had a path of the same length.
+        while (known.keys().some((condition) => condition.includes(symbol))) symbol += "'"
         if (!this.#refusals.has(symbol)) this.#refusals.set(symbol, refusalFor(sender, tag))
         return apply(symbol)
       },

@@ -18,6 +18,7 @@ import { type AnyProcess, type Context, type Event, type Next, type Reaction, re
 import { system } from "../system.ts"
 import type { ProofInstance } from "./instance.ts"
 import type { ProofSystem } from "./language.ts"
+import { holdsDespiteRepeats } from "./repeated-messages.ts"
 import { type ConcreteState, statementHolds, viewsOf } from "./view.ts"
 
 /** The input that stands for a crash and the restart after it. */
@@ -26,7 +27,7 @@ const CRASH = "crashAndRestart"
 /** Time must end for the instance to be finite; until then, a timer may be arbitrarily late. */
 const CLOCK = { horizon: 4, late: 4 }
 
-/** The prover rejects a claim for which this matters. The model checker cannot tell, so each report states it. */
+/** Lemmas may rely on this, and claims are tested with only a few repetitions, so each report states it. */
 const SENT_IS_A_SET = {
   kind: "bound",
   description: "s.sent lists equal messages once, however often they were sent",
@@ -104,14 +105,20 @@ export const instanceModel = (name: string, { statements, system: given }: Proof
   })
   const view = viewsOf(given)
   const made = model(Object.fromEntries(
-    Object.entries(statements).map(([name, statement]) => [
-      name,
-      statement.kind === "step"
-        ? step((before: AnyState, after: AnyState) =>
-          statementHolds(name, statement, view(concreteOf(before)), view(concreteOf(after)))
-        )
-        : always((s: AnyState) => statementHolds(name, statement, view(concreteOf(s)))),
-    ]),
+    Object.entries(statements).map(([name, statement]) => {
+      const holdsIn = ([before, after = before]: ReadonlyArray<ConcreteState>): boolean =>
+        statementHolds(name, statement, view(before), view(after))
+      const holds = (...states: ReadonlyArray<AnyState>): boolean =>
+        statement.kind === "lemma" || given.duplication === false
+          ? holdsIn(states.map(concreteOf))
+          : holdsDespiteRepeats(name, holdsIn, states.map(concreteOf))
+      return [
+        name,
+        statement.kind === "step"
+          ? step((before: AnyState, after: AnyState) => holds(before, after))
+          : always((s: AnyState) => holds(s)),
+      ]
+    }),
   ))
   const ofSent = given.duplication === false ? [] : [SENT_IS_A_SET]
   if (given.recovery === false) return { ...made, assumptions: [...made.assumptions ?? [], ...ofSent] }

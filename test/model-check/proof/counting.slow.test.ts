@@ -1,9 +1,13 @@
+import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
+import { check } from "../../../model-check/check/check.ts"
 import { type ProofResult, proofText } from "../../../model-check/proof/index.ts"
 import { proofsOf } from "./modules.ts"
 import { resultOf } from "./solver.ts"
 
 const resultFor = async (text: string): Promise<ProofResult> => resultOf((await proofsOf(text))[0]!)
+
+const checked = async (text: string) => Effect.runPromise(check((await proofsOf(text))[0].model(1)))
 
 /** A mailer that answers each of the guests' requests with an invitation. The statement is on line 2. */
 const mailer = (statement: string, { guard = "false", kind = "always", options = "" } = {}): string =>
@@ -44,11 +48,24 @@ describe("a count of sent messages", () => {
       within: "counted",
       source: { line: 2 },
     })
+    await expect(checked(mailer(claim))).rejects.toThrow("counted is false if Invite is sent again")
   })
 
-  it("is rejected in a claim about steps", async () => {
-    expect(await resultFor(mailer(ONCE.replace("s.sent", "t.sent"), { kind: "step" })))
-      .toMatchObject({ verdict: "refused" })
+  it.each([
+    ONCE,
+    ONCE.replace("s.sent", "t.sent"),
+    "!s.state('mailer').done || t.sent('Invite').length === s.sent('Invite').length",
+  ])("is rejected in a claim about steps: %s", async (claim) => {
+    const text = mailer(claim, { kind: "step" })
+    expect(await resultFor(text)).toMatchObject({ verdict: "refused" })
+    await expect(checked(text)).rejects.toThrow("counted is false if Invite is sent again")
+  })
+
+  it("is rejected after an equal comparison that does not depend on its quantifier", async () => {
+    const never = "guests.some((g) => s.sent('Request').filter(s.state(g).done ? () => false : () => 0).length >= 2)"
+    const once = "s.sent('Request').filter((m) => m.from === guests[0]).length < 2"
+    expect(await resultFor(mailer(`(${never} || ${once}) && guests.every((g) => !s.state(g).done)`)))
+      .toMatchObject({ verdict: "refused", reason: expect.stringContaining("this count of Request") })
   })
 
   it("is proved with the ghost that the refusal shows, but only of a mailer that sends once", async () => {

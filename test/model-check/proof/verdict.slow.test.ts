@@ -227,6 +227,33 @@ describe("the model check before the verdict proved", () => {
     expect(proofText(result)).toContain("all 27 states (v: 2, c: 2)")
   })
 
+  const bounded = "durable: { n: Schema.Int.check(Schema.isLessThan(200)) }"
+  const listing = `initial: { n: 0, xs: [], r: {} }, inputs: {
+    put: input({ key: ["x", "y"] }, (s, { key }) => next({ ...s, r: { ...s.r, [key]: 1 } })),
+    list: input((s) => next({ ...s, xs: Object.keys(s.r) })),
+  }`
+  const listed =
+    "durable: { n: Schema.Int, xs: Schema.Array(Schema.String), r: Schema.Record(Schema.String, Schema.Int) }"
+  const untracked = single(
+    "durable: { n: Schema.Int, m: Schema.Int }",
+    "initial: { n: 0, m: 0 }, inputs: { up: input((s) => next({ ...s, m: s.m < 200 ? s.m + 1 : s.m.a.b })) }",
+    "s.n >= 0",
+    "focus: { fields: ['n'], messages: [] }",
+  )
+
+  it.each([
+    ["outside its Schema", single(bounded, counting("({ n }) => next({ n: n + 1 })"), "s.n >= 0")],
+    ["insertion order", single(listed, listing, "s.n >= 0")],
+    ["Cannot read properties", untracked],
+  ])("reports an error that does not contradict the proof: %s", async (error, text) => {
+    const result = await resultFor(text)
+    expect(result).toMatchObject({
+      verdict: "proved",
+      checked: [{ verdict: "incomplete", error: expect.stringContaining(error) }],
+    })
+    expect(proofText(result).replaceAll(/\s+/g, " ")).toContain(error)
+  })
+
   it("finds a violation that is too deep for the walks, behind a false assumption", async () => {
     const text = "const isFull = (n) => n === 200" + single(
       counter,
