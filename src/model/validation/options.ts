@@ -30,6 +30,7 @@ const ENVIRONMENT: Nested = {
 const FLAGS: ReadonlySet<string> = new Set([
   "allowEarlyExpiry",
   "allowUnsafeTiming",
+  "atOnce",
   "cancels",
   "dropsWaiting",
   "fairRandom",
