@@ -30,7 +30,6 @@ const ENVIRONMENT: Nested = {
 const FLAGS: ReadonlySet<string> = new Set([
   "allowEarlyExpiry",
   "allowUnsafeTiming",
-  "atOnce",
   "cancels",
   "dropsWaiting",
   "fairRandom",
