@@ -33,8 +33,9 @@ const IMPORTS = /^\s*(?:import|export)\b[^;"'`]*["']touchstone(?:\/[\w/-]+)?["']
 /** Matches an `export` statement, unless it is empty or exports only types. */
 const EXPORTS = /(?:^|[;}]|\*\/)\s*export\b(?!\s+(?:type|interface)\b|\s*\{\s*\})/m
 
-/** Matches a use of CommonJS's `exports`. */
-const COMMONJS_EXPORTS = /\bmodule\s*(?:\.\s*|\[["'])exports\b|\bexports\s*(?:\.\s*[^\s/*]|[[,)=])/
+/** Matches a use of CommonJS's `exports`, which is also the top-level `this`. */
+const COMMONJS_EXPORTS =
+  /\bmodule\s*(?:\.\s*|\[["'])exports\b|\bexports\s*(?:\.\s*[^\s/*]|[[,)=])|=\s*exports\b|^this[.[]/m
 
 /** Whether a file is a test, by its name. */
 const isTest = (path: string): boolean => TEST.test(path)

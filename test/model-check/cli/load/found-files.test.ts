@@ -5,6 +5,7 @@ import { dirname, join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { filesIn, withFiles } from "../../../../model-check/cli/load/found-files.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
+import { scratchFolder } from "../../../support/scratch-folder.ts"
 
 const model = `import {
   variables,
@@ -42,6 +43,10 @@ describe("model file discovery", () => {
 
   const found = (...given: ReadonlyArray<string>): Promise<ReadonlyArray<string>> =>
     Effect.runPromise(Effect.map(withFiles(suites, given), ({ targets }) => targets))
+
+  it.each(["const all = exports\nall.lease = lease", "this.lease = lease"])("finds a file with %j", async (text) => {
+    expect(await found(scratchFolder({ "lease.cjs": `require("touchstone")\n${text}` }))).toHaveLength(1)
+  })
 
   it("finds files that import Touchstone, skipping scripts, tests, packages and build output", async () => {
     expect(await found(".")).toEqual(["./consensus/deep/paxos.mts", "./consensus/old.cjs", "./lease.ts"])
