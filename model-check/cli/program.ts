@@ -44,5 +44,5 @@ const main = async (): Promise<void> => {
   publish({ _tag: "Ended", status: process.exitCode, files: [...loadedFiles] })
 }
 
-// Not awaited: Node would warn of an unsettled top-level await if a model file never finished loading.
-void main()
+/** The end of the command. A top-level await would make Node warn if a model file never finished loading. */
+export const finished: Promise<void> = main()

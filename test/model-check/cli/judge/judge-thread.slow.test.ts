@@ -1,15 +1,16 @@
 import { spawnSync } from "node:child_process"
+import { closeSync, openSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
 import { scratchFolder } from "../../../support/scratch-folder.ts"
 import { env, root } from "../../touchstone.ts"
 
-const judged = (args: ReadonlyArray<string>, input: string, cwd = root) =>
+const judged = (args: ReadonlyArray<string>, input: string | number, cwd = root) =>
   spawnSync(process.execPath, ["--max-old-space-size=64", join(root, "model-check/main.ts"), "judge", ...args], {
     cwd,
     encoding: "utf8",
     env,
-    input,
+    ...typeof input === "string" ? { input } : { stdio: [input, "pipe", "pipe"] },
   })
 
 const REGISTER = ["--as", "register", "--format", "jepsen-log"]
@@ -33,4 +34,26 @@ it("exits with 2 if the model's file ends the process", () => {
   const { status, stderr } = judged(["-", "--as", "./quits.mjs"], "", scratchFolder({ "quits.mjs": "process.exit(0)" }))
   expect(status).toBe(2)
   expect(stderr).toContain("the process exited before the check finished")
+})
+
+it("exits with 2 if standard input cannot be read", () => {
+  const writeOnly = openSync(join(scratchFolder({}), "input"), "w")
+  const { status, stderr } = judged(["-", ...REGISTER], writeOnly)
+  closeSync(writeOnly)
+  expect(status).toBe(2)
+  expect(stderr).toContain("touchstone: cannot read standard input")
+})
+
+it.each(["--as moves.mjs", "--as=moves.mjs"])("lets the file of %s change the working directory", (flag) => {
+  const folder = scratchFolder({
+    "traces/run.jsonl": `{"action":"set"}`,
+    "moves.mjs": `
+      import { set, variables } from "${new URL("../../../../src/index.ts", import.meta.url).href}"
+      process.chdir("traces")
+      const { action, model } = variables({ flags: set(["on"]) })
+      const actions = { set: action(() => ({ flags: { add: ["on"] } })) }
+      export default model({ name: "flag", initial: { flags: [] }, actions, properties: {} })`,
+  })
+  const { status, stderr } = judged(["run.jsonl", ...flag.split(" ")], "", folder)
+  expect({ status, stderr }).toEqual({ status: 0, stderr: "" })
 })
