@@ -38,8 +38,10 @@ const digestOf = (patterns: ReadonlyArray<string>): string => {
 }
 
 const STAMP = "node_modules/.cache/touchstone-build"
-// The inputs are read first, so that an edit during this build causes another.
-const inputs = digestOf(["{src,spec,model-check}/**/*.ts", "{package,tsconfig}*.json", "build.ts"])
+// The installed compiler may be older than the one in the lock file.
+const COMPILER = "node_modules/@typescript/native/package.json"
+const INPUTS = ["{src,spec,model-check}/**/*.ts", "{package,tsconfig}*.json", "build.ts", COMPILER]
+const inputs = digestOf(INPUTS)
 const stamp = (): string => `${inputs} ${digestOf(["dist/**/*.{js,ts}", "{src,spec,model-check}/.npmignore"])}\n`
 if (existsSync(STAMP) && readFileSync(STAMP, "utf8") === stamp()) process.exit()
 
@@ -72,4 +74,5 @@ for (const folder of ["src", "spec", "model-check"]) {
 }
 
 mkdirSync(posix.dirname(STAMP), { recursive: true })
-writeFileSync(STAMP, stamp())
+// After an edit during the build, the outputs may belong to either version.
+if (digestOf(INPUTS) === inputs) writeFileSync(STAMP, stamp())

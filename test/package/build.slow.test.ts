@@ -14,6 +14,7 @@ it("builds again only if an input or an output has changed", () => {
       include: ["src", "spec", "model-check"],
     }),
     "model-check/main.ts": "export {}",
+    "node_modules/@typescript/native/package.json": "{}",
     "spec/lock.ts": "export {}",
     "src/lock.ts": "export {}",
   })
@@ -26,6 +27,8 @@ it("builds again only if an input or an output has changed", () => {
   }
   expect([compiles(), compiles()]).toEqual([true, false])
   writeFileSync(join(cwd, "src/lock.ts"), "export const holders = 1")
+  expect(compiles()).toBe(true)
+  writeFileSync(join(cwd, "node_modules/@typescript/native/package.json"), JSON.stringify({ version: "8.0.0" }))
   expect(compiles()).toBe(true)
   for (const output of ["dist/src/lock.js", "spec/.npmignore"]) {
     rmSync(join(cwd, output))
