@@ -200,6 +200,8 @@ export class ClusterSearch implements Search {
       "the depth limit": String(maxDepth),
       "the state limit": String(maxStates),
       "the checkpoint folder": checkpoint === undefined ? "not given" : "given",
+      // Each runner takes the settings from its own folder, and they may differ only beyond the probe's reach.
+      "the release of the checkpoint's settings": this.#model.shipped?.release ?? "current",
     })
     const searched = { ...identity, ...probe(this.#model, this.#options, this.#cluster.sizes.probe) }
     const isDamaged = checkpoint !== undefined && parts.length === 0 && hadAnyCheckpoint(checkpoint.folder)

@@ -240,6 +240,13 @@ describe("fails", () => {
       ])
   })
 
+  it("if only one runner's folder has the settings of an earlier release", async () => {
+    const [first, second] = runnersInMemory(2) as [Runners, Runners]
+    const earlier = { ...model, shipped: { rules: [], corrections: [], earlier: [], release: "0.6.0" } }
+    const [error] = await Promise.all([searchAsRunner(model, {}, first), searchAsRunner(earlier, {}, second)])
+    expect(String(error)).toContain("the release of the checkpoint's settings is 0.6.0 there but current here")
+  })
+
   it("if a runner aborted its check and started another", async () => {
     const [first, second] = runnersInMemory(2) as [Runners, Runners]
     let exchanges = 0
