@@ -23,12 +23,13 @@ const pinned = (expected: Expected, [distinct, generated, depth]: ReadonlyArray<
  * checkpoints are migrated even if only the configuration has changed.
  */
 const asShipped = (model: Model<any>): Model<any> => {
-  const { corrections = [], earlier = [], rules = [] } = model.shipped ?? {}
+  const { asDeployed, corrections = [], earlier = [], rules = [] } = model.shipped ?? {}
   const shipped = {
     ...model.shipped,
     rules,
     corrections,
     earlier: earlier.map((one) => ({ ...one, overridesProfile: false })),
+    ...asDeployed !== undefined && { asDeployed: (derived: Model<any>) => asShipped(asDeployed(derived)) },
   }
   return { ...model, mayBeUnexercised: [], shipped }
 }

@@ -7,12 +7,14 @@ import { pathToFileURL } from "node:url"
 import { gunzipSync } from "node:zlib"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { Explorer } from "../../model-check/explorer/explorer.ts"
+import { deployedModel } from "../../model-check/oracle/traces/expected-event.ts"
 import { Oracle } from "../../model-check/oracle/traces/oracle.ts"
 import { parsePath } from "../../model-check/report/trace/explorer-path.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { replay } from "../../model-check/testing/replay.ts"
 import { check, type CheckOptions } from "../../model-check/touchstone.ts"
 import type { Model } from "../../src/index.ts"
+import { earlierSettingsOf } from "../../src/model/shipped-rules.ts"
 import { raftCluster } from "../../src/replication/index.ts"
 import { run } from "../../src/runtime/index.ts"
 import { env, root } from "../model-check/touchstone.ts"
@@ -70,10 +72,26 @@ it("a chosen profile is read as 0.6.0 defined it, unless the new rules are expli
   expect(new Oracle(pinned.model()).judge(events).verdict).toBe("inconsistent")
 })
 
+const shippedModel = (suite: string, configuration: string): Model<any> => {
+  const { configurations } = suites.find(({ name }) => name === suite)!
+  const { constants, model } = configurations.find(({ name }) => name === configuration)!
+  return model(constants)
+}
+
 it.each(rowsOf("configurations.jsonl.gz"))("a run of $name in $suite replays with the same states", (stored) => {
-  const { configurations } = suites.find(({ name }) => name === stored.suite)!
-  const { constants, model } = configurations.find(({ name }) => name === stored.name)!
-  expect(replay(model(constants), stored.trace).difference).toBeUndefined()
+  expect(replay(shippedModel(stored.suite, stored.name), stored.trace).difference).toBeUndefined()
+})
+
+it.each(["configurations.jsonl.gz", "duelling-leaders.jsonl.gz"].flatMap(rowsOf))(
+  "a run of $name in $suite is consistent",
+  ({ name, suite, trace }) => {
+    expect(new Oracle(shippedModel(suite, name)).judge(eventsOf(trace)).verdict).toBe("consistent")
+  },
+)
+
+it("trace validation tries a shipped configuration's earlier profile, even under unbounded duplication", () => {
+  const model = deployedModel(shippedModel("replication/raft-cluster", "client-seeks"))
+  expect(earlierSettingsOf(model).map(({ id }) => id)).toContain("0.6.0 with the default profile")
 })
 
 it.each(rowsOf("fuzzer-replays.jsonl"))("the fuzzer replays a counterexample of $name", async (stored) => {

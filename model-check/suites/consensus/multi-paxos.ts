@@ -161,7 +161,15 @@ export const multiPaxosSuite: Suite = suite({
     // One server leads. Messages are lost without bound, and are retransmitted until they arrive.
     holds("answered-in-the-end", { ...base, servers: 2 }, lossy()),
     ...fuzzedServices(),
-    violated("outbid-forever", { ...deployed, servers: 2, leaders: 2 }, duellingLeaders, "everybodyIsAnswered", 12),
+    violated("outbid-forever", { ...base, servers: 2, leaders: 2 }, duellingLeaders, "everybodyIsAnswered", 12),
+    // Nacks and acknowledged heartbeats do not end the duel.
+    violated(
+      "outbid-forever-deployed",
+      { ...deployed, servers: 2, leaders: 2 },
+      duellingLeaders,
+      "everybodyIsAnswered",
+      12,
+    ),
     // A client never retries.
     violated(
       "sabotage-request-not-repeated",

@@ -171,6 +171,7 @@ export const multiPaxosPage: ProtocolPage = {
     "acknowledged-ballots": { fails: "Two of three servers compete, with acknowledged heartbeats" },
     "promise-in-batches-3": { fails: "A lagging candidate receives the votes in batches" },
     "promise-in-batches": { fails: "A promise exceeds one message" },
+    "outbid-forever-deployed": { fails: "Two servers repeatedly become candidates, despite nacks" },
     "outbid-forever": {
       fails: "Two servers repeatedly become candidates",
       story: {
