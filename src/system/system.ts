@@ -96,9 +96,10 @@ import type {
   TimerOf,
   UnforcedOf,
 } from "./process/process.ts"
+import { RebuiltSystems } from "./rules/rebuilt-systems.ts"
 import { underRedelivery } from "./rules/redelivery.ts"
 import { Redirection } from "./rules/redirection.ts"
-import { correctionsOf, type EarlierProcesses, earlierProcessesOf, rulesOf, settingsIn } from "./rules/system-rules.ts"
+import { correctionsOf, earlierProcessesOf, rulesOf, settingsIn } from "./rules/system-rules.ts"
 import { withAlike } from "./symmetric-alias.ts"
 
 type ProcessNames<L extends Processes> = L[number]["name"]
@@ -364,7 +365,7 @@ export const system = <
   G extends Ghosts<AllStates<L>> = {},
 >(definition: SystemDefinition<L, N, C, R, G>): System<L, N, C, R, G> => systemOf(definition, false)
 
-/** See {@link system}. Only a system for trace validation has the aliases of its inputs in its model. */
+/** See {@link system}. Only a system for trace validation has all input aliases and all rules in its model. */
 const systemOf = <
   const L extends Processes,
   N extends AnyNetwork,
@@ -402,28 +403,9 @@ const systemOf = <
   const processes = definition.processes.map(({ name }) => name)
   const handlers = handlersOf(plan.definition)
   const shippedSettings = settingsIn(definition.processes)
-  const earlierSystems = new Map<string, System<L, N, C, R, G>>()
-  const earlierModel = (
-    { id, processes }: EarlierProcesses,
-    properties: Properties,
-    isPatient: boolean,
-  ): Model<any> => {
-    const earlier = earlierSystems.get(id) ?? systemOf({ ...definition, processes: processes() as L }, isDeployed)
-    earlierSystems.set(id, earlier)
-    const model = earlier.model(properties)
-    return isPatient ? model.patient!() : model
-  }
-  const deployedSystems = new Map<L, System<L, N, C, R, G>>()
-  const deployedModel = (
-    processes: L,
-    { constraint, initial, name, properties }: Model<any>,
-    isPatient: boolean,
-  ): Model<any> => {
-    const deployed = deployedSystems.get(processes) ?? systemOf({ ...definition, processes }, true)
-    deployedSystems.set(processes, deployed)
-    const model = deployed.model(properties, constraint)
-    return { ...isPatient ? model.patient!() : model, name, initial }
-  }
+  const rebuilt = new RebuiltSystems((processes, asDeployed) =>
+    systemOf<L, N, C, R, G>({ ...definition, processes: processes as L }, isDeployed || asDeployed)
+  )
   let clocked: Model<Of> | undefined
   const clockedModel = (): Model<Of> => {
     const loggedPlan = withLoggedClocks(plan)
@@ -449,10 +431,10 @@ const systemOf = <
       earlier: earlierProcessesOf(definition.processes).map((settings) => ({
         ...settings,
         applyTo: (derived) =>
-          redirection!.rebase(derived, own, earlierModel(settings, properties, isPatient), settings.release),
+          redirection!.rebase(derived, own, rebuilt.earlier(settings, properties, isPatient), settings.release),
       })),
       ...(reduced !== undefined && {
-        asDeployed: (derived) => redirection!.rebase(derived, own, deployedModel(unaliased, own, isPatient)),
+        asDeployed: (derived) => redirection!.rebase(derived, own, rebuilt.deployed(unaliased, own, isPatient)),
       }),
     }
     const legacy = shipped.earlier.findLast(({ isExact, release }) => isExact && release === "0.5.0")
@@ -477,7 +459,7 @@ const systemOf = <
       ...(omission !== undefined && { assumptions: [omission.assumption, ...assumed.assumptions] }),
       ...(omission?.isRestricted === false && {
         withAliases: (derived) =>
-          derived.actions === actions ? deployedModel(definition.processes, derived, isPatient) : undefined,
+          derived.actions === actions ? rebuilt.deployed(definition.processes, derived, isPatient) : undefined,
       }),
       legacy: (current) => current === actions ? legacy?.applyTo(own) : undefined,
       ...(shippedSettings.length > 0 && { shipped }),
