@@ -68,7 +68,7 @@ describe("the last part of a suite's name", () => {
     const [before, project] = [process.cwd(), mkdtempSync(join(tmpdir(), "touchstone-"))]
     for (const folder of ["store", "queue"]) {
       mkdirSync(join(project, folder))
-      writeFileSync(join(project, folder, "model.ts"), `import "touchstone"\n`)
+      writeFileSync(join(project, folder, "model.ts"), `import "touchstone"\nexport const model = {}\n`)
     }
     process.chdir(project)
     try {
