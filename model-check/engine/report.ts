@@ -94,6 +94,8 @@ export interface Vacuous {
   readonly reason: string
   /** The action or milestone that it depends on. If that is vacuous too, it is the cause. */
   readonly needs?: string
+  /** Your callback that rejects every request, such as a saga's step. It fails `--strict` despite `mayBe`. */
+  readonly callback?: string
   /**
    * Set if this may be intended, so that a suite need not explain it: no behaviour terminates, no process crashes in the
    * middle of this step, or it belongs to a shipped protocol.

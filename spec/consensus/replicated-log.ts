@@ -11,12 +11,12 @@
  */
 import type { Schema } from "effect"
 import { type LogEntry } from "../../src/consensus/index.ts"
+import { isServiceLinearizable } from "../../src/history/service-linearizability.ts"
 import {
   type ClientHistory,
   type DeadlockFree,
   encode,
   type History,
-  isLinearizable,
   type Language,
   type Properties,
   type Recording,
@@ -108,7 +108,7 @@ export const replicatedLog = (
         return sequence <= invoked.length && encode(invoked[sequence - 1]) === encode(operation)
       }) === true,
   ),
-  linearizable: always(({ history }) => isLinearizable(object, history)),
+  linearizable: always(({ history }) => isServiceLinearizable(object, history)),
   mayAnswerAll: reachable(({ history }) => completedCount(history) === requests),
 })
 

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { tryApply } from "../../src/history/failed-operation.ts"
 import {
   type Always,
   type Budget,
@@ -140,7 +141,7 @@ export const raftClusterProperties = (
         log.slice(0, commitIndex).flatMap(({ request }) => request === null ? [] : [[encode(request), request]]),
       )
       const once = [...requests.values()].reduce(
-        (before, { operation }) => object.apply(before, operation)[0],
+        (before, { operation }) => tryApply(object, before, operation)[0],
         object.initial,
       )
       return encode(raftObject(state[server] as Server)) === encode(once)

@@ -8,12 +8,12 @@
  * @module
  */
 import type { Schema } from "effect"
+import { isServiceLinearizable } from "../../src/history/service-linearizability.ts"
 import {
   type Always,
   type CommonVariables,
   type DeadlockFree,
   type History,
-  isLinearizable,
   type Language,
   type Liveness,
   type Processes,
@@ -56,7 +56,7 @@ export const replicatedService = (
   { object, requests }: { readonly object: SequentialObject<any, any, any>; readonly requests: number },
 ): { readonly linearizable: Always; readonly mayAnswerAll: Reachable } => ({
   // Linearizability is observational refinement of the atomic object (Filipović, O'Hearn, Rinetzky and Yang, 2010).
-  linearizable: implyingRefinement(atomicService, always(({ history }) => isLinearizable(object, history))),
+  linearizable: implyingRefinement(atomicService, always(({ history }) => isServiceLinearizable(object, history))),
   mayAnswerAll: reachable(({ history }) =>
     Object.values(history).reduce((sum, { completed }) => sum + completed.length, 0) === requests
   ),

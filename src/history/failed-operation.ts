@@ -22,7 +22,8 @@ const MAX_RESULT_DEPTH = MAX_MESSAGE_DEPTH - 1
 
 const isJson: (value: unknown) => boolean = Schema.is(Schema.Json)
 
-const failed = (error: string): OperationFailed => ({ _tag: "OperationFailed", error })
+/** The result for the text of an exception. */
+export const failed = (error: string): OperationFailed => ({ _tag: "OperationFailed", error })
 
 const validate = (part: string, value: unknown, maxDepth: number): void => {
   if (!isJson(value)) {

@@ -1,7 +1,7 @@
 /**
  * Guards a search against a user's sequential specification. A search shares states between branches, and merges equal
  * ones, which plain JavaScript does not. So each call must be pure (`pure-call.ts`), and states that differ in an
- * insertion order must stay apart.
+ * insertion order or in their aliasing (`aliasing.ts`) must stay apart.
  *
  * Concurrent insertions multiply the orders of a state, although most objects ignore them. So beyond {@link MAX_ORDERS}
  * the orders are *merged*, and each call is repeated on other orders instead.
@@ -21,6 +21,8 @@ type AnyObject = SequentialObject<any, any, any> | NondeterministicObject<any, a
 
 /** An object as a search uses it. */
 export type GuardedObject = AnyObject & {
+  /** Set if states that differ in their aliasing are distinct. Unlike orders, these are never merged. */
+  readonly keepsAliases?: true
   /**
    * Present if states that differ in an insertion order are distinct. It receives the number of orders of a state as that
    * grows, and the `total` of further orders of all states, if the search stores them.
@@ -101,7 +103,7 @@ const guarded = (
     audit(call, state, operation, outcome)
     return outcome
   }
-  const result: GuardedObject = { ...Object.fromEntries(members), [method]: transition, onOrder }
+  const result: GuardedObject = { ...Object.fromEntries(members), [method]: transition, keepsAliases: true, onOrder }
   const schemas = operationSchemasOf(object)
   return schemas === undefined ? result : withOperationSchemas(schemas, result)
 }

@@ -8,6 +8,7 @@
  */
 import { encode } from "../model/values/encoding.ts"
 import { type Arrangement, isSameInOrder, rearranged } from "../model/values/insertion-order.ts"
+import { intactParts } from "./intact-parts.ts"
 import { ImpureObject } from "./object-errors.ts"
 
 /** The convention of a function: `apply` returns a state and a result, and `step` returns the possible states. */
@@ -69,13 +70,9 @@ const pair = (method: Method, outcome: Outcome, other: Outcome | undefined, caus
 export const callPurely = <A extends Outcome>(method: Method, call: Call<A>, ...inputs: Inputs): A => {
   const [state, operation] = inputs
   const copies = new Map<object, unknown>()
-  const tried = copiesOf(inputs, unchanged, copies)
-  const trial = attempt(call, tried)
-  const intactParts = () =>
-    new Map(copies.keys().filter((part) => isSameInOrder(part, copies.get(part))).map((part) => [part, part]))
-  const run = isSameInOrder(tried, inputs)
-    ? () => call(...inputs)
-    : () => call(...copiesOf(inputs, unchanged, intactParts()))
+  const trial = attempt(call, copiesOf(inputs, unchanged, copies))
+  const intact = intactParts(copies)
+  const run = intact === undefined ? () => call(...inputs) : () => call(...copiesOf(inputs, unchanged, new Map(intact)))
   const outcome = run()
   const twin = isObject(state) ? twins.get(state) : undefined
   if (!isSame(trial, outcome)) {

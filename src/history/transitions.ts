@@ -6,6 +6,7 @@
  */
 import { ChildTable } from "../model/values/child-table.ts"
 import { minimum } from "../model/values/extremes.ts"
+import { OperationParts } from "./aliasing.ts"
 import type { GuardedObject } from "./guarded-object.ts"
 import { NoAnswer, QueryChangesState } from "./object-errors.ts"
 import type { Answer, During } from "./sequential-object.ts"
@@ -42,6 +43,9 @@ export class Transitions {
   readonly #kindOf = new Map<string, number>()
   /** Caches `kindOf` by object identity. */
   readonly #kindCache = new Map<Recorded, number>()
+  readonly #operationParts = new OperationParts()
+  /** The kinds that stand for several equal objects. */
+  readonly #representing = new Set<number>()
 
   /** Maps (state + 1, kind) to successor + 1, to `NONE`, or to -2 - i for the successors in `#lists[i]`. */
   readonly #next = new ChildTable(this.#interner.store)
@@ -70,9 +74,8 @@ export class Transitions {
     const { answer, during, operation } = recorded
     const expected = answer === undefined || answer === ANY_RESULT ? NONE : this.#interner.of(answer.result)
     // The object may store a part of the operation or of its result, in the order in which it was recorded.
-    const id = this.#object.onOrder === undefined
-      ? this.#interner.of(operation)
-      : this.#interner.inOrder([operation, answer?.result])
+    const { keepsAliases } = this.#object
+    const id = this.#idOf(keepsAliases ? [operation, answer?.result] : operation)
     const key = `${id} ${answer === ANY_RESULT ? "some" : expected}${
       during === undefined ? "" : ` ${during.from} ${during.until}`
     }`
@@ -83,8 +86,18 @@ export class Transitions {
       this.#resultIds.push(expected)
       this.#isQuery.push(this.#object.isQuery?.(operation) ?? false)
     }
+    if (keepsAliases) {
+      this.#operationParts.add(operation)
+      if (this.#kinds[kind]?.operation !== operation) this.#representing.add(kind)
+    }
     this.#kindCache.set(recorded, kind)
     return kind
+  }
+
+  /** The ID shared by the values that the object cannot tell apart. */
+  #idOf(value: unknown, onOrder?: GuardedObject["onOrder"]): number {
+    if (this.#object.onOrder !== undefined) return this.#interner.inOrder(value, onOrder)
+    return this.#object.keepsAliases ? this.#interner.withAliases(value) : this.#interner.of(value)
   }
 
   /** Whether operations of this kind are read-only. */
@@ -146,7 +159,7 @@ export class Transitions {
     const { answer, during, operation } = this.#kinds[kind] as Recorded
     const next = this.#nextOf(
       state,
-      operation,
+      this.#representing.has(kind) ? this.#operationParts.renewed(operation) : operation,
       answer === ANY_RESULT ? undefined : answer,
       this.#resultIds[kind] as number,
       during,
@@ -166,9 +179,11 @@ export class Transitions {
     during: During | undefined,
   ): number {
     const value = this.#interner.values[this.#partOf(state, operation)]
-    const { onOrder } = this.#object
+    const { keepsAliases, onOrder } = this.#object
+    // The guard has compared a query's state with the original. It may be a copy with fewer aliases.
+    const isUnchanged = keepsAliases && this.#object.isQuery?.(operation) === true
     const numberOf = (after: unknown): number =>
-      this.#withPart(state, operation, onOrder ? this.#interner.inOrder(after, onOrder) : this.#interner.of(after))
+      isUnchanged ? state : this.#withPart(state, operation, this.#idOf(after, onOrder))
     if ("step" in this.#object) {
       const next = new Set(this.#object.step(value, operation, answer, during).map(numberOf))
       const [first = NONE] = next

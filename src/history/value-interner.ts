@@ -7,6 +7,7 @@ import { encode } from "../model/values/encoding.ts"
 import { HashConser } from "../model/values/hash-consing.ts"
 import { isSameInOrder, orderOf } from "../model/values/insertion-order.ts"
 import type { NumberStore } from "../model/values/number-lists.ts"
+import { aliasingOf } from "./aliasing.ts"
 
 /** The estimated overhead of one value or map entry, in bytes. */
 const ENTRY_BYTES = 64
@@ -36,14 +37,34 @@ export class ValueInterner {
   readonly #ids = new Map<number, number>()
   /** By the ID of a value: the IDs of its other insertion orders. */
   readonly #reordered = new Map<number, Map<string, number>>()
+  /** By the ID of a value that has occurred twice: its IDs by their aliasing. */
+  readonly #aliased = new Map<number, Map<string, number>>()
+  #orders = 0
+
+  /** Like {@link of}, but values that differ in an alias or in the sign of a zero get different IDs. */
+  withAliases(value: unknown): number {
+    const first = this.of(value)
+    if (Object.is(this.values[first], value)) return first
+    const variants = this.#aliased.get(first) ?? this.#addVariant(first, aliasingOf(this.values[first]), first)
+    const aliasing = aliasingOf(value)
+    if (!variants.has(aliasing)) this.#addVariant(first, aliasing, this.values.push(value) - 1)
+    return variants.get(aliasing)!
+  }
+
+  #addVariant(first: number, aliasing: string, id: number): ReadonlyMap<string, number> {
+    const variants = (this.#aliased.get(first) ?? new Map<string, number>()).set(aliasing, id)
+    this.#aliased.set(first, variants)
+    this.bytes += 3 * ENTRY_BYTES + 2 * aliasing.length
+    return variants
+  }
 
   /**
-   * Like {@link of}, but values that differ in an insertion order get different IDs.
+   * Like {@link withAliases}, but values that differ in an insertion order also get different IDs.
    *
    * @param onOrder - called for each further order of a value, with its number of orders, and the number of these calls.
    */
   inOrder(value: unknown, onOrder?: (orders: number, total: number) => void): number {
-    const first = this.of(value)
+    const first = this.withAliases(value)
     if (isSameInOrder(this.values[first], value)) return first
     const others = this.#reordered.get(first) ?? new Map<string, number>()
     const order = orderOf(value)
@@ -53,7 +74,8 @@ export class ValueInterner {
     this.#reordered.set(first, others.set(order, number))
     // The text of the order is about half as large as the containers that it describes.
     this.bytes += 2 * ENTRY_BYTES + 6 * order.length
-    onOrder?.(others.size + 1, this.values.length - this.#ids.size)
+    this.#orders++
+    onOrder?.(others.size + 1, this.#orders)
     return number
   }
 

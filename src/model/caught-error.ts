@@ -37,11 +37,22 @@ export interface Caught extends CaughtError {
   readonly cause?: unknown
 }
 
-/** The errors of the running handler, if a model runs it. Handlers are synchronous, so one variable is enough. */
-let collected: Array<Caught> | undefined
+/** The outcome of a callback that may reject its request. A check reports one that never succeeds. */
+export interface Attempt {
+  readonly callback: string
+  readonly hasSucceeded: boolean
+}
+
+/** The errors and attempts of the running handler, if a model runs it. Handlers are synchronous, so one variable is enough. */
+let collected: Array<Caught | Attempt> | undefined
+
+let calls = 0
+
+/** The number of callbacks that the handlers of models have run. A check repeats each step that raises it. */
+export const callbackCalls = (): number => calls
 
 /** Runs a handler, and adds the errors that it catches to a list. */
-export const collectingCaught = <A>(caught: Array<Caught>, handler: () => A): A => {
+export const collectingCaught = <A>(caught: Array<Caught | Attempt>, handler: () => A): A => {
   const outer = collected
   collected = caught
   try {
@@ -56,8 +67,16 @@ export const recordCaught = (caught: Caught): void => {
   collected?.push(caught)
 }
 
-/** Names are compared too, since a test runner may run the callback in another realm, which has its own classes. */
-const isProgrammingError = (thrown: unknown): boolean => {
+/** Like {@link recordCaught}, for an attempt. */
+export const recordAttempt = (attempt: Attempt): void => {
+  collected?.push(attempt)
+}
+
+/**
+ * Whether an exception is of the kind `programming-error`. Names are compared too, since a test runner may run the
+ * callback in another realm, which has its own classes.
+ */
+export const isProgrammingError = (thrown: unknown): boolean => {
   const { message, name } = Object(thrown)
   return [TypeError, ReferenceError].some((type) => thrown instanceof type || name === type.name) ||
     (name === "RangeError" && /call stack size/.test(message))
@@ -71,6 +90,7 @@ const isProgrammingError = (thrown: unknown): boolean => {
  * @param fallback - the value with which the protocol continues, given the text of the exception.
  */
 export const tryCallback = <A, B>(callback: string, call: () => A, fallback: (error: string) => B): A | B => {
+  if (collected !== undefined) calls++
   try {
     return synchronous(callback, call())
   } catch (cause) {

@@ -14,6 +14,7 @@ import type { LivenessChecker, LivenessFinding, Scope } from "../liveness/livene
 import { caughtRemark, remarkFields } from "../remarks.ts"
 import type { ActionCoverage, PropertyResult, Remark, Report, Vacuous, Verdict } from "../report.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
+import { callbackCoverage } from "../step/callback-coverage.ts"
 import { caughtIn } from "../step/caught-errors.ts"
 import { evaluator } from "../step/evaluator.ts"
 
@@ -60,8 +61,9 @@ export const exercised = (
   const enabled = new Set(coverage.flatMap(({ enabled, name }) => enabled > 0 ? [anonymize(name)] : []))
   const all = model.milestones ?? []
   const optional = new Set(model.mayBeUnexercised)
+  const callbacks = callbackCoverage(milestones)
   return {
-    reached: all.filter(isReached).map(({ name }) => name),
+    reached: [...all.filter(isReached).map(({ name }) => name), ...callbacks.reached],
     vacuous: [
       ...Object.entries(model.properties).flatMap(([name, property]): ReadonlyArray<Vacuous> => {
         const reason = vacuity(name, property)
@@ -82,6 +84,7 @@ export const exercised = (
         ...(needs !== undefined && { needs }),
         ...(optional.has(name) && { mayBe: true }),
       })),
+      ...callbacks.vacuous,
     ],
   }
 }

@@ -7,6 +7,7 @@
  * @module
  */
 import type { DependentParameters } from "../../../src/model/actions/action.ts"
+import { callbackCalls } from "../../../src/model/caught-error.ts"
 import {
   FunctionThrew,
   ImpureFunction,
@@ -56,6 +57,10 @@ import { Undeclared } from "./views.ts"
 
 /** The number of initial calls per function that are repeated immediately, as a purity check. */
 const PURITY_CHECKS = 8
+/** A cheaper check, which compares only the results, repeats this many calls per function … */
+const DENSE_AUDIT = 2_000
+/** … and then one in this many. It is a prime, so that it does not keep meeting the same instance. */
+const AUDIT_INTERVAL = 61
 
 /** Errors that already carry their full context, and are rethrown unchanged. */
 const PASS_THROUGH_ERRORS = [
@@ -111,6 +116,8 @@ export interface Prover {
 interface FunctionStats {
   /** The number of calls repeated as a purity check. */
   askedTwice: number
+  /** The number of results that were computed, not looked up. */
+  computed: number
   hasRead: boolean
   /** The state objects that it received but did not read, from the first call that had any. */
   unread: string | undefined
@@ -267,7 +274,7 @@ export class CallCache {
   ): MemoizedCall {
     const { answer, asked, example, isDerived, isPartial, part, says, show, steps } = definition
     const name = `${asked.kind} ${asked.name}`
-    const calls = this.#stats.get(name) ?? { askedTwice: 0, hasRead: false, unread: undefined }
+    const calls = this.#stats.get(name) ?? { askedTwice: 0, computed: 0, hasRead: false, unread: undefined }
     this.#stats.set(name, calls)
     // A single object literal gives all calls the same hidden class.
     const memoized: MemoizedCall = {
@@ -433,11 +440,20 @@ export class CallCache {
 
   #compute(memoized: MemoizedCall): number {
     this.isNovel = false
+    const callbacks = callbackCalls()
+    const { askedTwice } = memoized.calls
     const answer = this.#evaluate(memoized)
-    if (!this.isNovel || memoized.isPartial !== undefined) return answer
+    if (memoized.calls.askedTwice > askedTwice || memoized.isPartial?.(answer) === true) return answer
+    if (!this.isNovel && !this.#isAuditDue(memoized, callbackCalls() > callbacks)) return answer
     const again = this.#unmemoized(() => this.#run(memoized))
     if (again !== answer) throw this.#impure(memoized, answer, again)
     return answer
+  }
+
+  /** The shipped configurations are exempt, as from the order audit: a test audits them instead. */
+  #isAuditDue({ calls }: MemoizedCall, hasRunCallback: boolean): boolean {
+    return this.layout.orders.isOn &&
+      (++calls.computed <= DENSE_AUDIT || hasRunCallback || calls.computed % AUDIT_INTERVAL === 0)
   }
 
   #evaluate(memoized: MemoizedCall): number {
@@ -447,7 +463,6 @@ export class CallCache {
     }
     const { calls } = memoized
     const checked = calls.askedTwice < PURITY_CHECKS ? this.#unmemoized(() => this.#checkPurity(memoized)) : undefined
-    if (checked !== undefined) this.isNovel = false
     if (checked !== undefined && memoized.isPartial?.(checked) !== true) calls.askedTwice++
     const answer = this.#audited(memoized, this.prover?.answer(memoized) ?? checked ?? this.#run(memoized))
     if (this.recorder.log.length > 0) calls.hasRead = true

@@ -11,12 +11,13 @@ import { CAUGHT, type Update } from "../../../src/model/actions/update.ts"
 import { CAUGHT_KINDS, type CaughtError } from "../../../src/model/caught-error.ts"
 import { CallbackFailed } from "../../../src/model/errors.ts"
 import { isMutationError, userLocationOf } from "../../../src/model/user-code.ts"
+import { milestoneOf } from "./callback-coverage.ts"
 
 /** Checkpoints store these milestones, so their form is fixed: this prefix, and `[kind, callback, error]` as JSON. */
 const PREFIX = "touchstone/caught "
 
 /**
- * Adds the caught errors of an enabled step to the milestones.
+ * Adds the caught errors and the attempts of an enabled step to the milestones.
  *
  * @throws CallbackFailed for an unexpected programming error; the original error if a callback mutated the state.
  */
@@ -26,7 +27,12 @@ export const admitCaught = (update: Update, expectsFailures: boolean, milestones
     for (const part of update[SEQUENCE]) if (part) admitCaught(part, expectsFailures, milestones)
   }
   if (caught === undefined) return
-  for (const { callback, cause, error, kind } of caught) {
+  for (const one of caught) {
+    if ("hasSucceeded" in one) {
+      milestones.add(milestoneOf(one))
+      continue
+    }
+    const { callback, cause, error, kind } = one
     // Only the checker freezes states. A deployment would not have thrown, so this step is not one of its steps.
     if (isMutationError(cause)) throw cause
     if (kind === "programming-error" && !expectsFailures) {

@@ -10,6 +10,7 @@
  * @module
  */
 import { Data } from "effect"
+import { aliasingOf } from "../../../src/history/aliasing.ts"
 import { isBuiltIn } from "../../../src/history/built-in.ts"
 import { type GuardedObject, keepingOrders, mergingOrders } from "../../../src/history/guarded-object.ts"
 import { OrderForgotten } from "../../../src/history/object-errors.ts"
@@ -65,6 +66,7 @@ export type OnlineVerdict<Operation, Result> =
 
 interface State {
   readonly value: unknown
+  /** For a user's object, it includes the aliasing. */
   readonly encoding: string
   /** The encoding, and the insertion orders if they are kept apart. */
   readonly key: string
@@ -193,8 +195,8 @@ class Frontier {
   }
 
   #stateOf(value: unknown): State {
-    const { onOrder } = this.#object
-    const encoding = encode(value)
+    const { keepsAliases, onOrder } = this.#object
+    const encoding = encode(value) + (keepsAliases ? aliasingOf(value) : "")
     if (onOrder === undefined) return { value, encoding, key: encoding }
     const order = orderOf(value)
     const orders = (this.#orders.get(encoding) ?? new Set<string>()).add(order)
@@ -386,7 +388,7 @@ class Frontier {
       return new Map([[state.key, state]])
     }
     const [after, result] = this.#object.apply(state.value, operation)
-    const isRead = after === state.value || this.#isRead(state, this.#stateOf(after))
+    const isRead = Object.is(after, state.value) || this.#isRead(state, this.#stateOf(after))
     return new Map(isRead ? [[encode(result), state]] : [])
   }
 

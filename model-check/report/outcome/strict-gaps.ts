@@ -27,6 +27,8 @@ const gapsOf = (outcomes: Outcomes, suite: ExcusingSuite | undefined): ReadonlyA
     ...results.size === 0 ? ["it has no property, so the check is vacuous"] : [],
     ...(suite === undefined ? never : unexplained).filter(({ kind }) => kind === "property" || countsActions)
       .map(({ name, reason }) => `${name} was never exercised: ${reason}`),
+    ...never.filter(({ callback, name }) => callback !== undefined && !Object.hasOwn(unreachable, name))
+      .map(({ name, reason }) => `"${name}" never happens: ${reason}`),
     ...results.entries()
       .filter(([name, all]) => all.every(({ reachedBy }) => reachedBy === 0) && !Object.hasOwn(unreachable, name))
       .map(([name]) => `no walk reached ${name}`),

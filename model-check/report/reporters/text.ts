@@ -382,7 +382,7 @@ export const grouped = (milestones: ReadonlyArray<string>): ReadonlyArray<string
   return Array.from(subjects, ([predicate, of]) => `${of.join(", ")}${predicate}`)
 }
 
-/** Vacuity warnings: one line per property, one for actions never enabled, and one for milestones never reached. */
+/** Vacuity warnings: one line per property or callback, one for actions never enabled, and one for other milestones. */
 const vacuousLines = ({ vacuous = [] }: TextReport, paint: Paint): ReadonlyArray<string> => {
   // Generated faults and the handlers of shipped protocols would bury the warnings about the user's own code.
   const names = (kind: Vacuous["kind"]) =>
@@ -390,6 +390,9 @@ const vacuousLines = ({ vacuous = [] }: TextReport, paint: Paint): ReadonlyArray
   const [actions, milestones] = [names("action"), names("milestone")]
   return [
     ...vacuous.filter(({ kind }) => kind === "property").map(({ name, reason }) => `${name} is vacuous: ${reason}`),
+    ...vacuous.flatMap(({ callback, reason }) =>
+      callback === undefined ? [] : [`${callback} never succeeds: ${reason}`]
+    ),
     ...(actions.length === 0 ? [] : [`never enabled: ${actions.join(", ")}`]),
     ...(milestones.length === 0 ? [] : [`never happens: ${grouped(milestones).join("; ")}`]),
   ].map((line) => `  ${paint("yellow", `warning: ${line}`)}`)

@@ -170,5 +170,8 @@ export const sagaIsolationSuite: Suite = suite({
     violating("deadlock", {}, "ends", 6, crossed),
     holds("deadlock-ends", {}, claiming({ ...crossed, deadline: true }, isolation, ends)),
   ],
-  unreachable: { "shipping receives UndoStep": "its only step is always rejected, so there is nothing to compensate" },
+  unreachable: {
+    "callBack.does succeeds": "it is always rejected, so that the earlier steps are compensated",
+    "shipping receives UndoStep": "its only step is always rejected, so there is nothing to compensate",
+  },
 })

@@ -5,6 +5,7 @@
  */
 import { encode } from "../../model/values/encoding.ts"
 import { isSameInOrder } from "../../model/values/insertion-order.ts"
+import { aliasingOf } from "../aliasing.ts"
 import { isBuiltIn, markBuiltIn } from "../built-in.ts"
 import { dependsOnOrder } from "../guarded-object.ts"
 import { QueryChangesState } from "../object-errors.ts"
@@ -61,9 +62,10 @@ export const independentObjects = <S, Operation, Result>(
   let reordering: Operation | undefined
   const isInitial = (state: S, operation: Operation): boolean => {
     if (encode(state) !== encode(one.initial)) return false
-    if (isTrusted || isSameInOrder(state, one.initial)) return true
-    if (one.isQuery?.(operation) !== true) return false
-    reordering = operation
+    if (isTrusted) return true
+    const isInOrder = isSameInOrder(state, one.initial)
+    if (one.isQuery?.(operation) !== true) return isInOrder && aliasingOf(state) === aliasingOf(one.initial)
+    if (!isInOrder) reordering = operation
     return true
   }
   const stateOf = (states: ObjectStates<S>, { object }: OnObject<Operation>): S =>

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Caught } from "../caught-error.ts"
+import type { Attempt, Caught } from "../caught-error.ts"
 import { encode } from "../values/encoding.ts"
 import type { FiniteSet } from "../variables/variable.ts"
 import type { AnyState } from "./action.ts"
@@ -15,7 +15,7 @@ export const MILESTONES: unique symbol = Symbol.for("touchstone/milestones")
 /** The key that marks a single step as a fault, for actions that are faults only in some states. */
 export const FAULT: unique symbol = Symbol.for("touchstone/fault")
 
-/** The key of the errors that a step has caught in users' callbacks. */
+/** The key of the errors that a step has caught in users' callbacks, and of its attempts to run them. */
 export const CAUGHT: unique symbol = Symbol.for("touchstone/caught")
 
 /** The changes, by variable. */
@@ -23,7 +23,7 @@ export type Update = {
   readonly [variable: string]: any
   readonly [MILESTONES]?: ReadonlyArray<string>
   readonly [FAULT]?: true
-  readonly [CAUGHT]?: ReadonlyArray<Caught>
+  readonly [CAUGHT]?: ReadonlyArray<Caught | Attempt>
 }
 
 /** The update that changes nothing. Merging skips it. */

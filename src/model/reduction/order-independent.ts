@@ -1,6 +1,6 @@
 /**
- * Exempts a model from the order audit, which repeats the calls of its functions. It is meant for the shipped
- * configurations, which a test audits instead.
+ * Exempts a model from the order audit and the dense purity audit, which repeat the calls of its functions. It is meant
+ * for the shipped configurations, which a test audits instead.
  *
  * @module
  */

@@ -21,9 +21,11 @@ export const isSameInOrder = (one: any, other: any): boolean => {
     return true
   }
   if (isPlain(one)) {
-    const keys = Object.keys(one)
-    return isPlain(other) && isSameInOrder(keys, Object.keys(other)) &&
-      keys.every((key) => isSameInOrder(one[key], other[key]))
+    if (!isPlain(other)) return false
+    const keys = Object.keys(other)
+    let at = 0
+    for (const key in one) if (key !== keys[at++] || !isSameInOrder(one[key], other[key])) return false
+    return at === keys.length
   }
   if (Object.getPrototypeOf(one) !== Object.getPrototypeOf(other)) return false
   if (one instanceof Set || one instanceof Map) return isSameInOrder([...one], [...other])

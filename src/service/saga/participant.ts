@@ -7,7 +7,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { tryCallback } from "../../model/caught-error.ts"
+import { recordAttempt, tryCallback } from "../../model/caught-error.ts"
 import { defer } from "../../system/process/process.ts"
 import { InvalidSaga, type SagaStep } from "./step.ts"
 
@@ -37,10 +37,12 @@ const THREW: unique symbol = Symbol("threw")
 export const doStep = (log: ParticipantLog, saga: string, step: SagaStep): StepResult => {
   const name = stepOf(saga, step)
   if (log.steps[name] !== undefined) return log
-  const kept = tryCallback(`${step.name}.does`, () => step.does(log.kept, saga), () => THREW)
+  const callback = `${step.name}.does`
+  const kept = tryCallback(callback, () => step.does(log.kept, saga), () => THREW)
   if (kept === defer) return "waits"
   const hasFailed = kept === undefined || kept === THREW
   if (hasFailed && step.isRetriable === true) return kept === THREW ? "threw" : "waits"
+  recordAttempt({ callback, hasSucceeded: !hasFailed })
   return hasFailed
     ? { ...log, steps: { ...log.steps, [name]: "undone" } }
     : { kept, steps: { ...log.steps, [name]: "done" } }

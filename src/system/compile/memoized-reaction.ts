@@ -4,7 +4,7 @@
  * @module
  */
 import { CAUGHT, type Update } from "../../model/actions/update.ts"
-import { type Caught, collectingCaught } from "../../model/caught-error.ts"
+import { type Attempt, type Caught, collectingCaught } from "../../model/caught-error.ts"
 import { type HandlerCall, handlerMemo } from "../../model/reduction/handler-memo.ts"
 import { encode } from "../../model/values/encoding.ts"
 import { isImmutable } from "../../model/values/immutable-cache.ts"
@@ -31,7 +31,7 @@ const keyOf = (event: Event): HandlerCall["event"] | undefined => {
   }
 }
 
-/** The errors that the handler of a reaction has caught in users' callbacks, if there are any. */
+/** The errors that the handler of a reaction has caught in users' callbacks, and its attempts, if there are any. */
 export const caughtBy = (reaction: Reaction<any> & Pick<Update, typeof CAUGHT>): Update[typeof CAUGHT] =>
   reaction[CAUGHT]
 
@@ -40,14 +40,14 @@ const observed = (
   handler: () => Reaction<any>,
   discarded: Array<string>,
 ): Reaction<any> & Pick<Update, typeof CAUGHT> => {
-  const caught: Array<Caught> = []
+  const caught: Array<Caught | Attempt> = []
   const reaction = collectingCaught(caught, () => watching(handler, discarded))
   return caught.length === 0 ? reaction : { ...reaction, [CAUGHT]: caught }
 }
 
 /**
- * Like `react`. A reaction is not memoised if its handler reads `now`, calls `isDue`, discards a command or catches an
- * error.
+ * Like `react`. A reaction is not memoised if its handler reads `now`, calls `isDue`, discards a command, catches an
+ * error or records an attempt.
  *
  * @param discarded - receives the commands that the handler creates and does not return.
  */

@@ -154,8 +154,8 @@ describe("a profile", () => {
     const expected = { verdict: "holds" } as const
     expect(outcomeText({ ...outcome, expected }, plain).split("\n\n").at(-1)).toMatchInlineSnapshot(`
       "  function        % time  calls  reads per call  reads
-        action count      75.6     32             4.9  n, flag.a, pair, queue
-        property small    24.4     31             1.0  n
+        action count      75.4     45             4.8  n, flag.a, pair, queue
+        property small    24.6     44             1.0  n
         action never       0.0      4             0.0  seen
         the checker itself: 0.0% of the time
       "
@@ -174,7 +174,7 @@ describe("a bottleneck", () => {
   })
 
   it("is not reported in a short run, or for a few slow calls", () => {
-    expect(checked(timed(400, { count: 30, small: 10 })).bottleneck).toBeUndefined()
+    expect(checked(timed(200, { count: 30, small: 10 })).bottleneck).toBeUndefined()
     expect(checked(timed(100, { count: 500, small: 10 })).bottleneck).toBeUndefined()
   })
 })

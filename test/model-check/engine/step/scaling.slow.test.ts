@@ -7,6 +7,7 @@ import { JointTrees } from "../../../../model-check/engine/step/joint-trees.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { TwoPCwithBTM } from "../../../../spec/tla/two-phase-backup.ts"
 import type { Model } from "../../../../src/index.ts"
+import { orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
 import { ChildTable } from "../../../../src/model/values/child-table.ts"
 import { dimensions } from "../../../bench/scaling-models.ts"
 
@@ -16,7 +17,8 @@ const modelOf = (name: string, size: number): Model<any> =>
   dimensions.find((dimension) => dimension.name === name)!.model(size)
 
 const report = (model: Model<any>, maxStates = Infinity, parts: Parts = {}) => {
-  const search = new ExplicitSearch(model, maxStates < Infinity ? { maxStates } : {}, parts)
+  // The audits would repeat calls.
+  const search = new ExplicitSearch(orderIndependent(model), maxStates < Infinity ? { maxStates } : {}, parts)
   while (!search.run(Infinity));
   return search.report()
 }

@@ -9,6 +9,7 @@ import { Memory } from "../../../../../model-check/engine/memory.ts"
 import { snapshot } from "../../../../../model-check/engine/state/snapshot.ts"
 import { ignore, machine, named, range, system, unordered } from "../../../../../src/index.ts"
 import { lendHandlerMemo } from "../../../../../src/model/reduction/handler-memo.ts"
+import { orderIndependent } from "../../../../../src/model/reduction/order-independent.ts"
 import { memoizedReaction } from "../../../../../src/system/compile/memoized-reaction.ts"
 import type { Context } from "../../../../../src/system/process/process.ts"
 
@@ -53,7 +54,7 @@ it("runs a handler once per local state and message, apart from the audits", () 
     calls.set(key, 1 + (calls.get(key) ?? 0))
     return adopt(own, message, context)
   }
-  expect(Effect.runSync(check(ballots(counting), { reduce: true })).verdict).toBe("holds")
+  expect(Effect.runSync(check(orderIndependent(ballots(counting)), { reduce: true })).verdict).toBe("holds")
   expect([...calls.values()].filter((count) => count === 1).length).toBeGreaterThan(calls.size / 2)
 })
 

@@ -1,0 +1,36 @@
+/**
+ * Finds the callbacks that reject every request. A saga's step does so if it lacks a `return`, and the saga then satisfies
+ * its invariants without running the later steps.
+ *
+ * @module
+ */
+import type { Attempt } from "../../../src/model/caught-error.ts"
+import type { Report, Vacuous } from "../report.ts"
+
+/** Checkpoints store these milestones, so their form is fixed: a prefix, and the name of the callback. */
+const SUCCEEDED = "touchstone/succeeded "
+const REJECTED = "touchstone/rejected "
+
+/** The milestone that records an attempt. */
+export const milestoneOf = ({ callback, hasSucceeded }: Attempt): string =>
+  (hasSucceeded ? SUCCEEDED : REJECTED) + callback
+
+const goalOf = (callback: string): string => `${callback} succeeds`
+
+/** The callbacks that have succeeded in a complete search, and those that were called and never did. */
+export const callbackCoverage = (milestones: Iterable<string>): Required<Pick<Report, "reached" | "vacuous">> => {
+  const all = [...milestones].toSorted()
+  const [succeeded, rejected] = [SUCCEEDED, REJECTED].map((prefix) =>
+    all.filter((milestone) => milestone.startsWith(prefix)).map((milestone) => milestone.slice(prefix.length))
+  )
+  return {
+    reached: succeeded.map(goalOf),
+    vacuous: rejected.filter((callback) => !succeeded.includes(callback)).map((callback): Vacuous => ({
+      kind: "milestone",
+      name: goalOf(callback),
+      reason: "every call returned undefined or threw; check that it has a `return`",
+      callback,
+      mayBe: true,
+    })),
+  }
+}
