@@ -180,7 +180,7 @@ export const queueLockWaits = (system: WaitingLock): Properties => ({
 
 /**
  * A candidate of a `leaderElection` has an expiry timer from the last change that it saw, and a deadline timer while it
- * leads. Its polling timer is always set, for any interval.
+ * leads. Its polling timer is always set, for any interval. It has a confirmation timer only while an update is pending.
  *
  * @category Timers
  */
@@ -188,10 +188,14 @@ export const leaderElectionWaits = (system: WaitingLock): Properties => ({
   candidatesWait: waits(
     system,
     lockClientsOf(system),
-    ({ isOver, phase, version }: StateOf<ReturnType<typeof leaderElectionCandidate>>) => [
+    ({ asked, isLate, isOver, phase, version }: StateOf<ReturnType<typeof leaderElectionCandidate>>, process, s) => [
       "retry",
       ...version > 0 && !isOver ? ["over"] : [],
       ...phase === "holding" ? ["deadline"] : [],
+      // Without `ignoresLateConfirmation`, this timer is never set.
+      ...asked !== null && !isLate
+        ? s.timers.where({ _tag: "Timer", process, timer: "confirmation" }).map(({ timer }) => timer)
+        : [],
     ],
   ),
 })

@@ -8,9 +8,10 @@
  *
  * **Guarantees** that no two candidates believe that they lead, and that another can take over when the leader fails.
  *
- * **Assumes** known bounds on message delay, clock drift and jumps, and that no candidate is paused. A leader whose
- * renewal gets no response then steps down before another can take over. A partition may lose a response, but must not
- * deliver it late. A takeover also needs the store to recover from its crashes.
+ * **Assumes** known bounds on clock drift and jumps, and that no candidate is paused. A leader whose renewal gets no
+ * response then steps down before another can take over. If the lease allows for a round trip (see the table), safety
+ * needs a bound on message delay only for the responses that are in flight when a candidate restarts. A takeover needs
+ * timely responses, and a store that recovers from its crashes.
  *
  * **Does not guarantee** a single leader without these assumptions, as the package's documentation also states. A
  * leader's actions on other systems need a fencing token, and the record's version can serve as one.
@@ -19,7 +20,7 @@
  * |---|---|
  * | `retryPeriod`: the interval at which each candidate polls the record | at least 1 |
  * | `renewDeadline`: how long a leader tries to renew, starting one `retryPeriod` after the last renewal | more than 1.2 × `retryPeriod`, and more than four message delays |
- * | `duration`: how long the record must be unchanged before another candidate may lead | more than the sum of `retryPeriod`, `renewDeadline` and the maximum delay: {@link minDuration} |
+ * | `duration`: how long the record must be unchanged before another candidate may lead | more than the sum of `retryPeriod`, `renewDeadline` and the maximum delay: {@link minDuration}. To be safe under any delay, as in a partition, count the maximum delay twice |
  * | `timeout`: how long a candidate waits for the store before polling again | more than a round trip; on FIFO channels less will do, if the `renewDeadline` exceeds six message delays |
  *
  * | client-go | result | shown by |
@@ -28,13 +29,18 @@
  * | when a leader fails, another takes over | confirmed, eventually | `elected-again-2`; otherwise `sabotage-never-over` |
  * | `LeaseDuration` must be greater than `RenewDeadline` | insufficient: the retry period and the delay must be added | `no-margin-2` |
  * | `RenewDeadline` must be greater than 1.2 × `RetryPeriod`, or it is rejected | insufficient: a renewal must also fit. Either mistake is a warning here, or an error with `strict` | `healthy-1`; otherwise `too-short-to-renew-1`, `renewal-too-slow-1`, `timeout-too-short-1` |
- * | the defaults are 15, 10 and 2 seconds | safe if a message takes less than 3 seconds | |
- * | a candidate uses only its own clock to decide that a lease has expired | confirmed to be necessary | `stamp-with-skew-2`, `stamp-store-crashes-2` |
+ * | the defaults are 15, 10 and 2 seconds | safe there if a message takes less than 3 seconds. Here a slower round trip fails to acquire the lease | |
+ * | a candidate uses only its own clock to decide that a lease has expired | confirmed to be necessary | `stamp-with-skew-2` |
  *
  * **Expiry is measured from an observed change**, not from the timestamp in the record, which comes from *another*
  * machine's clock. A candidate counts on its own clock from the moment it sees the record change. That is after the
  * actual change, so the candidate can be late but never early. Comparing the timestamp with the local clock requires
- * synchronised clocks and a store that is always up: while the store is down, a pending update's timestamp grows stale.
+ * synchronised clocks. The timestamp also grows stale while an update waits for a store that is down.
+ *
+ * **A late confirmation is ignored.** For the others, the lease may start as soon as the update is sent. A candidate
+ * therefore accepts `Updated` only while it could still step down before that lease expires (`partitioned-2`; otherwise
+ * `sabotage-accepts-late-confirmation`, `stamp-store-crashes-2`). It always allows for one round trip, since it might
+ * otherwise never lead.
  *
  * **A restarted candidate first drains old responses.** They have waited for it, so they may be older than the maximum
  * delay (`restarts-after-timeout-2`; otherwise `sabotage-accepts-old-response`). In client-go they die with the
@@ -59,6 +65,7 @@ import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { system } from "../system/system.ts"
 import { type ElectionLease, leaderElectionCandidate, type LeaderLease } from "./leader-election/candidate.ts"
+import { confirmationTiming, driftOf } from "./leader-election/confirmation.ts"
 import { renewalProblems } from "./leader-election/renewal.ts"
 import { leaderElectionStore } from "./leader-election/store.ts"
 import { minLeaseGranted } from "./semaphore/lease.ts"
@@ -120,10 +127,7 @@ export const minDuration = (
     judgedBy: "expiryBy",
   })
   const least = minLeaseGranted(retryPeriod + renewDeadline, clock, delay)
-  if (expiryBy === "change") return least
-  const { horizon = Infinity, rate } = clockOf(clock)
-  const drift = rate.max === rate.min ? 0 : (rate.max - rate.min) * horizon
-  return least + rate.max * delay.max + drift
+  return expiryBy === "change" ? least : least + clockOf(clock).rate.max * delay.max + driftOf(clock)
 }
 
 /**
@@ -132,8 +136,9 @@ export const minDuration = (
  * @param definition - `candidates`: their number; the `lease`; `mayOverlap` allows a lease that leaves no time to step
  *   down; `updates`: the maximum updates of the record per candidate; the `network`, with a bounded delay; the `clock`;
  *   optional `faults`. `strict` rejects every lease that allows two leaders or makes a healthy leader step down.
- *   Without it, a duration that only omits the `retryPeriod`, or a `renewDeadline` or `timeout` that is too short,
- *   gives a warning in the report. For `drainsAfterRestart`, see {@link leaderElectionCandidate}.
+ *   Without it, a duration that only omits the `retryPeriod` or is too short only for the network's partitions gives a
+ *   warning in the report, as does a `renewDeadline` or `timeout` that is too short. For `drainsAfterRestart` and
+ *   `ignoresLateConfirmation`, see {@link leaderElectionCandidate}.
  * @throws {@link NoTimeToStepDown}; {@link NoTimeToRenew} if it is `strict`.
  *
  * @category Leader election
@@ -160,6 +165,7 @@ export const leaderElection = <O extends Order, C extends Clock>(
     readonly mayOverlap?: boolean
     readonly strict?: boolean
     readonly drainsAfterRestart?: boolean
+    readonly ignoresLateConfirmation?: boolean
     readonly updates: Budget
     readonly network: Network<O, Ticks>
     readonly clock: C
@@ -171,6 +177,7 @@ export const leaderElection = <O extends Order, C extends Clock>(
     clock,
     drainsAfterRestart,
     faults = {},
+    ignoresLateConfirmation,
     lease,
     mayOverlap = false,
     network,
@@ -179,22 +186,40 @@ export const leaderElection = <O extends Order, C extends Clock>(
   } = knownOptions(
     "leaderElection",
     definition,
-    ["candidates", "lease", "mayOverlap", "strict", "drainsAfterRestart", "updates", "network", "clock", "faults"],
+    [
+      "candidates",
+      "lease",
+      "mayOverlap",
+      "strict",
+      "drainsAfterRestart",
+      "ignoresLateConfirmation",
+      "updates",
+      "network",
+      "clock",
+      "faults",
+    ],
   )
-  const overlaps = new NoTimeToStepDown({ ...lease, least: minDuration(lease, clock, network.delay) })
+  const timely = minDuration(lease, clock, network.delay)
+  const current = withCurrentNames("the lease", lease, { judgedBy: "expiryBy" })
+  const { confirmationTimeout, safeDuration } = confirmationTiming(current, clock, network.delay)
+  // Across a partition, the response alone can take all the time that is allowed for the round trip.
+  const mayPartition = network.partitions !== 0 || network.links !== 0
+  const least = mayPartition ? Math.max(timely, safeDuration) : timely
+  const overlaps = new NoTimeToStepDown({ ...lease, least })
   // For backward compatibility, a duration that only omits the retry period gets a warning instead of an error.
   const omitsOnlyRetryPeriod = lease.duration >= minDuration({ ...lease, retryPeriod: 0 }, clock, network.delay)
   const tooShort = lease.duration < overlaps.least && !mayOverlap
   if (tooShort && (strict || !omitsOnlyRetryPeriod)) throw overlaps
   const problems = renewalProblems(lease, clock, network)
   if (strict && problems.length > 0) throw problems[0]
+  const rules = { drainsAfterRestart, ignoresLateConfirmation, confirmationTimeout }
   return system({
     options: definition,
     name: "leader election by lease",
     processes: [
       named("store", leaderElectionStore()),
       ...names("c", candidates).map((name) =>
-        named(name, leaderElectionCandidate(name, "store", lease, updates, { drainsAfterRestart }))
+        named(name, leaderElectionCandidate(name, "store", lease, updates, rules))
       ),
     ],
     network,

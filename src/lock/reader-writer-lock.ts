@@ -10,8 +10,9 @@
  *
  * **Assumes** the same of delays, clocks and the server as a {@link semaphore}.
  *
- * **Does not guarantee** exclusion if a client is *paused*, just like a semaphore. The paper has two solutions: one
- * prefers readers and can starve writers, and the other does the opposite. This implementation is neither.
+ * **Does not guarantee** exclusion if a client is *paused* or a partition delays its grant, just like a semaphore. The
+ * paper has two solutions: one prefers readers and can starve writers, and the other does the opposite.
+ * This implementation is neither.
  *
  * It uses the server and clients of a {@link semaphore}, with a different admission rule.
  *

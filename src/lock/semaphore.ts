@@ -14,7 +14,8 @@
  * So if a pause or a partition delays a grant beyond its lease, and a crash then loses it, that client waits forever.
  *
  * **Does not guarantee** the limit if a client is *paused*: when it resumes, it believes that it has a permit that was
- * reassigned. Permits do not protect a resource against this; see {@link fencedLease}.
+ * reassigned. A partition that delays a grant has the same effect, because a client cannot distinguish that delay from
+ * its time in the queue. Permits do not protect a resource against this; see {@link fencedLease}.
  *
  * **Costs** 2 messages to acquire a permit, and 1 to release it. The server forces a write for each change.
  *

@@ -52,7 +52,7 @@ const durationsOf = (process: AnyProcess, { milliseconds, name }: NodeOptions): 
     ? withKnownKeys(`milliseconds of ${name}`, milliseconds as { readonly [timer: string]: Milliseconds }, timers)
     : undefined
   return Object.fromEntries(timers.map((timer) => {
-    const given = byName === undefined ? milliseconds : byName[timer]
+    const given = byName === undefined ? milliseconds : byName[timer] ?? byName[process.timerDefaults?.[timer] ?? timer]
     const [min, max, ...more] = Array.isArray(given) ? given : [given, given]
     if (isDuration(min) && isDuration(max) && min <= max && more.length === 0) return [timer, [min, max]]
     throw invalid(`the timer ${timer} of ${name} has no valid duration; give one in the option milliseconds`)

@@ -43,7 +43,9 @@ interface Scenario extends Timing {
   readonly retryPeriod?: number
   readonly timeout?: number
   readonly minDelay?: number
+  readonly partitions?: number
   readonly drainsAfterRestart?: boolean
+  readonly ignoresLateConfirmation?: boolean
 }
 
 /** A message takes at most one tick. The lease has the minimum safe length, less `missing`. */
@@ -52,7 +54,9 @@ const elections = (
   {
     clock = {},
     drainsAfterRestart,
+    ignoresLateConfirmation,
     minDelay = 0,
+    partitions = 0,
     timeout = 3,
     faults = {},
     expiryBy = "change",
@@ -61,13 +65,14 @@ const elections = (
     retryPeriod = 1,
   }: Scenario,
 ) => {
-  const network = unordered({ delay: { min: minDelay, max: 1 } })
+  const network = unordered({ delay: { min: minDelay, max: 1 }, partitions })
   const deadline = { renewDeadline, retryPeriod, expiryBy }
-  const duration = minDuration(deadline, clock, network.delay) - missing
+  const duration = minDuration(deadline, clock, network.delay) + (partitions > 0 ? network.delay.max : 0) - missing
   return leaderElection({
     candidates,
     lease: { ...deadline, duration, timeout },
     ...drainsAfterRestart !== undefined && { drainsAfterRestart },
+    ...ignoresLateConfirmation !== undefined && { ignoresLateConfirmation },
     mayOverlap: missing > 0,
     updates,
     network,
@@ -116,6 +121,9 @@ const restartsAfterTimeout: Scenario = {
   timeout: 2,
   faults: { crashRecovery: { total: 1, of: ["c1"] } },
 }
+
+/** A partition holds back messages. The horizon and the long timeout bound the polls that accumulate meanwhile. */
+const partitioned: Scenario = { ...SHORT, partitions: 1, timeout: 9, clock: { horizon: 6 } }
 
 /** The store or the only candidate crashes. The horizon bounds the messages that accumulate while the store is down. */
 const anyProcessCrashes = claiming({ clock: { horizon: 7 }, faults: { crashRecovery: 1 } }, allProperties(1))
@@ -195,6 +203,7 @@ export const leaderElectionSuite: Suite = suite({
       { ...base, updates: 2 },
       claiming(restartsAfterTimeout, mutualExclusion, leaderElectionWaits),
     ),
+    holds("partitioned-2", base, claiming(partitioned, allProperties())),
     holds("anybody-crashes-1", { candidates: 1, updates: 2 }, anyProcessCrashes),
     holds("store-crashes-2", base, claiming(storeCrashes(4), allProperties())),
     holds("stamp-without-skew-2", base, stampWithoutSkew),
@@ -218,15 +227,24 @@ export const leaderElectionSuite: Suite = suite({
     // A leader polls again too early, and each new record overtakes the confirmation of the last renewal.
     violating("timeout-too-short-1", { candidates: 1, updates: 4 }, "leadsOn", 19, { renewDeadline: 5, timeout: 2 }),
     // A restarted candidate accepts the confirmation of a lease that expired while it was down.
-    violating("sabotage-accepts-old-response", { ...base, updates: 2 }, "exclusive", 37, {
+    violating("sabotage-accepts-old-response", { ...base, updates: 2 }, "exclusive", 38, {
       ...restartsAfterTimeout,
       drainsAfterRestart: false,
+    }),
+    // A candidate accepts the confirmation of a lease that expired during a partition.
+    violating("sabotage-accepts-late-confirmation", base, "exclusive", 19, {
+      ...partitioned,
+      ignoresLateConfirmation: false,
     }),
     // A leader is paused, and still acts as the leader when it resumes.
     violating("paused-2", base, "exclusive", 21, { faults: { pause: { total: 1, of: ["c1"] } } }),
     // An update waits while the store is down, so its timestamp is stale. Other candidates see the lease as expired as
-    // soon as it starts.
-    violating("stamp-store-crashes-2", base, "exclusive", 17, { ...storeCrashes(6), expiryBy: "stamp" }),
+    // soon as it starts, so its confirmation must be ignored.
+    violating("stamp-store-crashes-2", base, "exclusive", 17, {
+      ...storeCrashes(6),
+      expiryBy: "stamp",
+      ignoresLateConfirmation: false,
+    }),
     // A leader does not step down.
     broken("sabotage-never-steps-down", base, "exclusive", 24, "c", {
       timers: { deadline: (_, state) => next(state) },

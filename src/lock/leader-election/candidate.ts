@@ -53,7 +53,9 @@ export interface LeaderLease extends Omit<ElectionLease, "expiryBy"> {
  * @param updates - the maximum number of acquisitions and renewals together. Default: unbounded.
  * @param rules - `drainsAfterRestart` (default: true): whether a restarted candidate ignores responses for the margin
  *   of the lease, `duration - retryPeriod - renewDeadline`. A deployed candidate does so after every start, unless it
- *   records a trace.
+ *   records a trace. `ignoresLateConfirmation` (default: true): whether it ignores an `Updated` that arrives
+ *   `confirmationTimeout` or more ticks after it first sent the update. That defaults to the margin, or to `timeout`
+ *   if there is none. Inexact clocks need less, which {@link leaderElection} computes.
  * @throws InvalidDefinition when a time is not a positive integer, and InvalidBudget when `updates` is not a valid
  *   budget.
  *
@@ -76,7 +78,11 @@ export const leaderElectionCandidate = (
   store: string,
   options: ElectionLease | LeaderLease,
   updates: Budget = "unbounded",
-  rules: { readonly drainsAfterRestart?: boolean | undefined } = {},
+  rules: {
+    readonly drainsAfterRestart?: boolean | undefined
+    readonly ignoresLateConfirmation?: boolean | undefined
+    readonly confirmationTimeout?: number | undefined
+  } = {},
 ) => {
   const { duration, expiryBy, renewDeadline, retryPeriod, timeout } = knownOptions(
     "leaderElectionCandidate",
@@ -88,11 +94,17 @@ export const leaderElectionCandidate = (
   wholeTicks("the retryPeriod of a lease", retryPeriod, 1)
   wholeTicks("the timeout of a lease", timeout, 1)
   const maxUpdates = atMost("updates", updates)
-  knownOptions("leaderElectionCandidate", rules, ["drainsAfterRestart"])
+  knownOptions("leaderElectionCandidate", rules, [
+    "drainsAfterRestart",
+    "ignoresLateConfirmation",
+    "confirmationTimeout",
+  ])
   const settings = resolveSettings("leaderElectionCandidate", rules)
-  const { drainsAfterRestart } = settings.rules
+  const { drainsAfterRestart, ignoresLateConfirmation } = settings.rules
   // The margin of a safe lease exceeds the maximum delay of a message.
   const margin = Math.max(1, duration - retryPeriod - renewDeadline)
+  const { confirmationTimeout = duration > retryPeriod + renewDeadline ? margin : timeout } = rules
+  wholeTicks("the confirmationTimeout of a candidate", confirmationTimeout, 1)
   const candidate = machine({
     volatile: {
       /** `holding` while it leads, and otherwise `waiting`. */
@@ -105,13 +117,15 @@ export const leaderElectionCandidate = (
       asked: Schema.NullOr(Schema.Int),
       /** The number of its update attempts so far. */
       updates: Schema.Int,
+      /** Present once it is too late to lead on a confirmation of the pending update. */
+      isLate: Schema.optionalKey(Schema.Literal(true)),
       /** Present after a restart, while responses from before the crash may still arrive. */
       isDraining: Schema.optionalKey(Schema.Literal(true)),
     },
     messages: LeaderElectionMessage,
-    timers: ["retry", "over", "deadline"],
+    timers: ["retry", "over", "deadline", "confirmation"],
   })
-  const { next, process, send, setTimer } = candidate
+  const { cancelTimer, next, process, send, setTimer } = candidate
   type State = MachineState<typeof candidate>
 
   // Every request has a timeout, because the store may crash before it responds.
@@ -128,7 +142,7 @@ export const leaderElectionCandidate = (
        * Ignore an older version; for a newer one, clear `isOver` and set `over` to `duration`. If the record has no
        * leader, names this candidate or has expired, send `Update` for this version, with a timeout. Otherwise poll
        * again after `retryPeriod`. Expiry is `isOver`, or the age of `stamp`, according to `expiryBy`. While
-       * `isDraining`, ignore every record.
+       * `isDraining`, ignore every record. The first `Update` for a version clears `isLate` and sets `confirmation`.
        */
       Record: (state, { leader, stamp, version }, context) => {
         if (state.isDraining) return ignore
@@ -140,27 +154,31 @@ export const leaderElectionCandidate = (
         const now = expiryBy === "stamp" ? context.now : 0
         const isOver = expiryBy === "stamp" ? now >= stamp + duration : seen.isOver
         const restartExpiry = isNew ? [setTimer("over", duration)] : []
-        return (leader === null || leader === self || isOver) && mayUpdate(seen)
-          ? next(
-            { ...seen, asked: version + 1, updates: seen.updates + 1 },
-            restartExpiry,
-            request({ _tag: "Update", version, stamp: now }),
-          )
-          : next(seen, restartExpiry, scheduleRetry)
+        const mayLead = leader === null || leader === self || isOver
+        if (!mayLead || !mayUpdate(seen)) return next(seen, restartExpiry, scheduleRetry)
+        const asking: State = { ...seen, asked: version + 1, updates: seen.updates + 1 }
+        const update = request({ _tag: "Update", version, stamp: now })
+        // A repeated update gets no more time, because the confirmation may be that of the first copy.
+        return ignoresLateConfirmation && asking.asked !== state.asked
+          ? next(Struct.omit(asking, ["isLate"]), restartExpiry, update, setTimer("confirmation", confirmationTimeout))
+          : next(asking, restartExpiry, update)
       },
       /**
-       * If this is the version that it `asked` for, lead. Set `over` to `duration`, `deadline` to
-       * `retryPeriod + renewDeadline`, and `retry` to `retryPeriod`.
+       * If this is the version that it `asked` for, and `confirmation` has not expired, lead. Cancel that timer, and
+       * set `over` to `duration`, `deadline` to `retryPeriod + renewDeadline`, and `retry` to `retryPeriod`.
        */
-      Updated: (state, { version }) =>
-        state.asked === version
-          ? next(
-            { ...state, phase: "holding", version, isOver: false, asked: null },
-            setTimer("over", duration),
-            setTimer("deadline", retryPeriod + renewDeadline),
-            scheduleRetry,
-          )
-          : ignore,
+      Updated: (state, { version }, { isDue }) => {
+        if (state.asked !== version) return ignore
+        // For the others, the lease may have been running since the update was sent.
+        if (ignoresLateConfirmation && (state.isLate || isDue?.("confirmation"))) return ignore
+        return next(
+          { ...state, phase: "holding", version, isOver: false, asked: null },
+          setTimer("over", duration),
+          setTimer("deadline", retryPeriod + renewDeadline),
+          scheduleRetry,
+          ignoresLateConfirmation ? [cancelTimer("confirmation")] : [],
+        )
+      },
       /** Unless `isDraining`, poll again after `retryPeriod`. */
       Conflict: (state) => state.isDraining ? ignore : next(state, scheduleRetry),
     },
@@ -171,6 +189,8 @@ export const leaderElectionCandidate = (
       over: (state) => next({ ...state, isOver: true }),
       /** Stop leading: the lease was not renewed in time. */
       deadline: (state) => next({ ...state, phase: "waiting" }),
+      /** Set `isLate`. If the update has succeeded, the next poll shows that, and the candidate updates again. */
+      confirmation: (state) => next({ ...state, isLate: true }),
     },
     /**
      * Set `isDraining`, and poll only after the margin of the lease. Otherwise an old `Record` could make it repeat an
@@ -181,8 +201,10 @@ export const leaderElectionCandidate = (
     exhausted: (state) => state.phase !== "holding" && !mayUpdate(state),
     observed: ["phase"],
   })
+  // Programs that were written before this timer existed give it no duration.
+  const timed: typeof polling = { ...polling, timerDefaults: { confirmation: "retry" } }
   return withSettings(
-    drainsAfterRestart ? recoveringWithin(polling, margin) : polling,
+    drainsAfterRestart ? recoveringWithin(timed, margin) : timed,
     settings,
     (earlier): AnyProcess => leaderElectionCandidate(self, store, options, updates, { ...rules, ...earlier }),
   )

@@ -431,6 +431,11 @@ const compose = <R extends ProcessRoles>(
       ),
     restart,
     wrapped: { roles, wires, defers },
+    timerDefaults: Object.fromEntries(
+      all.flatMap(([role, { timerDefaults = {} }]) =>
+        Object.entries(timerDefaults).map(([timer, other]) => [`${role}.${timer}`, `${role}.${other}`])
+      ),
+    ),
     timerRules: all.flatMap(([role, { timerRules = [] }]) =>
       timerRules.map((rule) => ({ ...rule, shorter: `${role}.${rule.shorter}`, longer: `${role}.${rule.longer}` }))
     ),

@@ -322,6 +322,12 @@ export interface Process<
    */
   readonly timerRules?: ReadonlyArray<TimerRule>
   /**
+   * For a timer that a deployment need not name in `milliseconds`, the timer whose duration it then has.
+   *
+   * @internal
+   */
+  readonly timerDefaults?: { readonly [timer: string]: string }
+  /**
    * The commands that its `start` handler created and did not return, as texts.
    *
    * @internal

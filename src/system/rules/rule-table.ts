@@ -30,7 +30,10 @@ export const RULE_TABLE = {
   },
 
   // Locks
-  leaderElectionCandidate: { drainsAfterRestart: { full: true, "0.6.0": false } },
+  leaderElectionCandidate: {
+    drainsAfterRestart: { full: true, "0.6.0": false },
+    ignoresLateConfirmation: { full: true, "0.6.0": false },
+  },
   pessimisticLockClient: { resendsExtend: { full: true, "0.6.0": false } },
   queueClient: { closesOldSession: { full: true, "0.6.0": false } },
   replicatedLockServer: { retiresAfterRestart: { full: true, "0.6.0": false } },

@@ -13,11 +13,11 @@ export const matrices = [faultMatrix({
   system: ({ faults, jumps, network }) =>
     leaderElection({
       candidates: 2,
-      lease: { duration: 4, renewDeadline: 1, retryPeriod: 1, timeout: 2, expiryBy: "change" },
+      lease: { duration: 5, renewDeadline: 1, retryPeriod: 1, timeout: 2, expiryBy: "change" },
       mayOverlap: jumps > 0,
       updates: 1,
       network,
-      clock: jumping(jumps, 4, 8),
+      clock: jumping(jumps, 5, 8),
       faults,
     }),
   safety: (system) => ({
@@ -46,8 +46,8 @@ export const matrices = [faultMatrix({
       forfeits: ["exclusive", "leaseOutlastsLeader"],
     },
     {
-      text: "Message delay is bounded.",
-      brokenBy: ["partitions", "links"],
+      text: "The responses that are in flight when a candidate restarts have a bounded delay.",
+      brokenBy: ["crashRecovery of candidate + partitions", "crashRecovery of candidate + links"],
       forfeits: ["exclusive", "leaseOutlastsLeader"],
     },
     {

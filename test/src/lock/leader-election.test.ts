@@ -1,15 +1,17 @@
-import { Effect } from "effect"
+import { Effect, Layer } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
-import { type Clock, fifo, InvalidBudget, InvalidDefinition, unordered } from "../../../src/index.ts"
+import { type Clock, fifo, InvalidBudget, InvalidDefinition, named, system, unordered } from "../../../src/index.ts"
 import {
   type ElectionLease,
   leaderElection,
   leaderElectionCandidate,
+  leaderElectionStore,
   minDuration,
   NoTimeToRenew,
   NoTimeToStepDown,
 } from "../../../src/lock/index.ts"
+import * as runtime from "../../../src/runtime/index.ts"
 import { slow } from "../../support/slow.ts"
 import { HandDriven } from "../hand-driven.ts"
 
@@ -81,6 +83,57 @@ describe("leader election by lease", () => {
     run.timeout("c1", "retry")
     run.deliverAll()
     expect(phases(run)).toEqual(["holding", "waiting"])
+  })
+
+  it("ignores a late confirmation even if it has repeated the update, and leads after the next one", () => {
+    const run = start()
+    const receive = (message: { readonly _tag: string; readonly [field: string]: unknown }) =>
+      run.dispatch("c1", { _tag: "Message", message }, "store")
+    const vacant = { _tag: "Record", leader: null, version: 0, stamp: 0 }
+    receive(vacant)
+    run.timeout("c1", "confirmation")
+    receive(vacant)
+    expect(receive({ _tag: "Updated", version: 1 })).toBe(false)
+    receive({ ...vacant, leader: "c1", version: 1 })
+    receive({ _tag: "Updated", version: 2 })
+    expect(phases(run)).toEqual(["holding", "waiting"])
+  })
+
+  it.each([
+    ["the margin of the lease", 20, {}, 17],
+    ["less with drifting clocks", 20, { rate: { min: 1, max: 2 } }, 7],
+    ["at least a round trip", 5, {}, 3],
+  ])("awaits a confirmation for %s", (_, duration, clock, ticks) => {
+    const run = new HandDriven(make({ duration }, { clock }).definition)
+    run.deliverAll()
+    expect(run.after.get("c2: confirmation")).toBe(ticks)
+  })
+
+  it.each([{ partitions: 1 }, { links: 1 }])("if strict, needs a margin of a round trip under %j", (faults) => {
+    const strict = (duration: number) => () =>
+      leaderElection({
+        candidates: 2,
+        lease: { ...lease, duration, renewDeadline: 5 },
+        strict: true,
+        updates: 1,
+        network: unordered({ delay: network.delay, ...faults }),
+        clock: {},
+      })
+    expect(strict(8)).toThrow("give a duration of 9 or more")
+    expect(strict(9)).not.toThrow()
+  })
+
+  it("starts without a clock if the confirmation timer has no duration", async () => {
+    const processes = [
+      named("store", leaderElectionStore()),
+      named("c1", leaderElectionCandidate("c1", "store", lease)),
+    ]
+    const node = runtime.start(system({ name: "election", processes, network: unordered() }), {
+      name: "c1",
+      milliseconds: { retry: 2_000, over: 15_000, deadline: 12_000 },
+    })
+    const ports = Layer.mergeAll(runtime.inMemoryNetwork(), runtime.inMemoryStore(), runtime.environment({}))
+    await expect(Effect.runPromise(Effect.provide(Effect.scoped(node), ports))).resolves.toBeDefined()
   })
 
   it("sets its retry, expiry and deadline timers to the configured durations", () => {

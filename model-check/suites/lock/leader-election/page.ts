@@ -20,7 +20,7 @@ export const leaderElectionPage: ProtocolPage = {
   surprise: "A leader that was paused keeps acting alongside its successor.",
   promises:
     "At most one candidate believes that it leads, provided that the assumptions hold. When the leader fails, another takes over.",
-  assumes: "Message delay and clock drift have known bounds, and no candidate is paused.",
+  assumes: "Clock drift has a known bound, no candidate is paused, and no response arrives long after a restart.",
   doesNotPromise: "There can be two leaders after a pause. A leader's actions on other systems need a fencing token.",
   costs: "4 messages per renewal, and 2 each time another candidate polls the record.",
   good: {
@@ -48,10 +48,13 @@ export const leaderElectionPage: ProtocolPage = {
         : `${process} sees that ${message.leader} leads.`,
     Update: ({ after, from }) =>
       after.state.store.owner === from ? `The record names ${from} now.` : `The store rejects the update from ${from}.`,
-    Updated: ({ process }) => `${process} leads.`,
+    Updated: ({ after, process }) =>
+      after.phase[process] === "holding" ? `${process} leads.` : `${process} ignores a late confirmation.`,
     timeout: ({ after, before, process, timer }) =>
       timer === "over"
         ? `${process} considers the lease expired.`
+        : timer === "confirmation"
+        ? `${process} stops waiting for a confirmation.`
         : before.phase[process] === "holding" && after.phase[process] !== "holding"
         ? `${process} steps down.`
         : `${process} polls again.`,
@@ -67,6 +70,7 @@ export const leaderElectionPage: ProtocolPage = {
   },
   configurations: {
     "restarts-after-timeout-2": { fails: "A candidate restarts with several responses in flight" },
+    "partitioned-2": { fails: "A partition delays messages beyond their bound" },
     "renewal-too-slow-1": { fails: "The renew deadline is no longer than a renewal" },
     "timeout-too-short-1": { fails: "The timeout is no longer than a round trip" },
     "all-faults-5": { fails: "Five candidates; crashes and recoveries" },
