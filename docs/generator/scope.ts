@@ -58,7 +58,7 @@ const BUDGET = new RegExp(`(?:unbounded )?\\b(${Object.keys(FAULTS).join("|")})(
 const FEATURES = new Set(["changes", "deadline", "life", "limits", "maxSessions", "reads", "recoveries"])
 
 /** Options whose own keys are options. */
-const GROUPS = new Set(["lease", "rules", "safeguards", "seeking"])
+const GROUPS = new Set(["lease", "rules", "seeking"])
 
 /** Options that describe the model or skip a validation, and do not change the protocol. */
 const MODELLING = /^((may|allow)[A-Z]\w+|obsolete|detector|initial|isDue|profile)$/

@@ -66,6 +66,8 @@ import { atMost, type Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { ignore, type Next } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { resolveSettings } from "../system/rules/settings.ts"
+import { withSettings } from "../system/rules/with-settings.ts"
 import { system } from "../system/system.ts"
 import { hasQuorum, interchangeable, type QuorumSystem } from "./quorum-system.ts"
 
@@ -190,7 +192,7 @@ export const paxosAcceptor = (definition: {
   const nack = (state: MachineState<typeof acceptor>, proposer: string) =>
     sendsNacks ? next(state, send(proposer, { _tag: "Preempted", ballot: state.promised })) : ignore
   // A repeated request gets a new response, because the first one may have been lost.
-  return process({
+  const accepting = process({
     initial: { promised: -1, vote: null },
     receive: {
       /**
@@ -214,6 +216,7 @@ export const paxosAcceptor = (definition: {
     },
     observed: ["promised"],
   })
+  return withSettings(accepting, resolveSettings("paxosAcceptor", { sendsNacks }))
 }
 
 /**

@@ -22,6 +22,8 @@ const MAX_PENDING = 10_000
 const rank = (verdict: TraceVerdict): number =>
   verdict.verdict === "inconsistent" ? verdict.explained : verdict.verdict === "unknown" ? Number.MAX_VALUE : Infinity
 
+const hasRestart = (log: Log): boolean => log.some(({ action }) => action === "restart")
+
 /** The fallback for one trace. Each method takes the verdict under the current rules, and returns the better one. */
 export class ReleaseFallback {
   readonly #validator: () => Validator
@@ -29,12 +31,15 @@ export class ReleaseFallback {
   /** The start of the trace, until the validator has seen it. */
   #start: ((validator: Validator) => unknown) | undefined = (validator) => validator.begin()
   #isRuledOut = false
+  /** Whether a process restarts in the trace, as it must to be upgraded. */
+  #hasRestart = false
 
   constructor(validator: () => Validator) {
     this.#validator = validator
   }
 
   judge(logs: ReadonlyArray<Log>, current: TraceVerdict): TraceVerdict {
+    this.#hasRestart = logs.some(hasRestart)
     const judge = (validator: Validator) => validator.judge(...logs)
     this.#start = current.verdict === "consistent" ? judge : undefined
     return current.verdict === "consistent" ? current : this.#better(current, judge)
@@ -42,6 +47,7 @@ export class ReleaseFallback {
 
   record(events: Log, current: TraceVerdict): TraceVerdict {
     if (this.#isRuledOut) return current
+    this.#hasRestart ||= hasRestart(events)
     for (const event of events) this.#pending.push(event)
     if (current.verdict === "consistent" && this.#pending.length < MAX_PENDING) return current
     return this.#better(current, (validator) => {
@@ -53,7 +59,10 @@ export class ReleaseFallback {
 
   #better(current: TraceVerdict, validate: (validator: Validator) => TraceVerdict): TraceVerdict {
     const earlier = validate(this.#validator())
-    if (rank(earlier) > rank(current)) return earlier
+    if (rank(earlier) > rank(current)) {
+      const maySpanUpgrade = this.#hasRestart && earlier.release !== undefined
+      return earlier.verdict === "inconsistent" && maySpanUpgrade ? { ...earlier, maySpanUpgrade } : earlier
+    }
     this.#isRuledOut = earlier.verdict === "inconsistent"
     return current
   }

@@ -63,7 +63,17 @@ export const explainTrace = (
   model: Model<any>,
   verdict: TraceVerdict,
   where: (log: number, index: number) => string = () => "",
-): string => [verdictText(model, verdict, where), ...ruleLines(verdict)].join("\n")
+): string => [...upgradeLines(verdict), verdictText(model, verdict, where), ...ruleLines(verdict)].join("\n")
+
+/** These lines come first, because the rest of the explanation blames a step that may be correct. */
+const upgradeLines = (verdict: TraceVerdict): ReadonlyArray<string> =>
+  verdict.verdict === "inconsistent" && verdict.maySpanUpgrade
+    ? [
+      `If the trace spans an upgrade from Touchstone ${verdict.release}, that is the likely cause of this verdict: ` +
+      "it starts under that release's rules and has a restart, but one set of rules must explain all of it.",
+      "Validate the events before the first upgraded process restarted, and record a new trace from a new instance.",
+    ]
+    : []
 
 /** The rules of a verdict that differ from a deployment's, and the corrections that may be the reason for it. */
 export const ruleLines = (verdict: TraceVerdict): ReadonlyArray<string> => {

@@ -60,6 +60,9 @@ const TraceResult = Schema.Struct({
     description: "names that may be symmetric but had to be treated as distinct, which slows the search; and why",
   }),
   ...appliedRulesFields,
+  maySpanUpgrade: Schema.optionalKey(Schema.Literal(true)).annotate({
+    description: "the inconsistent trace needs the settings of `release`, and has a restart that may be an upgrade",
+  }),
   caught: Schema.optionalKey(Schema.Array(CaughtErrorJson)).annotate({
     description: "the errors that shipped protocols caught in the user's callbacks, in this trace or the earlier ones",
   }),

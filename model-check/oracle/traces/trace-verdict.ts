@@ -99,6 +99,11 @@ export type TraceVerdict =
       readonly nearest: ReadonlyArray<NearestExplanation>
       /** Names that the events do not distinguish, and that were verified to be symmetric. Usually empty. */
       readonly interchangeable: ReadonlyArray<ReadonlyArray<string>>
+      /**
+       * Present if the trace may span an upgrade, which cannot be validated: it starts with steps that need the settings
+       * of `release`, and a process restarts in it.
+       */
+      readonly maySpanUpgrade?: true
       /** @deprecated Never set: the symmetry of these names is always verified. */
       readonly sampled?: true
     }

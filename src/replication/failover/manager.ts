@@ -7,10 +7,12 @@ import { knownOptions } from "../../model/validation/options.ts"
 import { withCurrentNames } from "../../model/validation/renamed-options.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
+import { withSettings } from "../../system/rules/with-settings.ts"
 import { viewChanges, viewKeeperFields } from "../view-change.ts"
 import type { ReplicaView } from "../view.ts"
 import { FailoverMessage } from "./message.ts"
-import { ALL_SAFEGUARDS, SAFEGUARD_KEYS, type Safeguards } from "./safeguards.ts"
+import { enabledSafeguards, SAFEGUARD_KEYS, type Safeguards } from "./safeguards.ts"
 
 const manager = machine({ durable: viewKeeperFields, messages: FailoverMessage })
 
@@ -53,7 +55,7 @@ export const failoverManager = (
     ["servers", "view", "subscribers", "safeguards"],
     { safeguards: SAFEGUARD_KEYS },
   )
-  const { comparesViews, handsOver, leadsWithState, tellsRefused } = { ...ALL_SAFEGUARDS, ...safeguards }
+  const { comparesViews, handsOver, leadsWithState, tellsRefused } = enabledSafeguards(safeguards)
   const { broadcast, next, process, send } = manager
   type State = MachineState<typeof manager>
 
@@ -77,7 +79,7 @@ export const failoverManager = (
     return { number: number + 1, members: withLeaderFirst(members), complete: withLeaderFirst(complete) }
   }
 
-  return process({
+  const managing = process({
     initial: { view: first },
     receive: {
       /**
@@ -103,4 +105,5 @@ export const failoverManager = (
       ...viewChanges({ install: change, successors: ({ members }) => members.slice(1) }).receive,
     },
   })
+  return withSettings(managing, resolveSettings("failoverManager", definition))
 }

@@ -27,7 +27,7 @@ export interface Safeguards {
 }
 
 /** The defaults. */
-export const ALL_SAFEGUARDS: Safeguards = {
+const ALL_SAFEGUARDS: Safeguards = {
   waitsForCopies: true,
   waitsForManager: true,
   comparesViews: true,
@@ -36,6 +36,12 @@ export const ALL_SAFEGUARDS: Safeguards = {
   handsOver: true,
   fences: true,
 }
+
+/** Fills in the defaults, also for a safeguard that is `undefined`. */
+export const enabledSafeguards = (given: Partial<Safeguards>): Safeguards => ({
+  ...ALL_SAFEGUARDS,
+  ...Object.fromEntries(Object.entries(given).filter(([, isOn]) => isOn !== undefined)),
+})
 
 /** The keys of the safeguards, for validating options. */
 export const SAFEGUARD_KEYS: ReadonlyArray<string> = [

@@ -18,7 +18,7 @@ import { latestResponse, type SessionLimit } from "../sessions.ts"
 import type { ReplicaView } from "../view-service.ts"
 import { type FailoverHeartbeatRules, HEARTBEAT_RULE_KEYS } from "./heartbeat-rules.ts"
 import { FailoverMessage, type LeadMessage } from "./message.ts"
-import { ALL_SAFEGUARDS, SAFEGUARD_KEYS, type Safeguards } from "./safeguards.ts"
+import { enabledSafeguards, SAFEGUARD_KEYS, type Safeguards } from "./safeguards.ts"
 
 /**
  * A {@link primaryBackupServer} that also monitors its peers: the primary its replicas, and each replica the primary.
@@ -75,7 +75,7 @@ export const failoverServer = (
   const { chunkedTransfer, reportsHighestSequence, yieldsWhenUnanswered } = settings.rules
   const checksReception = heartbeat !== undefined && settings.rules.checksReception
   const dataCountsAsHeartbeat = heartbeat !== undefined && settings.rules.dataCountsAsHeartbeat
-  const enabled = { ...ALL_SAFEGUARDS, ...safeguards }
+  const enabled = enabledSafeguards(safeguards)
   const others = servers.filter((name) => name !== self)
   const server = machine({
     durable: primaryBackupState.durable,

@@ -13,7 +13,8 @@ import type { Budget } from "../faults/budget.ts"
  *
  * The default is `full` if a client's `requests` or Raft's `changes` are unbounded (in Multi-Paxos, `rounds`), and
  * otherwise `core`. A process constructed alone has `full`, unless its `terms` or `rounds` are bounded. A report names
- * each rule that differs from `full`.
+ * each rule that differs from `full`. A service from which `core` would omit nothing, such as failover without
+ * heartbeats, has `full` under every budget.
  *
  * - `full`: the rules of a deployment.
  * - `core`: omits rules for throughput and availability that multiply the states of a model, such as `pipelining` and

@@ -22,6 +22,7 @@ const REPLICA = { ...SESSIONS, chunkedTransfer: { full: true, "0.5.0": false } }
 /** The rules, by the constructor of the process and the name of the option. */
 export const RULE_TABLE = {
   // Commit and consensus
+  paxosAcceptor: { sendsNacks: { full: true } },
   multiPaxosServer: {
     sendsNacks: { full: true },
     acknowledgedHeartbeats: { full: true, core: false, "0.5.0": false },
@@ -35,7 +36,7 @@ export const RULE_TABLE = {
     ignoresLateConfirmation: { full: true, "0.6.0": false },
   },
   pessimisticLockClient: { resendsExtend: { full: true, "0.6.0": false } },
-  queueClient: { closesOldSession: { full: true, "0.6.0": false } },
+  queueClient: { identifies: { full: true }, closesOldSession: { full: true, "0.6.0": false } },
   replicatedLockServer: { retiresAfterRestart: { full: true, "0.6.0": false } },
 
   // Raft
@@ -45,6 +46,7 @@ export const RULE_TABLE = {
     preVote: { full: true },
     checkQuorum: { full: true },
     stickyLeader: { full: true },
+    takesSnapshots: { full: true },
     pipelining: { full: true, core: false, "0.5.0": false },
     emptyHeartbeats: { full: true, core: false, "0.6.0": false, offUnderRedelivery: true },
     leaderNoOp: { full: true, "0.6.0": false, offUnderRedelivery: true },
@@ -53,6 +55,7 @@ export const RULE_TABLE = {
     catchesUpReplacedDisk: { full: true, core: false, "0.5.0": false },
   },
   raftClient: {
+    hints: { full: true },
     keepsTurn: { full: true, core: false, "0.5.0": false },
   },
 
@@ -73,6 +76,16 @@ export const RULE_TABLE = {
     yieldsWhenUnanswered: { full: true, core: false, "0.5.0": false },
     checksReception: { full: true, core: false, "0.6.0": false },
     dataCountsAsHeartbeat: { full: true, core: false, "0.6.0": false },
+    "safeguards.waitsForCopies": { full: true },
+    "safeguards.waitsForManager": { full: true },
+    "safeguards.leadsWithState": { full: true },
+    "safeguards.fences": { full: true },
+  },
+  failoverManager: {
+    "safeguards.comparesViews": { full: true },
+    "safeguards.tellsRefused": { full: true },
+    "safeguards.leadsWithState": { full: true },
+    "safeguards.handsOver": { full: true },
   },
   viewstampedReplica: {
     ...REPLICA,

@@ -10,7 +10,8 @@ import type { ProcessSettings } from "./settings.ts"
 /**
  * Returns the process with its settings. This must be the last step of a constructor that changes a handler.
  *
- * @param rebuild - calls the constructor again, with some options replaced. Only a process with rules needs it.
+ * @param rebuild - calls the constructor again, with some options replaced. Only a rule whose default has changed
+ *   needs it.
  */
 export const withSettings = <P extends AnyProcess>(
   process: P,

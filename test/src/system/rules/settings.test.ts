@@ -2,9 +2,22 @@ import { Effect, Layer } from "effect"
 import { describe, expect, it } from "vitest"
 import { checkResult, outcomeText, plain } from "../../../../model-check/index.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
+import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
 import { check, type CheckOptions } from "../../../../model-check/touchstone.ts"
-import { majority, multiPaxos } from "../../../../src/consensus/index.ts"
-import { composedSystem, fifo, longTimeouts, type Model, register, subsystem, variant } from "../../../../src/index.ts"
+import { majority, multiPaxos, singleDecreePaxos } from "../../../../src/consensus/index.ts"
+import {
+  composedSystem,
+  connections,
+  fifo,
+  longTimeouts,
+  type Model,
+  register,
+  subsystem,
+  variant,
+} from "../../../../src/index.ts"
+import { queueLock } from "../../../../src/lock/index.ts"
+import { SAFEGUARD_KEYS } from "../../../../src/replication/failover/safeguards.ts"
+import { failover, raftCluster } from "../../../../src/replication/index.ts"
 import { environment, inMemoryNetwork, inMemoryStore, start } from "../../../../src/runtime/index.ts"
 import { defaultOf } from "../../../../src/system/rules/settings.ts"
 import { collectedLog } from "../../runtime/logged.ts"
@@ -51,6 +64,27 @@ describe("a report", () => {
     expect(outcomeText(outcome, plain)).toContain("s1, s2: sendsNacks off, batchBytes unbounded instead of 262144\n")
   })
 
+  const service = {
+    object: register(0),
+    servers: ["s1", "s2"],
+    clients: [{ operations: [{ _tag: "Read" }], requests: 1 }],
+    network: fifo(),
+  } as const
+  const single = { proposals: [{ value: "v", rounds: 1 }], quorums: majority(["a1"]), network: fifo() }
+  it.each<readonly [string, () => { readonly model: () => Model<any> }]>([
+    ...SAFEGUARD_KEYS.map((key) =>
+      [`safeguards.${key}`, () => failover({ ...service, detector: "perfect", safeguards: { [key]: false } })] as const
+    ),
+    ["takesSnapshots", () => raftCluster({ ...service, profile: "full", takesSnapshots: false })],
+    ["hints", () => raftCluster({ ...service, profile: "full", seeking: { hints: false } })],
+    ["identifies", () => queueLock({ clients: 1, entries: 1, identifies: false, network: connections() })],
+    ["sendsNacks", () => singleDecreePaxos({ ...single, sendsNacks: false })],
+  ])("names %s if it is off", (option, system) => {
+    const differences = system().model().shipped?.rules.flatMap(({ differences }) => differences) ?? []
+    expect(differences).toContainEqual({ option, value: false, deployed: true })
+    expect(differences.filter((other) => other.option !== option)).toEqual([])
+  })
+
   it("names the costly rules that are on, if the search ends at a limit", () => {
     const textOf = (options: Options) => outcomeText(outcomeOf(paxos(options).model()), plain)
     expect(textOf({ profile: "full" })).toContain("pass acknowledgedHeartbeats: false, pacedRetransmission: false\n")
@@ -86,6 +120,25 @@ describe("a trace that only the settings of 0.5.0 explain", () => {
 
   it("is consistent by default, and the verdict names the release", () => {
     expect(verdictUnder({})).toMatchObject({ verdict: "consistent", release: "0.5.0", rules: [{ profile: "legacy" }] })
+  })
+
+  it("is blamed on an upgrade if a server restarts and then follows the current rules", () => {
+    const model = paxos({ rounds: ["unbounded", "unbounded"], faults: { crashRecovery: 1 } }).model()
+    const at = (action: string) => ({ action, parameters: { process: "s1" } })
+    const campaign = (begun: number) => ({
+      action: "timeout",
+      parameters: { timer: { process: "s1", timer: "election" } },
+      state: { state: { s1: { begun } } },
+    })
+    const upgraded = [...events, at("crash"), at("restart"), campaign(3), campaign(3)]
+    const oracle = new Oracle(model)
+    for (const verdict of [oracle.recordAll(upgraded), oracle.judge(upgraded)]) {
+      expect(verdict).toMatchObject({ verdict: "inconsistent", explained: 5, release: "0.5.0", maySpanUpgrade: true })
+      expect(explainTrace(model, verdict)).toContain("upgrade from Touchstone 0.5.0")
+    }
+    const withoutRestart = oracle.judge([...events, campaign(2)])
+    expect(withoutRestart).toMatchObject({ verdict: "inconsistent", release: "0.5.0" })
+    expect(withoutRestart).not.toHaveProperty("maySpanUpgrade")
   })
 
   it.each<Options>([{ profile: "full" }, { acknowledgedHeartbeats: true }])("is inconsistent under %j", (options) => {
