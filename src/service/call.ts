@@ -9,6 +9,7 @@ import { knownOptions } from "../model/validation/options.ts"
 import { atMost, type Budget } from "../system/faults/budget.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { returnedJson } from "./returned-json.ts"
 
 /** Identifies a call by its `caller` and that caller's `id`. */
 const call = { caller: Schema.String, id: Schema.Int }
@@ -210,7 +211,12 @@ export const fallibleService = (definition: {
       /** Respond `Answer` if healthy, and `Failed` during an outage or if `answer` throws. */
       Call: (state, { caller, id, request }, { from }) => {
         const failed = (): CallOutcome => ({ _tag: "Failed", caller, id })
-        const answered = (): CallOutcome => ({ _tag: "Answer", caller, id, result: answer(request) })
+        const answered = (): CallOutcome => ({
+          _tag: "Answer",
+          caller,
+          id,
+          result: returnedJson("answer", answer(request)),
+        })
         return next(state, send(from, state.isWell ? tryCallback("answer", answered, failed) : failed()))
       },
     },

@@ -47,6 +47,7 @@ import { ignore } from "../system/process/process.ts"
 import { machine } from "../system/process/shipped-machine.ts"
 import { system } from "../system/system.ts"
 import { KeyedMessage, keyedService } from "./idempotency-key.ts"
+import { returnedJson } from "./returned-json.ts"
 
 const service = machine({
   durable: {
@@ -138,7 +139,7 @@ export const outboxService = (
         const open = state.open.filter((other) => other !== transaction)
         const row = tryCallback(
           "eventOf",
-          () => ({ id: transaction.id, event: eventOf(order), isSent: false }),
+          () => ({ id: transaction.id, event: returnedJson("eventOf", eventOf(order)), isSent: false }),
           () => null,
         )
         if (row === null) return next({ ...state, open })

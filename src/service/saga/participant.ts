@@ -9,6 +9,7 @@
 import { Schema } from "effect"
 import { recordAttempt, tryCallback } from "../../model/caught-error.ts"
 import { defer } from "../../system/process/process.ts"
+import { returnedJson } from "../returned-json.ts"
 import { InvalidSaga, type SagaStep } from "./step.ts"
 
 /** The durable state of a participant. */
@@ -38,7 +39,10 @@ export const doStep = (log: ParticipantLog, saga: string, step: SagaStep): StepR
   const name = stepOf(saga, step)
   if (log.steps[name] !== undefined) return log
   const callback = `${step.name}.does`
-  const kept = tryCallback(callback, () => step.does(log.kept, saga), () => THREW)
+  const kept = tryCallback(callback, () => {
+    const returned = step.does(log.kept, saga)
+    return returned === defer || returned === undefined ? returned : returnedJson(callback, returned)
+  }, () => THREW)
   if (kept === defer) return "waits"
   const hasFailed = kept === undefined || kept === THREW
   if (hasFailed && step.isRetriable === true) return kept === THREW ? "threw" : "waits"
@@ -60,7 +64,11 @@ export const undoStep = (log: ParticipantLog, saga: string, step: SagaStep): Ste
   if (step.undoes === undefined) {
     throw new InvalidSaga({ reason: `${step.service} cannot undo ${step.name}; give the step a compensation (undoes)` })
   }
-  const kept = tryCallback(`${step.name}.undoes`, () => step.undoes!(log.kept, saga), () => THREW)
+  const callback = `${step.name}.undoes`
+  const kept = tryCallback(callback, () => {
+    const returned = step.undoes!(log.kept, saga)
+    return returned === defer ? returned : returnedJson(callback, returned)
+  }, () => THREW)
   if (kept === defer) return "waits"
   return kept === THREW ? "threw" : { kept, steps }
 }

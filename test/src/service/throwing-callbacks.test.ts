@@ -18,6 +18,15 @@ const fail = (): never => {
   throw new Error("declined")
 }
 
+/** Callbacks that throw, or whose return values can be neither stored nor sent. */
+const FAILING: ReadonlyArray<readonly [string, () => any]> = [
+  ["an exception", fail],
+  ["an undefined field", () => ({ coupon: undefined })],
+  ["NaN", () => NaN],
+  ["a Date", () => new Date(0)],
+  ["a rejected promise", async () => fail()],
+]
+
 const choose = (run: HandDriven, process: string, input: string, args = {}): void => {
   run.dispatch(process, { _tag: "Input", input, args })
   run.settle()
@@ -42,6 +51,14 @@ describe("a service with idempotency keys", () => {
     expect(run.states.get("service").object).toBe(5)
   })
 
+  it("stores a failure if apply returns a state that is not JSON", () => {
+    const object = { initial: 0, apply: () => [NaN, null] as const }
+    const run = new HandDriven(idempotencyKey({ object, requests: [{ key: "k", request: 1 }], network }).definition)
+    run.settle()
+    run.timeout("service", "work")
+    expect(run.states.get("service")).toMatchObject({ object: 0, done: [{ result: { _tag: "OperationFailed" } }] })
+  })
+
   it("stores the original request, although apply changes its argument", () => {
     const object = { initial: 0, apply: (_: number, items: Array<number>) => [items.pop(), null] as const }
     const run = new HandDriven(idempotencyKey({ object, requests: [{ key: "k", request: [7] }], network }).definition)
@@ -64,6 +81,12 @@ describe("an outbox", () => {
     expect(committing(0, 1).states.get("service")).toMatchObject({ committed: [1], outbox: [{ event: 1 }], open: [] })
   })
 
+  it.each(FAILING)("rolls back an order whose eventOf gives %s", (_, eventOf) => {
+    const run = new HandDriven(transactionalOutbox({ orders: [1], eventOf, object: account, network }).definition)
+    for (const input of ["begin", "commit"]) choose(run, "service", input, { order: 1 })
+    expect(run.states.get("service")).toMatchObject({ lastId: 1, committed: [], outbox: [], open: [] })
+  })
+
   it("sends an event again until the consumer no longer throws", () => {
     const run = committing(-1, 5)
     const relay = (): number => {
@@ -75,8 +98,8 @@ describe("an outbox", () => {
   })
 })
 
-it("a call fails if the service's answer throws", () => {
-  const run = new HandDriven({ processes: [named("s", fallibleService({ outages: 0, answer: fail }))] })
+it.each(FAILING)("a call fails if the service's answer gives %s", (_, answer) => {
+  const run = new HandDriven({ processes: [named("s", fallibleService({ outages: 0, answer }))] })
   const message = { _tag: "Call", caller: "c1", id: 1, request: null }
   run.dispatch("s", { _tag: "Message", message }, "c1")
   expect(run.inTransit).toMatchObject([{ to: "c1", message: { _tag: "Failed", id: 1 } }])
@@ -109,8 +132,8 @@ describe.each([
       network: unordered({ duplication: "unbounded" }),
     })
 
-  it("compensates the steps before one that throws", () => {
-    const run = new HandDriven(shopOf(take, charge).definition)
+  it.each(FAILING)("compensates the steps before one that gives %s", (_, does) => {
+    const run = new HandDriven(shopOf(take, { ...charge, does }).definition)
     begin(run, "order")
     expect([run.answers, run.states.get("stock").kept]).toEqual([[{ saga: "order", outcome: "undone" }], 1])
   })
@@ -119,8 +142,14 @@ describe.each([
 
   it.each([
     ["compensation", [{ ...take, undoes: unlessLow }, charge], "undone", 11],
+    [
+      "compensation with invalid data",
+      [{ ...take, undoes: (left: number) => left < 5 ? NaN : left + 1 }, charge],
+      "undone",
+      11,
+    ],
     ["retriable step", [{ ...take, does: unlessLow, isRetriable: true }], "done", 12],
-  ])("tries a %s that has thrown again", (_, steps, outcome, left) => {
+  ])("tries a failed %s again", (_, steps, outcome, left) => {
     const run = new HandDriven(shopOf(...steps).definition)
     begin(run, "order")
     expect(run.answers).toEqual([])
@@ -137,5 +166,6 @@ describe.each([
     const checking = (does: SagaStep["does"]) => Effect.runSync(check<any>(shopOf(take, { ...charge, does }).model()))
     expect(checking(fail).caught).toMatchObject([{ kind: "exception", callback: "charge.does" }])
     expect(() => checking((kept) => kept.account.balance)).toThrow("TypeError")
+    expect(() => checking(() => NaN)).toThrow("charge.does must return no undefined, NaN")
   })
 })
