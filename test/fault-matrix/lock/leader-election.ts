@@ -1,8 +1,26 @@
 import { acquires } from "../../../model-check/suites/progress.ts"
 import { leaderElectionWaits, mutualExclusion } from "../../../spec/lock/index.ts"
 import { leaderElection } from "../../../src/lock/index.ts"
-import { faultMatrix, WITNESS } from "../declaration.ts"
+import type { AnyState } from "../../../src/model/actions/action.ts"
+import { type Environment, faultMatrix, WITNESS } from "../declaration.ts"
 import { CLIENTS, jumping, noClockJumps } from "./shared.ts"
+
+const restartsInPartition = ({ faults: { crashRecovery }, network }: Environment): boolean =>
+  typeof crashRecovery === "object" && crashRecovery.of?.includes("c1") === true &&
+  (network.partitions !== 0 || network.links !== 0)
+
+/**
+ * Steers the search to a counterexample that is too long to find otherwise: c1 crashes once its update has succeeded,
+ * and is cut off from the store until it has drained.
+ */
+const outlastsDraining = (s: AnyState): boolean => {
+  if (s.left.crashRecovery > 0) return s.left.partitions > 0 || s.left.links > 0
+  if (s.cut !== null && s.cut.includes("store") !== s.cut.includes("c2")) return false
+  const isCutOff = s.cut !== null || s.cutLinks.includes("store → c1")
+  return s.state.store.owner === "c1" && s.status.c2 === "up" && (isCutOff || !s.state.c1.isDraining) &&
+    (s.phase.c1 === "holding" ||
+      s.network.where({ to: "c1" }).some(({ message }: AnyState) => message._tag === "Updated"))
+}
 
 export const matrices = [faultMatrix({
   title: "Two candidates, whose timeout is one round trip",
@@ -20,16 +38,20 @@ export const matrices = [faultMatrix({
       clock: jumping(jumps, 5, 8),
       faults,
     }),
-  safety: (system) => ({
-    exclusive: mutualExclusion(system).exclusive,
-    // Unlike `exclusive`, this does not depend on the other candidate having an update left.
-    leaseOutlastsLeader: system.always(
-      { leader: CLIENTS, other: CLIENTS },
-      (s, { leader, other }) =>
-        leader === other || s.phase[leader] !== "holding" || s.status[leader] === "stopped" || !s.state[other].isOver ||
-        s.state[other].version < s.state.store.version,
-    ),
-    ...leaderElectionWaits(system),
+  safety: (system, environment) => ({
+    ...system.model({
+      exclusive: mutualExclusion(system).exclusive,
+      // Unlike `exclusive`, this does not depend on the other candidate having an update left.
+      leaseOutlastsLeader: system.always(
+        { leader: CLIENTS, other: CLIENTS },
+        (s, { leader, other }) =>
+          leader === other || s.phase[leader] !== "holding" || s.status[leader] === "stopped" ||
+          !s.state[other].isOver ||
+          s.state[other].version < s.state.store.version,
+      ),
+      ...leaderElectionWaits(system),
+    }),
+    ...restartsInPartition(environment) && { constraint: outlastsDraining },
   }),
   progress: ({ leadsTo, model }) =>
     model({
