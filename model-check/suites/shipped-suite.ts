@@ -1,22 +1,10 @@
 /**
- * The `suite` of the shipped protocols. Unlike a user's, it must exercise all their handlers, and its state counts
- * come from `measured-counts.ts`.
+ * The `suite` of the shipped protocols. Unlike a user's, it must exercise all their handlers.
  *
  * @module
  */
 import type { Model } from "../../src/model/model.ts"
-import type { Expected } from "../suite-definition/expected.ts"
-import { suite as define } from "../suite-definition/suite.ts"
-import { measuredCounts } from "./measured-counts.ts"
-
-/** Pins the measured counts of an exhaustive search that holds, unless its row has published ones. */
-const pinned = (expected: Expected, [distinct, generated, depth]: ReadonlyArray<number> = []): Expected =>
-  expected.verdict === "violated" || expected.fuzz !== undefined || expected.distinct !== undefined ? expected : {
-    ...expected,
-    ...distinct !== undefined && { distinct },
-    ...generated !== undefined && { generated },
-    ...depth !== undefined && { depth },
-  }
+import { suite as define } from "./measured-suite.ts"
 
 /**
  * Marks a model as ours. Its profile is then not a user's choice, and an earlier release may have had another; and its
@@ -41,7 +29,6 @@ export const suite: typeof define = (definition) => {
     ...defined,
     configurations: defined.configurations.map((configuration) => ({
       ...configuration,
-      expected: pinned(configuration.expected, measuredCounts[defined.name]?.[configuration.name]),
       model: (constants) => asShipped(configuration.model(constants)),
     })),
   }

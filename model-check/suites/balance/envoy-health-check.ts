@@ -9,8 +9,8 @@ import type { Model } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { suite } from "../measured-suite.ts"
 import { showing } from "../sabotage.ts"
-import { suite } from "../shipped-suite.ts"
 import { envoyHealthCheckPage } from "./envoy-health-check/page.ts"
 
 const constants = {

@@ -10,7 +10,7 @@ import { backends, type Balancer, haproxyRounds, roundRobin } from "../../../src
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { haproxyRoundRobinPage } from "./haproxy-round-robin/page.ts"
 

@@ -13,7 +13,7 @@ import { type Model, names, type State, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Row, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { jumpHashPage } from "./jump-hash/page.ts"
 

@@ -13,7 +13,7 @@ import { type Language, type Model, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { leastConnectionsPage } from "./least-connections/page.ts"
 

@@ -17,7 +17,7 @@ import { names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { maglevPage } from "./maglev/page.ts"
 

@@ -12,7 +12,7 @@ import { backends, type CountingState, powerOfTwoChoices } from "../../../src/ba
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { powerOfTwoChoicesPage } from "./power-of-two-choices/page.ts"
 

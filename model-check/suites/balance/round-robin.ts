@@ -8,7 +8,7 @@ import { backends, roundRobin, type RoundRobinState } from "../../../src/balance
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { roundRobinPage } from "./round-robin/page.ts"
 

@@ -15,7 +15,7 @@ import {
 import { range } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { smoothWeightedRoundRobinPage } from "./smooth-weighted-round-robin/page.ts"
 

@@ -9,7 +9,7 @@ import { balancerProperties, noBackendStarves, proportionally } from "../../../s
 import { uniformRandom, weightedRandom } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { weightedRandomPage } from "./weighted-random/page.ts"
 

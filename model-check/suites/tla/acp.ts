@@ -8,7 +8,7 @@ import { type ACP, ACP_NB, ACP_NB_WRONG, ACP_SB, type ACPConstants } from "../..
 import { type Model, names, type Property, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { acpPage } from "./acp/page.ts"
 
 /** The simple broadcast, checked for the property that every live participant decides. */

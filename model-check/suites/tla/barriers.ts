@@ -8,7 +8,7 @@ import { Barriers } from "../../../spec/tla/barriers.ts"
 import { type Model, range, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { barriersPage } from "./barriers/page.ts"
 
 interface Constants {

@@ -11,7 +11,7 @@ import {
 import { type Action, type Model, type Properties, type Property, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { distributedReplicatedLogPage } from "./distributed-replicated-log/page.ts"
 
 /** The log with the properties that hold. */

@@ -7,7 +7,7 @@ import { Huang } from "../../../spec/tla/huang.ts"
 import { add, fair, type Model, names, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { huangPage } from "./huang/page.ts"
 
 type Constants = Parameters<typeof Huang>[0]

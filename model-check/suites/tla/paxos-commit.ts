@@ -8,7 +8,7 @@ import { add, majorities, type Model, names, range, variant } from "../../../src
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, symbolic, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { paxosCommitPage } from "./paxos-commit/page.ts"
 
 const constants = {

@@ -9,7 +9,7 @@ import { add, majorities, type Model, names, range, type State, variant } from "
 import { holds, type Suite, symbolic, violated } from "../../suite-definition/suite.ts"
 import { omitting } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { paxosPage } from "./paxos/page.ts"
 
 /** Checks only agreement, because the inductive invariant would be violated first. */

@@ -8,7 +8,7 @@ import { PROCESSES } from "../../../spec/tla/lock.ts"
 import { other, Peterson } from "../../../spec/tla/peterson.ts"
 import { type Model, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { petersonPage } from "./peterson/page.ts"
 
 /** Checks only mutual exclusion, because the other invariants depend on the usual meaning of the labels. */

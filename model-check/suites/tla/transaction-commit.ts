@@ -8,7 +8,7 @@ import { names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { transactionCommitPage } from "./transaction-commit/page.ts"
 
 const constants = { rms: atLeast(1, "resource managers") }

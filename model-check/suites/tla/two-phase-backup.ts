@@ -9,7 +9,7 @@ import { TwoPCwithBTM, type TwoPCwithBTMConstants } from "../../../spec/tla/two-
 import { type Model, names, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { twoPhaseBackupPage } from "./two-phase-backup/page.ts"
 
 /** The backup aborts as soon as an RM has aborted or failed, without checking whether another has committed. */

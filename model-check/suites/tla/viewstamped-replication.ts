@@ -7,7 +7,7 @@ import { VR_INC_RESEND, type VRConstants } from "../../../spec/tla/viewstamped-r
 import { add, type Model, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { viewstampedReplicationSpecificationPage } from "./viewstamped-replication/page.ts"
 
 /**

@@ -7,7 +7,7 @@ import { type ConsensusConstants, Voting } from "../../../spec/tla/voting.ts"
 import { type Model, names } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
-import { suite } from "../shipped-suite.ts"
+import { suite } from "../measured-suite.ts"
 import { votingPage } from "./voting/page.ts"
 
 /** Any single acceptor is a quorum. */
