@@ -331,7 +331,7 @@ export const changingMembers = (
  *
  * | property | meaning | formula |
  * |---|---|---|
- * | `leaseIsExclusive` | while a server holds a lease, no later term has a leader | `∀ s, t : holdsLease(s) ∧ leader(t) ⇒ currentTerm[t] ≤ currentTerm[s]` |
+ * | `leaseIsExclusive` | while a server holds a lease, no later term has a leader | `∀ s, t : holdsLease(s) ∧ ¬stopped(s) ∧ leader(t) ⇒ currentTerm[t] ≤ currentTerm[s]` |
  *
  * @category Raft
  */
@@ -339,9 +339,11 @@ export const leaseIsExclusive = (
   { always }: Pick<Language<RaftClusterVariables>, "always">,
   servers: ReadonlyArray<string>,
 ): Always =>
-  always({ one: servers, other: servers }, ({ state, timers }, { one, other }) => {
+  always({ one: servers, other: servers }, ({ state, status, timers }, { one, other }) => {
     const [holder, rival] = [state[one] as Server, state[other] as Server]
     if (holder.role._tag !== "Leader" || holder.role.lease !== "held" || rival.role._tag !== "Leader") return true
+    // A stopped server keeps its last state and has no timer to end the lease, but it serves no read.
+    if (status[one] === "stopped") return true
     const isExpired = timers.where({ _tag: "Timer", process: one, timer: "lease" satisfies Timer }).some(({ at }) =>
       at !== null && at <= 0
     )
