@@ -86,10 +86,11 @@ const replicaRestarts: Scenario = { detector: "unreliable", faults: { crashRecov
 const base = { clients: 2, requests: 1 }
 
 /** Every kind of fault, with a failure detector that can be wrong. */
-const allFaults = claiming({
-  detector: { kind: "eventuallyPerfect", wrongSuspicions: 2 },
-  faults: { crashStop: 1, crashRecovery: 2, replacement: { total: 1, of: ["primary"] } },
-}, mutualExclusion)
+const allFaults = (further: Scenario["faults"] = {}) =>
+  claiming({
+    detector: { kind: "eventuallyPerfect", wrongSuspicions: 2 },
+    faults: { crashStop: 1, crashRecovery: 2, ...further },
+  }, mutualExclusion)
 
 /** The suite `lock/replicated-lock`. */
 export const replicatedLockSuite: Suite = suite({
@@ -113,9 +114,19 @@ export const replicatedLockSuite: Suite = suite({
     fuzzed(
       "all-faults-5",
       { clients: 5, requests: 2 },
-      allFaults,
+      allFaults(),
       { walks: 150, depth: 100 },
-      "failover + crashStop + crashRecovery + replacement + wrongSuspicions",
+      "failover + crashStop + crashRecovery + wrongSuspicions",
+    ),
+    fuzzed(
+      "all-faults-replaced-5",
+      { clients: 5, requests: 2 },
+      allFaults(replaced.faults),
+      { walks: 150, depth: 100, scheduler: "uniform" },
+      "replacement + failover",
+      "replacement + wrongSuspicions",
+      "replacement + crashStop",
+      "replacement + crashRecovery",
     ),
     // The primary responds immediately, and crashes before replicating the grant.
     violating("lost-in-failover-2", base, "exclusive", 9, { answers: "atOnce" }),

@@ -7,7 +7,7 @@ import { callsEnd, countingCalls, oneCallAtATime, retriesAddUp, tightLoadBound }
 import { type AnyNetwork, names, unordered } from "../../../src/index.ts"
 import { type BreakerThresholds, type RetrierState, type Retries, retriesInChain } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { next, send, without } from "../sabotage.ts"
@@ -62,10 +62,10 @@ const ends = (system: Chain, { callers }: Constants) => ({
 const { broken, claiming, violating } = configurationRows(chain, [load, addUp, ends], {})
 
 /** A caller restarts, and makes a new call while the previous one is outstanding. */
-const restartingCaller = (constants: Constants) => {
+const restartingCaller = (constants: Constants, { breaker }: Scenario) => {
   const { callers, calls, services } = constants
   return countingSurplus(
-    retriesInChain({ callers, calls, services, ...retriesOf(constants), outages: 1, network: unordered() }),
+    retriesInChain({ callers, calls, services, ...retriesOf(constants), breaker, outages: 1, network: unordered() }),
     { crashRecovery: { total: 1, of: ["c1"] } },
   )
 }
@@ -124,6 +124,14 @@ export const retryBudgetSuite: Suite = suite({
       "retry + budgetSpent + breakerOpen",
     ),
     holds("caller-restarts", { ...base, services: 1 }, restarting.claiming({}, afterRestart)),
+    covering(
+      holds(
+        "caller-restarts-behind-breaker",
+        { ...budgeted, services: 1, attempts: 2 },
+        restarting.claiming({ breaker: { failures: 1 } }, afterRestart),
+      ),
+      "retry + budgetSpent + breakerOpen + crashRecovery",
+    ),
     // The timer repeats whichever call is outstanding.
     restarting.broken("sabotage-stale-timer", { ...base, services: 1 }, "onlyFailedRepeated", 10, "s", {
       timers: {

@@ -223,6 +223,11 @@ export const withDefaultOptions = [
     ),
     long: true,
   },
+  holds(
+    "defaults-three-candidates-one-term",
+    { ...base, terms: [1, 1, 1] },
+    claiming({ ...defaults, timers: longTimeouts }, safe, lemmas, usesAll),
+  ),
   holds("pipeline", burst, claiming(pipelined, safe, lemmas, makesProgress, sendsOnce, reaching({ mayFillWindow }))),
   holds(
     "pipeline-reordered",

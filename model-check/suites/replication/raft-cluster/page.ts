@@ -208,6 +208,7 @@ export const raftClusterPage: ProtocolPage = {
     "chunks-crash": { fails: "A follower crashes during a snapshot transfer" },
     "defaults-crash": { fails: "A server crashes, with the default options" },
     "defaults-three-candidates": { fails: "Three candidates and a crash, with the default options" },
+    "defaults-three-candidates-one-term": { fails: "Three candidates compete for one term, with the default options" },
     pipeline: { fails: "Concurrent writes fill the pipeline" },
     "pipeline-reordered": { fails: "Pipelined batches are reordered" },
     "pipeline-lost": { fails: "Pipelined batches are lost" },

@@ -83,6 +83,7 @@ export const retryBudgetPage: ProtocolPage = {
   },
   configurations: {
     "caller-restarts": { fails: "A caller restarts while its call is outstanding" },
+    "caller-restarts-behind-breaker": { fails: "A caller restarts, with a budget and a circuit breaker" },
     "sabotage-stale-timer": { fails: "The timer of an earlier call repeats the current one" },
     "sabotage-overtaken-call": { fails: "A delayed call replaces a later one, which gets no outcome" },
     budget: { fails: "The last service fails; three services have three attempts each, and a budget" },
