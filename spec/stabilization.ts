@@ -55,7 +55,7 @@ const outagesOf = (servers: ReadonlyArray<string>): ReadonlyArray<Outage> =>
   [[], ...servers.flatMap((one, index) => [[one], ...servers.slice(index + 1, index + 2).map((next) => [one, next])])]
     .flatMap((of) => Outage.fields.blocks.literals.map((blocks) => ({ of, blocks })))
 
-/** The extra steps that each delayed message may cause before the first timer fires. */
+/** The extra steps that each delayed message may cause. */
 const STEPS_PER_MESSAGE = 10
 
 /** The argument of `deliver`: a message of an unordered network, or the channel of an ordered one. */
@@ -124,6 +124,7 @@ export const stabilizing = (
     "network" in model.variables
       ? Array.from<Envelope, Delivery>(s.network, (envelope) => ({ envelope }))
       : channels.flatMap((channel) => s.channels[channelName(channel)].map(() => ({ channel })))
+  const allowanceIn = (s: AnyState): number => STEPS_PER_MESSAGE * inFlight(s).length
   const hasUnnoticedBreak = (s: AnyState): boolean =>
     "broken" in model.variables && [...s.broken].some((end) => model.actions["closed"].run(s, { end }))
   /** A deferred message may be waiting for a timer. */
@@ -170,7 +171,9 @@ export const stabilizing = (
         const now = update["stableTime"] ?? s.stableTime
         const setAt = { ...s.setAt }
         for (const timer of update["timers"]?.add ?? []) setAt[keyOf(timer)] = now
-        return { ...update, setAt, stableSteps: 1 + (name === "timeout" && s.stableTime === 0 ? 0 : s.stableSteps) }
+        // When the first timer fires, all delayed messages have drained but the deferred ones, which keep their allowance.
+        const steps = name === "timeout" && s.stableTime === 0 ? -allowanceIn(s) : s.stableSteps
+        return { ...update, setAt, stableSteps: 1 + steps }
       },
     }
   }
@@ -179,7 +182,7 @@ export const stabilizing = (
     { outage: outagesOf(servers) },
     (s: AnyState, { outage }): {} | false =>
       s.outage === null && (outage.of.length === 0 || tolerates(s, outage)) &&
-      { outage, stableSteps: 0 - STEPS_PER_MESSAGE * inFlight(s).length, cut: null, cutLinks: [] },
+      { outage, stableSteps: 0 - allowanceIn(s), cut: null, cutLinks: [] },
   )
   const description = "after stabilization no fault occurs, and timers fire in order once no message can be delivered"
   // A budget excuses no terminal state here, and the derived models would lack the new variables.

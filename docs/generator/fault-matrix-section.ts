@@ -57,7 +57,7 @@ const evidenceMarkup = ({ cell, kind, property, sentences }: Evidence): string =
   return `<details><summary><span>${where}, ${name} is violated.</span></summary><ol>${steps}</ol>${rest}</details>`
 }
 
-const matrixMarkup = ({ assumptions, cells, properties, title }: MatrixRecord, index: number): string => {
+const matrixMarkup = ({ assumptions, cells, properties, title, walks }: MatrixRecord, index: number): string => {
   const all = Object.entries(cells).map(([name, [search, ...own]]) => {
     const [network, ...faults] = namesIn(name)
     // Faults are optional, so a pair has the counterexamples of each of its faults, even if its walks missed them.
@@ -96,6 +96,9 @@ const matrixMarkup = ({ assumptions, cells, properties, title }: MatrixRecord, i
     [
       `<p>Properties: ${properties.map((name) => `<code>${escaped(name)}</code>`).join(", ")}.</p>`,
       table,
+      all.every(({ record: [search] }) => search === "exhaustive")
+        ? ""
+        : `<p class="quiet">A fuzzed cell had at least ${walks.single} walks with one fault, or ${walks.pair} with two.</p>`,
       ...assumptions.flatMap(({ evidence, text }, assumption) => [
         `<p id="${idOf(assumption)}"><strong>Assumption ${letterOf(assumption)}.</strong> ${inline(text)}</p>`,
         ...evidence.map(evidenceMarkup),

@@ -13,7 +13,14 @@ import type { Processes } from "../../src/system/blueprint.ts"
 import { type Cell, environmentOf, type RoleFault } from "./cells.ts"
 import { type AnySystem, type FaultMatrix, type Limits, WITNESS } from "./declaration.ts"
 
-const DEFAULT_LIMITS: Limits = { maxStates: 10_000, walks: 50, depth: 100 }
+/** The limits of a check, unless its declaration has others. */
+export const DEFAULT_LIMITS: Limits = { maxStates: 10_000, walks: 50, depth: 100 }
+
+/** A declaration lowers its limits to fit CI, which checks only single faults. Pairs get at least the default walks. */
+const limitsOf = ({ faults }: Cell, own?: Partial<Limits>): Limits => {
+  const limits = { ...DEFAULT_LIMITS, ...own }
+  return faults.length < 2 ? limits : { ...limits, walks: Math.max(limits.walks, DEFAULT_LIMITS.walks) }
+}
 
 /** One of the checks of a cell. */
 export interface CellModel {
@@ -58,7 +65,7 @@ const build = (matrix: FaultMatrix, cell: Cell): ReadonlyArray<CellModel> => {
     return {
       // The suites audit the same handlers for a dependence on insertion order.
       model: orderIndependent({ ...model, properties: { ...model.properties, ...witnesses } }),
-      limits: { ...DEFAULT_LIMITS, ...own },
+      limits: limitsOf(cell, own),
     }
   }
 

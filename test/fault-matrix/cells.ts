@@ -26,7 +26,7 @@ export interface Cell {
 }
 
 /** The name of a fault, such as `crashStop of coordinator`. */
-export const faultName = ({ kind, role }: RoleFault): string => role === undefined ? kind : `${kind} of ${role}`
+const faultName = ({ kind, role }: RoleFault): string => role === undefined ? kind : `${kind} of ${role}`
 
 /** The name of a cell, such as `fifo + loss + crashStop of coordinator`. */
 export const cellName = ({ faults, network }: Cell): string => [network, ...faults.map(faultName)].join(" + ")

@@ -7,7 +7,7 @@
  */
 import { parseArgs } from "node:util"
 import { namesIn } from "../../model-check/suite-definition/witness.ts"
-import { modelsOf } from "./cell-models.ts"
+import { DEFAULT_LIMITS, modelsOf } from "./cell-models.ts"
 import { type Cell, cellName, cellsOf, includes } from "./cells.ts"
 import { checkCell, type Failure } from "./check-cell.ts"
 import type { FaultMatrix } from "./declaration.ts"
@@ -33,11 +33,15 @@ const print = (cell: Cell, { assumption, kind, property, sentences, trace }: Fai
   if (isFirst || options.trace) console.log(lines.map((line) => `      ${line}`).join("\n"))
 }
 
-const propertiesOf = (matrix: FaultMatrix): ReadonlyArray<string> => {
+const scopeOf = (matrix: FaultMatrix): Pick<MatrixRecord, "properties" | "walks"> => {
   const models = modelsOf(matrix, { network: matrix.networks[0], faults: [] })
   if (models instanceof Error) throw models
   const properties = models.flatMap(({ model }) => Object.entries(model.properties))
-  return [...new Set(properties.filter(([, { kind }]) => kind !== "reachable").map(([name]) => name))]
+  const single = Math.min(...models.map(({ limits }) => limits.walks))
+  return {
+    properties: [...new Set(properties.filter(([, { kind }]) => kind !== "reachable").map(([name]) => name))],
+    walks: { single, pair: Math.max(single, DEFAULT_LIMITS.walks) },
+  }
 }
 
 /** Checks the selected cells of a matrix, and keeps the recorded results of the others. */
@@ -75,7 +79,7 @@ const updated = async (matrix: FaultMatrix, before?: MatrixRecord): Promise<Matr
       }
     }
   }
-  return { title: matrix.title, properties: propertiesOf(matrix), assumptions, cells }
+  return { title: matrix.title, ...scopeOf(matrix), assumptions, cells }
 }
 
 const names = (target: string, suite: string): boolean => `/${suite}/`.includes(`/${target}/`)
