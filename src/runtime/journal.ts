@@ -99,6 +99,11 @@ export class Journal {
     return this.#stamp
   }
 
+  /** Whether the next commit waits for an fsync. */
+  get isForced(): boolean {
+    return this.#isForced
+  }
+
   /** Buffers the write of a record, or with `null` its deletion. */
   put(kind: Note, name: string, text: string | null): void {
     this.#lazy.delete(keyOf(kind, name))

@@ -37,6 +37,9 @@ import {
 import { TIMING_QUESTION, timingOf, verifyTiming } from "./timing.ts"
 import { InputIgnored, type Waiter, Waiters } from "./waiters.ts"
 
+/** How often a node looks for further events before an fsync. The limit keeps a steady stream from delaying it. */
+const GROUP_COMMIT_ROUNDS = 4
+
 /**
  * A node was closed, or has stopped after a failure. To the protocol, either is a crash.
  *
@@ -340,6 +343,13 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
 
   const work = Effect.forever(Effect.gen(function*() {
     for (const task of yield* Queue.takeAll(inbox)) task()
+    // Group commit: the messages that have reached the sockets during these steps can share their fsync.
+    for (let round = 0; round < GROUP_COMMIT_ROUNDS && journal.isForced; round++) {
+      yield* Effect.yieldNow
+      const arrived = yield* Queue.clear(inbox)
+      if (arrived.length === 0) break
+      for (const task of arrived) task()
+    }
     if (rejection !== undefined) yield* onRejection(...rejection)
     yield* journal.commit(instances.written)
     yield* backpressure(instances.size)
