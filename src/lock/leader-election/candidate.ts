@@ -54,8 +54,9 @@ export interface LeaderLease extends Omit<ElectionLease, "expiryBy"> {
  * @param rules - `drainsAfterRestart` (default: true): whether a restarted candidate ignores responses for the margin
  *   of the lease, `duration - retryPeriod - renewDeadline`. A deployed candidate does so after every start, unless it
  *   records a trace. `ignoresLateConfirmation` (default: true): whether it ignores an `Updated` that arrives
- *   `confirmationTimeout` or more ticks after it first sent the update. That defaults to the margin, or to `timeout`
- *   if there is none. Inexact clocks need less, which {@link leaderElection} computes.
+ *   `confirmationTimeout` or more ticks after it first sent the update. That defaults to the margin, which is safe
+ *   under any delay; but if `timeout` is longer, it is raised to allow for a round trip, and safety then needs a
+ *   bounded delay. Inexact clocks need less than the margin, which {@link leaderElection} computes.
  * @throws InvalidDefinition when a time is not a positive integer, and InvalidBudget when `updates` is not a valid
  *   budget.
  *
@@ -103,7 +104,9 @@ export const leaderElectionCandidate = (
   const { drainsAfterRestart, ignoresLateConfirmation } = settings.rules
   // The margin of a safe lease exceeds the maximum delay of a message.
   const margin = Math.max(1, duration - retryPeriod - renewDeadline)
-  const { confirmationTimeout = duration > retryPeriod + renewDeadline ? margin : timeout } = rules
+  // A margin that covers only one delay must not keep the candidate from ever leading.
+  const afterRoundTrip = Math.max(margin, Math.min(timeout, 2 * margin - 1))
+  const { confirmationTimeout = duration > retryPeriod + renewDeadline ? afterRoundTrip : timeout } = rules
   wholeTicks("the confirmationTimeout of a candidate", confirmationTimeout, 1)
   const candidate = machine({
     volatile: {

@@ -109,6 +109,20 @@ describe("leader election by lease", () => {
     expect(run.after.get("c2: confirmation")).toBe(ticks)
   })
 
+  it("allows for a round trip if it is constructed alone, with a margin of just one delay", () => {
+    const times = { duration: 15, renewDeadline: 10, retryPeriod: 2, timeout: 5, expiryBy: "change" } as const
+    const processes = [
+      named("store", leaderElectionStore()),
+      named("c1", leaderElectionCandidate("c1", "store", times)),
+    ]
+    const delay = { min: 2, max: 2 }
+    const run = new HandDriven(
+      system({ name: "alone", processes, network: unordered({ delay }), clock: {} }).definition,
+    )
+    run.dispatch("c1", { _tag: "Message", message: { _tag: "Record", leader: null, version: 0, stamp: 0 } }, "store")
+    expect(run.after.get("c1: confirmation")).toBe(2 * delay.max + 1)
+  })
+
   it.each([{ partitions: 1 }, { links: 1 }])("if strict, needs a margin of a round trip under %j", (faults) => {
     const strict = (duration: number) => () =>
       leaderElection({

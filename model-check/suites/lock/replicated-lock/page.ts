@@ -63,7 +63,7 @@ export const replicatedLockPage: ProtocolPage = {
   },
   configurations: {
     "primary-replaced-2": { fails: "A blank server replaces the primary" },
-    "all-faults-5": { fails: "Five clients under every kind of fault" },
+    "all-faults-5": { fails: "Five clients under crashes and wrong suspicions" },
     "all-faults-replaced-5": { fails: "Five clients under every kind of fault, with a blank primary" },
     "fails-over-2": { fails: "The primary crashes permanently" },
     "wrongly-suspected-2": { fails: "The primary is slow, and wrongly suspected" },
