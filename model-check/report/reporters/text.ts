@@ -183,7 +183,8 @@ const TRY_SYMBOLIC = "the actions read few variables, so symbolic search may get
  */
 const suitsDiagrams = (report: TextReport): boolean =>
   report.distinctExact === undefined && isTooLarge(report) &&
-  report.distinct > 100 * report.userCalls && (report.growing ?? []).every(({ how }) => how === "more") &&
+  // The purity audit repeats the first calls, so this is about one distinct call per hundred states.
+  report.distinct > 50 * report.userCalls && (report.growing ?? []).every(({ how }) => how === "more") &&
   report.properties.some(({ kind, verdict }) => verdict === "incomplete" && !LIVENESS.has(kind))
 
 const indented = (lines: ReadonlyArray<string>, width: number): ReadonlyArray<string> =>
