@@ -344,7 +344,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   const work = Effect.forever(Effect.gen(function*() {
     for (const task of yield* Queue.takeAll(inbox)) task()
     // Group commit: the messages that have reached the sockets during these steps can share their fsync.
-    for (let round = 0; round < GROUP_COMMIT_ROUNDS && journal.isForced; round++) {
+    for (let round = 0; round < GROUP_COMMIT_ROUNDS && transport.usesSockets && journal.isForced; round++) {
       yield* Effect.yieldNow
       const arrived = yield* Queue.clear(inbox)
       if (arrived.length === 0) break

@@ -84,6 +84,13 @@ export class Transport extends Context.Service<Transport, {
   readonly ask?: (from: string, to: string, question: string) => Effect.Effect<string | undefined>
   /** The size of the largest text that peers accept, in bytes. An input that would send a larger one is rejected. */
   readonly messageBytes?: number
+  /**
+   * Whether texts wait in sockets until the event loop polls them. A node then yields before an fsync, to receive them.
+   * Otherwise it does not, since a test's virtual clock could advance in the middle of its step.
+   *
+   * @internal
+   */
+  readonly usesSockets?: boolean
 }>()("touchstone/runtime/Transport") {}
 
 /**

@@ -144,6 +144,7 @@ export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
       listen,
       ask,
       messageBytes,
+      usesSockets: true,
       send: (from, to, text) =>
         Effect.sync(() => {
           const key = `${from.length} ${from}${to}`
