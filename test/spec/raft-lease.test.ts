@@ -9,7 +9,7 @@ it.each([["up", false], ["paused", false], ["stopped", true]])(
       s1: { currentTerm: 1, role: { _tag: "Leader", lease: "held" } },
       s2: { currentTerm: 2, role: { _tag: "Leader" } },
     }
-    const { holds } = leaseIsExclusive(variables<any>({ unused: [0] }), ["s1", "s2"])
+    const { holds } = leaseIsExclusive(variables({ unused: [0] }) as never, ["s1", "s2"])
     const timers = { where: () => [] }
     expect(holds({ state, status: { s1, s2: "up" }, timers }, { one: "s1", other: "s2" })).toBe(expected)
   },

@@ -159,11 +159,22 @@ const neverExpires = reelection(({ timers }) => ({ timers: { ...timers, over: (s
 
 const base = { candidates: 2, updates: 1 }
 
-/** Every kind of fault that the protocol tolerates. */
+/** Any process restarts, and a candidate stops. */
 const allFaults = claiming(
   ({ candidates }) => ({
     renewDeadline: 5,
     faults: { crashStop: { total: 1, of: names("c", candidates) }, crashRecovery: 1 },
+  }),
+  mutualExclusion,
+  leaderElectionWaits,
+)
+
+/** A partition, with the crashes that the protocol tolerates during one: a candidate must not restart. */
+const partitionAndCrashes = claiming(
+  ({ candidates }) => ({
+    renewDeadline: 5,
+    partitions: 1,
+    faults: { crashStop: { total: 1, of: names("c", candidates) }, crashRecovery: { total: 1, of: ["store"] } },
   }),
   mutualExclusion,
   leaderElectionWaits,
@@ -215,6 +226,13 @@ export const leaderElectionSuite: Suite = suite({
       allFaults,
       { walks: 40, depth: 200 },
       "renewal + crashStop + crashRecovery",
+    ),
+    fuzzed(
+      "partition-and-crashes-3",
+      { candidates: 3, updates: 3 },
+      partitionAndCrashes,
+      { walks: 40, depth: 200 },
+      "renewal + partitions + crashStop + crashRecovery",
     ),
     // The lease is longer than the `renewDeadline`, but does not cover the leader's wait before it starts renewing.
     violating("wait-forgotten-2", base, "exclusive", 22, { renewDeadline: 3, retryPeriod: 2, missing: 2 }),

@@ -73,6 +73,7 @@ export const leaderElectionPage: ProtocolPage = {
     "partitioned-2": { fails: "A partition delays messages beyond their bound" },
     "renewal-too-slow-1": { fails: "The renew deadline is no longer than a renewal" },
     "timeout-too-short-1": { fails: "The timeout is no longer than a round trip" },
+    "partition-and-crashes-3": { fails: "A partition, a candidate that stops, and a store that restarts" },
     "all-faults-5": { fails: "Five candidates; crashes and recoveries" },
     "in-time-2": { fails: "No faults" },
     "leader-stops-2": { fails: "The leader crashes permanently" },
