@@ -15,8 +15,17 @@ export const quickTargets = (suites: ReadonlyArray<Suite>): ReadonlyArray<string
 /** The most generated states that a configuration may pin. Paxos with three acceptors is just below it. */
 const MAX_GENERATED = 1_100_000
 
-const isQuick = ({ expected }: Planned): boolean =>
-  expected.verdict === "violated" || (expected.fuzz === undefined && (expected.generated ?? 0) <= MAX_GENERATED)
+/** These are below that limit, but would add a quarter to the time of the run. */
+const SLOW: ReadonlySet<string> = new Set([
+  "lock/leader-election/partitioned-2",
+  "lock/leader-election/restarts-after-timeout-2",
+  "lock/leader-election/sabotage-accepts-late-confirmation",
+  "lock/leader-election/sabotage-accepts-old-response",
+])
+
+const isQuick = ({ configuration, expected, suite }: Planned): boolean =>
+  !SLOW.has(`${suite}/${configuration}`) &&
+  (expected.verdict === "violated" || (expected.fuzz === undefined && (expected.generated ?? 0) <= MAX_GENERATED))
 
 /** Leaves out the fuzzed and the large configurations, unless there are no others. */
 export const quickSelection = (

@@ -119,7 +119,8 @@ describe("leader election by lease", () => {
     const run = new HandDriven(
       system({ name: "alone", processes, network: unordered({ delay }), clock: {} }).definition,
     )
-    run.dispatch("c1", { _tag: "Message", message: { _tag: "Record", leader: null, version: 0, stamp: 0 } }, "store")
+    const message = { _tag: "Record", leader: null, version: 0, stamp: 0 }
+    run.dispatch("c1", { _tag: "Message", message }, "store")
     expect(run.after.get("c1: confirmation")).toBe(2 * delay.max + 1)
   })
 
