@@ -3,14 +3,14 @@
  *
  * @module
  */
-import { readFileSync } from "node:fs"
+import { readdirSync, readFileSync } from "node:fs"
 import { codeMarkup, folded } from "./markup.ts"
 import { guidePath } from "./navigation.ts"
 import type { Subject } from "./subject.ts"
 
-const GUIDE = "docs/conformance.md"
+const GUIDES = readdirSync("docs").filter((file) => /^conformance.*\.md$/.test(file)).map((file) => `docs/${file}`)
 
-/** The pages for each heading of the guide. */
+/** The pages for each heading of the guides. */
 export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = {
   Lock: ["lock/pessimistic-lock", "lock/fenced-lease", "lock/redlock", "tutorials/redis-lock"],
   "Optimistic lock": ["lock/optimistic-lock"],
@@ -37,11 +37,12 @@ export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = 
 export const kitSection = ({ name }: Pick<Subject, "name">): string => {
   const heading = Object.keys(KIT_PAGES).find((heading) => KIT_PAGES[heading]!.includes(name))
   if (heading === undefined) return ""
-  const section = readFileSync(GUIDE, "utf8").split(/^## /m).find((text) => text.startsWith(`${heading}\n`))
+  const guide = GUIDES.find((path) => readFileSync(path, "utf8").includes(`\n## ${heading}\n`)) ?? GUIDES[0]
+  const section = readFileSync(guide, "utf8").split(/^## /m).find((text) => text.startsWith(`${heading}\n`))
   const [, example = ""] = /^```ts.*\n([^]*?)\n```/m.exec(section ?? "") ?? []
   const [kit] = /\bassert[A-Z]\w+/.exec(example) ?? []
-  if (kit === undefined) throw new Error(`${GUIDE} has no example of a kit under the heading ${heading}`)
-  const url = `../${guidePath(GUIDE)}#${heading.toLowerCase().replaceAll(" ", "-")}`
+  if (kit === undefined) throw new Error(`No guide has an example of a kit under the heading ${heading}`)
+  const url = `../${guidePath(guide)}#${heading.toLowerCase().replaceAll(" ", "-")}`
   return `<h2 id="test">Test your implementation</h2>
 <p><a href="${url}"><code>${kit}</code></a> tests your own async code.</p>
 ${folded("A complete test", "", codeMarkup(example))}`

@@ -58,6 +58,7 @@ export const GUIDES = {
   ],
   "Testing real code": [
     guide("conformance", "Test your implementation", "conformance kit", "test my lock", "correctness oracle"),
+    guide("conformance-services", "Test your services", "test my load balancer"),
     guide("model-based-testing", "Model-based testing", "vitest", "MBT"),
     guide("simulation", "Deterministic simulation", "DST", "race condition", "interleaving", "virtual time"),
     guide("simulating-applications", "Simulating applications", "fetch", "Redis"),

@@ -1,13 +1,13 @@
 import { execFile } from "node:child_process"
-import { readFileSync, writeFileSync } from "node:fs"
+import { globSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { promisify } from "node:util"
 import { beforeAll, describe, expect, it } from "vitest"
 import { install, pack } from "../package/packed-package.ts"
 
-const guide = readFileSync(new URL("../../docs/conformance.md", import.meta.url), "utf8")
+const guides = globSync("docs/conformance*.md").map((path) => readFileSync(path, "utf8")).join("\n")
 const examples = Array.from(
-  guide.matchAll(/^```ts (\S+\.test\.ts)\n([^]*?)^```/gm),
+  guides.matchAll(/^```ts (\S+\.test\.ts)\n([^]*?)^```/gm),
   ([, file, code]) => [file!, code!] as const,
 )
 
