@@ -58,11 +58,8 @@ export const GUIDES = {
   ],
   "Testing real code": [
     guide("conformance", "Test your implementation", "conformance kit", "test my lock", "correctness oracle"),
-<<<<<<< Updated upstream
+    guide("conformance-clusters", "Test your cluster", "test my Raft", "test my Paxos"),
     guide("conformance-services", "Test your services", "test my load balancer"),
-=======
-    guide("conformance-clusters", "Test your cluster", "test my Raft", "test my Paxos", "failover"),
->>>>>>> Stashed changes
     guide("model-based-testing", "Model-based testing", "vitest", "MBT"),
     guide("simulation", "Deterministic simulation", "DST", "race condition", "interleaving", "virtual time"),
     guide("simulating-applications", "Simulating applications", "fetch", "Redis"),
