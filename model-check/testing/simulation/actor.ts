@@ -5,6 +5,7 @@
  * @module
  */
 import { AsyncLocalStorage } from "node:async_hooks"
+import type { Delay } from "./delay.ts"
 import type { Granularity } from "./granularity.ts"
 import { mix, mixText, type SequenceHash } from "./hash.ts"
 import type { SimulationError } from "./simulation-error.ts"
@@ -14,7 +15,8 @@ export type Lane = Array<PendingEvent>
 
 /** An event scheduled for an actor. The search explores the orders of these events. */
 export interface PendingEvent {
-  readonly kind: "start" | "timer" | "task" | "request" | "reply" | "resume"
+  /** A `connection` is a hazard: it never runs, and can only be lost. */
+  readonly kind: "start" | "timer" | "task" | "request" | "reply" | "resume" | "connection"
   /** The actor to which it happens; for a request, the sender. */
   readonly actor: Actor
   /** Identifies the event among those of its actor, whatever other actors did meanwhile. */
@@ -36,8 +38,8 @@ export interface PendingEvent {
   readonly message?: Message
   /** Whether the execution may end while the event is pending, as with an unreferenced timer. */
   isBackground?: boolean
-  /** A late message, or the end of a pause: it happens after `since`, and by `until`. */
-  held?: { readonly since: number; readonly until: number } | undefined
+  /** Present for a late message, and for the end of a pause or downtime. */
+  held?: Delay | undefined
   /** The fault injected into a message between nodes, for the report. */
   readonly fate?: "late" | "duplicate" | "lost" | "timed out" | "partitioned" | undefined
   /** The step of a traced execution in which the event was scheduled. */
@@ -65,6 +67,8 @@ export interface Environment {
   /** The number of choices made so far. */
   readonly step: number
   readonly isOver: boolean
+  /** Whether it replays a token of 0.7.0 or earlier, and so must offer exactly the choices of that release. */
+  readonly isLegacy: boolean
   /** Varies the random values of actors. It is 0 except in a swarm search. */
   readonly seed: number
   /** The current stack, if the execution is traced. */
@@ -111,6 +115,8 @@ export class Actor {
   readonly isDaemon: boolean
   /** Whether faults spare it and its messages. */
   readonly isReliable: boolean
+  /** The name of the fetch handler whose requests it serves, if any. */
+  readonly service: string | undefined
   status: "new" | "running" | "returned" | "crashed" = "new"
   isPaused = false
   /** Whether a remote has done real I/O, so that its calls complete in real time. */
@@ -125,10 +131,12 @@ export class Actor {
     environment: Environment,
     kind: Actor["kind"],
     name: string,
-    { history, isDaemon = false, isReliable = false, order, restarts = 0 }: {
+    { history, id, isDaemon = false, isReliable = false, order, restarts = 0, service }: {
       readonly history: SequenceHash
       readonly order: number
       readonly restarts?: number
+      readonly id?: number
+      readonly service?: string
       readonly isDaemon?: boolean | undefined
       readonly isReliable?: boolean | undefined
     },
@@ -141,7 +149,8 @@ export class Actor {
     this.restarts = restarts
     this.isDaemon = isDaemon
     this.isReliable = isReliable
-    this.id = mix(mixText(kind.length, name), restarts)
+    this.service = service
+    this.id = id ?? mix(mixText(kind.length, name), restarts)
   }
 
   get hasEnded(): boolean {

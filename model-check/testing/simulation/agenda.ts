@@ -7,17 +7,28 @@
  * @module
  */
 import type { Actor, PendingEvent } from "./actor.ts"
-import type { FaultBudgets } from "./options.ts"
+import { type Delay, extensionOf, MAX_INSTANTS, mayEnd } from "./delay.ts"
+import type { FaultBudgets, FaultModel } from "./options.ts"
 
 /**
- * A possible next step. `drop` discards a request that may not have been sent before a crash or an abort. `choose` is
- * one of the values that code asks for in the middle of a step.
+ * A possible next step. `drop` discards a message that may not have been sent before a crash or an abort. `prolong`
+ * extends a delay that has reached its bound. `choose` is one of the values that code asks for in the middle of a step.
  */
 export type Choice =
-  | { readonly action: "run" | "late" | "lost" | "drop"; readonly event: PendingEvent; readonly actor: Actor }
+  | {
+    readonly action: "run" | "late" | "prolong" | "lost" | "drop"
+    readonly event: PendingEvent
+    readonly actor: Actor
+  }
   | { readonly action: "pause" | "crash"; readonly event?: undefined; readonly actor: Actor }
   | { readonly action: "advance"; readonly event?: undefined; readonly actor?: undefined; readonly time: number }
   | { readonly action: "choose"; readonly event?: undefined; readonly actor?: undefined }
+
+/** An open connection, which the fault `lost` can break between any two steps. */
+export interface Hazard extends PendingEvent {
+  /** Whether it can break now. Under `isolated`, this may depend only on steps that use what the break uses. */
+  readonly isExposed: () => boolean
+}
 
 const remove = <A>(list: Array<A>, element: A): void => {
   const index = list.indexOf(element)
@@ -33,6 +44,15 @@ const precedes = (one: PendingEvent, other: PendingEvent): boolean =>
 /** In the plain schedule, a remote finishes its work on a call before another process runs. */
 const isPartOfCall = ({ actor, kind }: PendingEvent): boolean => kind === "task" && actor.kind === "remote"
 
+/** A paused node queues its requests itself. */
+const awaitsPausedService = ({ kind, message }: PendingEvent): boolean =>
+  kind === "request" && message!.remote.isPaused && message!.remote.service !== undefined
+
+/** Whether a message may never have been sent, because its sender crashed or gave up. */
+const mayBeUnsent = ({ actor, kind, message }: PendingEvent): boolean =>
+  actor.status === "crashed" || message!.isAbandoned === true ||
+  (kind === "reply" && message!.remote.service !== undefined && message!.remote.status === "crashed")
+
 /** Holds the pending events of one execution, and lists the choices for its next step. */
 export class Agenda {
   now = 0
@@ -40,17 +60,24 @@ export class Agenda {
   last: Actor | undefined
   /** Sorted by actor and serial, so that the order does not depend on how independent steps were interleaved. */
   readonly events: Array<PendingEvent> = []
+  /** Sorted like the events. */
+  readonly hazards: Array<Hazard> = []
+  /** Whether explored code has read the clock. */
+  isClockRead = false
   /** The remaining fault budgets. */
   readonly budgets: { -readonly [Fault in keyof FaultBudgets]-?: number }
   readonly #delaysAnyEvent: boolean
 
-  constructor(budgets: Required<FaultBudgets>, delaysAnyEvent: boolean) {
+  readonly #model: FaultModel
+
+  constructor(model: FaultModel, delaysAnyEvent: boolean) {
+    this.#model = model
     this.#delaysAnyEvent = delaysAnyEvent
-    this.budgets = { ...budgets }
+    this.budgets = { ...model.faults }
   }
 
   add(event: PendingEvent): void {
-    const { events } = this
+    const events = event.kind === "connection" ? this.hazards : this.events
     let index = events.length
     for (; index > 0 && precedes(event, events[index - 1]!); index--) events[index] = events[index - 1]!
     events[index] = event
@@ -58,7 +85,7 @@ export class Agenda {
   }
 
   remove(event: PendingEvent): void {
-    remove(this.events, event)
+    remove(event.kind === "connection" ? this.hazards : this.events, event)
     if (event.lane !== undefined) remove(event.lane, event)
   }
 
@@ -69,15 +96,45 @@ export class Agenda {
   }
 
   /** The interval of a delay or pause that starts now. */
-  delay(): NonNullable<PendingEvent["held"]> {
-    return { since: this.now, until: this.now + this.budgets.maxDelay }
+  delay(): Delay {
+    return { since: this.now, until: this.now + this.budgets.maxDelay, stage: "bounded" }
+  }
+
+  /**
+   * Advances the clock. Whether a delay may be prolonged is decided here, where it cannot depend on the order of the
+   * steps of one instant.
+   *
+   * @returns the length of the shortest delay that must end now, although a longer one might make a difference.
+   */
+  advance(time: number): number {
+    const { events, isClockRead } = this
+    this.now = time
+    let shortest = Infinity
+    for (const { held } of events) {
+      if (held?.stage === undefined || held.until < time) continue
+      if (held.stage === "prolonged" && ++held.instants! >= MAX_INSTANTS) held.until = time
+      if (held.until > time) continue
+      if (held.stage === "bounded" && this.#model.prolongsDelays) {
+        held.extension = extensionOf(held, events, isClockRead)
+      }
+      if (held.extension === undefined && (isClockRead || events.some(({ timer }) => timer && timer.due > time))) {
+        shortest = Math.min(shortest, time - held.since)
+      }
+    }
+    return shortest
+  }
+
+  /** Prolongs the delay of an event. */
+  prolong(event: PendingEvent): void {
+    const { extension, since } = event.held!
+    event.held = { since, until: extension!, stage: "prolonged", instants: 0 }
   }
 
   /**
    * The choices, starting with that of the plain schedule. Faults are optional, so there are no choices if only a fault
    * could happen.
    *
-   * @param crashable - the processes that may crash.
+   * @param crashable - the actors that may crash.
    */
   choices(crashable: () => ReadonlyArray<Actor>): Array<Choice> {
     const { budgets, last, now } = this
@@ -93,11 +150,12 @@ export class Agenda {
       }
       if (lane !== undefined && lane[0] !== event) continue
       if (actor.isPaused && kind !== "request" && kind !== "resume") continue
+      if (awaitsPausedService(event)) continue
       if (timer !== undefined && this.#followsAnotherTimer(event)) continue
       const choice: Choice = { action: "run", event, actor }
       if (held !== undefined && held.until > now) {
         next = Math.min(next, held.until)
-        if (held.since < now) early.push(choice)
+        if (mayEnd(held, now)) early.push(choice)
       } else if (actor === last || isPartOfCall(event)) choices.splice(continuing++, 0, choice)
       else choices.push(choice)
     }
@@ -111,26 +169,43 @@ export class Agenda {
 
     // A delay matters only once the clock advances. Before that, each enabled event that is not run becomes the plain
     // choice, so offering the delay there loses no behaviour, unless a pause disables the event first (`hidesDelay`).
-    for (let index = 0; index < (this.#delaysAnyEvent ? due : 1); index++) {
+    // A late request whose connection breaks is the exception: it can be overtaken within the same instant.
+    const mayStray = budgets.late > 0 && this.hazards.length > 0 && budgets.lost > 0
+    for (let index = 0; index < (this.#delaysAnyEvent || mayStray ? due : 1); index++) {
       const { event } = choices[index]!
       if (event === undefined || event.actor.isReliable) continue
       const { actor, held, kind, message } = event
+      if (index > 0 && !this.#delaysAnyEvent && kind !== "request") continue
       if (budgets.late > 0 && message !== undefined && !message.isLocal && held === undefined) {
         choices.push({ action: "late", event, actor })
       }
-      if (budgets.pause > 0 && actor.kind === "process" && kind !== "request" && kind !== "resume") {
+      const canPause = actor.kind === "process" || actor.service !== undefined
+      if (budgets.pause > 0 && canPause && kind !== "request" && kind !== "resume") {
         choices.push({ action: "pause", actor })
+      }
+    }
+    for (let index = 0; index < due; index++) {
+      const { event } = choices[index]!
+      if (event?.held?.extension !== undefined && event.held.until === now) {
+        choices.push({ action: "prolong", event, actor: event.actor })
       }
     }
     for (let index = 0; index < steps; index++) {
       const { event } = choices[index]!
       if (event?.message?.lose === undefined) continue
       const { actor } = event
-      if (actor.status === "crashed" || event.message.isAbandoned) choices.push({ action: "drop", event, actor })
+      if (mayBeUnsent(event)) choices.push({ action: "drop", event, actor })
       else if (budgets.lost > 0 && !actor.isReliable) choices.push({ action: "lost", event, actor })
+    }
+    for (const event of this.hazards) {
+      if (this.canBreak(event)) choices.push({ action: "lost", event, actor: event.actor })
     }
     if (budgets.crash > 0) { for (const actor of crashable()) choices.push({ action: "crash", actor }) }
     return choices
+  }
+
+  canBreak({ actor, isExposed }: Hazard): boolean {
+    return this.budgets.lost > 0 && actor.status !== "crashed" && isExposed()
   }
 
   /** Node fires the timers of a process by due time, and guarantees an order among equal ones only for equal delays. */

@@ -6,6 +6,7 @@
 import { Effect } from "effect"
 import { writeFailurePage } from "../../report/reporters/failure-page.ts"
 import { tracePage } from "../../report/reporters/page.ts"
+import { legible } from "../../report/text/string.ts"
 import { NotAsExpected } from "../not-as-expected.ts"
 import { OPTIONS, type SimulationOptions } from "./options.ts"
 import type { Scenario } from "./scenario.ts"
@@ -32,13 +33,13 @@ export const evaluateSimulation = async (
   const { allowIncomplete = false, ...options } = given
   if (typeof allowIncomplete !== "boolean") throw invalid("allowIncomplete must be true or false")
   const { passed, result } = await explore(scenario, options, signal)
-  const { diagram, report, verdict, violation, warning } = result
+  const { diagram, report, verdict, violation, warning, warnings = [] } = result
   if (diagram !== undefined) {
     const page = (): string => tracePage("A simulation", report, diagram, violation!.message.split("\n", 1)[0]!)
     return { result, failure: [report, ...writeFailurePage("simulation", report, page)].join("\n") }
   }
   if (verdict === "holds" || (allowIncomplete && passed > 0)) {
-    if (warning !== undefined) process.emitWarning(warning, "SimulationWarning")
+    for (const { message } of warnings) process.emitWarning(legible(message), "SimulationWarning")
     return { result }
   }
   if (warning !== undefined) return { result, failure: report }

@@ -6,6 +6,7 @@
  */
 import type { Actor, PendingEvent } from "./actor.ts"
 import type { Settings } from "./options.ts"
+import type { SimulationWarning } from "./warnings.ts"
 import type { Population } from "./world.ts"
 
 const WRAP_THE_CLIENT = "The code must use the client that world.remote returns, not the original: " +
@@ -26,6 +27,9 @@ export class Assumptions {
   #hasTimers = false
   /** Whether a message arrived while a timer was pending. */
   #hasBeatenTimer = false
+  /** The shortest delay that had to end, although a longer one might have made a difference. */
+  #delayLimit = Infinity
+  #hasSharedHandler = false
 
   constructor(settings: Settings) {
     this.#settings = settings
@@ -36,18 +40,24 @@ export class Assumptions {
     return this.#declared.size > 0 && this.#called.size === 0
   }
 
+  /** Whether a handler that is not declared stateless has made calls, whose orders the reduction must all try. */
+  get hasSharedHandler(): boolean {
+    return this.#hasSharedHandler
+  }
+
   /** Why the search says nothing about races, if so. */
-  get warning(): string | undefined {
-    if (this.isDisconnected) return `no process ever called ${[...this.#declared].join(" or ")}. ${WRAP_THE_CLIENT}`
-    if (this.#hasSchedulingPoints) return undefined
-    return "nothing interleaved: each process ran in a single step. Put each service behind world.remote. " +
-      WRAP_THE_CLIENT
+  get warning(): SimulationWarning | undefined {
+    if (this.#hasSchedulingPoints && !this.isDisconnected) return undefined
+    const cause = this.isDisconnected
+      ? `no process ever called ${[...this.#declared].join(" or ")}.`
+      : "nothing interleaved: each process ran in a single step. Put each service behind world.remote."
+    return { kind: "noInterleaving", message: `${cause} ${WRAP_THE_CLIENT}` }
   }
 
   /** Why the final check may have passed by mistake, as `row && row.paid` does without a row. */
-  get checkWarning(): string | undefined {
+  get checkWarning(): SimulationWarning | undefined {
     return this.#hasNullCheck
-      ? "the final check returns null, which passes. To fail, return false or throw."
+      ? { kind: "nullCheck", message: "the final check returns null, which passes. To fail, return false or throw." }
       : undefined
   }
 
@@ -60,6 +70,12 @@ export class Assumptions {
           `Concurrent calls of ${name} from one process stay in order; { ordered: false } on the remote lifts this.`,
       ),
       ...this.#timing(),
+      ...this.#delayLimit === Infinity ? [] : [
+        `A delay or pause can be limited to ${
+          this.#delayLimit.toLocaleString("en-US")
+        } ms, which a longer timeout or ` +
+        "lease survives; a larger faults.maxDelay lifts this.",
+      ],
       ...Array.from(
         this.#atomic,
         (name) =>
@@ -82,16 +98,21 @@ export class Assumptions {
     this.#hasNullCheck = true
   }
 
-  started({ caveats, processes, remotes }: Population): void {
-    for (const caveat of caveats) this.add(caveat)
-    this.#hasSeveralProcesses ||= processes.length > 1
-    for (const name of remotes.keys()) this.#declared.add(name)
+  delayEnded(length: number): void {
+    this.#delayLimit = Math.min(this.#delayLimit, length)
   }
 
-  scheduled({ kind, lane, message }: PendingEvent): void {
+  started({ caveats, processes, remotes, services }: Population): void {
+    for (const caveat of caveats) this.add(caveat)
+    this.#hasSeveralProcesses ||= processes.length > 1
+    for (const name of [...remotes.keys(), ...services.keys()]) this.#declared.add(name)
+  }
+
+  scheduled({ actor, kind, lane, message }: PendingEvent): void {
     this.#hasTimers ||= kind === "timer"
     if (message === undefined) return
-    this.#called.add(message.remote.name)
+    this.#called.add(message.remote.service ?? message.remote.name)
+    this.#hasSharedHandler ||= actor.kind === "remote" && actor.service !== undefined
     if (lane !== undefined && lane.length > 1) this.#ordered.add(message.remote.name)
   }
 

@@ -6,7 +6,7 @@
  * @module
  */
 import { type Actor, currentActor, keepsAlive, type PendingEvent } from "./actor.ts"
-import { Agenda, type Choice } from "./agenda.ts"
+import { Agenda, type Choice, type Hazard } from "./agenda.ts"
 import type { Assumptions } from "./assumptions.ts"
 import type { Controller } from "./controller.ts"
 import { remedyForIo, thrown, waitingIn, whyCut } from "./diagnosis.ts"
@@ -19,7 +19,7 @@ import { Idleness } from "./idleness.ts"
 import { Monitors } from "./monitors.ts"
 import { FAULTS, type Settings } from "./options.ts"
 import { RealTime } from "./real-time.ts"
-import type { OpenCall } from "./remote/connection.ts"
+import type { OpenCall, OpenConnection } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
 import type { Sample } from "./sample.ts"
 import type { Scenario, SimulatedFault } from "./scenario.ts"
@@ -27,6 +27,7 @@ import { invalid, type SimulationError } from "./simulation-error.ts"
 import { atPlace, captureLazily, captureStack } from "./source-place.ts"
 import { addStep } from "./state-key.ts"
 import { Trace } from "./trace.ts"
+import type { Failure, SimulationWarning, Warnings } from "./warnings.ts"
 import { Watchdog } from "./watchdog.ts"
 import { performed, Population } from "./world.ts"
 
@@ -36,6 +37,7 @@ export interface Session {
   readonly settings: Settings
   readonly loop: EventLoop
   readonly assumptions: Assumptions
+  readonly warnings: Warnings
   /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
   error?: SimulationError
 }
@@ -48,6 +50,8 @@ type Stop = "finished" | "deadlock" | "idle" | "cut" | "abandoned" | "server"
 
 /** How long a deadlock is watched, in real milliseconds, for a process that something outside wakes. */
 const GRACE = 100
+
+const ignore = (): void => {}
 
 /** Runs a scenario once. */
 export class Execution implements Controller {
@@ -95,7 +99,7 @@ export class Execution implements Controller {
     this.#session = session
     this.#strategy = strategy
     this.#watchdog = new Watchdog(this, session.settings.maxStepsPerInstant)
-    this.agenda = new Agenda(session.settings.faults, granularity.delaysAnyEvent)
+    this.agenda = new Agenda(session.settings, granularity.delaysAnyEvent)
     this.population = new Population(this, (actor) => this.#returned(actor))
     this.#realTime = new RealTime(
       session.loop,
@@ -120,6 +124,10 @@ export class Execution implements Controller {
 
   get isIsolated(): boolean {
     return this.#session.settings.isolated
+  }
+
+  get isLegacy(): boolean {
+    return this.#session.settings.isLegacy
   }
 
   get canInterrupt(): boolean {
@@ -167,7 +175,7 @@ export class Execution implements Controller {
       return false
     }
     // The setup may have started a background task. But the sockets that it opened call back in its context too.
-    return this.#current?.actor === actor || !this.population.remotes.values().some(({ isReal }) => isReal)
+    return this.#current?.actor === actor || !this.population.hasRealServer
   }
 
   fibersOf(actor: Actor): Granularity["fibers"] | undefined {
@@ -215,12 +223,30 @@ export class Execution implements Controller {
     if (this.isScheduling) this.#session.assumptions.add(sentence)
   }
 
+  warn(warning: SimulationWarning): void {
+    this.#session.warnings.add(warning)
+  }
+
+  answered(callee: string, failure?: Failure): void {
+    if (this.isScheduling) this.#session.warnings.answered(callee, failure)
+  }
+
+  expose({ onBreak, remote, ...connection }: OpenConnection): () => void {
+    if (this.agenda.budgets.lost === 0 || connection.actor.isReliable || this.isLegacy) return ignore
+    const message = { remote, ordinal: 0, label: () => "reset", lose: onBreak }
+    const hazard: Hazard = { ...connection, kind: "connection", isBackground: true, message, run: ignore }
+    this.agenda.add(hazard)
+    this.trace?.scheduled(hazard)
+    return () => this.agenda.remove(hazard)
+  }
+
   touchShared(): void {
     if (this.isIsolated && this.isScheduling) this.#touch(this.population.shared)
   }
 
   readClock(actor: Actor): number {
     this.#watchdog.readClock(actor)
+    this.agenda.isClockRead ||= this.isScheduling
     return this.agenda.now
   }
 
@@ -399,11 +425,11 @@ export class Execution implements Controller {
     const { agenda } = this
     // As in Node, messages in flight and referenced timers keep an execution alive after its processes have returned.
     if (haveEnded && !agenda.events.some(keepsAlive)) return "finished"
-    let choices = agenda.choices(this.#crashable)
+    let choices = agenda.choices(this.population.crashable)
     // With latencies, the clock advances before most steps. A swarm has nothing to choose there, and saves the turn.
     while (this.sample !== undefined && choices[0]?.action === "advance") {
       this.#take(choices[0])
-      choices = agenda.choices(this.#crashable)
+      choices = agenda.choices(this.population.crashable)
     }
     if (choices.length === 0) return "deadlock"
     this.#idleness.observe(this.step, agenda, this.trace)
@@ -423,18 +449,11 @@ export class Execution implements Controller {
     return undefined
   }
 
-  readonly #crashable = (): ReadonlyArray<Actor> =>
-    this.population.processes.filter((actor) =>
-      !actor.isReliable && (actor.status === "running" ||
-        (actor.status === "returned" &&
-          this.agenda.events.some((event) => event.actor === actor && !event.isBackground)))
-    ).concat(this.population.cluster.running)
-
   #take(choice: Choice): void {
     const { agenda } = this
     this.#current = choice
     if (choice.action === "advance") {
-      agenda.now = choice.time
+      this.#session.assumptions.delayEnded(agenda.advance(choice.time))
       this.#watchdog.clockAdvanced()
     }
     if (choice.actor === undefined) return
@@ -443,17 +462,18 @@ export class Execution implements Controller {
     const receiver = event?.kind === "request" ? event.message!.remote : actor
     this.trace?.add(agenda.now, choice)
     if (this.isIsolated) this.#touch(receiver.history)
-    if (action !== "run" && action !== "drop") {
+    if (action !== "run" && action !== "drop" && action !== "prolong") {
       agenda.budgets[action]--
-      this.injected(action, actor.name)
+      this.injected(action, actor.service ?? actor.name)
     }
 
     if (event === undefined) {
       if (action === "pause") return this.pause(actor, agenda.delay())
       this.crash(actor)
-      this.population.cluster.crashed(actor)
+      if (actor.service === undefined) this.population.cluster.crashed(actor)
     } else if (action === "late") event.held = agenda.delay()
-    else if (action === "drop") {
+    else if (action === "prolong") agenda.prolong(event)
+    else if (action === "drop" && event.kind === "request") {
       // On an ordered connection, the later requests of a crashed process were not sent either.
       const lane = actor.status === "crashed" ? event.lane : undefined
       for (const unsent of lane?.slice() ?? [event]) agenda.remove(unsent)

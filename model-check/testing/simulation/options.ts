@@ -13,17 +13,23 @@ import { checkKeys, invalid } from "./simulation-error.ts"
  * @category Running simulations
  */
 export interface FaultBudgets {
-  /** A request or reply is delayed by up to `maxDelay`, while timers fire. */
+  /** A request or reply is delayed, while timers fire. */
   readonly late?: number
-  /** A request or reply is lost, and the call fails with an error whose `code` is `"ECONNRESET"`. */
+  /**
+   * A connection breaks, and its call fails with an error whose `code` is `"ECONNRESET"`. The call may have taken effect,
+   * or may still be running. A request that is also `late` may still arrive.
+   */
   readonly lost?: number
-  /** A process receives no reply and none of its timers fire, for up to `maxDelay`. */
+  /** A process, node or fetch handler receives nothing and none of its timers fire, for a while. */
   readonly pause?: number
-  /** A process stops, or a node restarts. Each of its requests in flight may or may not arrive. */
+  /** A process stops, or a node or fetch handler restarts. Each of its requests in flight may or may not arrive. */
   readonly crash?: number
   /** A request to a node arrives a second time. */
   readonly duplicate?: number
-  /** The longest delay or pause, in virtual milliseconds. The default is 60,000. */
+  /**
+   * The longest delay or pause, in virtual milliseconds. By default it is 60,000, or longer if the program has a longer
+   * timeout or reads the clock: then it outlasts that timeout, and leases of up to an hour.
+   */
   readonly maxDelay?: number
 }
 
@@ -69,10 +75,17 @@ export interface SimulationOptions {
   readonly replay?: string
 }
 
-/** The options with their defaults. */
-export interface Settings extends Required<Omit<SimulationOptions, "faults" | "replay">> {
+/** The settings that determine the choices of an execution, and that a replay token therefore carries. */
+export interface FaultModel {
   readonly faults: Required<FaultBudgets>
+  /** Whether a delay may last beyond `maxDelay`, which the user did not set. */
+  readonly prolongsDelays: boolean
+  /** Whether only the faults of 0.7.0 exist. */
+  readonly isLegacy: boolean
 }
+
+/** The options with their defaults. */
+export interface Settings extends Required<Omit<SimulationOptions, "faults" | "replay">>, FaultModel {}
 
 /** The kinds of faults that have a budget. */
 export const FAULTS = ["late", "lost", "pause", "crash", "duplicate"] as const
@@ -135,6 +148,8 @@ export const settingsOf = (options: SimulationOptions): Settings => {
       duplicate: integer("faults.duplicate", faults.duplicate ?? 0, 0),
       maxDelay: integer("faults.maxDelay", faults.maxDelay ?? 60_000, 1),
     },
+    prolongsDelays: faults.maxDelay === undefined,
+    isLegacy: false,
     maxDeviations: limit("maxDeviations", options.maxDeviations ?? Infinity, 0),
     maxExecutions: limit("maxExecutions", options.maxExecutions ?? (isEndless ? 1_000 : Infinity), 1),
     maxSeconds: seconds("maxSeconds", options.maxSeconds ?? 60),

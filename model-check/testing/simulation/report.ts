@@ -48,7 +48,7 @@ export const diagramOf = (steps: ReadonlyArray<TracedStep>): SpaceTime => {
   const messages: Array<Message> = []
   const rows = steps.map(({ choice: { action, actor, event }, place, role, text, time }, row) => {
     let lane = laneOf(actor)
-    if (event?.message !== undefined && action !== "late") {
+    if (event?.message !== undefined && action !== "late" && action !== "prolong") {
       const remote = laneOf(event.message.remote)
       const [from, to] = event.kind === "request" ? [lane, remote] : [remote, lane]
       const how = action === "run" && [undefined, "late", "duplicate"].includes(event.fate) ? "arrives" : "lost"
@@ -63,7 +63,9 @@ export const diagramOf = (steps: ReadonlyArray<TracedStep>): SpaceTime => {
       if (how === "arrives") lane = to
     }
     if (action === "crash" || action === "pause") looks[lane] = action === "crash" ? "down" : "waits"
-    if (action === "restart" || event?.kind === "start" || event?.kind === "resume") looks[lane] = "free"
+    if (action === "restart" || (action === "run" && (event.kind === "start" || event.kind === "resume"))) {
+      looks[lane] = "free"
+    }
     return {
       says: `${time} ms: ${text}`,
       changes: place === undefined ? [] : [place],

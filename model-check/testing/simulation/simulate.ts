@@ -23,6 +23,7 @@ import { deviationsOf, execute, following, type Run, unrepeatable } from "./sear
 import { replaySample, searchSwarm } from "./search/swarm.ts"
 import { invalid } from "./simulation-error.ts"
 import { summaryLines } from "./summary.ts"
+import { type SimulationWarning, Warnings } from "./warnings.ts"
 
 /**
  * The result of a simulation.
@@ -37,6 +38,8 @@ export interface SimulationResult {
    *   called any remote.
    */
   readonly verdict: "holds" | "violated" | "incomplete"
+  /** Why a search is `incomplete`. */
+  readonly reason?: string
   /** The executions of the search, not counting those for shrinking and for the report. */
   readonly executions: number
   /** The steps of all executions. */
@@ -57,7 +60,9 @@ export interface SimulationResult {
   readonly replay?: string
   /** The assumptions that excluded schedules from a search without a violation, each with the way to lift it. */
   readonly assumptions?: ReadonlyArray<string>
-  /** Present if nothing interleaved, so that the search says nothing about races, or if the final check returned `null`. */
+  /** The signs that the search has tested less than its scenario suggests. Absent if there are none. */
+  readonly warnings?: ReadonlyArray<SimulationWarning>
+  /** The message of a warning of the kind `noInterleaving`, or else `nullCheck`. */
   readonly warning?: string
   /** A readable report of the verdict. For a violation, it lists the schedule. */
   readonly report: string
@@ -74,17 +79,22 @@ const SEARCHES = { exhaustive: searchExhaustively, random: searchRandomly, swarm
 
 const coverageOf = (
   { bound, cuts, executions, faults, steps }: Progress,
+  warnings: ReadonlyArray<SimulationWarning>,
 ): Omit<SimulationResult, "verdict" | "report"> => ({
   executions,
   steps,
   cut: cuts,
   faults,
   ...bound !== undefined && { bound },
+  ...warnings.length > 0 && { warnings },
 })
 
 const linesOf = ({ settings: { maxLines } }: Session, { trace }: Execution, message = ""): ReadonlyArray<string> =>
   (maxLines === Infinity ? scheduleLines(trace!.steps) : summaryLines(trace!.steps, maxLines, message))
     .map((line) => legible(line))
+
+const warningLines = (warnings: ReadonlyArray<SimulationWarning>): ReadonlyArray<string> =>
+  warnings.map(({ message }) => `Warning: ${message}`)
 
 type Traced = { readonly run: Run; readonly execution: Execution }
 
@@ -110,15 +120,17 @@ const violated = (progress: Progress, { execution, run }: Traced): Findings => {
   const schedule = linesOf(session, execution, message)
   const diagram = diagramOf(execution.trace!.steps)
   const size = run.sample ? count(execution.faults.length, "fault") : count(deviationsOf(run), "deviation")
-  const replay = tokenOf(session.settings.faults, run)
+  const replay = tokenOf(session.settings, run)
+  const warnings = session.warnings.list(false)
   const report = [
     `violated in execution ${executions.toLocaleString("en-US")}, with ${size}:`,
     ...schedule,
     property === undefined ? message : `${property} is violated: ${message}`,
+    ...warningLines(warnings),
     `To rerun this schedule: { replay: "${replay}" }`,
   ].join("\n")
   return {
-    result: { verdict: "violated", ...coverageOf(progress), violation, replay, report, schedule, diagram },
+    result: { verdict: "violated", ...coverageOf(progress, warnings), violation, replay, report, schedule, diagram },
     passed: 0,
   }
 }
@@ -139,36 +151,55 @@ const replayed = async (session: Session, { checksum, granularity, plan, schedul
   if (ending.type === "violated") return violated(progress, traced)
   progress.cuts = Number(ending.type === "cut")
   const lines = linesOf(session, execution)
-  const report = [
-    `incomplete: one schedule was replayed, and ${ending.type === "cut" ? ending.reason : "it has no violation"}`,
-    ...lines,
-  ].join("\n")
+  const warnings = session.warnings.list(false)
+  const reason = `one schedule was replayed, and ${ending.type === "cut" ? ending.reason : "it has no violation"}`
+  const report = [`incomplete: ${reason}`, ...lines, ...warningLines(warnings)].join("\n")
   return {
-    result: { verdict: "incomplete", ...coverageOf(progress), report, schedule: lines },
+    result: { verdict: "incomplete", reason, ...coverageOf(progress, warnings), report, schedule: lines },
     passed: Number(ending.type === "passed"),
   }
 }
 
+/** The largest number of faults of each kind that happened in one execution. */
+const peakFaultsOf = ({ peakFaults }: Progress): string =>
+  [...FAULTS, "partition" as const].flatMap((fault) => peakFaults[fault] ? `${fault}: ${peakFaults[fault]}` : [])
+    .join(", ")
+
 /** @param reason - why the search is incomplete, if it is. */
-const headline = ({ executions, session: { settings: { faults } } }: Progress, reason: string | undefined): string => {
-  if (reason !== undefined) return `incomplete: no violation in ${count(executions, "execution")}, but ${reason}`
-  const budgets = FAULTS.filter((fault) => faults[fault] > 0).map((fault) => `${fault}: ${faults[fault]}`)
-  return `holds in all schedules (${count(executions, "execution")}; ${budgets.join(", ") || "no faults"})`
+const headline = (progress: Progress, reason: string | undefined): string => {
+  const executions = count(progress.executions, "execution")
+  return reason === undefined
+    ? `holds in all schedules (${executions}; ${peakFaultsOf(progress) || "no faults"})`
+    : `incomplete: no violation in ${executions}, but ${reason}`
 }
 
+const unusedBudgets = ({ faults, session: { settings } }: Progress): ReadonlyArray<SimulationWarning> =>
+  FAULTS.filter((fault) => settings.faults[fault] > 0 && faults[fault] === undefined).map((target) => ({
+    kind: "unusedBudget",
+    target,
+    message: `faults.${target} is ${settings.faults[target]}, but that fault happened in no execution. ` +
+      "It spares reliable processes, and needs a call or a timer to act on.",
+  }))
+
 /** The coverage of an incomplete search, with advice on how to complete it. */
-const coverageLines = ({ bound, cut, session: { settings } }: Progress): ReadonlyArray<string> => {
+const coverageLines = (progress: Progress): ReadonlyArray<string> => {
+  const { bound, cut, session: { assumptions, settings } } = progress
   const lines = bound === undefined ? [] : [`All schedules with at most ${count(bound, "deviation")} have passed.`]
+  const faults = peakFaultsOf(progress)
+  if (faults !== "") lines.push(`The most faults in one execution were ${faults}.`)
   if (settings.search !== "exhaustive" || cut !== undefined) return lines
   if (!settings.isolated) lines.push("If the processes share no memory, { isolated: true } needs far fewer executions.")
   else if (settings.maxDeviations < Infinity) lines.push("Partial-order reduction is off because of maxDeviations.")
+  if (assumptions.hasSharedHandler) {
+    lines.push("If the requests of a handler share no memory, give world.fetch { stateless: true }, under isolated.")
+  }
   return lines
 }
 
 const searched = async (session: Session, signal: AbortSignal | undefined): Promise<Findings> => {
-  const { assumptions, settings: { faults, search } } = session
+  const { assumptions, settings } = session
   const progress = new Progress(session, signal)
-  const { limit, violation } = await SEARCHES[search](progress)
+  const { limit, violation } = await SEARCHES[settings.search](progress)
   const { cut, passed } = progress
   if (violation !== undefined) return violated(progress, await repeated(session, violation))
   if (progress.hasHistory && !progress.hasResults && limit === undefined && cut === undefined) {
@@ -176,20 +207,23 @@ const searched = async (session: Session, signal: AbortSignal | undefined): Prom
   }
   const { isDisconnected, sentences } = assumptions
   const vacuity = passed > 0 && (isDisconnected || !progress.hasFibers) ? assumptions.warning : undefined
-  const warning = vacuity ?? assumptions.checkWarning
+  const general = [vacuity, assumptions.checkWarning].filter((warning) => warning !== undefined)
+  const warning = general[0]?.message
+  const warnings = [...general, ...unusedBudgets(progress), ...session.warnings.list(true)]
   const ending = cut && (await repeated(session, cut)).run.ending
-  const reason = ending?.type === "cut" ? ending.reason : isDisconnected ? assumptions.warning : limit
-  const replay = cut && tokenOf(faults, cut)
+  const reason = ending?.type === "cut" ? ending.reason : isDisconnected ? assumptions.warning!.message : limit
+  const replay = cut && tokenOf(settings, cut)
   const report = [
     headline(progress, reason),
     ...reason === undefined || reason === warning ? [] : coverageLines(progress),
-    ...warning === undefined || warning === reason ? [] : [`Warning: ${warning}`],
+    ...warningLines(warnings.filter(({ message }) => message !== reason)),
     ...sentences.length === 0 ? [] : ["Assumptions:", ...sentences.map((sentence) => `  ${sentence}`)],
     ...replay === undefined ? [] : [`To rerun that execution: { replay: "${replay}" }`],
   ].join("\n")
   const result: SimulationResult = {
     verdict: reason === undefined ? "holds" : "incomplete",
-    ...coverageOf(progress),
+    ...reason !== undefined && { reason },
+    ...coverageOf(progress, warnings),
     ...replay !== undefined && { replay },
     ...sentences.length > 0 && { assumptions: sentences },
     ...warning !== undefined && { warning },
@@ -211,9 +245,10 @@ export const explore = async (
   const replay = options.replay === undefined ? undefined : parseToken(options.replay)
   const session: Session = {
     scenario,
-    settings: replay === undefined ? settings : { ...settings, faults: replay.faults },
+    settings: { ...settings, ...replay?.model },
     loop: new EventLoop(),
     assumptions: new Assumptions(settings),
+    warnings: new Warnings(),
   }
   const findings = await underControl(
     session.loop,

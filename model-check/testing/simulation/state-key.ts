@@ -7,7 +7,7 @@ import type { Agenda, Choice } from "./agenda.ts"
 import { SequenceHash } from "./hash.ts"
 import type { Population } from "./world.ts"
 
-const ACTIONS = { run: 0, late: 1, lost: 2, drop: 3, pause: 4, crash: 5, advance: 6, choose: 7 } as const
+const ACTIONS = { run: 0, late: 1, lost: 2, drop: 3, pause: 4, crash: 5, advance: 6, choose: 7, prolong: 8 } as const
 
 /** Adds a step to the history of an actor. */
 export const addStep = (history: SequenceHash, { action, actor, event }: Choice, now: number): void => {

@@ -32,6 +32,10 @@ const ROLES = { note: "note", restart: "note", partition: "fault", call: "step" 
 
 const textOf = ({ action, actor, event }: Taken): string => {
   if (event === undefined) return `FAULT ${actor.name} ${action === "crash" ? "crashes" : "pauses"}`
+  if (action === "prolong") {
+    if (event.message !== undefined) return `FAULT still late: ${event.describe()}`
+    return `FAULT ${actor.name} stays ${event.kind === "resume" ? "paused" : "down"}`
+  }
   if (event.fate === "partitioned" && action === "run") return `partitioned: ${event.describe()}`
   if (event.fate !== undefined && action === "run") return `FAULT ${event.fate}: ${event.describe()}`
   return action === "run"

@@ -64,7 +64,9 @@ export class Watchdog {
         "It waited for something outside the simulation, or for state that an earlier execution left in a module.",
       )
     } else if (this.#network.isIsolated && this.#network.isScheduling) {
-      if (actor === step?.actor && step.event?.kind !== "request") return
+      // A process shares its history with the actors that serve its requests to stateless handlers.
+      const runner = step?.event?.kind === "request" ? step.event.message!.remote : step?.actor
+      if (runner?.history === actor.history) return
       this.#network.abort(invalid(
         `${actor.name} is woken through shared memory${atPlace(captureStack())}; remove { isolated: true }`,
       ))

@@ -4,7 +4,7 @@
  * @module
  */
 import { Effect } from "effect"
-import { types } from "node:util"
+import { isDeepStrictEqual, types } from "node:util"
 import { isJudgedObject } from "../../oracle/histories/consistency.ts"
 import { Actor } from "./actor.ts"
 import { Cluster } from "./cluster/cluster.ts"
@@ -19,6 +19,7 @@ import { Client } from "./remote/client.ts"
 import type { Network } from "./remote/connection.ts"
 import { serve } from "./remote/fetch.ts"
 import { shown } from "./remote/payload.ts"
+import { Service, type ServiceTraits } from "./remote/service.ts"
 import type { ProcessOptions, World } from "./scenario.ts"
 import { checkKeys, invalid, type SimulationError } from "./simulation-error.ts"
 import { checkNotIsolated, steeringOf } from "./steering.ts"
@@ -48,6 +49,15 @@ const REMOTE_OPTIONS = {
   ordered: "boolean",
   blocked: "function",
   volatile: "boolean",
+}
+
+const FETCH_OPTIONS = {
+  origin: "string",
+  name: "string",
+  volatile: "boolean",
+  reliable: "boolean",
+  restart: "function",
+  stateless: "boolean",
 }
 
 /** Runs a value from user code if it is an Effect. A generator would never run, so it is an error. */
@@ -83,6 +93,7 @@ export class Population {
   /** The current incarnation of each process. */
   readonly processes: Array<Actor> = []
   readonly remotes = new Map<string, Actor>()
+  readonly services = new Map<string, Service>()
   /** The assumptions that follow from the setup alone. */
   readonly caveats: Array<string> = []
   readonly recordings: Array<Recording> = []
@@ -140,8 +151,8 @@ export class Population {
       }),
     fetch: (handler, options = {}) =>
       this.#validated(() => {
-        checkTypes("fetch", options, { origin: "string", name: "string", volatile: "boolean" })
-        return serve(this.#network, (name) => this.#remoteNamed(name), handler, options)
+        checkTypes("fetch", options, FETCH_OPTIONS)
+        return serve(this.#network, (name, traits) => this.#serviceNamed(name, traits), handler, options)
       }),
     postgres: (pool, options = {}) =>
       this.#validated(() => {
@@ -231,10 +242,26 @@ export class Population {
     return true
   }
 
+  /** Whether a remote or handler has done real I/O. */
+  get hasRealServer(): boolean {
+    return this.remotes.values().some(({ isReal }) => isReal) ||
+      this.services.values().some(({ actor }) => actor.isReal)
+  }
+
+  /** The actors that the search may crash now. */
+  readonly crashable = (): ReadonlyArray<Actor> => {
+    const { events } = this.#network.agenda
+    return this.processes.filter((actor) =>
+      !actor.isReliable && (actor.status === "running" ||
+        (actor.status === "returned" && events.some((event) => event.actor === actor && !event.isBackground)))
+    ).concat(this.cluster.running, ...this.services.values().map(({ crashable }) => crashable))
+  }
+
   crash(actor: Actor): void {
     const { history, isDaemon, name, order, restarts } = actor
     actor.crash()
     for (const recording of this.recordings) recording.crashed(actor)
+    if (actor.service !== undefined) return this.services.get(actor.service)!.crashed(actor)
     if (!this.#definitions[order]?.restart) return
     this.processes[order] = new Actor(this.#network, "process", name, {
       history,
@@ -245,11 +272,24 @@ export class Population {
     this.#scheduleStart(this.processes[order])
   }
 
+  /** The place of a new remote or service. In the plain schedule they come last, in the order of their creation. */
+  get #nextPlace(): Pick<Actor, "history" | "order"> {
+    return { history: this.shared, order: this.scenario.order + 1 + this.remotes.size + this.services.size }
+  }
+
   #remoteNamed(name: string): Actor {
-    const order = this.scenario.order + 1 + this.remotes.size
-    const remote = this.remotes.get(name) ?? new Actor(this.#network, "remote", name, { history: this.shared, order })
+    const remote = this.remotes.get(name) ?? new Actor(this.#network, "remote", name, this.#nextPlace)
     this.remotes.set(name, remote)
     return remote
+  }
+
+  #serviceNamed(name: string, traits: ServiceTraits): Service {
+    const service = this.services.get(name) ?? new Service(this.#network, name, this.#nextPlace, traits)
+    if (!isDeepStrictEqual(service.traits, traits)) {
+      throw invalid(`two handlers are named ${name}, but differ in reliable, restart or stateless; rename one`)
+    }
+    this.services.set(name, service)
+    return service
   }
 
   #checkNew(what: "process" | "node", name: string): void {

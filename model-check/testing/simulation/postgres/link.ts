@@ -176,7 +176,7 @@ export class Link {
       describe: () => `${actor.name} → ${remote.name}: the connection closes`,
       message: { remote, ordinal: 0, label: () => "close", lose: undefined },
       run: () => {
-        const call: OpenCall = { request, connection, nested: 0 }
+        const call: OpenCall = { request, connection, remote, nested: 0 }
         network.openCalls.add(call)
         void session.close().then(() => {
           network.openCalls.delete(call)

@@ -1,11 +1,12 @@
 /**
  * A call of a remote, as the network sees it: a request and a reply, each of which is an event that may be late or
- * lost, and a caller that may give up.
+ * lost, a connection that may break in between, and a caller that may give up.
  *
  * @module
  */
 import type { Actor, PendingEvent } from "../actor.ts"
 import { mix, mixText } from "../hash.ts"
+import type { Failure } from "../warnings.ts"
 import { onAbort } from "./abort.ts"
 import { type Connection, connectionLost, type OpenCall } from "./connection.ts"
 import { fingerprintAll } from "./payload.ts"
@@ -18,6 +19,26 @@ export interface Reply {
   /** Only called in a traced execution. */
   readonly describe: () => string
   readonly deliver: () => void
+  /** Present if the remote itself has failed the call. */
+  readonly failure?: Failure | undefined
+}
+
+/** The receiver of a request is not known until it arrives. */
+class RequestMessage {
+  readonly ordinal = 0
+  readonly label: () => string
+  lose: (() => void) | undefined
+  readonly #call: Call
+
+  constructor(call: Call, label: () => string, lose: (() => void) | undefined) {
+    this.#call = call
+    this.label = label
+    this.lose = lose
+  }
+
+  get remote(): Actor {
+    return this.#call.remote
+  }
 }
 
 /** Sends its request when it is constructed. A subclass defines the request's effect and the reply. */
@@ -37,25 +58,48 @@ export abstract class Call implements OpenCall {
   #isAbandoned = false
   /** Aborts that the remote sees once the request has arrived. */
   readonly #earlyAborts: Array<() => void> = []
+  /** Fixed when the request arrives, since a service may restart before. A stateless one has an actor per request. */
+  #remote: Actor | undefined
+  #isBroken = false
+  readonly #withdraw: () => void
 
   constructor(connection: Connection, caller: Actor, stack = connection.network.stack()) {
-    const { network, remote } = connection
+    const { network, service } = connection
     const lane = connection.lanesOf(caller)?.requests
     this.connection = connection
     this.caller = caller
+    const serial = caller.nextSerial()
+    if (service?.traits.stateless) this.#remote = service.instanceFor(caller, serial)
     this.request = {
       kind: "request",
       actor: caller,
-      serial: caller.nextSerial(),
-      content: remote.id,
+      serial,
+      // A restart of the remote is independent of the caller's step, so it must not show in the request.
+      content: (service ?? connection.remote).id,
       lane,
       thread: lane,
       stack,
       run: () => this.#arrive(),
-      describe: () => `${caller.name} → ${this.#text}${this.#isAbandoned ? " (aborted)" : ""}`,
-      message: { remote, ordinal: 0, label: () => this.label, lose: () => this.loseRequest() },
+      describe: () =>
+        `${caller.name} → ${this.#text}${
+          this.#isBroken ? " (its call has failed)" : this.#isAbandoned ? " (aborted)" : ""
+        }`,
+      message: new RequestMessage(this, () => this.label, () => this.loseRequest()),
     }
     network.schedule(this.request)
+    this.#withdraw = network.expose({
+      actor: caller,
+      remote: this.remote,
+      serial,
+      stack,
+      describe: () => `the connection of ${caller.name} breaks during ${this.#text}`,
+      isExposed: () => (this.phase === "remote" || this.request.held !== undefined) && this.canBreak,
+      onBreak: () => this.#break(),
+    })
+  }
+
+  get remote(): Actor {
+    return this.#remote ?? this.connection.remote
   }
 
   /** The name of the callee, for the schedule. */
@@ -70,6 +114,19 @@ export abstract class Call implements OpenCall {
   protected abstract reject(reason: unknown): void
   /** The reply that the caller receives if a message is lost. */
   protected abstract loss(): Reply
+
+  /** The route or method, under which its failures are counted. */
+  protected get callee(): string {
+    return this.name
+  }
+
+  /** Whether the call can fail while its request is late, or while the remote works on it. */
+  protected get canBreak(): boolean {
+    return this.isAwaited
+  }
+
+  /** Runs as the remote, if the connection breaks while the remote works on the call. */
+  protected onBreak(): void {}
 
   /**
    * The result of a function of the caller, as the remote awaits it. It fails if the caller crashes or the execution
@@ -104,11 +161,11 @@ export abstract class Call implements OpenCall {
 
   /** Makes the call abortable, and returns the signal that the remote sees. */
   protected follow(signal: AbortSignal): AbortSignal {
-    const { network, remote } = this.connection
+    const { network } = this.connection
     this.#wasAbortedBefore ||= signal.aborted
     if (signal.aborted) return this.#abortedBy = signal
     const controller = new AbortController()
-    const forward = (): void => remote.enter(() => controller.abort(signal.reason))
+    const forward = (): void => this.remote.enter(() => controller.abort(signal.reason))
     onAbort(network, signal, () => {
       network.touchShared()
       this.#abortedBy ??= signal
@@ -128,6 +185,7 @@ export abstract class Call implements OpenCall {
     const { network } = this.connection
     if (this.#abortedBy === undefined || this.#isAbandoned || !this.isAwaited || !this.isAbortable) return
     this.#isAbandoned = true
+    this.#withdraw()
     this.request.message!.isAbandoned = true
     if (this.#firstReply !== undefined) network.cancel(this.#firstReply)
     if (this.#wasAbortedBefore) network.cancel(this.request)
@@ -144,22 +202,60 @@ export abstract class Call implements OpenCall {
   }
 
   protected complete(reply: Reply, canBeLost = true): void {
-    this.connection.network.openCalls.delete(this)
-    this.connection.network.wake()
+    const { network } = this.connection
+    // The code of a crashed service may still run, if something outside resolves a promise that it awaits.
+    if (this.remote.status === "crashed") return
+    network.openCalls.delete(this)
+    network.wake()
+    network.answered(this.callee, reply.failure)
     this.#send(reply, canBeLost)
   }
 
+  /** Fails the call, while its request stays in flight or its method keeps running. */
+  #break(): void {
+    const { caller, connection, remote, request } = this
+    const { network } = connection
+    if (remote.history !== caller.history) network.touchShared()
+    const isRunning = this.phase === "remote"
+    const loss = this.loss()
+    if (caller.isPaused || connection.lanesOf(caller)?.replies.length) {
+      this.#send(loss, false)
+      this.#isBroken = true
+    } else {
+      this.#isBroken = this.#isAbandoned = true
+      this.phase = "done"
+      loss.deliver()
+    }
+    if (isRunning) return remote.enter(() => this.onBreak())
+    // Later requests use a new connection, so they may overtake this one, even within this instant.
+    network.cancel(request)
+    network.schedule({
+      ...request,
+      lane: undefined,
+      held: { ...request.held!, isOptional: true },
+      message: new RequestMessage(this, request.message!.label, undefined),
+    })
+  }
+
   #arrive(): void {
-    this.phase = "remote"
-    this.connection.network.openCalls.add(this)
+    const { network, service } = this.connection
+    const remote = this.#remote = this.remote
+    if (!this.#isBroken) this.phase = "remote"
+    network.openCalls.add(this)
+    if (service !== undefined) {
+      service.received(remote)
+      remote.onCrash(() => network.openCalls.delete(this) && this.#send(this.loss(), false))
+    }
     this.perform()
+    if (this.#isBroken) this.forwardEarlyAbort(() => this.onBreak())
     for (const forward of this.#earlyAborts) this.forwardEarlyAbort(forward)
   }
 
   #send({ content, deliver, describe, isError }: Reply, canBeLost: boolean): void {
-    if (this.#isAbandoned) return
-    const { caller, connection, request } = this
-    const { network, options, remote } = connection
+    if (this.#isAbandoned || this.#isBroken) return
+    this.#withdraw()
+    const { caller, connection, remote, request } = this
+    const { network, options } = connection
     const text = network.isTraced ? describe() : ""
     const receive = (action: () => void): void => {
       this.phase = "done"

@@ -4,6 +4,7 @@
  * @module
  */
 import type { Actor, Environment, Lane, PendingEvent } from "../actor.ts"
+import type { Failure, SimulationWarning } from "../warnings.ts"
 
 /**
  * How the calls of a remote are made.
@@ -36,8 +37,26 @@ export interface RemoteOptions {
 export interface OpenCall {
   readonly request: PendingEvent
   readonly connection: Connection
+  /** The actor that serves it. */
+  readonly remote: Actor
   /** How many of the functions that the caller passed are running. The remote waits for those. */
   readonly nested: number
+}
+
+/** A connection that the fault `lost` can break while no message is lost. */
+export interface OpenConnection {
+  /** The client. The fault is a step of this actor, and spares it if it is reliable. */
+  readonly actor: Actor
+  readonly remote: Actor
+  /** Identifies the connection among those of its client, as the serial of an event does. */
+  readonly serial: number
+  readonly stack?: string | undefined
+  /** Describes the break, for the schedule. */
+  readonly describe: () => string
+  /** Whether it can break now. Under `isolated`, this may depend only on steps that use what `onBreak` uses. */
+  readonly isExposed: () => boolean
+  /** Runs as the client, even if that is paused. It calls `touchShared` if it affects the remote in the same step. */
+  readonly onBreak: () => void
 }
 
 /** The services that an execution provides to calls. */
@@ -55,6 +74,11 @@ export interface Network extends Environment {
   touchShared(): void
   /** Names, in the report, an assumption that has excluded schedules. */
   assume(sentence: string): void
+  warn(warning: SimulationWarning): void
+  /** Counts a result of a route or method, unless a fault caused it. */
+  answered(callee: string, failure?: Failure): void
+  /** Offers to break a connection, once, until the returned function is called. */
+  expose(connection: OpenConnection): () => void
   /** Schedules a reply, which a real server may produce at any time. */
   reply(event: PendingEvent): void
   /** Runs a cleanup after the execution, however it ends, and before those of the scenario. */
@@ -70,6 +94,13 @@ export interface Connection {
   readonly options: RemoteOptions
   /** Whether the remote is application code, which can be expected to await its own calls. */
   readonly isHandler?: boolean
+  /** Present if the remote can crash, so that `remote` changes. */
+  readonly service?: {
+    readonly id: number
+    readonly traits: { readonly stateless: boolean }
+    instanceFor(caller: Actor, serial: number): Actor
+    received(actor: Actor): void
+  }
   /** The two directions between a caller and the remote. There are none if the connection is not ordered. */
   readonly lanesOf: (caller: Actor) => { readonly requests: Lane; readonly replies: Lane } | undefined
 }

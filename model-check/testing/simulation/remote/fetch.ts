@@ -11,9 +11,10 @@ import { type Connection, fetchFailed, type Network } from "./connection.ts"
 import { exchange, type HttpRequest, type HttpServer } from "./http-call.ts"
 import { type FetchHandler, handlerOf } from "./http-handler.ts"
 import { shown } from "./payload.ts"
+import type { Service, ServiceTraits } from "./service.ts"
 
 /**
- * Which requests a handler receives.
+ * Which requests a handler receives, and how faults affect it.
  *
  * @category Scenarios
  */
@@ -24,6 +25,19 @@ export interface FetchOptions {
   readonly name?: string
   /** Allows URLs to differ between executions, as the ids that a real server generates do. */
   readonly volatile?: boolean
+  /** The handler never crashes or pauses, and its own calls are never late or lost. Use it for the fake of a service. */
+  readonly reliable?: boolean
+  /**
+   * Runs after each crash, and resets the application's memory. If it returns a new application, that receives the
+   * later requests. Without it, a crash ends the requests in progress and their timers, but memory survives.
+   */
+  readonly restart?: () => FetchHandler | void
+  /**
+   * Declares that requests share no memory with each other, or with a process or fake. Each request then runs like a
+   * process: it has its own connections, crashes or pauses alone, and `isolated` skips the orders of its steps that
+   * make no difference.
+   */
+  readonly stateless?: boolean
 }
 
 const ANY_ORIGIN = "every origin"
@@ -94,10 +108,13 @@ const simulatedFetch: typeof fetch = async (input, init) => {
 /** Adds a handler to an execution, and returns the simulated `fetch`. */
 export const serve = (
   network: Network,
-  remoteNamed: (name: string) => Actor,
+  serviceNamed: (name: string, traits: ServiceTraits) => Service,
   handler: FetchHandler,
-  { name, origin, volatile = false }: FetchOptions,
+  { name, origin, reliable = false, restart, stateless = false, volatile = false }: FetchOptions,
 ): typeof fetch => {
+  if (restart !== undefined && (reliable || stateless)) {
+    throw invalid(`restart has no effect on a ${reliable ? "reliable" : "stateless"} handler; remove one of them`)
+  }
   const url = origin === undefined ? undefined : URL.parse(origin)
   if (url !== undefined && !(isHttp(url) && url.href === `${url.origin}/`)) {
     throw invalid(`origin of fetch is ${shown(origin)}; it must be like "https://payments.example", without a path`)
@@ -107,14 +124,27 @@ export const serve = (
   if (byOrigin.has(key)) throw invalid(`world.fetch is given two handlers for ${key}; give each its own origin`)
   // Node loads its HTTP client on first use, which must not be the work of an actor.
   outside(() => Response)
+  const service = serviceNamed(name ?? url?.host ?? "http", { reliable, stateless, restarts: restart !== undefined })
   const connection: Connection = {
     network,
-    remote: remoteNamed(name ?? url?.host ?? "http"),
+    service,
+    get remote() {
+      return service.actor
+    },
     options: { ordered: false, volatile },
     isHandler: true,
     lanesOf: () => undefined,
   }
-  servers.set(network, byOrigin.set(key, { connection, handle: handlerOf(handler) }))
+  let application = handlerOf(handler)
+  servers.set(network, byOrigin.set(key, { connection, handle: (request) => application(request) }))
+  service.onRestart(() => {
+    const next = restart?.()
+    try {
+      if (next !== undefined) application = handlerOf(next)
+    } catch (error) {
+      throw error instanceof SimulationError ? network.abort(error) : error
+    }
+  })
   return simulatedFetch
 }
 
@@ -125,8 +155,7 @@ export const interceptFetch = (interception: Interception): void =>
     if (handlers === undefined) return original(input, init)
     const url = URL.parse(input instanceof Request ? input.url : String(input))
     // The setup, and a real client behind `world.remote`, may use the real network.
-    const isSimulated = actor.kind === "process" ||
-      handlers.values().some(({ connection }) => connection.remote === actor)
+    const isSimulated = actor.kind === "process" || actor.service !== undefined
     return url === null || (isHttp(url) && (isSimulated || serverFor(actor, url) !== undefined))
       ? simulatedFetch(input, init)
       : original(input, init)

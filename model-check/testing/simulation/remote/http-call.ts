@@ -5,6 +5,7 @@
  */
 import type { Actor } from "../actor.ts"
 import { invalid, isAssertion } from "../simulation-error.ts"
+import type { Failure } from "../warnings.ts"
 import { Call, type Reply } from "./call.ts"
 import { type Connection, connectionLost, fetchFailed } from "./connection.ts"
 import { acceptedEncodings, decoded } from "./content-encoding.ts"
@@ -14,6 +15,7 @@ import { shown } from "./payload.ts"
 /** A handler behind the simulated network. */
 export interface HttpServer {
   readonly connection: Connection
+  /** Calls the current application, which a restart may replace. */
   readonly handle: (request: Request) => unknown
 }
 
@@ -31,6 +33,7 @@ export interface HttpRequest {
 interface HttpResponse {
   readonly response: Response
   readonly describe: () => string
+  readonly failure?: Failure | undefined
 }
 
 const shownBody = (body: ArrayBuffer | Uint8Array | null): string =>
@@ -82,9 +85,12 @@ const respond = async (server: HttpServer, request: HttpRequest, signal: AbortSi
     const content = method === "HEAD" || EMPTY_STATUSES.has(status)
       ? null
       : decoded(new Uint8Array(await response.arrayBuffer()), headers)
+    const describe = (): string =>
+      `${status}${content instanceof TypeError ? " with a corrupt encoding" : shownBody(content)}`
     return {
       response: new Response(content && bodyOf(server.connection, content), { headers, status, statusText }),
-      describe: () => `${status}${content instanceof TypeError ? " with a corrupt encoding" : shownBody(content)}`,
+      describe,
+      failure: status >= 400 ? { describe } : undefined,
     }
   } catch (error) {
     if (error instanceof ConnectionClosed) throw fetchFailed(error)
@@ -93,6 +99,7 @@ const respond = async (server: HttpServer, request: HttpRequest, signal: AbortSi
     return {
       response: new Response(null, { status: 500, statusText: "Internal Server Error" }),
       describe: () => `500, since the handler throws ${shown(error)}`,
+      failure: { error },
     }
   }
 }
@@ -103,6 +110,7 @@ class HttpCall extends Call {
   protected readonly name: string
   protected readonly label: string
   readonly #respond: () => Promise<HttpResponse>
+  readonly #reset = new AbortController()
 
   constructor(server: HttpServer, caller: Actor, request: HttpRequest) {
     super(server.connection, caller, request.stack)
@@ -113,7 +121,7 @@ class HttpCall extends Call {
     // Bodies are not compared, since they often carry the ids and timestamps of a real database.
     this.carry(method, [url.href], () => `${this.name}${url.search}${shownBody(body)}`)
     const signal = this.follow(sources[0].signal)
-    this.#respond = () => respond(server, request, signal)
+    this.#respond = () => respond(server, request, AbortSignal.any([signal, this.#reset.signal]))
     const { network, remote } = this.connection
     const disconnected = (): void => {
       if (!network.openCalls.has(this)) return
@@ -131,21 +139,26 @@ class HttpCall extends Call {
     return this.phase !== "done"
   }
 
+  protected override onBreak(): void {
+    this.#reset.abort()
+  }
+
   /** A server reads the request in an earlier turn than the end of its connection. */
   protected override forwardEarlyAbort(forward: () => void): void {
-    this.connection.network.defer(this.connection.remote, forward)
+    this.connection.network.defer(this.remote, forward)
   }
 
   protected perform(): void {
     this.#respond().then(
-      ({ describe, response }) =>
+      ({ describe, failure, response }) =>
         this.complete({
           isError: false,
           content: [response.status],
           describe,
+          failure,
           deliver: () => this.result.resolve(response),
         }),
-      (error) => this.complete(this.#failure(error), false),
+      (error) => this.complete({ ...this.#failure(error), failure: { error } }, false),
     )
   }
 

@@ -40,6 +40,7 @@ class MethodCall extends Call {
   #callback: Function | undefined
   #hasSubscriber = false
   #isLazy = false
+  #passesFunction = false
 
   constructor(client: ProxyConnection, caller: Actor, builder: Builder) {
     super(client, caller)
@@ -57,6 +58,11 @@ class MethodCall extends Call {
 
   protected get isAwaited(): boolean {
     return this.#hasSubscriber || this.#callback !== undefined
+  }
+
+  /** A client does not fail a transaction while its body still runs. The body's own calls can be lost. */
+  protected override get canBreak(): boolean {
+    return this.isAwaited && !this.#passesFunction
   }
 
   get #last(): Invocation {
@@ -202,6 +208,7 @@ class MethodCall extends Call {
       if (isRequest(part)) this.follow(part.signal)
       if (typeof part !== "function" || isClass(part)) return undefined
       if (part === arg && network.isIsolated) throw network.abort(sharesFunction(name))
+      this.#passesFunction = true
       return callbacks.wrap(part === arg ? "body" : "hook", part, this.caller, this)
     })
   }
@@ -265,7 +272,8 @@ class MethodCall extends Call {
   #complete(results: Array<unknown>, hasFailed = isError(results[0])): void {
     // The caller might swallow it, as a retry loop does.
     if (isAssertion(results[0])) this.connection.network.threw(this.connection.remote, results[0])
-    this.complete(this.#reply(results, hasFailed), !this.#isPartOfBuilder)
+    const failure = hasFailed ? { error: results[0] } : undefined
+    this.complete({ ...this.#reply(results, hasFailed), failure }, !this.#isPartOfBuilder)
   }
 
   #reply(results: Array<unknown>, hasFailed: boolean): Reply {

@@ -36,11 +36,12 @@ function* branchesOf(runs: ReadonlyArray<Run>): Generator<Branch> {
   }
 }
 
-/** Whether a pause disables a reply before that has become the plain choice, where alone it may be delayed. */
+/** Whether a pause disables a message before that has become the plain choice, where alone it may be delayed. */
 const hidesDelay = (choices: ReadonlyArray<Choice>, taken: Choice): boolean =>
   taken.action === "pause" &&
   choices.slice(1).some(({ action, actor, event }) =>
-    action === "run" && actor === taken.actor && event.kind === "reply" && event.held === undefined
+    action === "run" && event.message !== undefined && event.held === undefined &&
+    (event.kind === "reply" ? actor === taken.actor : event.message.remote === taken.actor && taken.actor.service)
   )
 
 /** The schedules of one granularity, level by level. */

@@ -20,6 +20,7 @@ import { keepsAlive, type PendingEvent } from "../actor.ts"
 import type { Choice } from "../agenda.ts"
 import type { Execution, Strategy } from "../execution.ts"
 import type { Granularity } from "../granularity.ts"
+import { FAULTS } from "../options.ts"
 import { type Footprint, initialsOfReversal, orderLast } from "./happens-before.ts"
 import type { Progress } from "./progress.ts"
 import type { Enumeration } from "./schedule.ts"
@@ -49,23 +50,29 @@ interface Node {
 const idOf = ({ action, actor, event }: Choice): ChoiceId =>
   `${action} ${actor?.id} ${event?.kind} ${event?.serial} ${event?.message?.ordinal}`
 
-const isFault = ({ action }: Choice): boolean => action !== "run" && action !== "drop" && action !== "advance"
+const isFault = ({ action }: Choice): boolean => FAULTS.some((fault) => fault === action)
 
 const isMandatory = ({ action, event }: Choice, now: number): boolean =>
   action === "advance" || (action === "run" && (event.held?.until ?? now) <= now)
 
 /** The part of a step's footprint that is known before it is taken. */
-const footprintOf = ({ actor, event }: Choice): Footprint => {
+const footprintOf = ({ actor, event }: Choice, { agenda, population }: Execution): Footprint => {
   if (actor === undefined) return EVERYTHING
-  const isAwaited = actor.kind === "process" && !actor.isDaemon && !actor.hasEnded
-  if (!isAwaited && (event === undefined || !keepsAlive(event))) return EVERYTHING
-  return actor.kind === "process" ? 2n << BigInt(actor.order) : SHARED
+  const isAwaited = actor.kind === "process" && actor.service === undefined && !actor.isDaemon && !actor.hasEnded
+  // A fault of a handler precedes the end of the execution if one of the handler's own events does.
+  const needed = actor.service !== undefined && (event === undefined || event.kind === "connection")
+    ? agenda.events.find((pending) => pending.actor === actor && keepsAlive(pending))
+    : event
+  if (!isAwaited && (needed === undefined || !keepsAlive(needed))) return EVERYTHING
+  return actor.history === population.shared ? SHARED : 2n << BigInt(actor.order)
 }
 
 /** Whether a step could still be taken in an execution that has ended, without advancing the clock. */
-const cutsOffSteps = ({ agenda: { budgets, events, now }, population }: Execution): boolean =>
-  events.some(({ timer }) => timer === undefined || timer.due <= now) ||
-  (budgets.crash > 0 && population.processes.some(({ isDaemon }) => isDaemon))
+const cutsOffSteps = ({ agenda, population }: Execution): boolean =>
+  agenda.events.some(({ timer }) => timer === undefined || timer.due <= agenda.now) ||
+  agenda.hazards.some((hazard) => agenda.canBreak(hazard)) ||
+  (agenda.budgets.crash > 0 &&
+    (population.processes.some(({ isDaemon }) => isDaemon) || population.crashable().length > 0))
 
 const nextChoice = ({ backtrack, sleep }: Pick<Node, "backtrack" | "sleep">): ChoiceId | undefined =>
   backtrack.values().find((id) => !sleep.has(id))
@@ -130,10 +137,11 @@ class ReducedSearch {
     const node = this.#path.at(-1)!
     const { shared } = execution.population
     const { high, low } = shared
-    node.footprint = footprintOf(choice)
+    node.footprint = footprintOf(choice, execution)
     return (next) => {
       // Delaying a request adds to the remote's history, but runs nothing there.
-      if (choice.action !== "late" && (shared.low !== low || shared.high !== high)) node.footprint |= SHARED
+      const isDelay = choice.action === "late" || choice.action === "prolong"
+      if (!isDelay && (shared.low !== low || shared.high !== high)) node.footprint |= SHARED
       if (next === undefined && cutsOffSteps(execution)) node.footprint = EVERYTHING
       if (node.mandatory.includes(node.taken)) {
         for (const id of [...node.optional, ...node.mandatory]) {

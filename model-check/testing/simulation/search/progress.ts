@@ -23,6 +23,8 @@ export class Progress {
   /** The number of executions that were cut off. */
   cuts = 0
   readonly faults: { [Kind in SimulatedFault["kind"]]?: number } = {}
+  /** The largest number of faults of each kind in one execution. */
+  readonly peakFaults: Progress["faults"] = {}
   /** The executions that ran to their end without a violation. */
   passed = 0
   /** All schedules with at most this many deviations have passed. */
@@ -68,7 +70,12 @@ export class Progress {
   count({ faults, step }: Execution): void {
     this.executions++
     this.steps += step
-    for (const { kind } of faults) this.faults[kind] = (this.faults[kind] ?? 0) + 1
+    const own: Progress["faults"] = {}
+    for (const { kind } of faults) {
+      this.faults[kind] = (this.faults[kind] ?? 0) + 1
+      own[kind] = (own[kind] ?? 0) + 1
+      this.peakFaults[kind] = Math.max(this.peakFaults[kind] ?? 0, own[kind])
+    }
   }
 
   async execute(strategy: Strategy, sample?: Sample, granularity?: Granularity): Promise<Run> {

@@ -64,7 +64,7 @@ const strategyOf = (plan: Plan): Strategy => {
     const [early, due] = [true, false].map((isEarly) =>
       withAction("run").filter(({ event }) => (event!.held?.until ?? now) > now === isEarly)
     ) as [Array<Choice>, Array<Choice>]
-    const optional = [...early, ...withAction("drop")]
+    const optional = [...early, ...withAction("drop"), ...withAction("prolong")]
     if (optional.length > 0 && draw(0, 4) === 1) return choices.indexOf(optional[draw(1, optional.length)]!)
     if (due.length === 0) return 0
     if (plan.isUniform) return choices.indexOf(due[draw(2, due.length)]!)

@@ -10,18 +10,21 @@
  * Format 4 adds a granularity to a token of format 1 or 2: `4:<c|p>[d].<fake>.…:<token>`, for cooperative or preemptive
  * fibers, delays of any event, and the ids of fakes in base 36. Without it, the scheduling points are those of 0.4.0.
  *
+ * Format 5 is `5:<token>`, with a token of any other format. Without it, the faults are those of 0.7.0. A `+` after
+ * `maxDelay` says that a delay may be prolonged.
+ *
  * @module
  */
 import { inspect } from "node:util"
 import { COARSE, type Granularity } from "../granularity.ts"
-import { type Settings, settingsOf } from "../options.ts"
+import { type FaultModel, settingsOf } from "../options.ts"
 import type { SamplePlan } from "../sample.ts"
 import { invalid } from "../simulation-error.ts"
 import type { Run, Schedule } from "./schedule.ts"
 
 /** A parsed replay token. */
 export interface Replay {
-  readonly faults: Settings["faults"]
+  readonly model: FaultModel
   readonly schedule: Schedule
   readonly checksum: string
   readonly granularity: Granularity
@@ -35,14 +38,19 @@ export const checksumOf = ({ sample, schedule, signatures }: Run): string =>
 const encoded = (numbers: ReadonlyArray<number>): string => numbers.map((number) => number.toString(36)).join(".")
 const decoded = (text: string): Array<number> => text === "" ? [] : text.split(".").map((part) => parseInt(part, 36))
 
-/** The token that replays a run. */
-export const tokenOf = ({ crash, duplicate, late, lost, maxDelay, pause }: Settings["faults"], run: Run): string => {
+const CURRENT = "5:"
+
+/** Whether 0.7.0 or an earlier release printed a token. */
+export const isLegacyToken = (token: string): boolean => !token.startsWith(CURRENT)
+
+const scheduleToken = ({ faults, prolongsDelays }: FaultModel, run: Run): string => {
+  const { crash, duplicate, late, lost, maxDelay, pause } = faults
   if (run.sample !== undefined) {
     const { faults, plan: { seed, shrinks } } = run.sample
     const paths = Array.from(shrinks, (entry) => encoded(entry.flat())).join("-")
     return [3, encoded([seed]), encoded(faults), paths, checksumOf(run)].join(":")
   }
-  const budgets = [late, lost, pause, crash, maxDelay].join(".")
+  const budgets = [late, lost, pause, crash, `${maxDelay}${prolongsDelays ? "+" : ""}`].join(".")
   const deviations = run.schedule.map((deviation) => deviation.join(".")).join("-")
   const token = [duplicate === 0 ? `1:${budgets}` : `2:${budgets}.${duplicate}`, deviations, checksumOf(run)].join(":")
   const { delaysAnyEvent, fakes, fibers } = run.granularity
@@ -50,8 +58,12 @@ export const tokenOf = ({ crash, duplicate, late, lost, maxDelay, pause }: Setti
   return `4:${fibers[0]}${delaysAnyEvent ? "d" : ""}${fakes.map((id) => `.${encoded([id >>> 0])}`).join("")}:${token}`
 }
 
+/** The token that replays a run. */
+export const tokenOf = (model: FaultModel, run: Run): string =>
+  `${model.isLegacy ? "" : CURRENT}${scheduleToken(model, run)}`
+
 const TOKEN =
-  /^[12]:((?:(?<=1:)(?:\d{1,16}\.){4}|(?<=2:)(?:\d{1,16}\.){5})[1-9]\d{0,15}):((?:\d+\.[1-9]\d*(?:-\d+\.[1-9]\d*)*)?):([0-9a-z]{1,7})$/
+  /^[12]:((?:\d{1,16}\.){4}[1-9]\d{0,15}\+?(?:\.[1-9]\d{0,15})?):((?:\d+\.[1-9]\d*(?:-\d+\.[1-9]\d*)*)?):([0-9a-z]{1,7})$/
 const SWARM_TOKEN = /^3:[0-9a-z]+(?::(?:[0-9a-z]+(?:[.-][0-9a-z]+)*)?){2}:[0-9a-z]{1,7}$/
 const GRANULARITY = /^4:([cp])(d?)((?:\.[0-9a-z]{1,7})*):/
 
@@ -64,28 +76,33 @@ const parseGranularity = (token: string): Granularity => {
   }
 }
 
-const parseSwarmToken = (token: string): Replay => {
+const parseSwarmToken = (token: string, isLegacy: boolean): Replay => {
   const [, seed = "", faults = "", paths = "", checksum = ""] = token.split(":")
   const shrinks = new Map((paths ? paths.split("-") : []).map(decoded).map(([value, ...path]) => [value!, path]))
   const plan = { seed: parseInt(seed, 36), faults: decoded(faults), shrinks }
-  return { faults: settingsOf({}).faults, schedule: [], checksum, granularity: COARSE, plan }
+  const model = { faults: settingsOf({}).faults, prolongsDelays: false, isLegacy }
+  return { model, schedule: [], checksum, granularity: COARSE, plan }
 }
 
 /** @throws {@link SimulationError} for anything but a token. */
-export const parseToken = (token: unknown): Replay => {
-  if (typeof token === "string" && SWARM_TOKEN.test(token)) return parseSwarmToken(token)
-  const [, budgets, deviations, checksum] = (typeof token === "string" && TOKEN.exec(token.replace(GRANULARITY, ""))) ||
-    []
-  const numbers = (text: string): Array<number> => text.split(".").map(Number)
+export const parseToken = (given: unknown): Replay => {
+  const isLegacy = typeof given !== "string" || isLegacyToken(given)
+  const token = typeof given === "string" ? given.slice(isLegacy ? 0 : CURRENT.length) : ""
+  if (SWARM_TOKEN.test(token)) return parseSwarmToken(token, isLegacy)
+  const [whole = "", budgets = "", deviations, checksum] = TOKEN.exec(token.replace(GRANULARITY, "")) ?? []
+  const numbers = (text: string): Array<number> => text.split(".").map((part) => parseInt(part))
+  const prolongsDelays = budgets.includes("+")
+  const isWellFormed = whole !== "" && numbers(budgets).length === (whole.startsWith("1") ? 5 : 6) &&
+    !(isLegacy && prolongsDelays)
   const schedule = (deviations ? deviations.split("-") : []).map((text) => numbers(text) as [number, number])
-  if (budgets === undefined || schedule.some(([step], index) => index > 0 && step <= schedule[index - 1]![0])) {
-    throw invalid(`replay is ${inspect(token)}; it must be a token that a report of this version printed`)
+  if (!isWellFormed || schedule.some(([step], index) => index > 0 && step <= schedule[index - 1]![0])) {
+    throw invalid(`replay is ${inspect(given)}; it must be a token that a report of this version printed`)
   }
   const [late = 0, lost = 0, pause = 0, crash = 0, maxDelay = 0, duplicate = 0] = numbers(budgets)
   return {
-    faults: { late, lost, pause, crash, duplicate, maxDelay },
+    model: { faults: { late, lost, pause, crash, duplicate, maxDelay }, prolongsDelays, isLegacy },
     schedule,
     checksum: checksum!,
-    granularity: parseGranularity(String(token)),
+    granularity: parseGranularity(token),
   }
 }

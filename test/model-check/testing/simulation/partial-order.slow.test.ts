@@ -8,6 +8,7 @@ import { byDeviations } from "../../../../model-check/testing/simulation/search/
 import { byPartialOrder } from "../../../../model-check/testing/simulation/search/partial-order.ts"
 import { Progress } from "../../../../model-check/testing/simulation/search/progress.ts"
 import type { Enumeration } from "../../../../model-check/testing/simulation/search/schedule.ts"
+import { Warnings } from "../../../../model-check/testing/simulation/warnings.ts"
 import { all, inFull, models, replay } from "../../../support/replay.ts"
 import { type IsolatedProgram, isolatedPrograms, isolatedScenario } from "./isolated-program.ts"
 
@@ -22,7 +23,8 @@ const outcomesOf = (
   const scenario = isolatedScenario(program, (current) => logs = current)
   const settings = settingsOf({ faults: program.faults, isolated })
   const loop = new EventLoop()
-  const progress = new Progress({ scenario, settings, loop, assumptions: new Assumptions(settings) }, undefined)
+  const session = { scenario, settings, loop, assumptions: new Assumptions(settings), warnings: new Warnings() }
+  const progress = new Progress(session, undefined)
   return underControl(loop, async () => {
     const outcomes = new Set<string>()
     let trials = enumerate(progress)

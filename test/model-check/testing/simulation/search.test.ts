@@ -146,7 +146,7 @@ describe("partial-order reduction", () => {
 
   it("finds a deep violation without a needless fault, and replays it", async () => {
     const found = await simulate(forbidding(/babababa/), { isolated: true, faults: { late: 1 }, maxExecutions: 100 })
-    expect(found.replay).toMatch(/^4:cd:/)
+    expect(found.replay).toMatch(/^5:4:cd:/)
     expect(found.report).not.toContain("FAULT")
     expect((await simulate(forbidding(/babababa/), { replay: found.replay! })).schedule).toEqual(found.schedule)
   })
@@ -197,15 +197,16 @@ describe("a replay token", () => {
     expect((await simulate(unchecked, { replay: replay! })).verdict).toBe("incomplete")
   })
 
-  it.each(["", "4:pd.1m1vr19:"])("is parsed or rejected, however it is damaged: %s", (prefix) => {
+  it.each(["", "4:pd.1m1vr19:", "5:", "5:4:c:"])("is parsed or rejected, however it is damaged: %s", (prefix) => {
     const token = `${prefix}1:1.0.2.0.500:2.1-17.3:sy6tob`
-    const edits = fc.tuple(fc.nat(token.length), fc.nat(3), fc.string({ unit: fc.constantFrom(..."019.:-x \n") }))
+    const edits = fc.tuple(fc.nat(token.length), fc.nat(3), fc.string({ unit: fc.constantFrom(..."019.:-+x \n") }))
     fc.assert(
       fc.property(edits, ([at, removed, inserted]) => {
         const parsed = Result.try(() => parseToken(token.slice(0, at) + inserted + token.slice(at + removed)))
         const isSound = Result.match(parsed, {
           onFailure: (error) => Object(error).reason === "invalid",
-          onSuccess: ({ faults, schedule }) => [...Object.values(faults), ...schedule.flat()].every(Number.isInteger),
+          onSuccess: ({ model: { faults }, schedule }) =>
+            [...Object.values(faults), ...schedule.flat()].every(Number.isInteger),
         })
         expect(isSound).toBe(true)
       }),

@@ -1,0 +1,104 @@
+/**
+ * The signs that a search has tested less than its scenario suggests.
+ *
+ * @module
+ */
+import { shown } from "./remote/payload.ts"
+import { isError } from "./remote/reflection.ts"
+import { count } from "./report.ts"
+import { atPlace } from "./source-place.ts"
+
+/**
+ * A reason to distrust the verdict of a simulation.
+ *
+ * @category Running simulations
+ */
+export interface SimulationWarning {
+  /**
+   * - `noInterleaving`: no remote was called, or each process ran in a single step;
+   * - `nullCheck`: the final check returned `null`, which passes;
+   * - `unusedBudget`: a fault had a budget, and never happened;
+   * - `alwaysFails`: a route or method failed each time that it was called, apart from injected faults;
+   * - `programmingError`: a route or method threw a `ReferenceError` or `TypeError`, and its caller carried on;
+   * - `realIo`: a handler did I/O that is not scheduled;
+   * - `realClock`: a real server used its own clock instead of virtual time;
+   * - `leakedSession`: a connection returned to its pool with a transaction or a session lock.
+   */
+  readonly kind:
+    | "noInterleaving"
+    | "nullCheck"
+    | "unusedBudget"
+    | "alwaysFails"
+    | "programmingError"
+    | "realIo"
+    | "realClock"
+    | "leakedSession"
+  /** The fault, route, method, address or server that it is about. */
+  readonly target?: string
+  readonly message: string
+  /** The first error of a route or method. */
+  readonly error?: unknown
+}
+
+/** How a call failed: with a thrown value, or with a response that the function describes. */
+export type Failure = { readonly error: unknown } | { readonly describe: () => string }
+
+interface Tally {
+  successes: number
+  failures: number
+  first?: Failure
+  mistakes: number
+  firstMistake?: { readonly error: unknown }
+}
+
+/** URLs with generated ids can make each request a route of its own. */
+const MAX_PER_KIND = 10
+
+/** A `TypeError` with a cause is how `fetch` reports a network error. */
+const isProgrammingError = (error: unknown): boolean =>
+  isError(error) && (error.name === "ReferenceError" || (error.name === "TypeError" && error.cause === undefined))
+
+const described = (failure: Failure): string =>
+  "describe" in failure
+    ? failure.describe()
+    : `${shown(failure.error)}${atPlace(isError(failure.error) ? failure.error.stack : undefined)}`
+
+/** Collects the warnings of all executions of a simulation. */
+export class Warnings {
+  readonly #warnings = new Map<string, SimulationWarning>()
+  readonly #tallies = new Map<string, Tally>()
+
+  add(warning: SimulationWarning): void {
+    this.#warnings.set(`${warning.kind} ${warning.target} ${warning.message}`, warning)
+  }
+
+  answered(callee: string, failure: Failure | undefined): void {
+    let tally = this.#tallies.get(callee)
+    if (tally === undefined) this.#tallies.set(callee, tally = { successes: 0, failures: 0, mistakes: 0 })
+    if (failure === undefined) return void tally.successes++
+    tally.failures++
+    tally.first ??= failure
+    if (!("error" in failure && isProgrammingError(failure.error))) return
+    tally.mistakes++
+    tally.firstMistake ??= failure
+  }
+
+  /** @param isFinished - whether the search ran to its end or its limit. One that stops early has seen too few calls. */
+  list(isFinished: boolean): Array<SimulationWarning> {
+    const ofCalls = Array.from(this.#tallies, ([target, tally]): Array<SimulationWarning> => {
+      const { failures, first, firstMistake, mistakes, successes } = tally
+      const warnings: Array<SimulationWarning> = []
+      if (isFinished && successes === 0) {
+        const message = `${target} failed in each of ${count(failures, "call")}, first with ${described(first!)}`
+        warnings.push({ kind: "alwaysFails", target, message, ..."error" in first! && { error: first.error } })
+      }
+      if (firstMistake !== undefined) {
+        const message = `${target} threw ${described(firstMistake)} (${count(mistakes, "call")})`
+        warnings.push({ kind: "programmingError", target, message, error: firstMistake.error })
+      }
+      return warnings
+    })
+    const byKind = Map.groupBy([...this.#warnings.values(), ...ofCalls.flat()], ({ kind }) => kind)
+    return [...byKind.values()].flatMap((warnings) => warnings.slice(0, MAX_PER_KIND))
+  }
+}
