@@ -9,6 +9,25 @@ import type { Settings } from "./options.ts"
 import type { SimulationWarning } from "./warnings.ts"
 import type { Population } from "./world.ts"
 
+/**
+ * An assumption that has excluded schedules from a search.
+ *
+ * @category Running simulations
+ */
+export interface SimulationAssumption {
+  /**
+   * - `ordered`: concurrent calls of one process stay in order;
+   * - `punctual`: no message is late, or no process pauses;
+   * - `maxDelay`: a delay ended, although the program may have a longer timeout or lease;
+   * - `atomicCall`: a call of a real server is one step, although it makes several round trips;
+   * - `uncalled`: a remote was never called;
+   * - `other`: an assumption about one kind of remote, server or node.
+   */
+  readonly kind: "ordered" | "punctual" | "maxDelay" | "atomicCall" | "uncalled" | "other"
+  /** The assumption, and the way to lift it. */
+  readonly message: string
+}
+
 const WRAP_THE_CLIENT = "The code must use the client that world.remote returns, not the original: " +
   `const db = world.remote("db", client).`
 
@@ -61,32 +80,40 @@ export class Assumptions {
       : undefined
   }
 
-  /** Each assumption that excluded a schedule, with the way to lift it. */
-  get sentences(): ReadonlyArray<string> {
+  get list(): ReadonlyArray<SimulationAssumption> {
+    const each = (
+      kind: SimulationAssumption["kind"],
+      subjects: Iterable<string>,
+      sentence: (subject: string) => string,
+    ): Array<SimulationAssumption> => Array.from(subjects, (subject) => ({ kind, message: sentence(subject) }))
     return [
-      ...Array.from(
+      ...each(
+        "ordered",
         this.#ordered,
         (name) =>
           `Concurrent calls of ${name} from one process stay in order; { ordered: false } on the remote lifts this.`,
       ),
-      ...this.#timing(),
-      ...this.#delayLimit === Infinity ? [] : [
-        `A delay or pause can be limited to ${
-          this.#delayLimit.toLocaleString("en-US")
-        } ms, which a longer timeout or ` +
-        "lease survives; a larger faults.maxDelay lifts this.",
-      ],
-      ...Array.from(
+      ...each("punctual", this.#timing(), String),
+      ...each(
+        "maxDelay",
+        this.#delayLimit === Infinity ? [] : [this.#delayLimit.toLocaleString("en-US")],
+        (limit) =>
+          `A delay or pause may be limited to ${limit} ms, so a longer timeout or lease does not expire meanwhile; a ` +
+          "larger faults.maxDelay lifts this.",
+      ),
+      ...each(
+        "atomicCall",
         this.#atomic,
         (name) =>
           `A call of ${name} is atomic, although it does real I/O several times; to interleave these, put the client ` +
           "that it uses behind world.remote.",
       ),
-      ...Array.from(
+      ...each(
+        "uncalled",
         this.isDisconnected ? [] : this.#declared.difference(this.#called),
         (name) => `${name} is never called; if the code uses it, give it the client that world.remote returns.`,
       ),
-      ...this.#sentences,
+      ...each("other", this.#sentences, String),
     ]
   }
 

@@ -5,6 +5,7 @@
  * @module touchstone/simulation
  */
 export { assertSimulation, holdsInSimulation, type SimulationAssertionOptions } from "./assertion.ts"
+export type { SimulationAssumption } from "./assumptions.ts"
 export type { Disk, NodeContext, Peer, SimulatedNode } from "./cluster/node.ts"
 export { simulationLayer } from "./control/fibers.ts"
 export type { SimulatedViolation } from "./ending.ts"

@@ -6,7 +6,7 @@
 import type { SpaceTime } from "../../report/diagram/space-time.ts"
 import { legible } from "../../report/text/string.ts"
 import { currentActor } from "./actor.ts"
-import { Assumptions } from "./assumptions.ts"
+import { Assumptions, type SimulationAssumption } from "./assumptions.ts"
 import { underControl } from "./control/control.ts"
 import type { SimulatedViolation } from "./ending.ts"
 import { EventLoop } from "./event-loop.ts"
@@ -58,7 +58,9 @@ export interface SimulationResult {
   readonly violation?: SimulatedViolation
   /** The value for the option `replay` that reruns the violation, or else the first execution that was cut off. */
   readonly replay?: string
-  /** The assumptions that excluded schedules from a search without a violation, each with the way to lift it. */
+  /** The assumptions that excluded schedules from a search without a violation. Absent if there are none. */
+  readonly assumed?: ReadonlyArray<SimulationAssumption>
+  /** The messages of `assumed`. */
   readonly assumptions?: ReadonlyArray<string>
   /** The signs that the search has tested less than its scenario suggests. Absent if there are none. */
   readonly warnings?: ReadonlyArray<SimulationWarning>
@@ -205,7 +207,8 @@ const searched = async (session: Session, signal: AbortSignal | undefined): Prom
   if (progress.hasHistory && !progress.hasResults && limit === undefined && cut === undefined) {
     throw invalid("no operation in the recorded history ever had a result; call the function that world.record returns")
   }
-  const { isDisconnected, sentences } = assumptions
+  const { isDisconnected, list: assumed } = assumptions
+  const sentences = assumed.map(({ message }) => message)
   const vacuity = passed > 0 && (isDisconnected || !progress.hasFibers) ? assumptions.warning : undefined
   const general = [vacuity, assumptions.checkWarning].filter((warning) => warning !== undefined)
   const warning = general[0]?.message
@@ -225,7 +228,7 @@ const searched = async (session: Session, signal: AbortSignal | undefined): Prom
     ...reason !== undefined && { reason },
     ...coverageOf(progress, warnings),
     ...replay !== undefined && { replay },
-    ...sentences.length > 0 && { assumptions: sentences },
+    ...sentences.length > 0 && { assumed, assumptions: sentences },
     ...warning !== undefined && { warning },
     report,
   }
