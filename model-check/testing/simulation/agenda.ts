@@ -179,7 +179,7 @@ export class Agenda {
       if (budgets.late > 0 && message !== undefined && !message.isLocal && held === undefined) {
         choices.push({ action: "late", event, actor })
       }
-      const canPause = actor.kind === "process" || actor.service !== undefined
+      const canPause = actor.kind === "process" || (actor.service !== undefined && !this.#model.isLegacy)
       if (budgets.pause > 0 && canPause && kind !== "request" && kind !== "resume") {
         choices.push({ action: "pause", actor })
       }

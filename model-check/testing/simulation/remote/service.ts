@@ -29,7 +29,7 @@ export class Service {
   constructor(controller: Controller, name: string, place: Pick<Actor, "history" | "order">, traits: ServiceTraits) {
     this.#controller = controller
     this.traits = traits
-    this.#actor = new Actor(controller, "remote", name, { ...place, service: name, isReliable: this.#isReliable })
+    this.#actor = new Actor(controller, "remote", name, { ...place, service: name, isReliable: this.traits.reliable })
     this.id = this.#actor.id
   }
 
@@ -43,7 +43,7 @@ export class Service {
    * fake that responds immediately.
    */
   get crashable(): Array<Actor> {
-    if (this.#isReliable) return []
+    if (!this.#canCrash) return []
     const { agenda, openCalls } = this.#controller
     return [...this.#started].filter((actor) =>
       this.traits.restarts || agenda.events.some((event) => event.actor === actor && keepsAlive(event)) ||
@@ -51,8 +51,8 @@ export class Service {
     )
   }
 
-  get #isReliable(): boolean {
-    return this.traits.reliable || this.#controller.isLegacy
+  get #canCrash(): boolean {
+    return !this.traits.reliable && !this.#controller.isLegacy
   }
 
   /**
@@ -66,7 +66,7 @@ export class Service {
       order: caller.order,
       id: mix(mix(this.id, caller.id), serial),
       service: name,
-      isReliable: this.#isReliable,
+      isReliable: this.traits.reliable,
     })
   }
 
@@ -81,7 +81,7 @@ export class Service {
     this.#started.add(actor)
     actor.status = "running"
     const { restarts, stateless } = this.traits
-    if (this.#isReliable || restarts || stateless || this.#controller.agenda.budgets.crash === 0) return
+    if (!this.#canCrash || restarts || stateless || this.#controller.agenda.budgets.crash === 0) return
     this.#controller.assume(
       `${actor.name} crashes only while it waits, and keeps its memory; { restart } on world.fetch lifts this, and ` +
         "{ reliable: true } marks a fake.",

@@ -33,12 +33,15 @@ interface Plan {
 const THREADS = 16
 const CHANGE_POINTS = 4
 const COOPERATIVE_ONE_IN = 4
+const PATIENT_ONE_IN = 5
 const SHRINKING_RUNS = 500
 
 /** A thread that has run this many steps in a row is demoted, since it may be spinning on one of lower priority. */
 const STARVATION = 100
 
-const strategyOf = (plan: Plan): Strategy => {
+const strategyOf = (plan: Plan, prolongsDelays: boolean): Strategy => {
+  // A delay that may end at each heartbeat would hardly ever last until it can be prolonged.
+  const isPatient = prolongsDelays && plan.seed % PATIENT_ONE_IN === 1
   const priorities = new Map<object, number>()
   const faults = plan.faults.slice()
   let lowest = 0
@@ -64,7 +67,12 @@ const strategyOf = (plan: Plan): Strategy => {
     const [early, due] = [true, false].map((isEarly) =>
       withAction("run").filter(({ event }) => (event!.held?.until ?? now) > now === isEarly)
     ) as [Array<Choice>, Array<Choice>]
-    const optional = [...early, ...withAction("drop"), ...withAction("prolong")]
+    const [prolong] = isPatient ? withAction("prolong") : []
+    if (prolong !== undefined) return choices.indexOf(prolong)
+    const optional = [
+      ...early.filter(({ event }) => !isPatient || event!.held!.stage !== "bounded"),
+      ...withAction("drop"),
+    ]
     if (optional.length > 0 && draw(0, 4) === 1) return choices.indexOf(optional[draw(1, optional.length)]!)
     if (due.length === 0) return 0
     if (plan.isUniform) return choices.indexOf(due[draw(2, due.length)]!)
@@ -84,7 +92,7 @@ const strategyOf = (plan: Plan): Strategy => {
 /** Runs schedules that fast-check generates, and shrinks one that fails. */
 export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => {
   const fc = await loadFastCheck("random")
-  const { faults, seed } = progress.session.settings
+  const { faults, prolongsDelays, seed } = progress.session.settings
   // PCT needs the length of an execution. Retries and faults make others longer than the plain one.
   let plain = await progress.execute(() => 0)
   if (
@@ -116,7 +124,7 @@ export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => 
     if (isDone) return "stop"
     const found = progress.executions
     const fibers = plan.seed % COOPERATIVE_ONE_IN === 0 ? "cooperative" : "preemptive"
-    const run = await progress.execute(strategyOf(plan), undefined, progress.granularity(fibers))
+    const run = await progress.execute(strategyOf(plan, prolongsDelays), undefined, progress.granularity(fibers))
     // Shrinking does not count as searching.
     if (violation !== undefined) progress.executions = found
     if (run.ending.type !== "violated") return "passed"

@@ -16,6 +16,8 @@ interface Packet extends Call {
   isReply: boolean
   value: number | "lost"
   late?: Delay | undefined
+  /** Whether its call has failed, so that it has left its connection and gets no reply. */
+  isStray?: boolean
 }
 
 interface Process {
@@ -43,7 +45,8 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
   const isDead = (state: State, { life, process }: Packet): boolean =>
     state.processes[process]!.life !== life || state.processes[process]!.status === "crashed"
   const isSameLane = (one: Packet, other: Packet): boolean =>
-    program.ordered && (["process", "life", "remote", "isReply"] as const).every((key) => one[key] === other[key])
+    program.ordered && !one.isStray && !other.isStray &&
+    (["process", "life", "remote", "isReply"] as const).every((key) => one[key] === other[key])
 
   const resume = (state: State, index: number): void => {
     const process = state.processes[index]!
@@ -76,7 +79,9 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
     process.status = "returned"
   }
   const reply = (state: State, request: Packet, value: Packet["value"]): void => {
-    if (!isDead(state, request)) state.packets.push({ ...request, isReply: true, value, late: undefined })
+    if (!isDead(state, request) && !request.isStray) {
+      state.packets.push({ ...request, isReply: true, value, late: undefined })
+    }
   }
   const deliver = (state: State, packet: Packet): void => {
     const { at, method, remote, value } = packet
@@ -137,6 +142,16 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
       return since < now
     }
     const pause = (index: number): void => step((next) => next.processes[index]!.pause = [now, now + maxDelay], "pause")
+    /** Breaks the connection of a call that is running, or whose request is late. */
+    const reset = (find: (next: State) => Packet): void => {
+      if (isDead(state, find(state)) || find(state).isStray) return
+      step((next) => {
+        const request = find(next)
+        reply(next, request, "lost")
+        request.isStray = true
+        if (request.late !== undefined) request.late = [-1, request.late[1]]
+      }, "lost")
+    }
     packets.forEach((packet, index) => {
       if (packets.slice(0, index).some((earlier) => isSameLane(earlier, packet))) return
       if ((packet.isReply && processes[packet.process]!.pause) || !may(packet.late)) return
@@ -144,6 +159,7 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
       step((next) => deliver(next, take(next)))
       if (packet.late === undefined) step((next) => next.packets[index]!.late = [now, now + maxDelay], "late")
       if (packet.isReply && (packet.late?.[1] ?? now) <= now) pause(packet.process)
+      if (packet.isStray) return
       if (isDead(state, packet)) {
         step((next) => next.packets = next.packets.filter((other, at) => at !== index && !isSameLane(other, packet)))
       } else if (!packet.isReply) step((next) => reply(next, take(next), "lost"), "lost")
@@ -164,6 +180,8 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
       canDeadlock = true
       continue
     }
+    state.takers.forEach((takers, remote) => takers.forEach((_, at) => reset((next) => next.takers[remote]![at]!)))
+    packets.forEach(({ isReply, late }, index) => !isReply && late && reset((next) => next.packets[index]!))
     if (!isUrgent) step((next) => next.now = Math.min(...instants))
     processes.forEach(({ life, log, pause, status }, index) => {
       const isBusy = pause !== undefined || packets.some((packet) => packet.process === index && packet.life === life)

@@ -11,6 +11,7 @@ import type { FaultBudgets, Scenario } from "../../../../model-check/testing/sim
 const INSTRUCTIONS = [
   ...["call", "call", "call", "send", "timeout", "cancel", "abort", "abortLater"] as const,
   ...["sleep", "immediate", "background", "backgroundTimer", "fibers", "property", "skip"] as const,
+  ...["longTimeout"] as const,
 ]
 const METHODS = ["swap", "swap", "swap", "swap", "swap", "wait", "yields", "sleeps", "forwards"] as const
 
@@ -23,6 +24,8 @@ export interface IsolatedProgram {
     readonly role: "plain" | "restart" | "daemon" | "reliable" | "logsFailures"
   }>
   readonly ordered: boolean
+  /** If present, the processes call the remote through a fetch handler of this kind. */
+  readonly handler?: "stateful" | "restart" | "stateless" | undefined
   readonly faults: FaultBudgets
 }
 
@@ -41,12 +44,13 @@ export const isolatedPrograms = (...shapes: Array<Array<number>>): fc.Arbitrary<
       ))
     ),
     ordered: fc.boolean(),
+    handler: fc.constantFrom(undefined, "stateful", "restart", "stateless"),
     faults: fc.tuple(
       fc.array(fc.constantFrom("late", "lost", "pause", "crash"), { minLength: 1, maxLength: 2 }),
-      fc.nat(1),
+      fc.constantFrom(1, 2, undefined),
     )
-      .map(([kinds, delay]) => {
-        const budgets = { late: 0, lost: 0, pause: 0, crash: 0, maxDelay: delay + 1 }
+      .map(([kinds, maxDelay]) => {
+        const budgets = { late: 0, lost: 0, pause: 0, crash: 0, ...maxDelay && { maxDelay } }
         for (const kind of kinds) budgets[kind]++
         return budgets
       }),
@@ -54,7 +58,7 @@ export const isolatedPrograms = (...shapes: Array<Array<number>>): fc.Arbitrary<
 
 /** @param started - is given the logs of each execution, which show all that the remotes and each process observe. */
 export const isolatedScenario =
-  ({ ordered, processes }: IsolatedProgram, started: (logs: unknown) => void): Scenario => (world) => {
+  ({ handler, ordered, processes }: IsolatedProgram, started: (logs: unknown) => void): Scenario => (world) => {
     const shared: Array<string> = []
     const logs = processes.map((): Array<string> => [])
     const waiters: Array<(count: number) => void> = []
@@ -73,7 +77,28 @@ export const isolatedScenario =
         shared.push(who)
       },
     }, { ordered })
-    started([shared, logs])
+    /** What each request has observed. A stateful handler also counts the steps of all its requests. */
+    const requests = new Map<string, Array<unknown>>()
+    let memory = 0
+    if (handler !== undefined) {
+      world.fetch(async ({ signal, url }) => {
+        const [method, who] = new URL(url).search.slice(1).split("&") as [Method, string]
+        const observed = requests.get(who) ?? []
+        const observe = (value: unknown): unknown =>
+          observed.push([value, signal.aborted, performance.now(), handler === "stateless" || memory++])
+        requests.set(who, observed)
+        observe("request")
+        const count = await (method === "sleeps" ? sleep(1, 1) : db[method](who))
+        observe(count)
+        return new Response(null, { status: 200, statusText: String(count) })
+      }, { stateless: handler === "stateless", ...handler === "restart" && { restart: () => void (memory = 0) } })
+    }
+    const send = (method: Method, who: string, signal?: AbortSignal): Promise<number> =>
+      handler === undefined
+        ? db[method](who, signal)
+        : fetch(`http://app.test/?${method}&${who}`, { signal: signal ?? null })
+          .then(({ statusText }) => Number(statusText) || 0)
+    started([shared, logs, { toJSON: () => [...requests.keys()].toSorted().map((who) => [who, requests.get(who)]) }])
 
     processes.forEach(({ code, role }, index) => {
       const name = `p${index}`
@@ -82,7 +107,7 @@ export const isolatedScenario =
         let last = 0
         let at = 0
         const call = (method: Method, signal?: AbortSignal): Promise<void> =>
-          db[method](`${name}.${at}`, signal).then((count) => log(last = count), (error) => {
+          send(method, `${name}.${at}`, signal).then((count) => log(last = count), (error) => {
             log(error.name)
             if (role === "logsFailures") db.mark = name
           })
@@ -92,6 +117,7 @@ export const isolatedScenario =
           call,
           send: (method) => void call(method),
           timeout: (method) => racing(method, setTimeout(log, 1, "timeout")),
+          longTimeout: (method) => racing(method, setTimeout(log, 80_000, "timeout")),
           cancel: (method) => racing(method, setImmediate(() => db.mark = name)),
           abort: (method) => {
             const controller = new AbortController()
