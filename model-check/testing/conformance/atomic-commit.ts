@@ -9,8 +9,7 @@ import type * as FastCheck from "fast-check"
 import type { Disk, NodeContext, Peer, SimulatedNode } from "../simulation/index.ts"
 import { invalid } from "../simulation/simulation-error.ts"
 import { type Kit, type KitScenario, loadFastCheck, runKit } from "./kit.ts"
-import { sleep, swarm, tolerated, within } from "./nodes.ts"
-import { type KitOptions, type KitSettings, settingsOf } from "./options.ts"
+import { type NodeKitOptions, type NodeSettings, nodeSettingsOf, sleep, swarm, tolerated, within } from "./nodes.ts"
 import { type Async, attempt, described, type Outcome } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { afterSteps } from "./step-limit.ts"
@@ -88,7 +87,7 @@ const workloadsOf = (fc: typeof FastCheck, size: number | undefined): FastCheck.
   })
 
 const scenarioOf =
-  (subject: AtomicCommitSubject, settings: KitSettings, workloads: FastCheck.Arbitrary<Workload>): KitScenario<Case> =>
+  (subject: AtomicCommitSubject, settings: NodeSettings, workloads: FastCheck.Arbitrary<Workload>): KitScenario<Case> =>
   (world, reach) => {
     const { outageAt, scale, votes } = world.choose("workload", workloads)
     const veto = votes.indexOf(false)
@@ -207,7 +206,7 @@ const scenarioOf =
  */
 export const checkAtomicCommit = async <Participant = any, Coordinator = any>(
   subject: AtomicCommitSubject<Participant, Coordinator>,
-  options?: KitOptions,
+  options?: NodeKitOptions,
 ): Promise<KitResult> => {
   const name = "checkAtomicCommit"
   checkShape(`the subject of ${name}`, subject, {
@@ -221,7 +220,7 @@ export const checkAtomicCommit = async <Participant = any, Coordinator = any>(
   if (nodes !== undefined && nodes < 2) {
     throw invalid(`nodes in the subject of ${name} is ${nodes}; it must be at least 2`)
   }
-  const settings = settingsOf(name, options)
+  const settings = nodeSettingsOf(name, options)
   const kit: Kit<Case> = {
     name,
     properties: {
@@ -273,5 +272,5 @@ export const checkAtomicCommit = async <Participant = any, Coordinator = any>(
  */
 export const assertAtomicCommit = <Participant = any, Coordinator = any>(
   subject: AtomicCommitSubject<Participant, Coordinator>,
-  options?: KitOptions,
+  options?: NodeKitOptions,
 ): Promise<KitResult> => asserted(checkAtomicCommit(subject, options))

@@ -12,6 +12,9 @@ import { type KitScenario, loadFastCheck, runKit } from "./kit.ts"
 import {
   clusterSize,
   connected,
+  type NodeKitOptions,
+  type NodeSettings,
+  nodeSettingsOf,
   recover,
   recoveries,
   type Recovery,
@@ -20,9 +23,9 @@ import {
   split,
   swarm,
   tolerated,
+  turnsIn,
   within,
 } from "./nodes.ts"
-import { type KitOptions, type KitSettings, settingsOf } from "./options.ts"
 import { type Async, attempt, described } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { checkMethods, checkShape } from "./validation.ts"
@@ -64,11 +67,14 @@ type Case = "contention" | "decision" | "failover"
 const STEPS = 600_000
 const MAX_FAULTY_TIME = 10_000
 
+/** The steps per node after which turns end. */
+const TURN_STEPS = 50
+
 /** Bugs of persistence and of stale replies need the most attempts. */
 const { bareQuorums, crashLoop, delays, mixed, restarts, tornRounds } = faultProfiles
 const PROFILES = [bareQuorums, restarts, crashLoop, crashLoop, tornRounds, tornRounds, delays, delays, mixed]
 
-const workloadsOf = (fc: typeof FastCheck, size: number, settings: KitSettings): FastCheck.Arbitrary<Workload> =>
+const workloadsOf = (fc: typeof FastCheck, size: number, settings: NodeSettings): FastCheck.Arbitrary<Workload> =>
   fc.record({
     recovery: recoveries(fc, size, settings),
     isolatesDecider: fc.constantFrom(false, false, false, !settings.without.includes("partition")),
@@ -78,7 +84,7 @@ const workloadsOf = (fc: typeof FastCheck, size: number, settings: KitSettings):
   })
 
 const scenarioOf =
-  (subject: ConsensusSubject, settings: KitSettings, workloads: FastCheck.Arbitrary<Workload>): KitScenario<Case> =>
+  (subject: ConsensusSubject, settings: NodeSettings, workloads: FastCheck.Arbitrary<Workload>): KitScenario<Case> =>
   (world, reach) => {
     const { faultySteps, isolatesDecider, recovery, spread, starts } = world.choose("workload", workloads)
     const nodes = world.cluster<Proposer>(
@@ -92,6 +98,7 @@ const scenarioOf =
     let first: { readonly name: string; readonly value: string } | undefined
     let pending = 0
     let isFaulty = true
+    let hasTurns = false
 
     /** Returns whether the node has decided. */
     const propose = async (node: SimulatedNode<Proposer>): Promise<boolean> => {
@@ -109,7 +116,7 @@ const scenarioOf =
       if (!proposed.has(value)) world.fail("validity", `${name} decides ${shown(value)}, which no node has proposed`)
       if (first === undefined && isFaulty) {
         reach("decision")
-        if (isolatesDecider) world.partition(...split(nodes, nodes.indexOf(node)))
+        if (isolatesDecider && !hasTurns) world.partition(...split(nodes, nodes.indexOf(node)))
       }
       deciders.add(node)
       first ??= { name, value }
@@ -127,14 +134,19 @@ const scenarioOf =
     }
 
     world.process("kit", async () => {
-      world.setFaults(tolerated(world.choose("profile", PROFILES), settings))
+      hasTurns = turnsIn(world, nodes, settings, [false, true, true]) !== undefined
+      if (!hasTurns) world.setFaults(tolerated(world.choose("profile", PROFILES), settings))
       let active = nodes.length
       const proposers = starts.map(async (start, id) => {
-        if (start !== null) await sleep(start * spread / 8).then(() => proposeWithRetries(nodes[id]!, () => isFaulty))
+        // Every quorum needs a proposer.
+        if (start !== null || hasTurns) {
+          await sleep((start ?? 0) * spread / 8).then(() => proposeWithRetries(nodes[id]!, () => isFaulty))
+        }
         active--
       })
       let steps = 0
-      await within(MAX_FAULTY_TIME, world.until(() => active === 0 || ++steps > faultySteps * nodes.length))
+      const maxSteps = (hasTurns ? TURN_STEPS : faultySteps) * nodes.length
+      await within(MAX_FAULTY_TIME, world.until(() => active === 0 || ++steps > maxSteps))
       isFaulty = false
 
       const live = recover(world, nodes, recovery)
@@ -173,12 +185,12 @@ const scenarioOf =
  */
 export const checkConsensus = async <Node = any>(
   subject: ConsensusSubject<Node>,
-  options?: KitOptions,
+  options?: NodeKitOptions,
 ): Promise<KitResult> => {
   const name = "checkConsensus"
   checkShape(`the subject of ${name}`, subject, { node: "function", nodes: "integer?" })
   const size = clusterSize(name, subject.nodes)
-  const settings = settingsOf(name, options)
+  const settings = nodeSettingsOf(name, options)
   const kit = {
     name,
     properties: {
@@ -222,5 +234,5 @@ export const checkConsensus = async <Node = any>(
  */
 export const assertConsensus = <Node = any>(
   subject: ConsensusSubject<Node>,
-  options?: KitOptions,
+  options?: NodeKitOptions,
 ): Promise<KitResult> => asserted(checkConsensus(subject, options))

@@ -4,17 +4,43 @@
  * @module
  */
 import type * as FastCheck from "fast-check"
+import { takeTurns } from "../simulation/cluster/cluster.ts"
 import type { FaultProfile, SimulatedNode, SimulationOptions, World } from "../simulation/index.ts"
+import { isLegacyToken } from "../simulation/search/replay-token.ts"
 import { invalid } from "../simulation/simulation-error.ts"
-import type { KitFault, KitSettings } from "./options.ts"
+import { type KitFault, type KitOptions, type KitSettings, settingsOf } from "./options.ts"
+
+/**
+ * How a kit for nodes searches.
+ *
+ * @category Options and results
+ */
+export interface NodeKitOptions extends KitOptions {
+  /** Whether a request may arrive twice. The default is `false`. A replay needs the same value. */
+  readonly duplicates?: boolean
+}
+
+/** The options with their defaults. */
+export interface NodeSettings extends KitSettings {
+  readonly duplicates: boolean
+  /** Whether a token of 0.7.0 is replayed, which needs the workloads of that release. */
+  readonly isLegacy: boolean
+}
+
+/** @throws {@link SimulationError} for an unknown or invalid option. */
+export const nodeSettingsOf = (kit: string, options: NodeKitOptions = {}): NodeSettings => {
+  const settings = settingsOf(kit, options, { duplicates: "boolean?" })
+  const isLegacy = settings.replay !== undefined && isLegacyToken(settings.replay.split("/").at(-1)!)
+  return { ...settings, duplicates: options.duplicates ?? false, isLegacy }
+}
 
 /** The faults of the kits for replicas. */
 export const REPLICA_FAULTS: ReadonlyArray<KitFault> = ["lost", "late", "crash", "partition"]
 
 /** @throws {@link SimulationError} if the cluster is too small for a minority to fail. */
-export const clusterSize = (kit: string, nodes = 3): number => {
-  if (nodes < 3) {
-    throw invalid(`nodes in the subject of ${kit} is ${nodes}; it must be at least 3, so that one may fail`)
+export const clusterSize = (kit: string, nodes = 3, least = 3): number => {
+  if (nodes < least) {
+    throw invalid(`nodes in the subject of ${kit} is ${nodes}; it must be at least ${least}, so that one may fail`)
   }
   return nodes
 }
@@ -31,13 +57,32 @@ export const within = <A>(milliseconds: number, promise: Promise<A>): Promise<A 
   })
 
 /** A profile without the faults that the implementation need not tolerate. No kit pauses nodes. */
-export const tolerated = (profile: FaultProfile, { without }: KitSettings): FaultProfile => ({
+export const tolerated = (profile: FaultProfile, { duplicates, without }: NodeSettings): FaultProfile => ({
   ...profile,
+  ...duplicates && { duplicate: [0, 0.1, 0.3] },
   ...Object.fromEntries([...without, "pause"].map((fault) => [fault, 0])),
   ...without.includes("lost") && { partialBroadcast: 0 },
   ...without.includes("late") && { lateBroadcast: 0, stallingPartition: 0 },
   ...without.includes("crash") && { crashInBroadcast: 0 },
 })
+
+/**
+ * Schedules some executions by turns, and returns the number of broadcasts of each node if it does so for this one.
+ *
+ * @param odds - the draws: `true` for turns.
+ */
+export const turnsIn = (
+  world: World,
+  nodes: ReadonlyArray<SimulatedNode<unknown>>,
+  settings: NodeSettings,
+  odds: ReadonlyArray<boolean>,
+): ((id: number) => number) | undefined => {
+  const isExcluded = settings.without.some((fault) => fault === "lost" || fault === "late" || fault === "partition")
+  if (settings.isLegacy || isExcluded || !world.choose("turns", odds)) return undefined
+  // Turns restart nodes at rates of their own. This one is for a write after a send.
+  world.setFaults(tolerated({ crash: [0.1, 0.3, 0.6], maxDelay: 1 }, settings))
+  return takeTurns(nodes[0])
+}
 
 /** A swarm search with this step budget at the default effort. Executions have no faults until the kit sets some. */
 export const swarm = (steps: number, { effort, seed }: KitSettings): SimulationOptions => ({
@@ -53,7 +98,7 @@ export const split = <Node>(
   first: number,
 ): [minority: Array<Node>, majority: Array<Node>] => {
   const majority = [...nodes.slice(first), ...nodes.slice(0, first)]
-  return [majority.splice(0, (nodes.length - 1) >> 1), majority]
+  return [majority.splice(0, Math.max(1, (nodes.length - 1) >> 1)), majority]
 }
 
 /** How the faults of an execution end. */

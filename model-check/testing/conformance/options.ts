@@ -37,14 +37,18 @@ export interface KitSettings extends Required<Omit<KitOptions, "replay">> {
   readonly replay: string | undefined
 }
 
-/** @throws {@link SimulationError} for an unknown or invalid option. */
-export const settingsOf = (kit: string, options: KitOptions = {}): KitSettings => {
+/**
+ * @param further - the types of the options that only this kit has.
+ * @throws {@link SimulationError} for an unknown or invalid option.
+ */
+export const settingsOf = (kit: string, options: KitOptions = {}, further: object = {}): KitSettings => {
   checkShape(`the options of ${kit}`, options, {
     seed: "integer?",
     effort: "positive?",
     timeout: "positive?",
     without: "list?",
     replay: "string?",
+    ...further,
   })
   const { effort = 1, replay, seed = 1, timeout = 60_000, without = [] } = options
   for (const fault of without) checkOneOf("a fault in without", fault, FAULTS)

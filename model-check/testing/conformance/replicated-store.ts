@@ -7,32 +7,30 @@
  * @module
  */
 import type * as FastCheck from "fast-check"
-import type { FaultProfile, NodeContext, SimulatedNode, World } from "../simulation/index.ts"
-import { invalid } from "../simulation/simulation-error.ts"
+import { makeReliable } from "../simulation/cluster/cluster.ts"
+import type { FaultProfile, NodeContext, SimulatedNode } from "../simulation/index.ts"
 import { type KitScenario, loadFastCheck, runKit } from "./kit.ts"
 import {
   clusterSize,
   connected,
+  type NodeKitOptions,
+  type NodeSettings,
+  nodeSettingsOf,
   recover,
-  recoveries,
-  type Recovery,
   REPLICA_FAULTS,
   sleep,
   split,
   swarm,
   tolerated,
+  turnsIn,
   within,
 } from "./nodes.ts"
-import { type KitOptions, type KitSettings, settingsOf } from "./options.ts"
-import { type Async, attempt, described, type Outcome } from "./outcome.ts"
-import { RegisterHistory } from "./register-history.ts"
+import { described } from "./outcome.ts"
+import { Clients, type Key, type Method, type Replica } from "./replica-clients.ts"
+import { type Phase, type Session, type Workload, workloadsOf } from "./replica-workloads.ts"
 import { asserted, type KitResult } from "./result.ts"
+import { type Tolerance, toleranceOf } from "./tolerance.ts"
 import { checkMethods, checkShape } from "./validation.ts"
-
-interface Replica {
-  read(key: string): Async<string | null | undefined>
-  write(key: string, value: string): unknown
-}
 
 /**
  * A replicated store, for {@link checkReplicatedStore}.
@@ -49,41 +47,20 @@ export interface ReplicatedStoreSubject<Node = any> {
   readonly node: (context: NodeContext<Node>) => Node & Replica
   /** The default is 3. */
   readonly nodes?: number
+  /** For a design that is not based on majorities, such as primary-backup. By default, any minority may stay down. */
+  readonly tolerates?: Tolerance
 }
 
-type Key = "x" | "y"
-type Method = keyof Replica
 type Case = "contention" | "failover"
-
-/** A client makes its calls sequentially. `start` is in eighths of the phase. */
-interface Session {
-  readonly start: number
-  readonly calls: ReadonlyArray<{ readonly node: number | "leader"; readonly method: Method; readonly key: Key }>
-}
-
-interface Phase {
-  /**
-   * The fault that hits `node`: a partition of its minority, or only of the link to the next node; or a restart. After
-   * a `failover` partition, the phase lasts until the majority has completed a write. `tornWrite` partitions the node
-   * in the middle of a write.
-   */
-  readonly fault: "none" | "partition" | "link" | "failover" | "tornWrite" | "restart"
-  readonly node: number | "leader"
-  readonly sessions: ReadonlyArray<Session>
-  /** In quarters of an election. */
-  readonly length: number
-}
-
-interface Workload {
-  readonly phases: ReadonlyArray<Phase>
-  readonly recovery: Recovery
-}
 
 const STEPS = 400_000
 
 /** In milliseconds: two round trips, and the longest wait for a failover during the faults. */
 const MIN_ELECTION = 20
 const MAX_FAILOVER = 5_000
+
+/** The steps per node after which turns end. */
+const TURN_STEPS = 150
 
 const PROFILES: ReadonlyArray<FaultProfile> = [
   { late: [0, 0.1] },
@@ -93,102 +70,11 @@ const PROFILES: ReadonlyArray<FaultProfile> = [
   { crashInBroadcast: [0.05, 0.2], partialBroadcast: [0.2, 0.8], late: 0.1 },
 ]
 
-const workloadsOf = (fc: typeof FastCheck, size: number, settings: KitSettings): FastCheck.Arbitrary<Workload> => {
-  const upTo = <A>(maxLength: number, element: FastCheck.Arbitrary<A>): FastCheck.Arbitrary<Array<A>> =>
-    fc.array(element, { maxLength, size: "max" })
-  const node = fc.option(fc.nat(size - 1), { nil: "leader" as const, freq: 2 })
-  const call = fc.record({
-    node,
-    method: fc.constantFrom("read", "read", "read", "write", "write"),
-    key: fc.constantFrom("x", "x", "x", "x", "y"),
-  })
-  const fault = fc.constantFrom<Phase["fault"]>(
-    "none",
-    "none",
-    ...settings.without.includes("partition")
-      ? []
-      : ["partition", "partition", "link", "failover", "tornWrite"] as const,
-    ...settings.without.includes("crash") ? [] : ["restart"] as const,
-  )
-  const sessions = upTo(5, fc.record({ calls: upTo(4, call), start: fc.nat(7) }))
-  return fc.record({
-    phases: upTo(6, fc.record({ sessions, fault, node, length: fc.constantFrom(1, 4, 8) })),
-    recovery: recoveries(fc, size, settings),
-  })
-}
-
-/** Calls the nodes, and checks their results. */
-class Clients {
-  /** The node that completed the last write. */
-  leader: SimulatedNode<Replica> | undefined
-  lastFailure: Outcome<unknown> | undefined
-  /** Whether two successful calls have overlapped. */
-  hadContention = false
-  readonly #world: World
-  readonly #histories = { x: new RegisterHistory(), y: new RegisterHistory() }
-  #calls = 0
-  #successes = 0
-
-  constructor(world: World) {
-    this.#world = world
-  }
-
-  /** Returns whether the call succeeds. */
-  async call(node: SimulatedNode<Replica>, method: Method, key: Key): Promise<boolean> {
-    const { local, name } = node
-    const history = this.#histories[key]
-    const serial = ++this.#calls
-    const successes = this.#successes
-    const written = method === "write" ? `v${serial}` : null
-    const succeed = history.invoke(`${name}#${serial}`, written)
-    const outcome = await attempt(() => written === null ? local.read(key) : local.write(key, written))
-    if (!outcome.ok) {
-      this.lastFailure = outcome
-      return false
-    }
-    const value = written ?? outcome.value ?? null
-    if (typeof value !== "string" && value !== null) {
-      throw invalid(
-        `read of checkReplicatedStore ${described(outcome)}; return the string that was written, or nothing`,
-      )
-    }
-    if (this.#successes++ > successes) this.hadContention = true
-    const isSurprising = value !== history.latest
-    succeed(value)
-    if (written !== null) this.leader = node
-    // The final check would find the same violation, but with a longer schedule.
-    else if (isSurprising) this.check(key)
-    return true
-  }
-
-  /** Tries the nodes in turn, with exponentially growing timeouts. Returns whether a call succeeds in time. */
-  async retry(
-    nodes: ReadonlyArray<SimulatedNode<Replica>>,
-    method: Method,
-    key: Key,
-    timeout: number,
-  ): Promise<boolean> {
-    const deadline = this.#world.now + timeout
-    this.lastFailure = undefined
-    for (let round = 1; this.#world.now < deadline; round++) {
-      for (const node of nodes) {
-        if (await within(250 * 2 ** Math.min(round, 6), this.call(node, method, key))) return true
-      }
-      await sleep(Math.min(40 * round, 1_000))
-    }
-    return false
-  }
-
-  check(key: Key): void {
-    const problem = this.#histories[key].problem()
-    if (problem !== undefined) this.#world.fail("linearizability", `key ${key}: ${problem}`)
-  }
-}
-
 const scenarioOf = (
   subject: ReplicatedStoreSubject,
   size: number,
-  settings: KitSettings,
+  tolerance: Required<Tolerance> | undefined,
+  settings: NodeSettings,
   workloads: FastCheck.Arbitrary<Workload>,
 ): KitScenario<Case> =>
 (world, reach) => {
@@ -198,6 +84,7 @@ const scenarioOf = (
     size,
     (context) => checkMethods("node of checkReplicatedStore", subject.node(context), ["read", "write"]),
   )
+  for (const id of tolerance?.reliable ?? []) makeReliable(nodes[id])
   const clients = new Clients(world)
   const nodeOf = (node: number | "leader"): SimulatedNode<Replica> => node === "leader" ? clients.leader! : nodes[node]!
   let election = 0
@@ -248,20 +135,108 @@ const scenarioOf = (
     await sleep(duration)
   }
 
-  world.process("kit", async () => {
-    await requireProgress(nodes, "write", "x")
-    election = Math.max(MIN_ELECTION, world.now)
+  /** Calls a node that has just broadcast, as a leader does, or else any. After a write, reads at all other nodes. */
+  const runTurns = async (broadcasts: (id: number) => number): Promise<void> => {
+    const gaps = world.choose<ReadonlyArray<number>>("gaps", [[1, 2, 3, 6], [1, 3, 7, 12]])
+    const due = nodes.map(({ name }) => world.choose(name, gaps))
+    const nextDue = (): number => due.findIndex((count, id) => broadcasts(id) >= count)
+    let steps = 0
+    const isOver = (): boolean => steps > TURN_STEPS * size
+    void world.until(() => ++steps > 0 && isOver())
+    while (!isOver()) {
+      let isWaiting = true
+      await within(2 * election, world.until(() => !isWaiting || nextDue() >= 0))
+      isWaiting = false
+      const id = nextDue() >= 0 ? nextDue() : world.choose("node", [...nodes.keys()])
+      const method = world.choose("method", ["read", "write"])
+      due[id] = broadcasts(id) + world.choose(nodes[id].name, gaps)
+      void clients.call(nodes[id], method, "x").then((isDone) => {
+        if (isDone && method === "write") {
+          for (const other of nodes.toSpliced(id, 1)) void clients.call(other, "read", "x")
+        }
+      })
+    }
+  }
+
+  const runFaults = async (): Promise<void> => {
+    // Turns are made for quorums. They seldom change the primary of another design.
+    const broadcasts = turnsIn(world, nodes, settings, tolerance ? [false, false, false, true] : [false, true, true])
+    if (broadcasts !== undefined) return runTurns(broadcasts)
     const maxDelay = [MIN_ELECTION, election, 3 * election]
     world.setFaults(tolerated({ ...world.choose("profile", PROFILES), maxDelay, stallingPartition: 0.5 }, settings))
     for (const phase of phases) await runPhase(phase)
+  }
 
-    const live = recover(world, nodes, recovery)
-    if (!live.includes(clients.leader!)) reach("failover")
-    // The reads come first, since a write would hide that an earlier one was lost.
+  /** The reads come first, since a write would hide that an earlier one was lost. */
+  const requireService = async (live: typeof nodes): Promise<void> => {
     await requireProgress(live, "read", "x")
     await requireProgress(live, "read", "y")
     await requireProgress(live, "write", "x")
     await requireProgress(live.toReversed(), "read", "x")
+  }
+
+  /** Calls nodes that need not respond, but must not respond wrongly. */
+  const probe = async (live: typeof nodes): Promise<void> => {
+    if (!await clients.retry(live, "read", "x", MAX_FAILOVER)) return
+    await clients.retry(live, "write", "x", MIN_ELECTION)
+    for (const node of live) await within(MIN_ELECTION, clients.call(node, "read", "x"))
+  }
+
+  /** Fails nodes sequentially, in the middle of calls and with no other fault. The others must continue. */
+  const runFailovers = async ({ failures, of }: Required<Tolerance>): Promise<void> => {
+    const failed: typeof nodes = []
+    const down: typeof nodes = []
+    const kinds = [
+      ...settings.without.includes("crash") ? [] : ["crash", "crash", "restart"],
+      ...settings.without.includes("partition") ? [] : ["isolation"],
+    ]
+    for (let failure = 0; failure < failures && kinds.length > 0; failure++) {
+      // A new backup needs time to join, and to receive the state.
+      await sleep(MAX_FAILOVER)
+      const candidates = of.map((id) => nodes[id]).filter((node) => !failed.includes(node))
+      const victim = world.choose("victim", [...candidates, ...candidates.filter((node) => node === clients.leader)])
+      const kind = world.choose("failure", kinds)
+      for (const session of phases[failure]?.sessions ?? []) void runSession(session, MIN_ELECTION)
+      void clients.call(clients.leader!, "write", "x").then(() => clients.call(clients.leader!, "read", "x"))
+      await sleep(world.choose("failure time", [0, 1, 3, 5, 8, 12, MIN_ELECTION]))
+      if (kind !== "isolation") victim.crash()
+      if (kind === "restart") victim.restart()
+      else failed.push(victim)
+      if (kind === "crash") down.push(victim)
+      if (kind === "isolation") world.partition(failed)
+      if (kind !== "restart") reach("failover")
+      await requireService(nodes.filter((node) => !failed.includes(node)))
+      // A deposed primary that still serves calls reads the old value now.
+      if (kind === "isolation") await within(MIN_ELECTION, clients.call(victim, "read", "x"))
+    }
+    world.endFaults()
+    for (const node of down) node.restart()
+    await probe(nodes)
+  }
+
+  /** Beyond its tolerance, a design may have lost its only current copy. So progress needs all nodes, at best. */
+  const runBeyond = async ({ beyond, of }: Required<Tolerance>): Promise<void> => {
+    await runFaults()
+    const first = of[recovery.first % of.length] ?? 0
+    const lost = recovery.losesMinority ? [nodes[first]] : []
+    recover(world, nodes, { ...recovery, losesMinority: false })
+    for (const node of lost) node.crash()
+    if (lost.length > 0 || beyond === "blocks") await probe(nodes)
+    for (const node of lost) node.restart()
+    if (beyond === "recovers") await requireService(nodes)
+  }
+
+  world.process("kit", async () => {
+    await requireProgress(nodes, "write", "x")
+    election = Math.max(MIN_ELECTION, world.now)
+    if (tolerance === undefined) {
+      await runFaults()
+      const live = recover(world, nodes, recovery)
+      if (!live.includes(clients.leader!)) reach("failover")
+      await requireService(live)
+    } else if (tolerance.beyond === "unsafe" || world.choose("tolerated", [true, false, false])) {
+      await runFailovers(tolerance)
+    } else await runBeyond(tolerance)
     clients.check("x")
     clients.check("y")
     if (clients.hadContention) reach("contention")
@@ -287,27 +262,31 @@ const scenarioOf = (
  */
 export const checkReplicatedStore = async <Node = any>(
   subject: ReplicatedStoreSubject<Node>,
-  options?: KitOptions,
+  options?: NodeKitOptions,
 ): Promise<KitResult> => {
   const name = "checkReplicatedStore"
-  checkShape(`the subject of ${name}`, subject, { node: "function", nodes: "integer?" })
-  const size = clusterSize(name, subject.nodes)
-  const settings = settingsOf(name, options)
+  checkShape(`the subject of ${name}`, subject, { node: "function", nodes: "integer?", tolerates: "object?" })
+  const size = clusterSize(name, subject.nodes, subject.tolerates ? 2 : 3)
+  const tolerance = subject.tolerates && toleranceOf(name, subject.tolerates, size)
+  const settings = nodeSettingsOf(name, options)
   const kit = {
     name,
     properties: {
       linearizability: "Each read and write takes effect at one instant between its call and its return.",
-      progress: "Before the faults and after them, a connected majority completes writes and reads.",
+      progress: tolerance
+        ? "Writes and reads complete at the start, and after the failures that the design tolerates."
+        : "Before the faults and after them, a connected majority completes writes and reads.",
     },
-    faults: REPLICA_FAULTS,
+    faults: tolerance?.beyond === "unsafe" ? ["crash", "partition"] as const : REPLICA_FAULTS,
     cases: {
       contention: "two successful calls overlap",
-      ...!settings.without.includes("crash") && { failover: "the node that wrote last stay down" },
+      ...!settings.without.includes("crash") && tolerance?.failures !== 0 &&
+        { failover: tolerance ? "a node fail for good" : "the node that wrote last stay down" },
     },
     reference: "replication/raft-cluster",
   }
   return runKit<Case>(kit, settings, {
-    scenario: scenarioOf(subject, size, settings, workloadsOf(await loadFastCheck(name), size, settings)),
+    scenario: scenarioOf(subject, size, tolerance, settings, workloadsOf(await loadFastCheck(name), size, settings)),
     // The explanation of the oracle takes the rest of a screen.
     options: { ...swarm(STEPS, settings), maxLines: 30 },
     workloads: `concurrent reads and writes of two keys at ${size} nodes`,
@@ -332,5 +311,5 @@ export const checkReplicatedStore = async <Node = any>(
  */
 export const assertReplicatedStore = <Node = any>(
   subject: ReplicatedStoreSubject<Node>,
-  options?: KitOptions,
+  options?: NodeKitOptions,
 ): Promise<KitResult> => asserted(checkReplicatedStore(subject, options))

@@ -192,6 +192,7 @@ export class Execution implements Controller {
     this.agenda.add(event)
     this.fresh.push(event)
     if (this.isScheduling) this.#session.assumptions.scheduled(event)
+    this.population.cluster.scheduled(event)
     this.trace?.scheduled(event)
   }
 
@@ -246,6 +247,7 @@ export class Execution implements Controller {
 
   readClock(actor: Actor): number {
     this.#watchdog.readClock(actor)
+    this.population.cluster.usedClock(actor)
     this.agenda.isClockRead ||= this.isScheduling
     return this.agenda.now
   }
@@ -410,6 +412,7 @@ export class Execution implements Controller {
         one.actor.order - other.actor.order || one.serial - other.serial
       for (const reply of this.#arrivals.splice(0).toSorted(order)) this.schedule(reply)
     }
+    this.population.cluster.stepped()
     if (!this.monitors.isEmpty) this.scenario.enter(this.#monitor)
     if (this.#hasFailed) return "abandoned"
     if (this.#isStopped) return "finished"

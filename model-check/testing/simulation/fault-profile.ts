@@ -22,7 +22,10 @@ export interface FaultProfile {
   readonly late?: Drawn
   /** Per request: it arrives a second time. */
   readonly duplicate?: Drawn
-  /** Per message: its receiver crashes after handling it, and restarts, usually immediately. */
+  /**
+   * Per message: its receiver crashes after handling it, and restarts, usually immediately. Also per disk write that
+   * follows a send in the same step: the node crashes before the write.
+   */
   readonly crash?: Drawn
   /** Per message: its receiver pauses after handling it. */
   readonly pause?: Drawn
@@ -34,7 +37,10 @@ export interface FaultProfile {
   readonly partialBroadcast?: Drawn
   /** Per broadcast: all its requests are delayed. */
   readonly lateBroadcast?: Drawn
-  /** Per broadcast: its sender crashes, so that the requests reach only a minority, or outlive the restart. */
+  /**
+   * Per broadcast: its sender crashes, so that the requests reach only a minority, or outlive the restart. It applies to
+   * a write after a send as `crash` does.
+   */
   readonly crashInBroadcast?: Drawn
   /** Per execution: all crashes hit the same node, so that the others survive to expose its lost state. */
   readonly singleVictim?: Drawn

@@ -33,13 +33,16 @@ const sourceMapped = (stack: string): string => {
   return worker?.onFilterStackTrace?.(stack) || stack
 }
 
-/** `file:line` of the innermost frame in the user's own code or, if there is none, in a package. */
-export const placeIn = (stack: string | undefined): string | undefined => {
-  if (stack === undefined) return undefined
+/** `file:line` of each frame in the user's own code or, if there is none, in a package; innermost first. */
+export const placesIn = (stack: string): Array<string> => {
   const frames = parseStack(sourceMapped(stack)).filter(({ path }) => !path.startsWith(OWN_FOLDER))
-  const frame = frames.find((one) => !isInPackage(one)) ?? frames[0]
-  return frame && `${relative(process.cwd(), frame.path)}:${frame.line}`
+  const own = frames.filter((frame) => !isInPackage(frame))
+  return (own.length > 0 ? own : frames).map(({ line, path }) => `${relative(process.cwd(), path)}:${line}`)
 }
+
+/** The innermost of these places. */
+export const placeIn = (stack: string | undefined): string | undefined =>
+  stack === undefined ? undefined : placesIn(stack)[0]
 
 /** ` at file:line`, or nothing if the stack has no such frame. */
 export const atPlace = (stack: string | undefined): string => {

@@ -4,6 +4,7 @@
  * @module
  */
 import { currentActor } from "./actor.ts"
+import { hasCrashedInStep } from "./cluster/host.ts"
 import type { Controller } from "./controller.ts"
 import { checkProfile } from "./fault-profile.ts"
 import { shown } from "./remote/payload.ts"
@@ -57,7 +58,8 @@ export const steeringOf = (controller: Controller): Steering => {
     },
     fail: (property, message) => {
       expect(typeof property === "string" && typeof message === "string", "world.fail needs a property and a message")
-      controller.fail(property, message)
+      // A node that crashes in the middle of a step may still run a catch clause, or the rest of its microtasks.
+      if (!hasCrashedInStep(currentActor())) controller.fail(property, message)
     },
     note: (text) => void controller.trace?.note(currentActor(), typeof text === "function" ? text() : String(text)),
     stop: () => {

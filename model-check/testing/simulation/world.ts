@@ -202,6 +202,7 @@ export class Population {
                 remote
               ),
             })))
+        for (const { name } of nodes) this.cluster.hosts.get(name)!.role = `${prefix}*`
         return nodes.slice()
       }),
     partition: (side, other) =>

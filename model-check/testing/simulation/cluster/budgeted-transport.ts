@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { Host } from "./host.ts"
 import { type Packet, Transport } from "./transport.ts"
 
 /** Adds the choices that only nodes have to those that the agenda offers for any message. */
@@ -32,6 +33,15 @@ export class BudgetedTransport extends Transport {
       }
       fail()
     })
+  }
+
+  crashesBeforeWrite(host: Host): boolean {
+    const { controller } = this
+    if (controller.agenda.budgets.crash === 0 || controller.pick(2) === 0) return false
+    controller.agenda.budgets.crash--
+    host.crash()
+    host.restartAsChosen()
+    return true
   }
 
   #spends(fault: "duplicate" | "late", { caller }: Packet): boolean {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Actor, currentActor } from "../actor.ts"
+import { type Actor, currentActor, type PendingEvent } from "../actor.ts"
 import type { Controller } from "../controller.ts"
 import { mixText } from "../hash.ts"
 import { fingerprintAll, shown } from "../remote/payload.ts"
@@ -11,18 +11,36 @@ import { invalid } from "../simulation-error.ts"
 import { atPlace, captureStack } from "../source-place.ts"
 import { BudgetedTransport } from "./budgeted-transport.ts"
 import { Host, type Settle, type Start } from "./host.ts"
+import { messageType } from "./message-type.ts"
 import type { Peer, SimulatedNode } from "./node.ts"
 import { SampledTransport } from "./sampled-transport.ts"
+import { SendSites } from "./send-sites.ts"
 import type { Transport } from "./transport.ts"
 
 /** In the plain schedule, nodes come after the processes and before the scenario. */
 const FIRST_ORDER = 2 ** 16
 
-const callText = ({ name }: Host, method: string, args: ReadonlyArray<unknown>): string =>
-  `${name}.${method}(${args.map(shown).join(", ")})`
+const ONE_CLOCK = "All nodes share one clock, which neither drifts nor jumps."
+
+const callText = (method: string, args: ReadonlyArray<unknown>): string => `${method}(${args.map(shown).join(", ")})`
 
 const outcomeText = (isError: boolean, value: unknown): string =>
   isError ? `throws ${shown(value)}` : value === undefined ? "done" : shown(value)
+
+const internals = new WeakMap<SimulatedNode<unknown>, { readonly host: Host; readonly transport: Transport }>()
+
+/** For the kits: exempts a node from all crashes. */
+export const makeReliable = (node: SimulatedNode<unknown>): void => void (internals.get(node)!.host.isReliable = true)
+
+/**
+ * For the kits, in a swarm search: schedules the network of a node by turns, until the faults end.
+ *
+ * @returns the number of broadcasts of each node so far, by its position among all nodes.
+ */
+export const takeTurns = (node: SimulatedNode<unknown>): (position: number) => number => {
+  const { turns } = (internals.get(node)!.transport as SampledTransport).takeTurns()
+  return (position) => turns.broadcasts(position)
+}
 
 /** Creates nodes, and turns calls of their methods into packets. */
 export class Cluster {
@@ -30,6 +48,8 @@ export class Cluster {
   readonly transport: Transport
   readonly #controller: Controller
   #hasStarted = false
+  #hasUsedClock = false
+  #sendSites: SendSites | undefined
 
   constructor(controller: Controller) {
     this.#controller = controller
@@ -44,9 +64,9 @@ export class Cluster {
   }
 
   add<Methods>(name: string, start: Start): SimulatedNode<Methods> {
-    const host = new Host(this.#controller, name, FIRST_ORDER + this.hosts.size, start)
+    const host = new Host(this.#controller, this.transport, name, FIRST_ORDER + this.hosts.size, start)
     this.hosts.set(name, host)
-    return {
+    const node: SimulatedNode<Methods> = {
       name,
       remote: this.#peer(host, true),
       local: this.#peer(host, false),
@@ -59,6 +79,8 @@ export class Cluster {
         if (this.#hasStarted) host.boot()
       },
     }
+    internals.set(node, { host, transport: this.transport })
+    return node
   }
 
   /** Starts the nodes that have not started, or whose restart is pending. */
@@ -69,14 +91,36 @@ export class Cluster {
 
   /** Undoes the faults that last: the partition, and the downtime of nodes that the search has crashed. */
   recover(): void {
-    this.transport.heal()
+    this.transport.recover()
     if (this.#hasStarted) this.boot()
   }
 
   /** After a crash that the search chose, a node restarts at the same instant or at a later one. */
   crashed({ name }: Actor): void {
-    const controller = this.#controller
-    this.hosts.get(name)?.scheduleRestart(controller.pick(2) === 0 ? undefined : controller.agenda.delay())
+    this.hosts.get(name)?.restartAsChosen()
+  }
+
+  /** Is called after each step. */
+  stepped(): void {
+    for (const host of this.hosts.values()) host.lastEffect = undefined
+    this.transport.stepped()
+  }
+
+  /** Is called for each new event. A request to a remote is a send too. */
+  scheduled({ actor, kind, message }: PendingEvent): void {
+    if (kind === "timer") this.usedClock(actor)
+    else if (kind === "request" && message!.remote.kind === "remote") this.#sent(actor)
+  }
+
+  usedClock({ name }: Actor): void {
+    if (this.#hasUsedClock || this.hosts.size < 2 || !this.hosts.has(name)) return
+    this.#hasUsedClock = true
+    this.#controller.assume(ONE_CLOCK)
+  }
+
+  #sent({ name }: Actor): void {
+    const host = this.hosts.get(name)
+    if (host !== undefined) host.lastEffect = "send"
   }
 
   #peer<Methods>(host: Host, isRemote: boolean): Peer<Methods> {
@@ -118,25 +162,64 @@ export class Cluster {
     const mayRepeat = (sample?.rates ?? agenda.budgets).duplicate > 0
     const reply: Settle = (isError, value) => {
       if (caller.status === "crashed") return
+      callee.lastEffect = "send"
       const label = isTraced ? outcomeText(isError, value) : ""
       const text = isTraced ? `${caller.name} ← ${callee.name}.${method}: ${label}` : ""
       // Only a search that can give `holds` needs to notice every difference between executions.
       const content = sample ? Number(isError) : fingerprintAll(0, [value])
       const deliver = (): void => settle(isError, value)
-      this.transport.send({ kind: "reply", caller, callee, serial, content, stack, text, label, deliver, fail })
+      this.transport.send({
+        kind: "reply",
+        caller,
+        callee,
+        serial,
+        method,
+        data: value,
+        content,
+        stack,
+        text,
+        label,
+        deliver,
+        fail,
+      })
     }
-    const text = isTraced ? `${caller.name} → ${callText(callee, method, args)}` : ""
+    const payload = isTraced ? callText(method, args) : ""
+    const text = isTraced ? `${caller.name} → ${callee.name}.${payload}` : ""
     const content = mixText(sample ? callee.actor.id : fingerprintAll(callee.actor.id, args), method)
     const deliver = (): void => callee.invoke(method, mayRepeat ? callee.copy(args, method) : args, reply)
-    this.transport.send({ kind: "request", caller, callee, serial, content, stack, text, label: method, deliver, fail })
+    this.#sent(caller)
+    if (isTraced) (this.#sendSites ??= this.#collectSendSites()).add(stack!, messageType(method, args))
+    this.transport.send({
+      kind: "request",
+      caller,
+      callee,
+      serial,
+      method,
+      data: args,
+      content,
+      stack,
+      text,
+      label: method,
+      payload,
+      deliver,
+      fail,
+    })
+  }
+
+  /** A wrapper can be recognised only when all its callers are known. */
+  #collectSendSites(): SendSites {
+    const sites = new SendSites()
+    this.#controller.teardown(() => sites.relocate(this.#controller.trace!.steps))
+    return sites
   }
 
   #callLocally(caller: Actor, host: Host, method: string, args: Array<unknown>, settle: Settle): void {
     const controller = this.#controller
     const { now, trace } = controller
-    const text = trace && callText(host, method, args)
+    const text = trace && `${host.name}.${callText(method, args)}`
     const called = trace?.note(host.actor, `${text} is called`, "call")
     host.invoke(method, args, (isError, value) => {
+      host.lastEffect = "send"
       if (trace !== undefined && trace.steps.at(-1) === called) trace.steps.pop()
       const since = controller.now > now ? `, called at ${now} ms` : ""
       trace?.note(host.actor, `${text}${since}: ${outcomeText(isError, value)}`, isError ? "call" : "note")

@@ -5,16 +5,17 @@
  */
 import { Effect } from "effect"
 import { types } from "node:util"
-import { Actor, type PendingEvent } from "../actor.ts"
+import { Actor, currentActor, type PendingEvent } from "../actor.ts"
 import { runFiber } from "../control/fibers.ts"
 import type { Controller } from "../controller.ts"
 import { SequenceHash } from "../hash.ts"
 import { shown } from "../remote/payload.ts"
 import { isThenable } from "../remote/reflection.ts"
 import { invalid, isAssertion } from "../simulation-error.ts"
-import { atPlace, captureStack } from "../source-place.ts"
+import { atPlace, captureStack, placeIn } from "../source-place.ts"
 import type { Disk } from "./node.ts"
 import { snapshot } from "./snapshot.ts"
+import type { Transport } from "./transport.ts"
 
 /** Receives the result or the error of a call. */
 export type Settle = (isError: boolean, value: unknown) => void
@@ -22,21 +23,43 @@ export type Settle = (isError: boolean, value: unknown) => void
 /** Creates the object whose methods a node serves. */
 export type Start = (context: { readonly disk: Disk }) => object
 
+/** After a crash, this many writes throw. Later ones are ignored, so that a loop that retries a write ends. */
+const MAX_UNWINDINGS = 1_000
+
+const DURABLE_WRITES = "A disk write is atomic, and durable when it returns: no crash tears it or loses it."
+const ATOMIC_STEPS = "A node never crashes between two disk writes of one step, unless it sends a message in between."
+
+const crashedInStep = new WeakSet<Actor>()
+
+/** Whether an actor is a node that has crashed at a disk write, so that its code is being unwound. */
+export const hasCrashedInStep = (actor: Actor | undefined): boolean => actor !== undefined && crashedInStep.has(actor)
+
 /** Runs one node. */
 export class Host {
   readonly name: string
   /** The current incarnation: `new` while a restart is pending, and `crashed` if none is. */
   actor: Actor
   instance: object | undefined
+  /** Its name in warnings. The members of a cluster share one, since a follower may reject every call. */
+  role: string
+  /** Whether it never crashes. */
+  isReliable = false
+  /** The number of its disk writes. */
+  writes = 0
+  /** The last thing that it did in the current step, of those that outlast a crash. */
+  lastEffect: "send" | "write" | undefined
   readonly #controller: Controller
+  readonly #transport: Transport
   readonly #start: Start
   readonly #stored = new Map<string, unknown>()
   readonly #openCalls = new Set<Settle>()
   #restart: PendingEvent | undefined
+  #hasConsecutiveWrites = false
 
-  constructor(controller: Controller, name: string, order: number, start: Start) {
-    this.name = name
+  constructor(controller: Controller, transport: Transport, name: string, order: number, start: Start) {
+    this.name = this.role = name
     this.#controller = controller
+    this.#transport = transport
     this.#start = start
     this.actor = new Actor(controller, "process", name, { history: new SequenceHash(), order, isDaemon: true })
   }
@@ -68,8 +91,11 @@ export class Host {
       this.#controller.trace?.note(actor, `${name} restarts`, "restart")
     }
     actor.status = "running"
+    this.lastEffect = undefined
     actor.onCrash(() => {
       this.instance = undefined
+      if (this.writes > 0) this.#controller.assume(DURABLE_WRITES)
+      if (this.#hasConsecutiveWrites) this.#controller.assume(ATOMIC_STEPS)
       for (const settle of this.#openCalls) settle(true, this.unreachable())
     })
     actor.dispatch(() => {
@@ -84,7 +110,7 @@ export class Host {
   /** Stops the node, and cancels a pending restart. */
   crash(): void {
     const { actor } = this
-    if (actor.status === "crashed") return
+    if (actor.status === "crashed" || this.isReliable) return
     this.#controller.injected("crash", actor.name)
     this.#controller.trace?.add(this.#controller.now, { action: "crash", actor })
     this.#controller.crash(actor)
@@ -112,6 +138,12 @@ export class Host {
     this.#controller.schedule(this.#restart)
   }
 
+  /** Lets a search with budgets restart the crashed node at the same instant or at a later one. */
+  restartAsChosen(): void {
+    const controller = this.#controller
+    this.scheduleRestart(controller.pick(2) === 0 ? undefined : controller.agenda.delay())
+  }
+
   /** Runs a method as the node. */
   invoke(method: string, args: Array<unknown>, settle: Settle): void {
     const controller = this.#controller
@@ -124,6 +156,8 @@ export class Host {
 
     const once: Settle = (isError, value) => void (this.#openCalls.delete(once) && settle(isError, value))
     const fail = (error: unknown): void => {
+      if (actor.status === "crashed") return
+      if (Object(error).code !== "ECONNRESET") controller.answered(`${this.role}.${method}`, { error })
       // The caller might swallow it, as a retry loop does.
       if (isAssertion(error)) controller.threw(actor, error)
       once(true, error)
@@ -135,7 +169,10 @@ export class Host {
         finish((controller.sample ? Effect.runPromise : runFiber)(result as Effect.Effect<unknown, unknown>))
       } else if (types.isGeneratorObject(result)) {
         this.#invalid(`${name}.${method} is a generator, which nothing would run; use an async function or Effect.gen`)
-      } else once(false, this.copy(result, method))
+      } else if (actor.status !== "crashed") {
+        controller.answered(`${this.role}.${method}`)
+        once(false, this.copy(result, method))
+      }
     }
     const run = (): void => {
       try {
@@ -152,14 +189,37 @@ export class Host {
     } else actor.enter(run)
   }
 
-  /** Code that continues after its node has crashed must leave no trace. */
+  /**
+   * Code that continues after its node has crashed must leave no trace. Its messages, timers and writes have no effect,
+   * but it could still change a variable that the scenario observes. So a write at which the node crashes throws.
+   */
   #diskOf(actor: Actor): Disk {
     const stored = this.#stored
+    let unwindings = 0
+    const write = (apply: () => unknown): void => {
+      if (!actor.hasEnded && this.#crashesBeforeWrite(actor)) crashedInStep.add(actor)
+      if (actor.hasEnded && hasCrashedInStep(currentActor()) && unwindings++ < MAX_UNWINDINGS) throw this.unreachable()
+      if (actor.hasEnded) return
+      apply()
+      this.#hasConsecutiveWrites ||= this.lastEffect === "write"
+      this.lastEffect = "write"
+      this.writes++
+    }
     return {
       get: <Value>(key: string) => this.copy(stored.get(key) as Value | undefined, "disk.get"),
-      set: (key, value) => void (actor.hasEnded || stored.set(key, this.copy(value, "disk.set"))),
-      delete: (key) => void (actor.hasEnded || stored.delete(key)),
+      set: (key, value) => write(() => stored.set(key, this.copy(value, "disk.set"))),
+      delete: (key) => write(() => stored.delete(key)),
     }
+  }
+
+  /** Any other crash within a step equals one before or after it, if the writes of a step are atomic. */
+  #crashesBeforeWrite(actor: Actor): boolean {
+    const controller = this.#controller
+    if (this.lastEffect !== "send" || controller.isLegacy || !controller.isScheduling) return false
+    const stack = controller.stack()
+    if (currentActor() !== actor || !this.#transport.crashesBeforeWrite(this)) return false
+    controller.trace?.note(actor, `${this.name} had sent a message, but not reached this write`, "note", placeIn(stack))
+    return true
   }
 
   #invalid(message: string): Error {

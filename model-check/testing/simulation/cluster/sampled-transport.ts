@@ -12,6 +12,7 @@ import { NO_FAULTS } from "../fault-profile.ts"
 import { RandomStream, type Sample } from "../sample.ts"
 import type { Host } from "./host.ts"
 import { type Packet, Transport } from "./transport.ts"
+import { TurnRouter } from "./turn-router.ts"
 
 /** In milliseconds. The minimum latency is 1. */
 const MAX_LATENCY = 5
@@ -33,6 +34,7 @@ export class SampledTransport extends Transport {
   #stalled: Array<Packet> | undefined
   /** The nodes that may crash. */
   #victims: ReadonlyArray<Host> | undefined
+  #router: TurnRouter | undefined
 
   constructor(controller: Controller, hosts: ReadonlyMap<string, Host>, sample: Sample) {
     super(controller, hosts)
@@ -53,14 +55,30 @@ export class SampledTransport extends Transport {
     this.#stalled = undefined
   }
 
+  override stepped(): void {
+    this.#router?.stepped()
+  }
+
+  override recover(): void {
+    super.recover()
+    this.#router?.end()
+    this.#router = undefined
+  }
+
+  /** From now until the faults end, turns decide the fate of the messages between nodes, instead of the rates. */
+  takeTurns(): TurnRouter {
+    return this.#router = new TurnRouter(this.controller, this.#sample, this, [...this.hosts.values()])
+  }
+
   send(packet: Packet): void {
+    if (this.#router?.takes(packet)) return
     if (this.#stalled !== undefined && this.isPartitioned(packet)) return void this.#stalled.push(packet)
     const { controller } = this
     const sample = this.#sample
     const { callee, caller } = packet
     const isRequest = packet.kind === "request"
     const random = this.#streamOf(packet)
-    const latency = 1 + random.below(MAX_LATENCY)
+    const latency = this.latency(random)
     if (this.isPartitioned(packet)) return this.post(packet, packet.fail, "partitioned", this.#after(latency))
 
     const rates = caller.isReliable ? NO_FAULTS : sample.rates
@@ -85,6 +103,40 @@ export class SampledTransport extends Transport {
       controller.injected("duplicate", caller.name)
       this.post(packet, packet.deliver, "duplicate", this.#after(latency + delay + ownDelay))
     }
+  }
+
+  crashesBeforeWrite(host: Host): boolean {
+    const { crash, crashInBroadcast } = this.#sample.rates
+    const random = this.#sample.stream(`write ${host.name}`)
+    const downtime = this.#downtime(host, random, Math.max(crash, crashInBroadcast))
+    if (downtime === undefined) return false
+    host.crash()
+    // A node that sends and writes as it starts could otherwise crash forever at one instant.
+    host.scheduleRestart(this.#after(Math.max(1, downtime)))
+    return true
+  }
+
+  /** Crashes and restarts a node in a step of its own, which lets its microtasks run first. */
+  crashAfterStep(host: Host, downtime: number): void {
+    this.later(host.actor, 0, () => {
+      if (this.#sample.rates === NO_FAULTS) return
+      host.crash()
+      host.scheduleRestart(this.#after(downtime))
+    })
+  }
+
+  latency(random: RandomStream): number {
+    return 1 + random.below(MAX_LATENCY)
+  }
+
+  postAfter(delay: number, packet: Packet, run: () => void, fate: PendingEvent["fate"]): void {
+    this.post(packet, run, fate, this.#after(delay))
+  }
+
+  /** Runs an action of the network as a step that reports leave out. */
+  later(actor: Actor, delay: number, run: () => void): void {
+    const held = this.#after(delay)
+    this.controller.schedule({ kind: "task", actor, serial: -1, held, isBackground: true, run, describe: () => "" })
   }
 
   #streamOf({ callee, caller, kind }: Packet): RandomStream {
@@ -125,23 +177,23 @@ export class SampledTransport extends Transport {
 
   /** Crashes a node with some probability, and returns whether it does. */
   #crashes(host: Host | undefined, random: RandomStream, rate: number): boolean {
-    if (host?.actor.status !== "running" || rate === 0) return false
+    const downtime = host && this.#downtime(host, random, rate)
+    if (downtime !== undefined) this.crashAfterStep(host!, downtime)
+    return downtime !== undefined
+  }
+
+  /** With some probability, the downtime of a crash that hits a node now. */
+  #downtime(host: Host, random: RandomStream, rate: number): number | undefined {
+    if (host.actor.status !== "running" || host.isReliable || rate === 0) return undefined
     const sample = this.#sample
     if (this.#victims === undefined) {
       const hosts = [...this.hosts.values()]
       const victim = sample.stream("victim")
       this.#victims = victim.next() < sample.rates.singleVictim * 2 ** 32 ? [victim.pick(hosts)] : hosts
     }
-    if (!this.#victims.includes(host)) return false
+    if (!this.#victims.includes(host)) return undefined
     const downtime = random.pick([0, 0, 0, 1 + random.below(sample.rates.maxDelay)])
-    if (!sample.strikes(random, rate)) return false
-    // A step of its own lets the node's microtasks run first.
-    this.#schedule(host.actor, 0, () => {
-      if (sample.rates === NO_FAULTS) return
-      host.crash()
-      host.scheduleRestart(this.#after(downtime))
-    })
-    return true
+    return sample.strikes(random, rate) ? downtime : undefined
   }
 
   /** Adds random nodes until the rest are a bare majority. */
@@ -167,13 +219,8 @@ export class SampledTransport extends Transport {
     } else if (sample.strikes(random, rates.partition)) {
       this.partition(this.#minority(random, [host.name]))
       const { sides } = this
-      this.#schedule(controller.scenario, duration, () => this.sides === sides && this.heal())
+      this.later(controller.scenario, duration, () => this.sides === sides && this.heal())
     }
-  }
-
-  #schedule(actor: Actor, delay: number, run: () => void): void {
-    const held = this.#after(delay)
-    this.controller.schedule({ kind: "task", actor, serial: -1, held, isBackground: true, run, describe: () => "" })
   }
 
   #after(delay: number): NonNullable<PendingEvent["held"]> {

@@ -14,10 +14,15 @@ export interface Packet {
   readonly callee: Host
   /** Identifies the call among the events of its caller. */
   readonly serial: number
+  readonly method: string
+  /** The arguments of a request, or the result or error of a reply. */
+  readonly data: unknown
   readonly content: number
   readonly stack: string | undefined
   readonly text: string
   readonly label: string
+  /** The call without its callee. Like the other texts, it is empty unless the execution is traced. */
+  readonly payload?: string
   readonly deliver: () => void
   /** Rejects the call, unless it has settled. */
   readonly fail: () => void
@@ -36,6 +41,17 @@ export abstract class Transport {
   }
 
   abstract send(packet: Packet): void
+
+  /** Lets the search crash a node that has just sent a message and is about to write, and returns whether it does. */
+  abstract crashesBeforeWrite(host: Host): boolean
+
+  /** Is called after each step. */
+  stepped(): void {}
+
+  /** Ends the faults of the network. */
+  recover(): void {
+    this.heal()
+  }
 
   /** Replaces the partition. */
   partition(

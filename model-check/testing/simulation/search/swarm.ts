@@ -17,11 +17,25 @@ const FAULT_FREE_EXECUTIONS = 5
 const SHRINKING_RUNS = 600
 const SHRINKING_STEPS = 100_000
 
+const ONLY_NODES =
+  "A swarm search injects faults only into nodes and their calls, and none into processes or remotes; " +
+  "the option faults of the other searches lifts this."
+const COOPERATIVE = "A swarm search switches fibers only where they wait."
+
 /** Orders simultaneous events by a hash of their identity, which does not change if an earlier step is shrunk away. */
 const shuffled: Strategy = (choices, { sample }) => {
   if (choices.length === 1) return 0
   const ranks = choices.map(({ actor, event }) => mix(mix(sample!.plan.seed, actor?.id ?? 0), event?.serial ?? 0))
   return ranks.indexOf(Math.min(...ranks))
+}
+
+/** The same order, for an execution whose limits the result names. */
+const searching: Strategy = (choices, execution) => {
+  if (execution.step === 0) {
+    const { processes, remotes } = execution.population
+    if (remotes.size > 0 || processes.some(({ isReliable }) => !isReliable)) execution.assume(ONLY_NODES)
+  }
+  return shuffled(choices, execution)
 }
 
 const propertyOf = ({ ending }: Run): string | undefined =>
@@ -78,7 +92,8 @@ export const searchSwarm = async (progress: Progress): Promise<SearchEnd> => {
     const { executions } = progress
     const faults = executions < FAULT_FREE_EXECUTIONS ? [] : undefined
     const sample = new Sample({ seed: mix(base, executions) >>> 0, faults, shrinks: new Map() }, generate)
-    const run = await progress.execute(shuffled, sample)
+    const run = await progress.execute(searching, sample)
+    if (run.hasFibers) progress.session.assumptions.add(COOPERATIVE)
     if (run.ending.type === "violated") return { violation: await shrink(progress, generate, run) }
   }
   return { limit: `the search was random, and ${progress.limit}` }

@@ -1,0 +1,90 @@
+/**
+ * The clients of a replicated store, whose results must be linearizable.
+ *
+ * @module
+ */
+import type { SimulatedNode, World } from "../simulation/index.ts"
+import { invalid } from "../simulation/simulation-error.ts"
+import { sleep, within } from "./nodes.ts"
+import { type Async, attempt, described, type Outcome } from "./outcome.ts"
+import { RegisterHistory } from "./register-history.ts"
+
+/** The methods of a node that clients call. */
+export interface Replica {
+  read(key: string): Async<string | null | undefined>
+  write(key: string, value: string): unknown
+}
+
+/** The keys of the workloads. */
+export type Key = "x" | "y"
+
+/** A read or a write. */
+export type Method = keyof Replica
+
+/** Calls the nodes, and checks their results. */
+export class Clients {
+  /** The node that completed the last write. */
+  leader: SimulatedNode<Replica> | undefined
+  lastFailure: Outcome<unknown> | undefined
+  /** Whether two successful calls have overlapped. */
+  hadContention = false
+  readonly #world: World
+  readonly #histories = { x: new RegisterHistory(), y: new RegisterHistory() }
+  #calls = 0
+  #successes = 0
+
+  constructor(world: World) {
+    this.#world = world
+  }
+
+  /** Returns whether the call succeeds. */
+  async call(node: SimulatedNode<Replica>, method: Method, key: Key): Promise<boolean> {
+    const { local, name } = node
+    const history = this.#histories[key]
+    const serial = ++this.#calls
+    const successes = this.#successes
+    const written = method === "write" ? `v${serial}` : null
+    const succeed = history.invoke(`${name}#${serial}`, written)
+    const outcome = await attempt(() => written === null ? local.read(key) : local.write(key, written))
+    if (!outcome.ok) {
+      this.lastFailure = outcome
+      return false
+    }
+    const value = written ?? outcome.value ?? null
+    if (typeof value !== "string" && value !== null) {
+      throw invalid(
+        `read of checkReplicatedStore ${described(outcome)}; return the string that was written, or nothing`,
+      )
+    }
+    if (this.#successes++ > successes) this.hadContention = true
+    const isSurprising = value !== history.latest
+    succeed(value)
+    if (written !== null) this.leader = node
+    // The final check would find the same violation, but with a longer schedule.
+    else if (isSurprising) this.check(key)
+    return true
+  }
+
+  /** Tries the nodes in turn, with exponentially growing timeouts. Returns whether a call succeeds in time. */
+  async retry(
+    nodes: ReadonlyArray<SimulatedNode<Replica>>,
+    method: Method,
+    key: Key,
+    timeout: number,
+  ): Promise<boolean> {
+    const deadline = this.#world.now + timeout
+    this.lastFailure = undefined
+    for (let round = 1; this.#world.now < deadline; round++) {
+      for (const node of nodes) {
+        if (await within(250 * 2 ** Math.min(round, 6), this.call(node, method, key))) return true
+      }
+      await sleep(Math.min(40 * round, 1_000))
+    }
+    return false
+  }
+
+  check(key: Key): void {
+    const problem = this.#histories[key].problem()
+    if (problem !== undefined) this.#world.fail("linearizability", `key ${key}: ${problem}`)
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * Carries the packets of a swarm search while its nodes take turns.
+ *
+ * @module
+ */
+import type { Controller } from "../controller.ts"
+import type { RandomStream, Sample } from "../sample.ts"
+import type { Host } from "./host.ts"
+import { messageType } from "./message-type.ts"
+import type { SampledTransport } from "./sampled-transport.ts"
+import type { Packet } from "./transport.ts"
+import { type Message, Turns } from "./turns.ts"
+
+interface Routed extends Message {
+  readonly packet: Packet
+}
+
+/** Collects the packets of each step, since a broadcast is known only when the step has ended, and then routes them. */
+export class TurnRouter {
+  readonly turns: Turns<Routed>
+  readonly #controller: Controller
+  readonly #sample: Sample
+  readonly #transport: SampledTransport
+  readonly #names: ReadonlyArray<string>
+  readonly #random: RandomStream
+  #outbox: Array<Routed> = []
+  /** The message that the current step delivers. */
+  #cause: Routed | undefined
+  /** The calls of withheld requests, which fail together in one step. */
+  readonly #timedOut: Array<Packet> = []
+  /** The calls of withheld replies stay open, so that a reply can arrive in a later round. */
+  readonly #openCalls = new Set<Packet>()
+
+  constructor(controller: Controller, sample: Sample, transport: SampledTransport, hosts: ReadonlyArray<Host>) {
+    this.#controller = controller
+    this.#sample = sample
+    this.#transport = transport
+    this.#names = hosts.map(({ name }) => name)
+    this.#random = sample.stream("turn latency")
+    this.turns = new Turns<Routed>(hosts.length, sample, {
+      deliver: (message) => this.#deliver(message),
+      withhold: ({ packet }) => this.#withhold(packet),
+      restart: (node) => sample.rates.crash > 0 && transport.crashAfterStep(hosts[node], 0),
+      writes: (node) => hosts[node].writes,
+      started: (quorum, torn) => {
+        const isBare = quorum.length < hosts.length
+        if (isBare) controller.injected("partition", this.#listed(quorum))
+        if (controller.trace === undefined) return
+        const tear = torn &&
+          `${this.#names[torn.message.from]}'s broadcast of ${torn.message.packet.payload} reaches ${
+            torn.reached.length === 0 ? "no node" : `only ${this.#listed(torn.reached)}`
+          }${torn.message.isMuted ? ", and the responses are withheld" : ""}; then `
+        const text = `${tear ?? ""}${isBare ? `the quorum is ${this.#listed(quorum)}` : "all nodes are connected"}`
+        controller.trace.note(undefined, isBare || torn ? `FAULT ${text}` : text, isBare || torn ? "partition" : "note")
+      },
+    })
+  }
+
+  /** Takes a packet, unless it is of a process's call. */
+  takes(packet: Packet): boolean {
+    const { callee, caller, data, kind, method } = packet
+    const ends = [this.#names.indexOf(caller.name), this.#names.indexOf(callee.name)]
+    if (ends[0] < 0) return false
+    const [from, to] = kind === "request" ? ends : ends.toReversed()
+    if (kind === "request") this.#outbox.push({ from, to, type: messageType(method, data as Array<unknown>), packet })
+    else if (data !== undefined) this.#outbox.push({ from, to, type: `${method} reply`, packet })
+    // Most empty replies are to one-way messages. As steps of their own, they would take half of the budget.
+    else packet.deliver()
+    return true
+  }
+
+  stepped(): void {
+    const cause = this.#cause
+    const outbox = this.#outbox
+    this.#cause = undefined
+    if (cause !== undefined) this.turns.received(cause)
+    if (outbox.length === 0) return
+    this.#outbox = []
+    for (const [from, messages] of Map.groupBy(outbox, (message) => message.from)) {
+      this.turns.sent(messages, cause?.to === from ? cause : undefined)
+    }
+  }
+
+  /** Loses the withheld messages. */
+  end(): void {
+    this.stepped()
+    for (const { fail } of this.#openCalls) this.#transport.later(this.#controller.scenario, 1, fail)
+  }
+
+  #deliver(message: Routed): void {
+    const { due, packet } = message
+    const arrive = (): void => (this.#cause = message).packet.deliver()
+    const latency = this.#transport.latency(this.#random)
+    this.#openCalls.delete(packet)
+    if (due !== undefined) this.#controller.injected("late", packet.caller.name)
+    this.#transport.postAfter(latency, packet, arrive, due === undefined ? undefined : "late")
+    if (packet.kind === "request" && this.#sample.strikes(this.#random, this.#sample.rates.duplicate)) {
+      this.#controller.injected("duplicate", packet.caller.name)
+      this.#transport.postAfter(latency + this.#transport.latency(this.#random), packet, arrive, "duplicate")
+    }
+  }
+
+  #withhold(packet: Packet): void {
+    this.#controller.injected("lost", packet.caller.name)
+    if (packet.kind === "reply") this.#openCalls.add(packet)
+    else if (this.#timedOut.push(packet) === 1) {
+      this.#transport.later(this.#controller.scenario, 1, () => this.#timedOut.splice(0).forEach(({ fail }) => fail()))
+    }
+  }
+
+  #listed(nodes: ReadonlyArray<number>): string {
+    return this.#names.filter((_, node) => nodes.includes(node)).join(", ")
+  }
+}

@@ -1,0 +1,226 @@
+/**
+ * Scheduling by turns, a form of round-based testing. In each turn only one bare quorum communicates. The turn ends with
+ * a torn broadcast, which reaches a minority, and the nodes that missed it form the next quorum. So consecutive quorums
+ * overlap in as few nodes as possible, and what those nodes remember decides whether the protocol is safe. A withheld
+ * message arrives when it is most easily mistaken for a current one.
+ *
+ * The schedule knows no protocol. It sees senders, receivers, the types of messages, and the number of disk writes.
+ *
+ * @module
+ */
+import type { RandomStream, Sample } from "../sample.ts"
+
+/** A message between two nodes, which are numbered from 0. */
+export interface Message {
+  readonly from: number
+  readonly to: number
+  /** Its method and tags, without its data. */
+  readonly type: string
+  /** For a response, the type of the message that caused it. */
+  respondsTo?: string
+  /** Whether its broadcast is more than a retransmission or a heartbeat. */
+  isFresh?: boolean
+  /** Whether the response to it will be withheld. */
+  isMuted?: boolean
+  /** Once it has been withheld, the first turn in which it may arrive. */
+  due?: number
+}
+
+/** The effects of a schedule. */
+export interface Wires<M> {
+  deliver(message: M): void
+  withhold(message: M): void
+  restart(node: number): void
+  /** The number of writes to the disk of a node. */
+  writes(node: number): number
+  /** A turn starts, perhaps after a torn broadcast. */
+  started(quorum: ReadonlyArray<number>, torn?: { readonly message: M; readonly reached: ReadonlyArray<number> }): void
+}
+
+/** Probabilities, which each execution draws anew. */
+interface Odds<A> {
+  /** A fresh broadcast is torn, if a timer or a client has caused it. */
+  readonly opening: A
+  /** A broadcast is torn, if a message has caused it. */
+  readonly reaction: A
+  /** The responses to a torn broadcast are withheld. */
+  readonly mute: A
+  /** A withheld request follows a fresh one of the same type. */
+  readonly rival: A
+  /** The receiver of a fresh message restarts. */
+  readonly receiver: A
+  /** The sender of a torn broadcast restarts. */
+  readonly sender: A
+}
+
+const PLAIN = { opening: [0], reaction: [0.25, 0.6, 0.9], mute: [0], rival: [0], receiver: [0], sender: [0] }
+
+/** As in swarm testing, an execution stresses few kinds of faults, since the others would keep it from getting far. */
+const MIXES: ReadonlyArray<Odds<ReadonlyArray<number>>> = [
+  { ...PLAIN, rival: [0, 1, 1] },
+  { ...PLAIN, reaction: [0.9], mute: [0.7] },
+  { ...PLAIN, opening: [0.4], reaction: [0.1, 0.25], mute: [1] },
+  { ...PLAIN, opening: [0, 0.25], rival: [1], receiver: [0.4] },
+  { ...PLAIN, rival: [0, 1], sender: [0.5] },
+]
+
+/** The probability that a broadcast is torn if it is not fresh. */
+const REPETITION = 0.5
+
+interface Node<M> {
+  /** The messages to it that are withheld. */
+  withheld: Array<M>
+  broadcasts: number
+  /** The type of its last broadcast, and the number of its disk writes by then. */
+  type: string
+  writes: number
+}
+
+/** Decides the fate of the messages of one execution. */
+export class Turns<M extends Message> {
+  readonly #wires: Wires<M>
+  readonly #sample: Sample
+  readonly #odds: Odds<number>
+  readonly #nodes: ReadonlyArray<Node<M>>
+  /** The most turns for which a withheld message is ineligible for release. */
+  readonly #maxAge: number
+  /** Each turn has its own stream, so that shrinking a fault away leaves the draws of later turns as they were. */
+  #random: RandomStream
+  #quorum: ReadonlyArray<number> = []
+  #turn = 0
+  /** The broadcasts of other nodes since the quorum's last. Beyond `#patience`, the quorum loses its turn. */
+  #silence = 0
+  #patience: number
+
+  constructor(size: number, sample: Sample, wires: Wires<M>) {
+    const random = this.#random = sample.stream("turns")
+    const { mute, opening, reaction, receiver, rival, sender } = random.pick(MIXES)
+    this.#wires = wires
+    this.#sample = sample
+    this.#odds = {
+      opening: random.pick(opening),
+      reaction: random.pick(reaction),
+      mute: random.pick(mute),
+      rival: random.pick(rival),
+      receiver: random.pick(receiver),
+      sender: random.pick(sender),
+    }
+    this.#nodes = Array.from({ length: size }, () => ({ withheld: [], broadcasts: 0, type: "", writes: 0 }))
+    this.#maxAge = random.pick([0, 2])
+    this.#patience = 4 * size
+    this.#startTurn([])
+  }
+
+  /** The number of broadcasts of a node so far. */
+  broadcasts(node: number): number {
+    return this.#nodes[node].broadcasts
+  }
+
+  /** Is called after the step in which a message was handled. */
+  received({ isFresh, to, type }: M): void {
+    if (!isFresh) return
+    if (this.#strikes(this.#odds.receiver)) this.#wires.restart(to)
+    this.#release(to, this.#odds.rival, (other) => other.respondsTo === undefined && other.type === type)
+  }
+
+  /** Routes the messages that one node has sent in one step, in which it may have received `cause`. */
+  sent(messages: ReadonlyArray<M>, cause: M | undefined): void {
+    const [{ from, to }] = messages
+    const isBroadcast = messages.some((message) => message.to !== to)
+    const isResponse = !isBroadcast && cause?.from === to && cause.respondsTo === undefined
+    const reached = isBroadcast ? this.#broadcast(messages, cause !== undefined) : this.#sideOf(from)
+    for (const message of messages) {
+      if (isResponse) message.respondsTo = cause.type
+      if (isResponse ? !cause.isMuted : reached.includes(message.to)) this.#wires.deliver(message)
+      else this.#withhold(message)
+    }
+  }
+
+  /** Returns the nodes that a broadcast reaches. */
+  #broadcast(messages: ReadonlyArray<M>, isReaction: boolean): ReadonlyArray<number> {
+    const { mute, opening, reaction, sender } = this.#odds
+    const [{ from, type }] = messages
+    const size = this.#nodes.length
+    const node = this.#nodes[from]
+    const writes = this.#wires.writes(from)
+    const isFresh = node.type !== type || node.writes !== writes
+    Object.assign(node, { type, writes, broadcasts: node.broadcasts + 1 })
+    for (const message of messages) message.isFresh = isFresh
+    // Stale responses matter when the current ones fall short of a quorum.
+    const releaseResponses = (rate: number): boolean => this.#release(from, rate, (old) => old.respondsTo === type)
+    if (!this.#quorum.includes(from)) {
+      if (!isReaction && ++this.#silence <= this.#patience) {
+        releaseResponses(0.5)
+        return this.#sideOf(from)
+      }
+      if (!isReaction) this.#patience += size
+      this.#startTurn([from])
+    }
+    this.#silence = 0
+    if (!this.#strikes(isReaction ? reaction : isFresh ? opening : REPETITION)) return this.#quorum
+
+    // A node that sends nothing to itself has acted on its own broadcast.
+    const isImplicit = !messages.some(({ to }) => to === from)
+    const minority = this.#fill((size - 1) >> 1, isImplicit ? [from] : [], this.#quorum)
+    const isMuted = !releaseResponses(1) && this.#strikes(mute)
+    for (const message of messages) message.isMuted = isMuted
+    if (this.#strikes(sender)) this.#wires.restart(from)
+    const reached = isMuted && isImplicit ? this.#fill(minority.length + 1, minority, this.#except([])) : minority
+    this.#startTurn([], minority, { message: messages[0], reached })
+    return reached
+  }
+
+  #startTurn(
+    members: ReadonlyArray<number>,
+    excluded: ReadonlyArray<number> = [],
+    torn?: Parameters<Wires<M>["started"]>[1],
+  ): void {
+    this.#random = this.#sample.stream(`turn ${++this.#turn}`)
+    const quorum = this.#fill((this.#nodes.length >> 1) + 1, members, this.#except(excluded))
+    // As a fault, the partition of a turn can be shrunk away.
+    this.#quorum = this.#strikes(1) ? quorum : this.#except([])
+    this.#wires.started(this.#quorum, torn)
+  }
+
+  /** Keeps one message per sender, receiver and type. The others are lost. */
+  #withhold(message: M): void {
+    const { withheld } = this.#nodes[message.to]
+    message.due = this.#turn + this.#random.below(this.#maxAge + 1)
+    message.isMuted = false
+    this.#wires.withhold(message)
+    const index = withheld.findIndex(({ from, type }) => from === message.from && type === message.type)
+    if (index < 0) withheld.push(message)
+    else if (this.#random.below(2) === 0) withheld[index] = message
+  }
+
+  /** Delivers withheld messages to a node, and returns whether there were any. */
+  #release(to: number, rate: number, matches: (message: M) => boolean): boolean {
+    const node = this.#nodes[to]
+    const due = node.withheld.filter((message) => message.due! <= this.#turn && matches(message) && this.#strikes(rate))
+    if (due.length === 0) return false
+    node.withheld = node.withheld.filter((message) => !due.includes(message))
+    for (const message of due) this.#wires.deliver(message)
+    return true
+  }
+
+  /** The nodes outside the quorum communicate with each other. */
+  #sideOf(node: number): ReadonlyArray<number> {
+    return this.#quorum.includes(node) ? this.#quorum : this.#except([node, ...this.#quorum])
+  }
+
+  #except(nodes: ReadonlyArray<number>): Array<number> {
+    return [...this.#nodes.keys()].filter((node) => !nodes.includes(node))
+  }
+
+  /** Adds random candidates until there are `count` members. */
+  #fill(count: number, members: ReadonlyArray<number>, candidates: ReadonlyArray<number>): ReadonlyArray<number> {
+    const filled = members.slice()
+    const rest = candidates.filter((node) => !members.includes(node))
+    while (filled.length < count && rest.length > 0) filled.push(...rest.splice(this.#random.below(rest.length), 1))
+    return filled
+  }
+
+  #strikes(rate: number): boolean {
+    return this.#sample.strikes(this.#random, rate)
+  }
+}
