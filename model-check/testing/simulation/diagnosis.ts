@@ -36,6 +36,8 @@ export const thrown = ({ trace }: Stopped, error: unknown): string =>
 export const remedyForIo = (stack: string): string =>
   /node_modules[\\/]pg(?:-pool)?[\\/]/.test(stack)
     ? "Give the pool to world.postgres, so that its statements are scheduled."
+    : /node_modules[\\/](?:ioredis|@redis)[\\/]/.test(stack)
+    ? "Give the client to world.redis, so that its commands are scheduled."
     : "Put the client behind world.remote, so that its calls are scheduled."
 
 /** The call or `await` on which each unfinished process is blocked, with its stack. */

@@ -10,6 +10,7 @@ import type { FaultProfile } from "./fault-profile.ts"
 import type { PostgresPool } from "./postgres/driver.ts"
 import type { PostgresOptions } from "./postgres/pool.ts"
 import type { RecordedCall } from "./recording.ts"
+import type { RedisOptions } from "./redis/client.ts"
 import type { RemoteOptions } from "./remote/connection.ts"
 import type { FetchOptions } from "./remote/fetch.ts"
 import type { FetchHandler } from "./remote/http-handler.ts"
@@ -104,6 +105,11 @@ export interface World {
    * connections of its own. A crash or a lost message closes them, which rolls their transactions back.
    */
   readonly postgres: <Pool extends PostgresPool>(pool: Pool, options?: PostgresOptions) => Pool
+  /**
+   * Schedules the commands of an ioredis or node-redis client, and returns the same client. They run on its real server
+   * (Redis 7 or later), where keys expire in virtual time. Each process gets a connection of its own.
+   */
+  readonly redis: <Client extends object>(client: Client, options?: RedisOptions) => Client
   /** Starts a history, and returns the function that records operations in it. It must be linearizable. */
   readonly record: <Operation, Result>(object: JudgedObject<Operation, Result>) => RecordedCall<Operation, Result>
   /** Runs a cleanup after this execution, however it ends. Cleanups run in reverse order, and each is awaited. */

@@ -15,6 +15,7 @@ import { SequenceHash } from "./hash.ts"
 import { pgliteCaveats } from "./pglite.ts"
 import { interceptPool } from "./postgres/pool.ts"
 import { Recording } from "./recording.ts"
+import { interceptRedis, watchRealClock } from "./redis/client.ts"
 import { Client } from "./remote/client.ts"
 import type { Network } from "./remote/connection.ts"
 import { serve } from "./remote/fetch.ts"
@@ -147,6 +148,7 @@ export class Population {
         const remote = this.#remoteNamed(name)
         if (options.blocked !== undefined) remote.isReal = true
         this.caveats.push(...pgliteCaveats(name, target))
+        watchRealClock(this.#network, name, target)
         return new Client(this.#network, remote, options).proxy(target, name)
       }),
     fetch: (handler, options = {}) =>
@@ -159,6 +161,12 @@ export class Population {
         checkTypes("postgres", options, { name: "string", volatile: "boolean" })
         interceptPool(this.#network, (name) => this.#remoteNamed(name), pool, options)
         return pool
+      }),
+    redis: (client, options = {}) =>
+      this.#validated(() => {
+        checkTypes("redis", options, { name: "string", volatile: "boolean", shared: "boolean", resend: "boolean" })
+        interceptRedis(this.#network, (name) => this.#remoteNamed(name), client, options)
+        return client
       }),
     record: (object) =>
       this.#validated(() => {

@@ -9,7 +9,7 @@ import { type Actor, currentActor } from "../actor.ts"
 import type { Interception } from "./interception.ts"
 
 /** Fixed, so that executions repeat; in the future, so that a real server does not treat a deadline as expired. */
-const EPOCH = Date.UTC(2035, 0, 1)
+export const EPOCH = Date.UTC(2035, 0, 1)
 
 /** Monotonic clocks do not start at 0, which libraries treat as "no timestamp". */
 const UPTIME = 1_000

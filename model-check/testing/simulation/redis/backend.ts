@@ -1,0 +1,84 @@
+/**
+ * The real work behind all Redis clients of one execution.
+ *
+ * @module
+ */
+import { outside } from "../actor.ts"
+import { EPOCH } from "../control/clocks.ts"
+import type { Network } from "../remote/connection.ts"
+import { shown } from "../remote/payload.ts"
+import { invalid } from "../simulation-error.ts"
+import type { Wire } from "./driver.ts"
+import { Scripts } from "./scripts.ts"
+import { Server } from "./server.ts"
+import type { Session } from "./session.ts"
+
+/** A blocking command that waits. */
+export interface Waiter {
+  /** Runs the command again, and returns whether it has a result now. */
+  retry(now: number): Promise<boolean>
+}
+
+/**
+ * Runs one job at a time, after deleting the keys that are due on every server. Two clients may reach the same server, so
+ * each must see the expiry of the other's keys, and wake the other's blocking commands.
+ */
+export class Backend {
+  readonly scripts = new Scripts()
+  readonly sessions: Array<Session> = []
+  /** In the order of their arrival, in which Redis serves them. */
+  readonly waiters = new Set<Waiter>()
+  readonly #network: Network
+  readonly #servers: Array<Server> = []
+  readonly #deadlines = new Set<number>()
+  #tail: Promise<unknown> = Promise.resolve()
+
+  constructor(network: Network) {
+    this.#network = network
+  }
+
+  serverOf(wire: Wire): Server {
+    const server = new Server(wire, this.#deadlines)
+    this.#servers.push(server)
+    return server
+  }
+
+  /** Runs a job outside of any actor. If a real connection fails, the simulation ends with an error. */
+  enqueue(job: (now: number) => Promise<unknown>, settled?: () => void): void {
+    const network = this.#network
+    const now = this.#now
+    const run = async (): Promise<void> => {
+      try {
+        for (const server of this.#servers) await server.expire(now)
+        await job(now)
+      } catch (error) {
+        network.abort(invalid(`world.redis cannot use the real server: ${shown(error)}`))
+        network.wake()
+      }
+      settled?.()
+    }
+    this.#tail = outside(() => this.#tail.then(run))
+  }
+
+  /** Serves the waiters for which there is data. One of them may move it to the key of another. */
+  async wakeWaiters(now: number): Promise<void> {
+    for (const waiter of this.waiters) if (await waiter.retry(now)) return this.wakeWaiters(now)
+  }
+
+  /** Ends the sessions, and puts the remaining deadlines on the real clock. */
+  close(): Promise<void> {
+    const now = this.#now
+    return outside(async () => {
+      await this.#tail
+      await Promise.all([
+        ...this.sessions.map((session) => session.close()),
+        ...this.#servers.map((server) => server.release(now)),
+      ])
+    })
+  }
+
+  /** Whether a command needs the time is known only afterwards, so this is no reading of the clock. */
+  get #now(): number {
+    return EPOCH + Math.floor(this.#network.now)
+  }
+}

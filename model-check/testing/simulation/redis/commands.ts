@@ -1,0 +1,75 @@
+/**
+ * What the simulation must know about the commands of Redis.
+ *
+ * @module
+ */
+import { type Command, USE_A_FAKE_CHANNEL } from "./driver.ts"
+
+/** The name of a command, in capitals. */
+export const nameOf = ({ args }: Command): string => String(args[0]).toUpperCase()
+
+const setOf = (names: string): ReadonlySet<string> => new Set(names.split(" "))
+
+const EXPIRY = setOf("EXPIRE PEXPIRE EXPIREAT PEXPIREAT SETEX PSETEX")
+const EXPIRY_OPTION = /^(EX|PX)(AT)?$/i
+
+/** Whether a command gives a key a TTL. */
+export const setsExpiry = (command: Command): boolean => {
+  const name = nameOf(command)
+  const options = name === "SET" ? command.args.slice(3) : name === "GETEX" ? command.args.slice(2) : []
+  return EXPIRY.has(name) || options.some((option) => EXPIRY_OPTION.test(String(option)))
+}
+
+const TIMED = setOf("TTL PTTL TIME RENAME RENAMENX COPY MOVE RESTORE XADD")
+
+/** Whether a command reads the clock, or sets or moves a deadline. */
+export const involvesTime = (command: Command): boolean => TIMED.has(nameOf(command)) || setsExpiry(command)
+
+const MANY_KEYS = setOf("MGET EXISTS TOUCH WATCH MSETNX SINTER SUNION SDIFF PFCOUNT")
+const NO_KEYS = setOf("DEL UNLINK PING ECHO INFO CLIENT CONFIG SCRIPT FLUSHDB FLUSHALL PUBLISH KEYS SCAN")
+
+/** The keys that a command depends on, as far as they can be told without the server's table of commands. */
+export const keysOf = (command: Command): Command["args"] => {
+  const name = nameOf(command)
+  return NO_KEYS.has(name) ? [] : command.args.slice(1, MANY_KEYS.has(name) ? undefined : 2)
+}
+
+const SUBSCRIPTIONS = setOf("SUBSCRIBE PSUBSCRIBE SSUBSCRIBE MONITOR")
+const TOPOLOGY = setOf("MIGRATE SWAPDB REPLICAOF SLAVEOF FAILOVER SHUTDOWN RESET HIMPORT")
+
+/** What to do instead, if a command cannot be simulated. */
+export const remedyFor = (name: string): string | undefined =>
+  SUBSCRIPTIONS.has(name)
+    ? USE_A_FAKE_CHANNEL
+    : name === "SELECT"
+    ? "choose the database in the options of the client"
+    : TOPOLOGY.has(name)
+    ? "send it outside the simulation"
+    : undefined
+
+const TIMEOUT_LAST = setOf("BLPOP BRPOP BRPOPLPUSH BLMOVE BZPOPMIN BZPOPMAX")
+const TIMEOUT_FIRST = setOf("BLMPOP BZMPOP")
+
+/** The position of an option of XREAD or XREADGROUP, or -1. The names of a group and its consumer are not options. */
+export const streamOption = (command: Command, option: "BLOCK" | "STREAMS"): number => {
+  const name = nameOf(command)
+  if (name !== "XREAD" && name !== "XREADGROUP") return -1
+  for (let index = 1; index < command.args.length; index++) {
+    const word = String(command.args[index]).toUpperCase()
+    if (word === option) return index
+    if (word === "STREAMS") break
+    if (word === "GROUP") index += 2
+  }
+  return -1
+}
+
+/** How many milliseconds a blocking command waits. There is no result for any other command. */
+export const timeoutOf = (command: Command): number | undefined => {
+  const { args } = command
+  const name = nameOf(command)
+  const block = streamOption(command, "BLOCK")
+  if (block < 0 && !TIMEOUT_LAST.has(name) && !TIMEOUT_FIRST.has(name)) return undefined
+  const timeout = block >= 0 ? Number(args[block + 1]) : Number(args.at(TIMEOUT_LAST.has(name) ? -1 : 1)) * 1_000
+  // The server rejects an invalid timeout immediately.
+  return timeout === 0 ? Infinity : timeout > 0 ? Math.ceil(timeout) : undefined
+}

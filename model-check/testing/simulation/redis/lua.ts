@@ -1,0 +1,157 @@
+/**
+ * The Lua that puts a real server on the simulation's clock.
+ *
+ * Virtual time lies years in the future, so a key whose deadline is stored as an absolute virtual time never expires on
+ * the server, while RENAME, KEEPTTL and PERSIST still carry or clear that deadline. A prelude rewrites every command that
+ * mentions time, and reports the deadlines; the simulation deletes a key when its clock reaches one.
+ *
+ * @module
+ */
+import { EPOCH } from "../control/clocks.ts"
+
+/** The commands that use the server's clock in a way that cannot be rewritten. */
+export const REAL_CLOCK = new Set(
+  ("HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HTTL HPTTL HGETEX HSETEX MSETEX XCLAIM XAUTOCLAIM XPENDING XINFO WAIT WAITAOF " +
+    "FCALL FCALL_RO CL.THROTTLE TS.ADD TS.MADD TS.INCRBY TS.DECRBY").split(" "),
+)
+
+/**
+ * A script reports these notes before its result, as strings:
+ *
+ * - `clock`: it has used the virtual clock;
+ * - `due KEY DEADLINE DB`: it has given a key a virtual deadline;
+ * - `moved KEY DEADLINE DB`: it has renamed or copied a key that has a deadline;
+ * - `foreign KEY`: it has used a key that has a real deadline;
+ * - `real COMMAND`: it has called a command of {@link REAL_CLOCK}.
+ *
+ * Keys are hexadecimal. The database is empty unless the script has named one.
+ */
+export type NoteKind = "clock" | "due" | "moved" | "foreign" | "real"
+
+// On one line, so that errors keep their line numbers. An argument that is not valid stays, and the server rejects it.
+const PRELUDE = `
+local real, now, notes, db = redis, tonumber(table.remove(ARGV)), {}, ""
+local function text(number) return string.format("%.0f", number) end
+local function note(kind, key, at, where)
+  local hex = string.gsub(key, ".", function(byte) return string.format("%02x", string.byte(byte)) end)
+  notes[#notes + 1] = kind .. " " .. hex .. " " .. text(at) .. " " .. (where or db)
+end
+local function deadline(key) return tonumber(real.pcall("pexpiretime", key)) or -2 end
+local function clock() if notes[1] ~= "clock" then table.insert(notes, 1, "clock") end return now end
+local function absolute(unit, value, least)
+  if type(value) == "number" then value = string.format("%.17g", value) end
+  local number = type(value) == "string" and string.match(value, "^%-?%d+$") and tonumber(value)
+  if not number or number < least then return nil end
+  if unit == "EX" or unit == "EXAT" then number = number * 1000 end
+  if unit == "EX" or unit == "PX" then number = number + now end
+  return math.max(number, clock())
+end
+local UNITS = { EXPIRE = "EX", PEXPIRE = "PX", EXPIREAT = "EXAT", PEXPIREAT = "PXAT", SETEX = "EX", PSETEX = "PX" }
+local function rewrite(name, args)
+  local at
+  if name == "SET" or name == "GETEX" then
+    local found, index = nil, name == "SET" and 4 or 3
+    while index < #args do
+      local option = string.upper(args[index])
+      if option == "EX" or option == "PX" or option == "EXAT" or option == "PXAT" then
+        if found and string.upper(args[found]) ~= option then return nil end
+        found = index
+      end
+      index = index + ((found == index or string.sub(option, 1, 2) == "IF") and 2 or 1)
+    end
+    at = found and absolute(string.upper(args[found]), args[found + 1], 1)
+    if at then args[found], args[found + 1] = "PXAT", text(at) end
+  elseif name == "SETEX" or name == "PSETEX" then
+    at = #args == 4 and absolute(UNITS[name], args[3], 1)
+    if at then args[1], args[3], args[4], args[5] = "SET", args[4], "PXAT", text(at) end
+  elseif UNITS[name] then
+    at = absolute(UNITS[name], args[3], -math.huge)
+    if at then args[1], args[3] = "PEXPIREAT", text(at) end
+  elseif name == "RESTORE" then
+    local unit = "PX"
+    for index = 5, #args do if string.upper(args[index]) == "ABSTTL" then unit = "PXAT" end end
+    at = absolute(unit, args[3], 1)
+    if at then args[3], args[#args + 1] = text(at), "ABSTTL" end
+  elseif name == "XADD" then
+    local index = 3
+    while index < #args and not string.find(args[index], "^[%d*]") do
+      local option = string.upper(args[index])
+      if args[index + 1] == "~" or args[index + 1] == "=" then index = index + 1 end
+      index = index + ((option == "MAXLEN" or option == "MINID" or option == "LIMIT") and 2 or 1)
+    end
+    if args[index] == "*" then
+      local info, last = real.pcall("xinfo", "stream", args[2]), 0
+      for field = 1, #info, 2 do
+        if info[field] == "last-generated-id" then last = tonumber(string.match(info[field + 1], "^%d+")) end
+      end
+      args[index] = text(math.max(last, clock())) .. "-*"
+    end
+  end
+  return at
+end
+local function run(call, ...)
+  local args = { ... }
+  local name, key = string.upper(tostring(args[1])), args[2]
+  if name == "TIME" and #args == 1 then return { text(math.floor(clock() / 1000)), text(now % 1000 * 1000) } end
+  if string.find(" ${
+  [...REAL_CLOCK].join(" ")
+} ", " " .. name .. " ", 1, true) then notes[#notes + 1] = "real " .. name end
+  if key == nil then return call(...) end
+  local at = rewrite(name, args)
+  local carried = (name == "RENAME" or name == "RENAMENX" or name == "COPY" or name == "MOVE") and deadline(key)
+  local reply = call(unpack(args))
+  if type(reply) == "table" and reply.err then return reply end
+  if name == "SELECT" then db = tostring(key) return reply end
+  if carried and carried >= ${EPOCH} and reply ~= 0 then
+    local where = name == "MOVE" and args[3] or nil
+    for index = 4, #args - 1 do if string.upper(args[index]) == "DB" then where = args[index + 1] end end
+    note("moved", name == "MOVE" and key or args[3], carried, where)
+  end
+  local current = deadline(key)
+  if current == at then
+    if at > now then note("due", key, at) else real.call("del", key) end
+  elseif current >= ${EPOCH} then
+    if name == "PTTL" then return current - clock() end
+    if name == "TTL" then return math.floor((current - clock() + 500) / 1000) end
+  elseif current >= 0 then note("foreign", key, current) end
+  return reply
+end
+local redis = setmetatable({
+  call = function(...) return run(real.call, ...) end,
+  pcall = function(...) return run(real.pcall, ...) end,
+}, { __index = real })
+local server = redis
+local isOk, result = pcall(function()
+`.replaceAll(/\s*\n\s*/g, " ")
+
+// The notes must arrive even if the script fails, since its earlier commands stay in effect.
+const POSTLUDE = `
+end)
+if not isOk and type(result) ~= "table" then
+  result = tostring(result)
+  result = { err = string.find(result, "^%u+ ") and result or "ERR " .. result }
+end
+if result == nil then result = false end
+return { notes, result }`
+
+/** Makes a script run at the time that is its last argument, and return its notes and its result. */
+export const inVirtualTime = (source: string): string => {
+  const [shebang = ""] = /^#!.*\n/.exec(source) ?? []
+  return shebang + PRELUDE + source.slice(shebang.length) + POSTLUDE
+}
+
+/** Runs its arguments as a command. */
+export const SINGLE_COMMAND = inVirtualTime("return redis.pcall(unpack(ARGV))")
+
+/**
+ * Gives keys their remaining time as a real TTL, which deletes those that are due. Its arguments are the time, a database,
+ * and a deadline for each key. A key whose deadline has changed since is left alone.
+ */
+export const SETTLE = `
+if ARGV[2] ~= "" then redis.call("select", ARGV[2]) end
+for index, key in ipairs(KEYS) do
+  local deadline = tonumber(ARGV[index + 2])
+  if redis.call("pexpiretime", key) == deadline then
+    redis.call("pexpire", key, string.format("%.0f", deadline - ARGV[1]))
+  end
+end`

@@ -1,0 +1,113 @@
+/**
+ * A real server, as one client reaches it during one execution.
+ *
+ * @module
+ */
+import { EPOCH } from "../control/clocks.ts"
+import { isError } from "../remote/reflection.ts"
+import { involvesTime, keysOf, nameOf } from "./commands.ts"
+import type { Command, Wire } from "./driver.ts"
+import { inVirtualTime, type NoteKind, REAL_CLOCK, SETTLE, SINGLE_COMMAND } from "./lua.ts"
+import { isEval } from "./scripts.ts"
+
+/** Receives what commands reveal about the clock. */
+export interface ClockObserver {
+  /** A command has read the virtual clock, or has set a deadline on it. */
+  usedClock(): void
+  usedRealClock(command: string): void
+  usedForeignKey(key: string): void
+}
+
+interface Deadline {
+  readonly key: Buffer
+  readonly at: number
+  /** Empty for the client's own database. */
+  readonly database: string
+}
+
+/** Runs commands at a virtual time, and keeps the deadlines that they set. */
+export class Server {
+  /** The client's own connection. */
+  readonly wire: Wire
+  readonly #deadlines = new Map<string, Deadline>()
+  /** The keys that were checked for a real TTL. */
+  readonly #checked = new Set<string>()
+  /** The deadlines that the execution has set through any client. A key that moves with another is not ours. */
+  readonly #issued: Set<number>
+
+  constructor(wire: Wire, issued: Set<number>) {
+    this.wire = wire
+    this.#issued = issued
+  }
+
+  /** Runs commands, among which every transaction is complete. */
+  async run(
+    wire: Wire,
+    commands: ReadonlyArray<Command>,
+    now: number,
+    observer: ClockObserver,
+  ): Promise<Array<unknown>> {
+    const sent = commands.map((command) => this.#rewritten(command, now))
+    const isRewritten = (index: number): boolean => sent[index] !== commands[index]
+    const keys = commands.flatMap((command, index) => isRewritten(index) ? [] : keysOf(command))
+      .filter((key) => !this.#checked.has(String(key)) && this.#checked.add(String(key)))
+    // Afterwards, so that resetting a key that an earlier execution left is no use of its TTL.
+    const replies = await wire.send([...sent, ...keys.map((key) => ({ args: ["PEXPIRETIME", key] }))])
+    for (const [index, at] of replies.splice(sent.length).entries()) {
+      if (Number(at) >= 0 && Number(at) < EPOCH) observer.usedForeignKey(String(keys[index]))
+    }
+
+    const unwrap = (reply: unknown, index: number): unknown => {
+      if (!isRewritten(index) || !Array.isArray(reply)) return reply
+      for (const note of reply[0]) this.#read(String(note), observer)
+      return reply[1]
+    }
+    let queued: Array<number> = []
+    return replies.map((reply, index) => {
+      const name = nameOf(commands[index])
+      if (REAL_CLOCK.has(name) && !isRewritten(index)) observer.usedRealClock(name)
+      if (name === "MULTI" && !isError(reply)) queued = []
+      else if (name === "EXEC" && Array.isArray(reply)) return reply.map((result, at) => unwrap(result, queued[at]))
+      else if (!isError(reply)) queued.push(index)
+      return unwrap(reply, index)
+    })
+  }
+
+  /** Deletes the keys that are due. */
+  expire(now: number): Promise<void> {
+    return this.#settle([...this.#deadlines].filter(([, { at }]) => at <= now), now)
+  }
+
+  /** Gives each key the time that it has left, as a real TTL. */
+  release(now: number): Promise<void> {
+    return this.#settle([...this.#deadlines], now)
+  }
+
+  async #settle(entries: ReadonlyArray<readonly [string, Deadline]>, now: number): Promise<void> {
+    if (entries.length === 0) return
+    for (const [id] of entries) this.#deadlines.delete(id)
+    const groups = Map.groupBy(entries.map(([, deadline]) => deadline), ({ database }) => database)
+    const replies = await this.wire.send(Array.from(groups, ([database, deadlines]) => ({
+      args: ["EVAL", SETTLE, String(deadlines.length), ...deadlines.map(({ key }) => key), String(now), database]
+        .concat(deadlines.map(({ at }) => String(at))),
+    })))
+    const failure = replies.find(isError)
+    if (failure !== undefined) throw failure
+  }
+
+  #rewritten(command: Command, now: number): Command {
+    const { args } = command
+    if (isEval(command)) return { ...command, args: [...args.with(1, inVirtualTime(String(args[1]))), String(now)] }
+    return involvesTime(command) ? { ...command, args: ["EVAL", SINGLE_COMMAND, "0", ...args, String(now)] } : command
+  }
+
+  #read(note: string, observer: ClockObserver): void {
+    const [kind, subject, deadline, database] = note.split(" ") as [NoteKind, ...Array<string>]
+    if (kind === "clock") return observer.usedClock()
+    if (kind === "real") return observer.usedRealClock(subject)
+    const [key, at] = [Buffer.from(subject, "hex"), Number(deadline)]
+    if (kind === "foreign") return observer.usedForeignKey(String(key))
+    if (kind === "due") this.#issued.add(at)
+    if (this.#issued.has(at)) this.#deadlines.set(`${database} ${subject}`, { key, at, database })
+  }
+}

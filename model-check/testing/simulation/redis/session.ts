@@ -1,0 +1,94 @@
+/**
+ * The server's side of one simulated connection: its watched keys and its open transaction.
+ *
+ * @module
+ */
+import { isError } from "../remote/reflection.ts"
+import { nameOf, streamOption } from "./commands.ts"
+import type { Command, Wire } from "./driver.ts"
+import type { ClockObserver, Server } from "./server.ts"
+import type { SpareWires } from "./spare-wires.ts"
+
+const MULTI: Command = { args: ["MULTI"] }
+
+/** Has no effect, and a status as its reply. */
+const status = (text: string, { decoding }: Command): Command => ({
+  args: ["EVAL_RO", `return { ok = "${text}" }`, "0"],
+  decoding,
+})
+
+/** Runs the commands of one actor and one client. Its methods are called outside of any actor, and sequentially. */
+export class Session {
+  readonly #server: Server
+  readonly #spares: SpareWires
+  readonly #observer: ClockObserver
+  /** Its own real connection, from its first WATCH on. */
+  #wire: Wire | undefined
+  #isWatching = false
+  /** An open transaction is held back until its end, because its commands run at the time of EXEC. */
+  #transaction: Array<Command> | undefined
+
+  constructor(server: Server, spares: SpareWires, observer: ClockObserver) {
+    this.#server = server
+    this.#spares = spares
+    this.#observer = observer
+  }
+
+  get isWatching(): boolean {
+    return this.#isWatching
+  }
+
+  get isInTransaction(): boolean {
+    return this.#transaction !== undefined
+  }
+
+  async run(commands: ReadonlyArray<Command>, now: number): Promise<Array<unknown>> {
+    const earlier = this.#transaction ?? []
+    const all = [...earlier, ...commands.map((command) => nameOf(command) === "QUIT" ? status("OK", command) : command)]
+    let start: number | undefined
+    for (const [index, name] of all.map(nameOf).entries()) {
+      if (name === "MULTI") start ??= index
+      else if (start === undefined) this.#isWatching = name === "WATCH" || (this.#isWatching && name !== "UNWATCH")
+      else if (name === "EXEC" || name === "DISCARD") [start, this.#isWatching] = [undefined, false]
+      if (this.#isWatching) this.#wire ??= await this.#spares.take()
+    }
+    this.#transaction = start === undefined ? undefined : all.splice(start)
+    const receipts = this.#transaction?.map((command, index) => status(index === 0 ? "OK" : "QUEUED", command)) ?? []
+    const replies = await this.#server.run(this.#wire ?? this.#server.wire, [...all, ...receipts], now, this.#observer)
+    return replies.slice(earlier.length)
+  }
+
+  /** Runs a blocking command in a transaction, where it returns `null` instead of waiting. */
+  async attempt(command: Command, now: number): Promise<unknown> {
+    const { decoding } = command
+    // The shared connection, since EXEC would end a WATCH.
+    const [, queued, results] = await this.#server
+      .run(this.#server.wire, [MULTI, command, { args: ["EXEC"], decoding }], now, this.#observer)
+    return isError(queued) ? queued : Array.isArray(results) ? results[0] : results
+  }
+
+  /** Replaces the id `$` of XREAD by the last id of its stream, so that later attempts wait for the same entries. */
+  async pinned(command: Command): Promise<Command> {
+    const args = [...command.args]
+    const count = (args.length - streamOption(command, "STREAMS") - 1) / 2
+    for (let index = args.length - count; nameOf(command) === "XREAD" && index < args.length; index++) {
+      if (String(args[index]) !== "$") continue
+      const [last] = await this.#server.wire.send([{
+        args: ["XREVRANGE", args[index - count], "+", "-", "COUNT", "1"],
+      }])
+      args[index] = String(Object(last)[0]?.[0] ?? "0-0")
+    }
+    return { ...command, args }
+  }
+
+  async close(): Promise<void> {
+    const wire = this.#wire
+    if (wire === undefined) return
+    try {
+      if (this.#isWatching) await wire.send([{ args: ["UNWATCH"] }])
+      this.#spares.give(wire)
+    } catch {
+      wire.close()
+    }
+  }
+}
