@@ -118,6 +118,10 @@ export class Execution implements Controller {
     return this.population.scenario
   }
 
+  get simulation(): object {
+    return this.#session
+  }
+
   get isTraced(): boolean {
     return this.trace !== undefined
   }

@@ -102,7 +102,8 @@ export interface World {
   readonly fetch: (handler: FetchHandler, options?: FetchOptions) => typeof fetch
   /**
    * Schedules the statements of a `pg` Pool, which run on its real server, and returns the same pool. Each process gets
-   * connections of its own. A crash or a lost message closes them, which rolls their transactions back.
+   * connections of its own. A crash or the fault `lost` closes them, which rolls their transactions back. `now()` follows
+   * virtual time.
    */
   readonly postgres: <Pool extends PostgresPool>(pool: Pool, options?: PostgresOptions) => Pool
   /**

@@ -61,6 +61,8 @@ const FETCH_OPTIONS = {
   stateless: "boolean",
 }
 
+const POSTGRES_OPTIONS = { name: "string", volatile: "boolean", virtualTime: "boolean", shared: "boolean" }
+
 /** Runs a value from user code if it is an Effect. A generator would never run, so it is an error. */
 export const performed = (network: Network, subject: string, result: unknown): unknown => {
   if (types.isGeneratorObject(result)) {
@@ -158,7 +160,7 @@ export class Population {
       }),
     postgres: (pool, options = {}) =>
       this.#validated(() => {
-        checkTypes("postgres", options, { name: "string", volatile: "boolean" })
+        checkTypes("postgres", options, POSTGRES_OPTIONS)
         interceptPool(this.#network, (name) => this.#remoteNamed(name), pool, options)
         return pool
       }),

@@ -23,7 +23,7 @@ let pool: Pool
 const newPool = (options?: PoolConfig) => used.adopt(new Pool({ ...address, ...options }), (own) => own.end())
 beforeAll(async () => {
   address = { host: "127.0.0.1", port: used.use(await postgresServer()).port, user: "postgres" }
-  pool = newPool()
+  pool = newPool().on("error", () => {}).on("connect", (client) => client.on("error", () => {}))
   await pool.query("create table account (id int primary key, balance int)")
 })
 afterAll(() => used.disposeAsync())

@@ -40,15 +40,16 @@ export type Callback = (error: Error | null | undefined, ...results: Array<any>)
 /** A real connection, checked out of a pool. */
 export interface PoolClient extends EventEmitter {
   readonly processID: number
+  readonly connection: EventEmitter
   query(config: QueryConfig | string): Promise<QueryResult>
   release(isBroken?: boolean): void
 }
 
 /** A pool as it is at run time. */
 export interface Pool extends EventEmitter {
-  readonly options: object
+  readonly options: { readonly connectionTimeoutMillis?: number }
   readonly _idle?: ReadonlyArray<{ readonly timeoutId?: NodeJS.Timeout }>
-  readonly Client: new(options: object) => EventEmitter
+  readonly Client: new(options: object) => EventEmitter & { readonly connection?: { readonly stream?: object } }
   connect(callback?: Callback): Promise<PoolClient>
   query(config: QueryConfig): Promise<QueryResult>
   end(callback?: Callback): unknown

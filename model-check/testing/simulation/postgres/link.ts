@@ -1,189 +1,240 @@
 /**
- * A simulated connection to PostgreSQL. Each statement is a call, and the end of the connection is a message too.
+ * A simulated connection to PostgreSQL. Each statement is a call, and the end of the connection is a message to each
+ * side, so either may learn of it first.
  *
  * @module
  */
 import type { Actor, PendingEvent } from "../actor.ts"
-import { Call, type Reply } from "../remote/call.ts"
-import { type Connection, connectionLost, type Network, type OpenCall } from "../remote/connection.ts"
+import { type Connection, connectionLost, type OpenCall } from "../remote/connection.ts"
 import { shown } from "../remote/payload.ts"
 import { invalid } from "../simulation-error.ts"
-import type { Callback, QueryConfig, QueryResult } from "./driver.ts"
-import type { Session } from "./session.ts"
-import { isTimeout, type Timeout } from "./timeouts.ts"
-
-/** The server's clock and random numbers are real, so its timestamps and UUIDs differ between executions. */
-const GENERATED = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
+import { SessionClock } from "./clock.ts"
+import type { QueryConfig } from "./driver.ts"
+import type { Server } from "./server.ts"
+import { CLEAN, holdsAnything, type Outcome, type Session, type SessionState } from "./session.ts"
+import { type Carrier, type Query, Statement } from "./statement.ts"
+import type { Timeout } from "./timeouts.ts"
 
 /** Knex sends it once per instance, so it must not add a step to the first execution. Its result is constant. */
 const VERSION_QUERY = /^select version\(\);?$/i
 
-const comparable = (value: unknown): string => {
-  try {
-    return JSON.stringify(value, (_, part) => typeof part === "bigint" ? String(part) : part).replaceAll(GENERATED, "")
-  } catch {
-    // The driver reports a cyclic parameter itself.
-    return ""
-  }
+/** What all connections of a pool have in common. */
+export interface Endpoint {
+  readonly connection: Connection
+  readonly server: Server
+  readonly virtualTime: boolean
+  readonly shared: boolean
+  /** The faults that can affect an attempt to connect. Without any, connecting is no step of its own. */
+  readonly connectFaults: { readonly lost: boolean; readonly late: boolean }
 }
 
-const summaryOf = ({ command, rowCount, rows }: QueryResult): string =>
-  command === "SELECT" || rows.length > 0 ? shown(rows) : `${command} ${rowCount ?? ""}`.trim()
-
-/** A statement that a client has queued. */
-export interface Query {
-  readonly config: QueryConfig
-  readonly caller: Actor
-  readonly stack: string | undefined
-  readonly callback: Callback
-}
-
-/** For each execution, the sessions of all pools whose statement was sent and has no result yet. */
-const pendingSessions = new WeakMap<Network, Set<Session>>()
-
-class Statement extends Call {
-  protected readonly isAwaited = true
-  protected readonly name: string
-  protected readonly label: string
-  readonly #link: Link
-  readonly #query: Query
-  #timer: PendingEvent | undefined
-  #hasTimedOut = false
-
-  constructor(link: Link, query: Query) {
-    super(link.connection, query.caller, query.stack)
-    const { text = "", values = [] } = query.config
-    const sql = text.trim().replaceAll(/\s+/g, " ")
-    this.#link = link
-    this.#query = query
-    this.name = link.connection.remote.name
-    this.label = sql.split(" ", 1)[0]!
-    // Knex numbers its savepoints with a counter that outlives executions.
-    const content = comparable([sql.replace(/(?<=\bsavepoint ).*/i, ""), values])
-    this.carry(this.label, [content], () => `${this.name}: ${sql}${values.length > 0 ? ` ${shown(values)}` : ""}`)
-    const { network } = this.connection
-    const others = pendingSessions.get(network) ?? new Set<Session>()
-    if (others.values().some(({ isClosed }) => !isClosed)) {
-      network.assume(
-        `A statement of ${this.name} is atomic unless it waits for a lock; to explore a race within one, such as ` +
-          "INSERT … WHERE NOT EXISTS, split it into its read and its write.",
-      )
-    }
-    pendingSessions.set(network, others.add(link.session))
-  }
-
-  protected perform(): void {
-    // The end of the connection came first, so the statement was never sent.
-    if (this.#link.session.isClosed) return void this.connection.network.openCalls.delete(this)
-    void this.#link.execute(this.#query.config, (error, result) => {
-      this.#onResult(error)
-      const results: ReadonlyArray<QueryResult> = [result ?? []].flat()
-      this.complete({
-        isError: Boolean(error),
-        content: [Object(error).code, comparable(results.map(({ rowCount, rows }) => [rowCount, rows]))],
-        describe: () => error ? shown(error) : results.map(summaryOf).join("; "),
-        deliver: () => this.#query.callback(error, result),
-      })
-    }, (timeout) => this.#startTimer(timeout))
-  }
-
-  protected reject(reason: unknown): void {
-    this.#link.onLoss(reason as Error)
-  }
-
-  protected loss(): Reply {
-    const error = connectionLost(this.connection.remote)
-    return { isError: true, content: [], describe: () => shown(error), deliver: () => this.reject(error) }
-  }
-
-  /** Virtual time passes during a statement only if it waits for a lock. */
-  #startTimer({ delay, error, setting }: Timeout): void {
-    const { network, remote } = this.connection
-    this.#timer = {
-      kind: "timer",
-      actor: remote,
-      serial: remote.nextSerial(),
-      timer: { due: network.now + delay, delay },
-      stack: this.request.stack,
-      describe: () => `${this.name}: ${setting} of ${delay} ms expires for ${this.caller.name}`,
-      run: () => {
-        this.#hasTimedOut = true
-        void this.#link.session.cancel(error)
-      },
-    }
-    network.schedule(this.#timer)
-  }
-
-  #onResult(error: Error | null | undefined): void {
-    const { network } = this.connection
-    pendingSessions.get(network)!.delete(this.#link.session)
-    if (this.#timer !== undefined) network.cancel(this.#timer)
-    if (error && isTimeout(error) && !this.#hasTimedOut) {
-      network.assume(
-        `A timeout of ${this.name} expired on the server's clock; to explore the statement's success too, make it longer.`,
-      )
-    }
-  }
+/** The client's side of a link. */
+export interface Receiver {
+  readonly onOutcome: (outcome: Outcome) => void
+  readonly onLoss: (error: Error) => void
 }
 
 /** Carries the statements of one client to its session. */
-export class Link {
+export class Link implements Carrier {
   readonly connection: Connection
   readonly session: Session
-  readonly onLoss: (error: Error) => void
+  /** The state of the session in the last response that the client has received. */
+  state: SessionState = CLEAN
+  readonly #endpoint: Endpoint
+  readonly #receiver: Receiver
+  readonly #clock: SessionClock
   readonly #users = new Set<Actor>()
+  /** The actor that used it last. */
+  #holder: Actor | undefined
+  #withdraw: (() => void) | undefined
+  /** The statement whose response the client waits for. */
+  #statement: Statement | undefined
+  /** The pending message to the client that the connection is established, or broken. */
+  #notice: PendingEvent | undefined
+  #isBroken = false
   #isClosed = false
+  #closesAfterStatement = false
 
-  /** @param onLoss - is called instead of a query's callback if a message is lost, which breaks a TCP connection. */
-  constructor(connection: Connection, session: Session, onLoss: (error: Error) => void) {
+  constructor(endpoint: Endpoint, receiver: Receiver) {
+    const { connection, server, virtualTime } = endpoint
     this.connection = connection
-    this.session = session
-    this.onLoss = onLoss
+    this.session = server.open()
+    this.#endpoint = endpoint
+    this.#receiver = receiver
+    this.#clock = new SessionClock(connection.network, connection.remote, virtualTime)
   }
 
-  send(query: Query): Call | void {
-    const { callback, caller, config } = query
-    const { network } = this.connection
-    if (!this.#users.has(caller)) caller.onCrash(() => this.close(caller))
-    this.#users.add(caller)
-    if (!network.isScheduling) {
-      // A process woken by the end of its execution must not reach the database.
-      if (caller.kind !== "process" && !this.session.isClosed) void this.execute(config, callback)
-    } else if (VERSION_QUERY.test(config.text ?? "")) void this.execute(config, callback).then(network.holdStep())
-    else return new Statement(this, query)
-  }
-
-  execute(config: QueryConfig, callback: Callback, startTimer?: (timeout: Timeout) => void): Promise<void> {
+  /** Calls back with the id of the backend, unless the attempt is lost. */
+  connect(actor: Actor, callback: (processID: number | null) => void): void {
     const { network, remote } = this.connection
-    network.didIo(remote, "runs a statement")
-    return this.session.query(config, startTimer).then(({ error, result }) => callback(error, result), (error) => {
-      network.abort(invalid(`world.postgres cannot connect to the server: ${shown(error.errors?.[0] ?? error)}`))
-      network.wake()
+    if (network.isLegacy || this.#isShutOut(actor)) return process.nextTick(callback, null)
+    const { late, lost } = this.#endpoint.connectFaults
+    let processID: number | undefined
+    void this.session.connect().then((id) => processID = id, (error) => this.#abort(error)).then(network.holdStep())
+    const establish = (): void => {
+      this.handTo(actor)
+      callback(processID!)
+    }
+    // Unlike real connections, deferred callbacks complete in a repeatable order.
+    network.defer(actor, () => {
+      if (processID === undefined || this.#isClosed) return
+      if (!network.isScheduling || actor.isReliable || !(late || lost)) return establish()
+      const refused = (): Error =>
+        Object.assign(new Error(`cannot connect to ${remote.name} (a simulated fault)`), { code: "ECONNREFUSED" })
+      this.#notify(actor, "connected", establish, { lose: () => this.lose(refused()), isLocal: !late })
     })
+  }
+
+  /** Notes which actor uses the connection now. A break is a fault of that actor. */
+  handTo(actor: Actor): void {
+    const { network, remote } = this.connection
+    if (actor === this.#holder || network.isLegacy || this.#isClosed) return
+    this.#holder = actor
+    this.#withdraw?.()
+    if (actor.kind === "scenario" || this.#isBroken) return
+    this.#withdraw = network.expose({
+      actor,
+      remote,
+      serial: actor.nextSerial(),
+      stack: network.stack(),
+      describe: () => `the idle connection of ${actor.name} to ${remote.name} breaks`,
+      // The statement itself covers the time until its response. If the session holds nothing, only the client is
+      // affected, which must be able to react.
+      isExposed: () =>
+        this.#statement === undefined
+          ? holdsAnything(this.state) || !(actor.isPaused || actor.hasEnded)
+          : this.#statement.isAnswered && holdsAnything(this.session.state),
+      onBreak: () => this.#break(actor),
+    })
+  }
+
+  send(query: Query): void {
+    const { caller, config } = query
+    const { network } = this.connection
+    if (!this.#users.has(caller) && !this.#endpoint.shared) caller.onCrash(() => this.close(caller))
+    this.#users.add(caller)
+    this.handTo(caller)
+    if (this.#isBroken || this.#isShutOut(caller)) return
+    const receive = (outcome: Outcome): void => this.receive(outcome)
+    if (!network.isScheduling) {
+      if (!this.session.isClosed) void this.execute(config, receive)
+    } else if (VERSION_QUERY.test(config.text ?? "")) void this.execute(config, receive).then(network.holdStep())
+    else this.#statement = new Statement(this, query)
+  }
+
+  execute(
+    config: QueryConfig,
+    onOutcome: (outcome: Outcome) => void,
+    startTimer?: (timeout: Timeout) => void,
+  ): Promise<void> {
+    const { connection: { network, remote }, session } = this
+    network.didIo(remote, "runs a statement")
+    const statements = this.#endpoint.server.parse(config.text ?? "")
+    const rewritten = this.#clock.start(config, statements, session.state.status !== "I")
+    return session.query(rewritten, statements, startTimer).then((outcome) => {
+      this.#clock.finish()
+      onOutcome(outcome)
+    }, (error) => this.#abort(error))
+  }
+
+  arrived(): void {
+    if (this.#closesAfterStatement) this.#endSession(this.#statement!.request)
+  }
+
+  receive(outcome: Outcome): void {
+    const { network, remote } = this.connection
+    this.#statement = undefined
+    this.state = outcome.state
+    if (this.#isBroken) this.#notifyOfBreak(this.#holder!)
+    this.#receiver.onOutcome(outcome)
+    if (outcome.isTerminated && !network.isLegacy) this.lose(new Error(`${remote.name} has terminated the connection`))
+  }
+
+  lose(error: Error): void {
+    this.#receiver.onLoss(error)
   }
 
   /** Until the server learns of it, the session keeps its transaction and its locks. */
   close(actor: Actor): void {
-    if (this.#isClosed || this.#users.size === 0) return
+    const { connection: { network }, session } = this
+    if (this.#isClosed || (network.isLegacy && this.#users.size === 0)) return
     this.#isClosed = true
-    const { connection, session } = this
-    const { network, remote } = connection
+    this.#withdraw?.()
+    if (this.#notice !== undefined) network.cancel(this.#notice)
     if (!network.isScheduling) return void session.close().then(network.holdStep())
+    if (this.#isBroken) return
+    if (network.isLegacy) return this.#sendClose(actor)
+    // No other session can tell when one that holds nothing ends.
+    if (this.#statement === undefined && !holdsAnything(this.state)) return void session.close()
+    // TCP delivers the end of a connection after its data.
+    this.#closesAfterStatement = this.#statement?.outliveClient() ?? false
+    if (!this.#closesAfterStatement) this.#sendClose(actor)
+  }
+
+  /** A process woken by the end of its execution must not reach the database. */
+  #isShutOut({ kind }: Actor): boolean {
+    return kind === "process" && !this.connection.network.isScheduling
+  }
+
+  #break(actor: Actor): void {
+    const isAnswerPending = this.#statement !== undefined
+    if (!isAnswerPending && !holdsAnything(this.state)) return this.lose(connectionLost(this.connection.remote))
+    this.#isBroken = true
+    this.#sendClose(actor)
+    if (!isAnswerPending) this.#notifyOfBreak(actor)
+  }
+
+  #notifyOfBreak(actor: Actor): void {
+    if (this.#isClosed) return
+    const lose = (): void => this.lose(connectionLost(this.connection.remote))
+    this.#notify(actor, "the connection is reset", lose, { lose: undefined, isLocal: false })
+  }
+
+  #notify(
+    actor: Actor,
+    text: string,
+    run: () => void,
+    faults: { readonly lose: (() => void) | undefined; readonly isLocal: boolean },
+  ): void {
+    const { network, remote } = this.connection
+    this.#notice = {
+      kind: "reply",
+      actor,
+      serial: actor.nextSerial(),
+      describe: () => `${actor.name} ← ${remote.name}: ${text}`,
+      message: { remote, ordinal: 1, label: () => text, ...faults },
+      run,
+    }
+    network.schedule(this.#notice)
+  }
+
+  #sendClose(actor: Actor): void {
+    const { network, remote } = this.connection
     const request: PendingEvent = {
       kind: "request",
       actor,
       serial: actor.nextSerial(),
       describe: () => `${actor.name} → ${remote.name}: the connection closes`,
       message: { remote, ordinal: 0, label: () => "close", lose: undefined },
-      run: () => {
-        const call: OpenCall = { request, connection, remote, nested: 0 }
-        network.openCalls.add(call)
-        void session.close().then(() => {
-          network.openCalls.delete(call)
-          network.wake()
-        })
-      },
+      run: () => this.#endSession(request),
     }
     network.schedule(request)
+  }
+
+  #endSession(request: PendingEvent): void {
+    const { connection, session } = this
+    const { network, remote } = connection
+    const call: OpenCall = { request, connection, remote, nested: 0 }
+    network.openCalls.add(call)
+    void session.close().then(() => {
+      network.openCalls.delete(call)
+      network.wake()
+    })
+  }
+
+  #abort(error: AggregateError): void {
+    const { network } = this.connection
+    network.abort(invalid(`world.postgres cannot connect to the server: ${shown(error.errors?.[0] ?? error)}`))
+    network.wake()
   }
 }

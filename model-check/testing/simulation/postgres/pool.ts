@@ -7,11 +7,16 @@
 import { type Actor, currentActor } from "../actor.ts"
 import { Interception } from "../control/interception.ts"
 import { VirtualTimer } from "../control/timers.ts"
+import type { Controller } from "../controller.ts"
 import type { Connection, Network } from "../remote/connection.ts"
 import { invalid } from "../simulation-error.ts"
-import { origins, simulatedClient } from "./client.ts"
+import { checkNotIsolated } from "../steering.ts"
+import { checkCatalog } from "./catalog.ts"
+import { handles, simulatedClient } from "./client.ts"
 import { isPool, type Pool, poolLike, type PostgresPool } from "./driver.ts"
-import { Server } from "./session.ts"
+import { Server } from "./server.ts"
+import { share } from "./shared-pool.ts"
+import { Statement } from "./statement.ts"
 
 /**
  * How the statements of a pool appear in a simulation.
@@ -26,19 +31,32 @@ export interface PostgresOptions {
    * Timestamps and UUIDs always may. Control flow must not depend on the difference.
    */
   readonly volatile?: boolean
+  /**
+   * Whether `now()`, `CURRENT_TIMESTAMP` and the like follow the simulation's clock. The default is `true`. The result
+   * has a `realClock` warning for each use of the clock that stays real, such as a column default.
+   */
+  readonly virtualTime?: boolean
+  /**
+   * Makes all processes and handlers share the pool's connections, as the requests of one program do. By default each
+   * has its own. A crash closes the connections that the crashed process used last. It excludes `isolated`.
+   */
+  readonly shared?: boolean
 }
 
 const COUNTS = ["totalCount", "idleCount", "waitingCount", "expiredCount"]
+
+const UNHANDLED = `ends the program, because pg emits "error" on a pool that has no listener when an idle connection ` +
+  `breaks. Add pool.on("error", …). The event's error`
 
 /** The execution that controls each pool. */
 const owners = new WeakMap<Pool, Network>()
 
 /** Makes the statements of a pool calls of a remote, until the execution ends. */
 export const interceptPool = (
-  network: Network,
+  network: Controller,
   remoteNamed: (name: string) => Actor,
   pool: PostgresPool,
-  { name = "postgres", volatile = false }: PostgresOptions,
+  { name = "postgres", shared = false, virtualTime = true, volatile = false }: PostgresOptions,
 ): void => {
   if (!isPool(pool)) {
     throw invalid(
@@ -46,6 +64,7 @@ export const interceptPool = (
         "connectionPool. Put any other client behind world.remote",
     )
   }
+  if (shared) checkNotIsolated(network, "a shared pool")
   if (owners.get(pool) === network) return
   if (owners.has(pool)) throw invalid("two simulations use the same pool concurrently; run them sequentially")
   owners.set(pool, network)
@@ -55,26 +74,40 @@ export const interceptPool = (
   const server = new Server(pool)
   const remote = remoteNamed(name)
   remote.isReal = true
-  const options = { ordered: false, volatile, blocked: () => server.isBlocked() }
+  const options = { ordered: false, volatile, blocked: () => Statement.areBlocked(network, server) }
   const connection: Connection = { network, remote, options, lanesOf: () => undefined }
-  const Client = simulatedClient(pool, connection, server)
+  // The budgets of the setup are the totals. What remains later depends on the order of independent steps.
+  const { late, lost } = network.agenda.budgets
+  const Client = simulatedClient(pool, {
+    connection,
+    server,
+    shared,
+    virtualTime: virtualTime && !network.isLegacy,
+    connectFaults: { lost: lost > 0, late: late > 0 && Boolean(pool.options.connectionTimeoutMillis) },
+  })
 
-  // Each process stands for a program, with connections of its own that end when it crashes.
-  const pools = new Map<Actor, Pool>()
-  const poolOf = (actor: Actor): Pool => {
-    if (!pools.has(actor)) {
-      // Unreferenced idle timers add steps only to an execution that lasts until they are due.
-      const own = poolLike(pool, { Client, allowExitOnIdle: true })
-      // The setup takes real time, so its connections would expire at no repeatable point.
-      for (const key of ["idleTimeoutMillis", "maxLifetimeSeconds"]) {
-        Object.defineProperty(own.options, key, {
-          get: () => network.isScheduling ? Reflect.get(pool.options, key) : 0,
-        })
-      }
-      own.emit = pool.emit.bind(pool)
-      pools.set(actor, own)
+  const newPool = (): Pool => {
+    // Unreferenced idle timers add steps only to an execution that lasts until they are due.
+    const own = poolLike(pool, { Client, allowExitOnIdle: true })
+    // The setup takes real time, so its connections would expire at no repeatable point.
+    for (const key of ["idleTimeoutMillis", "maxLifetimeSeconds"]) {
+      Object.defineProperty(own.options, key, { get: () => network.isScheduling ? Reflect.get(pool.options, key) : 0 })
     }
-    return pools.get(actor)!
+    own.emit = (event: string, ...args: Array<any>): boolean => {
+      if (event === "acquire" || event === "release") handles.get(args.at(-1))!.setPooled(event === "release")
+      if (event !== "error" || pool.listenerCount("error") > 0) return pool.emit(event, ...args)
+      network.threw(currentActor()!, args[0], UNHANDLED)
+      return false
+    }
+    return own
+  }
+  // By default each process stands for a program, with connections of its own that end when it crashes.
+  const pools = new Map<Actor | undefined, Pool>()
+  const ownerOf = (actor: Actor): Actor | undefined => shared && actor.kind !== "scenario" ? undefined : actor
+  const poolOf = (actor: Actor): Pool => {
+    const owner = ownerOf(actor)
+    if (!pools.has(owner)) pools.set(owner, owner === undefined ? share(newPool()) : newPool())
+    return pools.get(owner)!
   }
   const interception = new Interception()
   for (const count of COUNTS) {
@@ -83,7 +116,7 @@ export const interceptPool = (
         const reader = currentActor()
         if (reader === undefined) return Reflect.get(Object.getPrototypeOf(pool), count, pool)
         return pools.entries()
-          .filter(([actor]) => reader.kind === "scenario" ? actor.status !== "crashed" : actor === reader)
+          .filter(([owner]) => reader.kind === "scenario" ? owner?.status !== "crashed" : owner === ownerOf(reader))
           .reduce((sum, [, own]) => sum + Reflect.get(own, count), 0)
       },
     })
@@ -92,7 +125,7 @@ export const interceptPool = (
     if (callback === undefined) return poolOf(actor).connect()
     const stack = network.stack()
     return poolOf(actor).connect((error, client, release) => {
-      if (!error) origins.set(client, stack)
+      if (!error) handles.get(client)!.origin = stack
       callback(error, client, release)
     })
   })
@@ -103,7 +136,7 @@ export const interceptPool = (
   )
   network.teardown(() => {
     network.didIo(remote, "closes its sessions")
-    return server.close().finally(() => {
+    return server.close().then(() => checkCatalog(connection, server)).finally(() => {
       interception.restore()
       owners.delete(pool)
     })

@@ -4,7 +4,8 @@
  * @module
  */
 import { outside } from "../actor.ts"
-import { type Pool, type PoolClient, poolLike, type QueryConfig, type QueryResult } from "./driver.ts"
+import type { Pool, PoolClient, QueryConfig, QueryResult } from "./driver.ts"
+import { isName, syntaxAt, type Tokens } from "./sql.ts"
 import { type Cancellation, type Timeout, Timeouts } from "./timeouts.ts"
 
 /** Whether a backend waits for a lock, and whether it waits, through others, for itself. */
@@ -15,85 +16,77 @@ const LOCK_WAIT = `
   )
   select case when bool_or(pid = $1) then 'cycle' when count(*) > 0 then 'blocked' end as wait from blockers`
 
-/** The default of `deadlock_timeout`. A shorter timeout ends a cycle of waits first. */
-const DEADLOCK_TIMEOUT = 1_000
+const ADVISORY_LOCKS = "select from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()"
 
 const QUERY_CANCELED = "57014"
 const DEADLOCK: Cancellation = { code: "40P01", message: "deadlock detected" }
 
+/** Common words before a parenthesis that call no function of the user's. Missing one only costs a round trip. */
+const HARMLESS = /^(?:values|in|as|and|or|not|on|where|select|from|exists|any|conflict|coalesce|count|sum|max|now)$/
+
+/** Any function may take an advisory lock. */
+const mayLock = (tokens: Tokens): boolean =>
+  syntaxAt(tokens, 0) === "do" ||
+  tokens.some((token, index) =>
+    isName(token) && syntaxAt(tokens, index + 1) === "(" && syntaxAt(tokens, index - 1) !== "into" &&
+    !HARMLESS.test(token.value)
+  )
+
 const ignore = (): void => {}
 
-const realPools = new WeakMap<Pool, Pool>()
-
-/** Connecting takes longer than most executions, so they share real connections, which close when they are idle. */
-const realPoolOf = (pool: Pool): Pool => {
-  if (!realPools.has(pool)) {
-    // The user's limits, timeouts and hooks apply to the simulated connections.
-    const unset = { connectionTimeoutMillis: 0, query_timeout: 0, onConnect: undefined, verify: undefined }
-    const real = poolLike(pool, { ...unset, min: 0, max: Infinity, idleTimeoutMillis: 1_000, allowExitOnIdle: true })
-    // The next statement reports a broken connection.
-    realPools.set(pool, real.on("error", ignore).on("connect", (client: PoolClient) => client.on("error", ignore)))
-  }
-  return realPools.get(pool)!
+/** What a session holds between two statements. */
+export interface SessionState {
+  /** As in `ReadyForQuery`: idle, in a transaction, or in a failed transaction. */
+  readonly status: "I" | "T" | "E"
+  /** Whether it held an advisory lock when it was last outside a transaction. */
+  readonly hasLock: boolean
 }
 
-/** The server of one execution. */
-export class Server {
-  readonly pool: Pool
-  /** The sessions whose statement has no result yet, in the order of arrival. */
-  readonly busy = new Set<Session>()
-  readonly #sessions: Array<Session> = []
+/** The state of a new session. */
+export const CLEAN: SessionState = { status: "I", hasLock: false }
 
-  constructor(pool: Pool) {
-    this.pool = outside(() => realPoolOf(pool))
-  }
+/** Whether the end of a session would roll back a transaction or free a lock. */
+export const holdsAnything = ({ hasLock, status }: SessionState): boolean => hasLock || status !== "I"
 
-  open(): Session {
-    const session = new Session(this)
-    this.#sessions.push(session)
-    return session
-  }
-
-  /**
-   * Whether all statements in progress wait for locks. PostgreSQL breaks a cycle of waits after a timeout, with a victim
-   * that depends on timing. Here it is the statement that arrived last, and the search tries each order of arrival.
-   */
-  async isBlocked(): Promise<boolean> {
-    const sessions = [...this.busy]
-    const waits = await Promise.all(sessions.map((session) => session.wait()))
-    if (waits.includes(null) || this.busy.size !== sessions.length) return false
-    const cycle = sessions.filter((_, index) => waits[index] === "cycle")
-    const victim = cycle.some(({ timeout }) => timeout && timeout.delay < DEADLOCK_TIMEOUT) ? undefined : cycle.at(-1)
-    await victim?.cancel()
-    return victim === undefined && !this.#sessions.some(({ isResetting }) => isResetting)
-  }
-
-  /** Rolls back what the execution left open. */
-  async close(): Promise<void> {
-    await Promise.all([...this.busy].map((session) => session.cancel()))
-    await Promise.all(this.#sessions.map((session) => session.close()))
-  }
+/** All that the server sends in response to a query. */
+export interface Outcome {
+  readonly error: Error | null
+  readonly result?: QueryResult
+  readonly notices: ReadonlyArray<unknown>
+  readonly state: SessionState
+  /** Whether the server has ended the session, as `pg_terminate_backend` makes it do. */
+  readonly isTerminated: boolean
 }
 
-/** Runs one statement at a time. It connects lazily. */
+/** Runs one statement at a time. */
 export class Session {
   /** Whether it is releasing its locks. */
   isResetting = false
   /** The timeout of its latest statement. */
   timeout: Timeout | undefined
-  readonly #server: Server
+  state: SessionState = CLEAN
+  readonly #pool: Pool
+  readonly #busy: Set<Session>
   readonly #timeouts = new Timeouts()
   #client: PoolClient | undefined
   #idle: Promise<unknown> = Promise.resolve()
   #closed: Promise<void> | undefined
   #cancellation: Cancellation | undefined
+  #mayHaveLock = false
 
-  constructor(server: Server) {
-    this.#server = server
+  /** @param busy - contains the session while it runs a statement. */
+  constructor(pool: Pool, busy: Set<Session>) {
+    this.#pool = pool
+    this.#busy = busy
   }
 
   get isClosed(): boolean {
     return this.#closed !== undefined
+  }
+
+  /** Returns the id of the backend's process. Otherwise the first query connects. */
+  connect(): Promise<number> {
+    return this.#run(async (client) => client.processID)
   }
 
   /**
@@ -103,27 +96,17 @@ export class Session {
    */
   query(
     config: QueryConfig,
+    statements: ReadonlyArray<Tokens>,
     startTimer?: (timeout: Timeout) => void,
-  ): Promise<{ readonly error: Error | null; readonly result?: QueryResult }> {
-    const { busy, pool } = this.#server
-    busy.add(this)
+  ): Promise<Outcome> {
+    this.#busy.add(this)
     this.#cancellation = undefined
-    const outcome = outside(async () => {
-      try {
-        const client = this.#client ??= await pool.connect()
-        const timeout = this.timeout = await this.#timeouts.before(client, config)
-        if (timeout !== undefined) startTimer?.(timeout)
-        return await client.query(config).then((result) => ({ error: null, result }), async (error) => {
-          // The server sends an error before it releases the transaction's locks.
-          await client.query("").catch(ignore)
-          return { error: error.code === QUERY_CANCELED ? Object.assign(error, this.#cancellation) : error }
-        })
-      } finally {
-        busy.delete(this)
-      }
-    })
-    this.#idle = outcome.catch(ignore)
-    return outcome
+    this.#mayHaveLock ||= statements.some(mayLock)
+    return this.#run(async (client) => {
+      const timeout = this.timeout = await this.#timeouts.before(client, config)
+      if (timeout !== undefined) startTimer?.(timeout)
+      return this.#send(client, config)
+    }, () => this.#busy.delete(this))
   }
 
   async wait(): Promise<"blocked" | "cycle" | null> {
@@ -140,15 +123,48 @@ export class Session {
     return this.#closed ??= outside(async () => {
       await this.#idle
       const client = this.#client
+      if (client === undefined) return
       this.isResetting = true
-      await client?.query("rollback").then(() => client.query("discard all"))
-        .then(() => client.release(), () => client.release(true))
+      if (this.state.status !== "I") await client.query("rollback").catch(ignore)
+      await client.query("discard all").then(() => client.release(), () => client.release(true))
       this.isResetting = false
     })
   }
 
+  #run<A>(use: (client: PoolClient) => Promise<A>, finish: () => void = ignore): Promise<A> {
+    const outcome = outside(async () => {
+      try {
+        return await use(this.#client ??= await this.#pool.connect())
+      } finally {
+        finish()
+      }
+    })
+    this.#idle = outcome.catch(ignore)
+    return outcome
+  }
+
+  async #send(client: PoolClient, config: QueryConfig): Promise<Outcome> {
+    let { hasLock, status } = this.state
+    let isTerminated = false
+    const notices: Array<unknown> = []
+    const onNotice = (notice: unknown): void => void notices.push(notice)
+    const onReady = (message: Pick<SessionState, "status">): void => void (status = message.status)
+    client.on("notice", onNotice).connection.on("readyForQuery", onReady)
+    const response = await client.query(config).then((result) => ({ error: null, result }), async (error) => {
+      // The server sends an error before it releases the transaction's locks.
+      await client.query("").catch(() => isTerminated = true)
+      return { error: error.code === QUERY_CANCELED ? Object.assign(error, this.#cancellation) : error }
+    })
+    client.off("notice", onNotice).connection.off("readyForQuery", onReady)
+    // Within a transaction, this query would take the snapshot that belongs to the user's next statement.
+    if (this.#mayHaveLock && status === "I") {
+      hasLock = this.#mayHaveLock = await client.query(ADVISORY_LOCKS).then(({ rows }) => rows.length > 0, () => false)
+    }
+    return { ...response, notices, isTerminated, state: this.state = { status, hasLock } }
+  }
+
   #inspect(text: string): Promise<QueryResult> | undefined {
     const client = this.#client
-    return client && outside(() => this.#server.pool.query({ text, values: [client.processID] }))
+    return client && outside(() => this.#pool.query({ text, values: [client.processID] }))
   }
 }

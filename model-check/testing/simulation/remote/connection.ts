@@ -65,6 +65,8 @@ export interface Network extends Environment {
   readonly isScheduling: boolean
   /** The number of steps so far. */
   readonly step: number
+  /** The same object in all executions of a simulation, as a key for caches. */
+  readonly simulation: object
   readonly isTraced: boolean
   readonly isIsolated: boolean
   /** Whether another event or a lost message could intervene, if the current step were split in two. */

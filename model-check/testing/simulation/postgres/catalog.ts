@@ -1,0 +1,132 @@
+/**
+ * Finds the stored definitions through which statements have used the real clock: defaults, functions, triggers, views,
+ * constraints, policies and rules. It matches names without their schemas, so it may name too many.
+ *
+ * @module
+ */
+import { outside } from "../actor.ts"
+import type { Connection } from "../remote/connection.ts"
+import { shown } from "../remote/payload.ts"
+import { clockUsesOf, embeddedIn } from "./clock-uses.ts"
+import { warnOfRealClock } from "./clock.ts"
+import type { Pool } from "./driver.ts"
+import type { Server } from "./server.ts"
+import { isName, listAt, statementsOf, syntaxAt, type Tokens } from "./sql.ts"
+
+/** SQL that the server runs when a statement names a table, view, type or function. */
+interface Definition {
+  readonly kind: "default" | "trigger" | "constraint" | "function" | "view" | "rule" | "policy" | "setting"
+  /** The name that a statement mentions. */
+  readonly owner: string
+  /** The column of a default; otherwise the definition's own name. */
+  readonly name: string
+  readonly source: string
+}
+
+/** Printing a definition locks its table, which a session of another pool may still hold. */
+const DEFINITIONS = `
+  set local lock_timeout = '2s';
+  with tables as (
+    select oid, relname, relkind from pg_class where oid >= 16384
+      and relnamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)
+  )
+  select 'default' as kind, relname as owner, attname as name,
+    coalesce(pg_get_expr(adbin, adrelid), typdefault) as source
+    from tables join pg_attribute on attrelid = tables.oid join pg_type on pg_type.oid = atttypid
+    left join pg_attrdef on adrelid = attrelid and adnum = attnum
+    where relkind in ('r', 'p', 'v', 'f') and (adbin is not null or typdefault is not null)
+  union all select 'trigger', relname, tgname, substring(pg_get_triggerdef(pg_trigger.oid) from ' FOR EACH .*')
+    from tables join pg_trigger on tgrelid = tables.oid where not tgisinternal
+  union all select 'constraint', relname, conname, pg_get_constraintdef(pg_constraint.oid)
+    from tables join pg_constraint on conrelid = tables.oid where contype = 'c'
+  union all select 'constraint', relname, conname, pg_get_constraintdef(pg_constraint.oid)
+    from tables join pg_attribute on attrelid = tables.oid join pg_constraint on contypid = atttypid
+  union all select case when rulename = '_RETURN' then 'view' else 'rule' end, relname, rulename,
+    substring(pg_get_ruledef(pg_rewrite.oid) from ' (?:WHERE|DO) .*')
+    from tables join pg_rewrite on ev_class = tables.oid
+  union all select 'policy', relname, polname,
+    concat_ws(' ', pg_get_expr(polqual, polrelid), pg_get_expr(polwithcheck, polrelid))
+    from tables join pg_policy on polrelid = tables.oid
+  union all select 'function', proname, proname, concat_ws(' ', pg_get_expr(proargdefaults, 0),
+      case when prosrc = '' then pg_get_functiondef(pg_proc.oid) else prosrc end)
+    from pg_proc join pg_language on pg_language.oid = prolang
+    where pg_proc.oid >= 16384 and lanname not in ('c', 'internal')
+  union all select 'setting', '', name, name from pg_settings
+    where name in ('idle_in_transaction_session_timeout', 'idle_session_timeout', 'transaction_timeout')
+      and setting <> '0'
+  order by 1, 2, 3`
+
+const WRITES = new Set(["insert", "update", "delete", "merge", "truncate", "copy"])
+
+const hasKeyword = (tokens: Tokens, isWanted: (keyword: string) => boolean): boolean =>
+  tokens.some((_, index) => isWanted(syntaxAt(tokens, index)))
+
+/** Whether the table at a position gets a row without a value for the column. */
+const omits = (tokens: Tokens, index: number, column: string): boolean => {
+  const keyword = syntaxAt(tokens, index - (syntaxAt(tokens, index - 1) === "." ? 3 : 1))
+  if (hasKeyword(tokens, (word) => word === "default")) return true
+  if (keyword !== "into" && keyword !== "copy") return false
+  const open = index + (syntaxAt(tokens, index + 1) === "as" ? 3 : 1)
+  return syntaxAt(tokens, open) !== "(" || !listAt(tokens, open).some(({ value }) => value === column)
+}
+
+const runs = (tokens: Tokens, { kind, name, owner }: Definition): boolean =>
+  kind === "setting" || tokens.some((token, index) => {
+    if (token.value !== owner || !isName(token)) return false
+    if (kind === "default") return omits(tokens, index, name)
+    if (kind === "function") return syntaxAt(tokens, index + 1) === "("
+    return kind === "view" || kind === "policy" || hasKeyword(tokens, (word) => WRITES.has(word))
+  })
+
+const describe = ({ kind, name, owner }: Definition): string =>
+  kind === "default"
+    ? `the default of ${owner}.${name}`
+    : kind === "setting"
+    ? "the settings of the connection"
+    : kind === "function" || kind === "view"
+    ? `the ${kind} ${owner}`
+    : `the ${kind} ${name} on ${owner}`
+
+/** Describes each use of the clock in a definition that these statements may have run, also through others. */
+const storedClockUses = async (pool: Pool, statements: Iterable<Tokens>): Promise<ReadonlyArray<string>> => {
+  // The user's type parsers do not apply.
+  const results = await pool.query({ text: DEFINITIONS, types: { getTypeParser: () => String } })
+  const unused = new Set<Definition>([results].flat().at(-1)!.rows)
+  const uses = new Set<string>()
+  const queue = [...statements].filter((tokens) => !/^(?:create|alter|drop)$/.test(syntaxAt(tokens, 0)))
+  for (const tokens of queue) {
+    for (const definition of unused) {
+      if (!runs(tokens, definition)) continue
+      unused.delete(definition)
+      const body = statementsOf(definition.source ?? "").flatMap((inner) => [inner, ...embeddedIn(inner)])
+      for (const { name } of body.flatMap(clockUsesOf)) uses.add(`${name} in ${describe(definition)}`)
+      queue.push(...body)
+    }
+  }
+  return [...uses]
+}
+
+/** For each simulation and pool, the queries that have been checked. */
+const checked = new WeakMap<object, Map<Pool, Set<string>>>()
+
+/** Warns of the stored uses of the clock. It reads the catalog only after an execution that has sent a new query. */
+export const checkCatalog = async ({ network, remote }: Connection, { pool, queries }: Server): Promise<void> => {
+  const pools = checked.get(network.simulation) ?? new Map<Pool, Set<string>>()
+  const known = pools.get(pool) ?? new Set<string>()
+  checked.set(network.simulation, pools.set(pool, known))
+  const texts = [...queries.keys().filter((text) => !known.has(text))]
+  if (texts.length === 0) return
+  for (const text of texts) known.add(text)
+  try {
+    for (const use of await outside(() => storedClockUses(pool, texts.flatMap((text) => queries.get(text)!)))) {
+      warnOfRealClock(network, remote, use, "Only a query's own now() is virtual; compute the value there.")
+    }
+  } catch (error) {
+    network.warn({
+      kind: "realClock",
+      target: remote.name,
+      message: `Defaults, functions, triggers and views use the real clock of ${remote.name}, and its catalog could ` +
+        `not be searched for them: ${shown(error)}`,
+    })
+  }
+}

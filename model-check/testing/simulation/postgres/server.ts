@@ -1,0 +1,74 @@
+/**
+ * The real PostgreSQL behind a pool, during one execution. All of this runs outside the simulation.
+ *
+ * @module
+ */
+import { outside } from "../actor.ts"
+import { type Pool, type PoolClient, poolLike } from "./driver.ts"
+import { Session } from "./session.ts"
+import { statementsOf, type Tokens } from "./sql.ts"
+
+/** The default of `deadlock_timeout`. A shorter timeout ends a cycle of waits first. */
+const DEADLOCK_TIMEOUT = 1_000
+
+const ignore = (): void => {}
+
+const realPools = new WeakMap<Pool, Pool>()
+
+/** Connecting takes longer than most executions, so they share real connections, which close when they are idle. */
+const realPoolOf = (pool: Pool): Pool => {
+  if (!realPools.has(pool)) {
+    // The user's limits, timeouts and hooks apply to the simulated connections.
+    const unset = { connectionTimeoutMillis: 0, query_timeout: 0, onConnect: undefined, verify: undefined }
+    const real = poolLike(pool, { ...unset, min: 0, max: Infinity, idleTimeoutMillis: 1_000, allowExitOnIdle: true })
+    // The next statement reports a broken connection.
+    realPools.set(pool, real.on("error", ignore).on("connect", (client: PoolClient) => client.on("error", ignore)))
+  }
+  return realPools.get(pool)!
+}
+
+/** Opens the sessions of one execution, and watches their waits for locks. */
+export class Server {
+  readonly pool: Pool
+  /** The sessions whose statement has no result yet, in the order of arrival. */
+  readonly busy = new Set<Session>()
+  /** The statements of each query that has arrived. */
+  readonly queries = new Map<string, ReadonlyArray<Tokens>>()
+  readonly #sessions: Array<Session> = []
+
+  constructor(pool: Pool) {
+    this.pool = outside(() => realPoolOf(pool))
+  }
+
+  open(): Session {
+    const session = new Session(this.pool, this.busy)
+    this.#sessions.push(session)
+    return session
+  }
+
+  parse(text: string): ReadonlyArray<Tokens> {
+    if (!this.queries.has(text)) this.queries.set(text, statementsOf(text))
+    return this.queries.get(text)!
+  }
+
+  /**
+   * Whether all statements in progress wait for locks. If so, it also returns the sessions that PostgreSQL could abort
+   * to break a cycle of waits, in the order of arrival.
+   */
+  async waits(): Promise<{ readonly victims: ReadonlyArray<Session> } | undefined> {
+    const sessions = [...this.busy]
+    const isResetting = (): boolean => this.#sessions.some((session) => session.isResetting)
+    // A reset that ends during the probe may release a lock that the probe has seen.
+    if (isResetting()) return undefined
+    const waits = await Promise.all(sessions.map((session) => session.wait()))
+    if (waits.includes(null) || this.busy.size !== sessions.length || isResetting()) return undefined
+    const cycle = sessions.filter((_, index) => waits[index] === "cycle")
+    return { victims: cycle.some(({ timeout }) => timeout && timeout.delay < DEADLOCK_TIMEOUT) ? [] : cycle }
+  }
+
+  /** Rolls back what the execution left open. */
+  async close(): Promise<void> {
+    await Promise.all([...this.busy].map((session) => session.cancel()))
+    await Promise.all(this.#sessions.map((session) => session.close()))
+  }
+}

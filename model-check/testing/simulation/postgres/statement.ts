@@ -1,0 +1,213 @@
+/**
+ * A query as a call of the server.
+ *
+ * @module
+ */
+import type { Actor, PendingEvent } from "../actor.ts"
+import { Call, type Reply } from "../remote/call.ts"
+import { type Connection, connectionLost, type Network } from "../remote/connection.ts"
+import { shown } from "../remote/payload.ts"
+import type { QueryConfig, QueryResult } from "./driver.ts"
+import type { Server } from "./server.ts"
+import type { Outcome, Session } from "./session.ts"
+import { isTimeout, type Timeout } from "./timeouts.ts"
+
+/** The server's random numbers and its own clock are real, so UUIDs and timestamps may differ between executions. */
+const GENERATED = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
+
+/** So do the ids of backends, which such a query may take or return. */
+const ABOUT_BACKENDS = /\bpg_(?:\w*backend|blocking_pids|locks|stat_activity)/i
+
+const comparable = (value: unknown): string => {
+  try {
+    return JSON.stringify(value, (_, part) => typeof part === "bigint" ? String(part) : part).replaceAll(GENERATED, "")
+  } catch {
+    // The driver reports a cyclic parameter itself.
+    return ""
+  }
+}
+
+const summaryOf = ({ command, rowCount, rows }: QueryResult): string =>
+  command === "SELECT" || rows.length > 0 ? shown(rows) : `${command} ${rowCount ?? ""}`.trim()
+
+/** A query that a client has queued. */
+export interface Query {
+  readonly config: QueryConfig
+  readonly caller: Actor
+  readonly stack: string | undefined
+}
+
+/** The connection that carries a statement. */
+export interface Carrier {
+  readonly connection: Connection
+  readonly session: Session
+  /** Runs the query on the server. */
+  execute(config: QueryConfig, onOutcome: (outcome: Outcome) => void, startTimer: (timeout: Timeout) => void): unknown
+  /** Is called once the server has received the query. */
+  arrived(): void
+  /** Delivers the response to the client. */
+  receive(outcome: Outcome): void
+  /** Tells the client that the connection has broken. */
+  lose(error: Error): void
+}
+
+/** For each execution, the statements of all pools that were sent and have no result yet, by their sessions. */
+const pending = new WeakMap<Network, Map<Session, Statement>>()
+
+/** Its request and its reply are messages of the simulation. Losing either breaks the connection, as in TCP. */
+export class Statement extends Call {
+  /** Whether the server has sent the response. */
+  isAnswered = false
+  protected readonly isAwaited = true
+  protected readonly name: string
+  protected readonly label: string
+  readonly #carrier: Carrier
+  readonly #config: QueryConfig
+  readonly #sql: string
+  #isInFlight = true
+  #timer: PendingEvent | undefined
+  #hasTimedOut = false
+  /** The step that makes it the victim of a deadlock. */
+  #abort: PendingEvent | undefined
+
+  constructor(carrier: Carrier, { caller, config, stack }: Query) {
+    super(carrier.connection, caller, stack)
+    const { text = "", values = [] } = config
+    const sql = text.trim().replaceAll(/\s+/g, " ")
+    const { network, remote } = carrier.connection
+    this.#carrier = carrier
+    this.#config = config
+    // Knex numbers its savepoints with a counter that outlives executions.
+    this.#sql = sql.replace(/(?<=\bsavepoint ).*/i, "")
+    this.name = remote.name
+    this.label = sql.split(" ", 1)[0]
+    const describe = (): string => `${this.name}: ${sql}${values.length > 0 ? ` ${shown(values)}` : ""}`
+    this.carry(this.label, [this.#comparable([this.#sql, values])], describe)
+    const others = pending.get(network) ?? new Map<Session, Statement>()
+    if (others.keys().some(({ isClosed }) => !isClosed)) {
+      network.assume(
+        `A statement of ${this.name} is atomic unless it waits for a lock; to explore a race within one, such as ` +
+          "INSERT … WHERE NOT EXISTS, split it into its read and its write.",
+      )
+    }
+    pending.set(network, others.set(carrier.session, this))
+  }
+
+  /**
+   * Whether all statements that a server runs wait for locks. PostgreSQL breaks a cycle of waits by aborting whichever
+   * waiter checks for one first, so the search gets a step for each.
+   */
+  static async areBlocked(network: Network, server: Server): Promise<boolean> {
+    const waits = await server.waits()
+    if (waits === undefined) return false
+    if (network.isLegacy) {
+      await waits.victims.at(-1)?.cancel()
+      return waits.victims.length === 0
+    }
+    for (const session of server.busy) {
+      const statement = pending.get(network)?.get(session)
+      if (statement !== undefined) statement.#offerAsVictim(waits.victims.includes(session))
+    }
+    return true
+  }
+
+  /** If the request is late, makes sure that it arrives although the client has gone, and returns `true`. */
+  outliveClient(): boolean {
+    if (!this.#isInFlight || this.request.held === undefined) return false
+    Object.assign(this.request.message!, { lose: undefined })
+    return true
+  }
+
+  protected override get callee(): string {
+    return `${this.name}: ${this.#sql.length > 80 ? `${this.#sql.slice(0, 79)}…` : this.#sql}`
+  }
+
+  protected perform(): void {
+    const carrier = this.#carrier
+    this.#isInFlight = false
+    // The end of the connection came first, so the statement was never sent.
+    if (carrier.session.isClosed) return void this.connection.network.openCalls.delete(this)
+    carrier.execute(this.#config, (outcome) => {
+      const { error, result } = outcome
+      const results: ReadonlyArray<QueryResult> = [result ?? []].flat()
+      this.#onResult(error)
+      this.complete({
+        isError: error !== null,
+        content: [Object(error).code, this.#comparable(results.map(({ rowCount, rows }) => [rowCount, rows]))],
+        describe: () => error ? shown(error) : results.map(summaryOf).join("; "),
+        deliver: () => carrier.receive(outcome),
+        failure: error ? { describe: () => shown(error) } : undefined,
+      })
+    }, (timeout) => this.#startTimer(timeout))
+    carrier.arrived()
+  }
+
+  protected override loseRequest(): void {
+    this.#isInFlight = false
+    super.loseRequest()
+  }
+
+  protected reject(reason: unknown): void {
+    this.#carrier.lose(reason as Error)
+  }
+
+  protected loss(): Reply {
+    const error = connectionLost(this.connection.remote)
+    return { isError: true, content: [], describe: () => shown(error), deliver: () => this.reject(error) }
+  }
+
+  /** Virtual time passes during a statement only if it waits for a lock. */
+  #startTimer({ delay, error, setting }: Timeout): void {
+    const { network, remote } = this.connection
+    this.#timer = {
+      kind: "timer",
+      actor: remote,
+      serial: remote.nextSerial(),
+      timer: { due: network.now + delay, delay },
+      stack: this.request.stack,
+      describe: () => `${this.name}: ${setting} of ${delay} ms expires for ${this.caller.name}`,
+      run: () => {
+        this.#hasTimedOut = true
+        void this.#carrier.session.cancel(error)
+      },
+    }
+    network.schedule(this.#timer)
+  }
+
+  #offerAsVictim(isInCycle: boolean): void {
+    const { caller, connection: { network, remote }, request: { serial, stack } } = this
+    if (isInCycle === (this.#abort !== undefined)) return
+    if (!isInCycle) {
+      network.cancel(this.#abort!)
+      return this.#abort = undefined
+    }
+    this.#abort = {
+      kind: "request",
+      actor: caller,
+      serial,
+      stack,
+      describe: () => `${this.name} detects a deadlock, and aborts the statement of ${caller.name}`,
+      message: { remote, ordinal: -1, label: () => "deadlock", lose: undefined, isLocal: true },
+      run: () => void this.#carrier.session.cancel(),
+    }
+    network.schedule(this.#abort)
+  }
+
+  #comparable(value: unknown): string {
+    const text = comparable(value)
+    return ABOUT_BACKENDS.test(this.#sql) && !this.connection.network.isLegacy ? text.replaceAll(/\d+/g, "") : text
+  }
+
+  #onResult(error: Error | null): void {
+    const { network } = this.connection
+    this.isAnswered = true
+    this.#offerAsVictim(false)
+    pending.get(network)!.delete(this.#carrier.session)
+    if (this.#timer !== undefined) network.cancel(this.#timer)
+    if (error && isTimeout(error) && !this.#hasTimedOut) {
+      network.assume(
+        `A timeout of ${this.name} expired on the server's clock; to explore the statement's success too, make it longer.`,
+      )
+    }
+  }
+}
