@@ -9,6 +9,7 @@ import type { Delay } from "./delay.ts"
 import type { Granularity } from "./granularity.ts"
 import { mix, mixText, type SequenceHash } from "./hash.ts"
 import type { SimulationError } from "./simulation-error.ts"
+import type { SimulationWarning } from "./warnings.ts"
 
 /** A FIFO channel. Only its first event is enabled. */
 export type Lane = Array<PendingEvent>
@@ -67,6 +68,8 @@ export interface Environment {
   /** The number of choices made so far. */
   readonly step: number
   readonly isOver: boolean
+  /** False during the setup and the final check, when calls go straight to the target. */
+  readonly isScheduling: boolean
   /** Whether it replays a token of 0.7.0 or earlier, and so must offer exactly the choices of that release. */
   readonly isLegacy: boolean
   /** Varies the random values of actors. It is 0 except in a swarm search. */
@@ -85,6 +88,9 @@ export interface Environment {
   holdStep(): () => void
   /** Virtual time for user code, which must not busy-wait on it. */
   readClock(actor: Actor): number
+  /** Notes that user code has drawn a random number, whose other values are not explored. */
+  drewNumber(): void
+  warn(warning: SimulationWarning): void
   /** Reports an uncaught error, which is a violation. */
   threw(actor: Actor, error: unknown, how?: string): void
   /** Reports real I/O. */

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Actor, PendingEvent } from "./actor.ts"
+import { type Actor, currentActor, type PendingEvent } from "./actor.ts"
 import type { Settings } from "./options.ts"
 import type { SimulationWarning } from "./warnings.ts"
 import type { Population } from "./world.ts"
@@ -21,15 +21,19 @@ export interface SimulationAssumption {
    * - `maxDelay`: a delay ended, although the program may have a longer timeout or lease;
    * - `atomicCall`: a call of a real server is one step, although it makes several round trips;
    * - `uncalled`: a remote was never called;
+   * - `randomness`: random numbers are the same in every execution;
    * - `other`: an assumption about one kind of remote, server or node.
    */
-  readonly kind: "ordered" | "punctual" | "maxDelay" | "atomicCall" | "uncalled" | "other"
+  readonly kind: "ordered" | "punctual" | "maxDelay" | "atomicCall" | "uncalled" | "randomness" | "other"
   /** The assumption, and the way to lift it. */
   readonly message: string
 }
 
 const WRAP_THE_CLIENT = "The code must use the client that world.remote returns, not the original: " +
   `const db = world.remote("db", client).`
+
+const FIXED_NUMBERS = "Math.random and randomInt give the same numbers in every execution; to explore others, use " +
+  `world.choose or { search: "swarm" }.`
 
 /** Watches all executions of a simulation. */
 export class Assumptions {
@@ -49,6 +53,7 @@ export class Assumptions {
   /** The shortest delay that had to end, although a longer one might have made a difference. */
   #delayLimit = Infinity
   #hasSharedHandler = false
+  #hasRandomNumbers = false
 
   constructor(settings: Settings) {
     this.#settings = settings
@@ -113,6 +118,7 @@ export class Assumptions {
         this.isDisconnected ? [] : this.#declared.difference(this.#called),
         (name) => `${name} is never called; if the code uses it, give it the client that world.remote returns.`,
       ),
+      ...each("randomness", this.#hasRandomNumbers ? [FIXED_NUMBERS] : [], String),
       ...each("other", this.#sentences, String),
     ]
   }
@@ -123,6 +129,20 @@ export class Assumptions {
 
   checkReturnedNull(): void {
     this.#hasNullCheck = true
+  }
+
+  drewNumber(): void {
+    this.#hasRandomNumbers = true
+  }
+
+  /** Notes a timer or call of an actor that should be standing still, but that another has woken through a promise. */
+  caused({ actor, kind, message }: PendingEvent, stepping: Actor | undefined): void {
+    if (!(actor.isPaused || actor.status === "crashed") || actor === stepping || actor !== currentActor()) return
+    if (kind !== "timer" && !(kind === "request" && message!.lose !== undefined)) return
+    this.add(
+      `${actor.name} still runs while it is ${actor.isPaused ? "paused" : "crashed"}, if another process resolves a ` +
+        "promise that it awaits; to lift this, let them communicate through a remote.",
+    )
   }
 
   delayEnded(length: number): void {

@@ -190,6 +190,7 @@ export class Execution implements Controller {
 
   schedule(event: PendingEvent): void {
     if (event.kind !== "reply" && event.kind !== "start") this.#watchdog.running(currentActor(), this.#current)
+    if (this.faults.length > 0 && !this.isOver) this.#session.assumptions.caused(event, this.#current?.actor)
     // The network itself may still act for a crashed process: it duplicates a request, or closes a connection.
     const outlivesSender = event.kind === "request" && event.message!.lose === undefined
     if (this.isOver || (event.actor.status === "crashed" && !outlivesSender)) return
@@ -254,6 +255,10 @@ export class Execution implements Controller {
     this.population.cluster.usedClock(actor)
     this.agenda.isClockRead ||= this.isScheduling
     return this.agenda.now
+  }
+
+  drewNumber(): void {
+    if (this.sample === undefined) this.#session.assumptions.drewNumber()
   }
 
   threw(actor: Actor, error: unknown, how = "throws"): void {

@@ -20,6 +20,7 @@ export interface SimulationWarning {
    * - `unusedBudget`: a fault had a budget, and never happened;
    * - `alwaysFails`: a route or method failed each time that it was called, apart from injected faults;
    * - `programmingError`: a route or method threw a `ReferenceError` or `TypeError`, and its caller carried on;
+   * - `caughtAssertion`: an assertion of `node:assert`, chai or Vitest failed, and the code caught its error;
    * - `realIo`: a handler did I/O that is not scheduled;
    * - `realClock`: a real server used its own clock instead of virtual time;
    * - `leakedSession`: a connection returned to its pool with a transaction or a session lock.
@@ -30,6 +31,7 @@ export interface SimulationWarning {
     | "unusedBudget"
     | "alwaysFails"
     | "programmingError"
+    | "caughtAssertion"
     | "realIo"
     | "realClock"
     | "leakedSession"
@@ -98,7 +100,9 @@ export class Warnings {
       }
       return warnings
     })
-    const byKind = Map.groupBy([...this.#warnings.values(), ...ofCalls.flat()], ({ kind }) => kind)
+    // The assertion that has ended a search was not caught.
+    const noted = this.#warnings.values().filter(({ kind }) => isFinished || kind !== "caughtAssertion")
+    const byKind = Map.groupBy([...noted, ...ofCalls.flat()], ({ kind }) => kind)
     return [...byKind.values()].flatMap((warnings) => warnings.slice(0, MAX_PER_KIND))
   }
 }

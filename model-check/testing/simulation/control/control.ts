@@ -5,6 +5,7 @@
  */
 import type { EventLoop } from "../event-loop.ts"
 import { interceptFetch } from "../remote/fetch.ts"
+import { interceptAssertions } from "./caught-assertions.ts"
 import { interceptClocks } from "./clocks.ts"
 import { Interception } from "./interception.ts"
 import { interceptLogging } from "./logging.ts"
@@ -21,6 +22,7 @@ const PARTS = [
   interceptClocks,
   interceptRandomness,
   interceptUncaughtErrors,
+  interceptAssertions,
   // Before the detection on sockets, which standard output thus bypasses.
   interceptLogging,
   interceptRealIo,

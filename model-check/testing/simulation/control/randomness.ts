@@ -7,7 +7,11 @@ import nodeCrypto from "node:crypto"
 import type { Actor } from "../actor.ts"
 import type { Interception } from "./interception.ts"
 
-const fraction = (actor: Actor): number => (actor.random() * 2 ** 21 + (actor.random() >>> 11)) / 2 ** 53
+/** Unlike an id, such a number typically decides something: a delay, a server, a sample. */
+const fraction = (actor: Actor): number => {
+  actor.environment.drewNumber()
+  return (actor.random() * 2 ** 21 + (actor.random() >>> 11)) / 2 ** 53
+}
 
 /** `offset` and `size` count elements, as in `randomFillSync`. */
 const fill = <A extends ArrayBufferView | ArrayBuffer>(actor: Actor, target: A, offset = 0, size?: number): A => {

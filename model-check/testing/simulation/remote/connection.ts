@@ -4,7 +4,7 @@
  * @module
  */
 import type { Actor, Environment, Lane, PendingEvent } from "../actor.ts"
-import type { Failure, SimulationWarning } from "../warnings.ts"
+import type { Failure } from "../warnings.ts"
 
 /**
  * How the calls of a remote are made.
@@ -61,8 +61,6 @@ export interface OpenConnection {
 
 /** The services that an execution provides to calls. */
 export interface Network extends Environment {
-  /** False during the setup and the final check, when calls go straight to the target. */
-  readonly isScheduling: boolean
   /** The number of steps so far. */
   readonly step: number
   /** The same object in all executions of a simulation, as a key for caches. */
@@ -76,7 +74,6 @@ export interface Network extends Environment {
   touchShared(): void
   /** Names, in the report, an assumption that has excluded schedules. */
   assume(sentence: string): void
-  warn(warning: SimulationWarning): void
   /** Counts a result of a route or method, unless a fault caused it. */
   answered(callee: string, failure?: Failure): void
   /** Offers to break a connection, once, until the returned function is called. */

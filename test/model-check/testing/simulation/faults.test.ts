@@ -1,3 +1,4 @@
+import assert from "node:assert"
 import { setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it, vi } from "vitest"
 import {
@@ -135,6 +136,32 @@ describe("a pass", () => {
   it("names a programming error that a caller has caught", async () => {
     expect((await simulate(calling((attempt) => attempt || Object(attempt).order.id))).warnings)
       .toMatchObject([{ kind: "programmingError", target: "db.save", error: { name: "TypeError" } }])
+  })
+
+  it.each([() => assert.equal(1, 2), () => expect(1).toBe(2)])(
+    "names an assertion that was caught: %#",
+    async (fail) => {
+      const failing = (isCaught: boolean): Scenario => (world) =>
+        world.process("a", () => sleep(1).then(fail).catch(isCaught ? () => {} : undefined))
+      const message = expect.stringMatching(/^an assertion of a fails at test.*faults.test.ts:\d+/)
+      expect((await simulate(failing(true))).warnings).toEqual([{ kind: "caughtAssertion", target: "a", message }])
+      expect((await simulate(failing(false))).report).toMatch(/^violated(?![^]*Warning)/)
+      expect("generatedMessage" in assert.AssertionError.prototype).toBe(false)
+    },
+  )
+
+  it("names fixed random numbers, but not ids", async () => {
+    expect((await simulate(calling(() => Math.random()))).assumed).toMatchObject([{ kind: "randomness" }])
+    expect((await simulate(calling(() => crypto.randomUUID()))).assumed).toBeUndefined()
+  })
+
+  it("names a paused process that another has woken", async () => {
+    const { assumptions } = await simulate((world) => {
+      const { promise, resolve } = Promise.withResolvers<void>()
+      world.process("a", () => Promise.all([sleep(1), promise.then(() => sleep(1))]))
+      world.process("b", () => sleep(2).then(() => resolve()), { reliable: true })
+    }, { faults: { pause: 1 } })
+    expect(assumptions).toEqual([expect.stringMatching(/^a still runs while it is paused/)])
   })
 
   it.each([404, 500])("names a route that always responds with %d", async (status) => {
