@@ -13,11 +13,13 @@ import {
   SimulationError,
   type SimulationOptions,
   type SimulationResult,
+  type SimulationWarning,
   type World,
 } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { count } from "../simulation/report.ts"
 import { invalid } from "../simulation/simulation-error.ts"
+import { Caveats } from "./caveats.ts"
 import { excerptOf } from "./diagram-excerpt.ts"
 import type { KitFault, KitSettings } from "./options.ts"
 import type { KitResult } from "./result.ts"
@@ -34,6 +36,8 @@ export interface Kit<Case extends string> {
   readonly faults: ReadonlyArray<KitFault>
   /** The cases that some execution must reach. Each text continues "in no execution did …". */
   readonly cases: { readonly [Name in Case]?: string }
+  /** The horizons and other limits that can hide a bug, each as a sentence. A result without a violation lists them. */
+  readonly limits?: ReadonlyArray<string>
   /** The protocol that solves the problem, by its path in `src`, such as `lock/fenced-lease`. */
   readonly reference: string
 }
@@ -50,13 +54,19 @@ export interface WorkloadLabel {
 const UNCAUGHT = "No factory, timer or callback throws, and every rejection is handled."
 
 /** A client that polls until `timeout` takes many steps. One that polls without sleeping keeps time from advancing. */
-const LIMITS = {
+export const SEARCH_LIMITS = {
   maxSteps: 200_000,
   maxStepsPerInstant: 2_000,
   maxSeconds: Infinity,
   maxExecutions: Infinity,
   maxLines: 36,
 }
+
+const warningLines = (warnings: ReadonlyArray<SimulationWarning>): ReadonlyArray<string> =>
+  warnings.map(({ message }) => `  warning: ${message}`)
+
+const listed = (heading: string, sentences: ReadonlyArray<string>): ReadonlyArray<string> =>
+  sentences.length === 0 ? [] : [`  ${heading}:`, ...sentences.map((sentence) => `    ${sentence}`)]
 
 /** Loads the optional peer that generates workloads. */
 export const loadFastCheck = (kit: string): Promise<typeof FastCheck> =>
@@ -73,6 +83,7 @@ export class KitRun<Case extends string> {
   readonly #settings: KitSettings
   readonly #reached = new Set<string>()
   readonly #faults = new Map<string, number>()
+  readonly #caveats = new Caveats()
   #steps = 0
   #cut: { readonly reason: string; readonly replay: string } | undefined
 
@@ -84,14 +95,15 @@ export class KitRun<Case extends string> {
   /** @throws {@link SimulationError} if the implementation cannot be checked. */
   async search(scenario: KitScenario<Case>, options: SimulationOptions, id = ""): Promise<SimulationResult> {
     const reach = (reached: Case): void => void this.#reached.add(reached)
-    const result = await simulate((world) => scenario(world, reach), { ...LIMITS, ...options })
-    const { cut, executions, faults, report, steps, violation } = result
+    const result = await simulate((world) => scenario(world, reach), { ...SEARCH_LIMITS, ...options })
+    const { cut, executions, faults, reason, steps, violation } = result
     if (violation?.error instanceof SimulationError) throw violation.error
     this.executions += executions
     this.#steps += steps
+    this.#caveats.add(result)
     for (const [fault, times] of Object.entries(faults)) this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + times)
     if (cut > 0 && violation === undefined) {
-      this.#cut ??= { reason: report.split("\n", 1)[0]!.replace(/^.*?, but /, ""), replay: this.#token(result, id) }
+      this.#cut ??= { reason: reason!, replay: this.#token(result, id) }
     }
     return result
   }
@@ -125,13 +137,26 @@ export class KitRun<Case extends string> {
     const story = [headline, ...workload ? [`Workload: ${workload.title}`] : [], ...result.schedule!, message].join(
       "\n",
     )
+    // The warnings of earlier searches have no bearing on this execution.
+    const caveats = new Caveats()
+    caveats.add(result)
+    const { warnings } = caveats
     const report = [
       story,
+      ...warningLines(warnings),
       ...writeFailurePage(name, story, () => tracePage(name, story, excerptOf(result.diagram!), headline)),
       `  rerun: { replay: "${replay}" }`,
       `  reference: touchstone/src/${reference}.ts, explained in specifications/${reference.replace("/", "-")}.html`,
     ].join("\n")
-    return { verdict: "violated", property, executions: this.executions, replay, report: legible(report) }
+    const { executions } = this
+    return {
+      verdict: "violated",
+      property,
+      executions,
+      replay,
+      report: legible(report),
+      ...warnings.length > 0 && { warnings },
+    }
   }
 
   /**
@@ -141,9 +166,16 @@ export class KitRun<Case extends string> {
    * @param workloads - a description of the workloads searched.
    */
   finish(success: "holds" | "passed", workloads: string): KitResult {
-    const { cases, faults, methods, name, properties } = this.#kit
+    const { cases, faults, limits = [], methods, name, properties } = this.#kit
     const { seed, without } = this.#settings
     const { executions } = this
+    const { assumptions, warnings } = this.#caveats
+    // A `TypeError` may reject bad input, but no program throws a `ReferenceError` on purpose.
+    if (warnings.some(({ error }) => Object(error).name === "ReferenceError")) {
+      const property = "noUncaughtError"
+      const report = [`${name}: ${property} is violated. No method throws a ReferenceError.`, ...warningLines(warnings)]
+      return { verdict: "violated", property, executions, report: legible(report.join("\n")), warnings }
+    }
     const cut = this.#cut
     const gaps = [
       ...cut ? [`${cut.reason}; rerun it with { replay: "${cut.replay}" }`] : [],
@@ -159,12 +191,23 @@ export class KitRun<Case extends string> {
         count(executions, "execution")
       } (${count(this.#steps, "step")}, seed ${seed})`,
       ...gaps.map((gap) => `  but ${gap}`),
+      ...warningLines(warnings),
       `  properties: ${Object.keys(properties).join(", ")}`,
       ...methods ? [`  methods: ${[...methods].join(", ")}`] : [],
       `  faults: ${injected.join(", ") || "none"}${without.length > 0 ? `; without ${without.join(", ")}` : ""}`,
       `  workloads: ${workloads}`,
+      ...listed("limits", limits),
+      ...listed("assumptions", assumptions),
     ].join("\n")
-    return { verdict, executions, report: legible(report), ...cut && { replay: cut.replay } }
+    return {
+      verdict,
+      executions,
+      report: legible(report),
+      ...cut && { replay: cut.replay },
+      ...warnings.length > 0 && { warnings },
+      ...limits.length > 0 && { limits },
+      ...assumptions.length > 0 && { assumptions },
+    }
   }
 
   #token({ replay }: SimulationResult, id: string): string {

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { legible } from "../../report/text/string.ts"
+import type { SimulationWarning } from "../simulation/index.ts"
 
 /**
  * The result of a kit.
@@ -25,11 +27,19 @@ export interface KitResult {
   readonly executions: number
   /** The value for the option `replay` that reruns the violation, or else an execution that was cut off. */
   readonly replay?: string
+  /** Reasons to distrust the verdict, such as a `TypeError` that a method threw. Absent if there are none. */
+  readonly warnings?: ReadonlyArray<SimulationWarning>
+  /** The horizons of the kit, beyond which a bug stays hidden. Absent after a violation. */
+  readonly limits?: ReadonlyArray<string>
+  /** The assumptions of the simulation that excluded schedules. Absent if there are none, and after a violation. */
+  readonly assumptions?: ReadonlyArray<string>
 }
 
-/** Throws the report, unless the verdict is `holds` or `passed`. */
+/** Throws the report, unless the verdict is `holds` or `passed`. Then it prints the warnings. */
 export const asserted = async (check: Promise<KitResult>): Promise<KitResult> => {
   const result = await check
-  if (result.verdict === "holds" || result.verdict === "passed") return result
-  throw new Error(result.report)
+  const { report, verdict, warnings = [] } = result
+  if (verdict !== "holds" && verdict !== "passed") throw new Error(report)
+  for (const { message } of warnings) process.emitWarning(legible(message), "SimulationWarning")
+  return result
 }

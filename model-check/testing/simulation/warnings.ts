@@ -56,8 +56,8 @@ interface Tally {
 /** URLs with generated ids can make each request a route of its own. */
 const MAX_PER_KIND = 10
 
-/** A `TypeError` with a cause is how `fetch` reports a network error. */
-const isProgrammingError = (error: unknown): boolean =>
+/** Whether an error points to a mistake in the code. A `TypeError` with a cause is a network error of `fetch`. */
+export const isProgrammingError = (error: unknown): boolean =>
   isError(error) && (error.name === "ReferenceError" || (error.name === "TypeError" && error.cause === undefined))
 
 const described = (failure: Failure): string =>

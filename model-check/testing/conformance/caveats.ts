@@ -1,0 +1,44 @@
+/**
+ * The warnings and assumptions of a kit's searches, as far as they concern the kit's user.
+ *
+ * @module
+ */
+import type { SimulationAssumption, SimulationResult, SimulationWarning } from "../simulation/index.ts"
+
+/** These are about one workload and its fault budgets. A kit checks the coverage of all its workloads together. */
+const OF_THE_WORKLOAD: ReadonlySet<SimulationWarning["kind"] | SimulationAssumption["kind"]> = new Set(
+  ["noInterleaving", "nullCheck", "unusedBudget", "punctual", "maxDelay", "uncalled"] as const,
+)
+
+/** Merges the caveats of several searches. */
+export class Caveats {
+  readonly #warnings = new Map<string, { warning: SimulationWarning; searches: number }>()
+  readonly #assumptions = new Set<string>()
+  #searches = 0
+
+  /** One workload may be built to make a method fail, so `alwaysFails` needs a majority of the searches. */
+  get warnings(): ReadonlyArray<SimulationWarning> {
+    return [...this.#warnings.values()]
+      .filter(({ searches, warning }) => warning.kind !== "alwaysFails" || 2 * searches > this.#searches)
+      .map(({ warning }) => warning)
+  }
+
+  get assumptions(): ReadonlyArray<string> {
+    return [...this.#assumptions]
+  }
+
+  add({ assumed = [], warnings = [] }: SimulationResult): void {
+    this.#searches++
+    for (const { kind, message } of assumed) if (!OF_THE_WORKLOAD.has(kind)) this.#assumptions.add(message)
+    for (const warning of warnings) {
+      if (OF_THE_WORKLOAD.has(warning.kind)) continue
+      const { error, kind, message, target } = warning
+      // The message about a method has the count of one search.
+      const isOfMethod = kind === "alwaysFails" || kind === "programmingError"
+      const key = [kind, target, isOfMethod ? Object(error).name : message].join(" ")
+      const known = this.#warnings.get(key)
+      if (known === undefined) this.#warnings.set(key, { warning, searches: 1 })
+      else known.searches++
+    }
+  }
+}
