@@ -1,4 +1,5 @@
 import assert from "node:assert"
+import { randomInt } from "node:crypto"
 import { setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it, vi } from "vitest"
 import {
@@ -151,7 +152,7 @@ describe("a pass", () => {
   )
 
   it("names fixed random numbers, but not ids", async () => {
-    expect((await simulate(calling(() => Math.random()))).assumed).toMatchObject([{ kind: "randomness" }])
+    expect((await simulate(calling(() => randomInt(6)))).assumed).toMatchObject([{ kind: "randomness" }])
     expect((await simulate(calling(() => crypto.randomUUID()))).assumed).toBeUndefined()
   })
 
