@@ -60,13 +60,11 @@ const saturateReplica = (
   /** The vector clocks of other processes' writes at this replica, where they exceed the global ones. */
   const localClocks = new Map<Write, Int32Array>()
   const before = (write: Write): Int32Array => localClocks.get(write) ?? write.before
-  /** The number of writes of `process` among `write` and its predecessors. */
-  const countWith = (write: Write, process: number): number => {
-    const count = before(write)[process] as number
-    return process === write.process ? Math.max(count, write.rank + 1) : count
-  }
+  /** Adds a write and its predecessors to a vector clock. */
   const add = (vector: Int32Array, write: Write): void => {
-    for (let of = 0; of < vector.length; of++) vector[of] = Math.max(vector[of] as number, countWith(write, of))
+    const clock = before(write)
+    for (let of = 0; of < vector.length; of++) vector[of] = Math.max(vector[of], clock[of])
+    vector[write.process] = Math.max(vector[write.process], write.rank + 1)
   }
   let hasAdvanced = false
   while (hasTime()) {
@@ -75,12 +73,13 @@ const saturateReplica = (
     let changed = new Set<Write>()
     const addEdge = (write: Write, earlier: Write): void => {
       const known = before(write)
+      const wanted = before(earlier)
       let of = 0
-      while (of < known.length && countWith(earlier, of) <= (known[of] as number)) of++
-      if (of === known.length) return
+      while (of < known.length && wanted[of] <= known[of]) of++
+      if (of === known.length && earlier.rank < known[earlier.process]) return
       changed.add(write)
       if (write.process === process) hasAdvanced = true
-      else localClocks.set(write, known.slice())
+      else if (known === write.before) localClocks.set(write, known.slice())
       add(before(write), earlier)
     }
     for (const { others, seen, write } of steps) {
@@ -104,12 +103,14 @@ const saturateReplica = (
     while (changed.size > 0) {
       const earlier = changed
       changed = new Set()
-      for (const [process, count] of reached.entries()) {
-        for (let rank = 0; rank < count; rank++) {
+      // Ranks approximate the causal order, so one pass carries a change along a whole chain of writes.
+      for (let rank = 0, ranks = reached.reduce((most, count) => Math.max(most, count), 0); rank < ranks; rank++) {
+        for (let process = 0; process < reached.length; process++) {
+          if (rank >= reached[process]!) continue
           const write = writes[process]?.[rank] as Write
           for (let of = 0; of < writes.length; of++) {
             const last = writes[of]?.[(before(write)[of] as number) - 1]
-            if (last !== undefined && earlier.has(last)) addEdge(write, last)
+            if (last !== undefined && (earlier.has(last) || changed.has(last))) addEdge(write, last)
           }
           if ((before(write)[process] as number) > rank) return undefined
         }
