@@ -9,10 +9,10 @@ import { Interception } from "../control/interception.ts"
 import type { Network } from "../remote/connection.ts"
 import { invalid } from "../simulation-error.ts"
 import { Backend } from "./backend.ts"
-import { involvesTime, nameOf } from "./commands.ts"
+import { involvesTime, nameOf, usesRealClock } from "./commands.ts"
 import type { Command, Driver, Wire } from "./driver.ts"
 import { ioredis } from "./ioredis.ts"
-import { REAL_CLOCK } from "./lua.ts"
+
 import { nodeRedis, nodeRedis4 } from "./node-redis.ts"
 import { ClientPort, type Target } from "./port.ts"
 import { isEval, isEvalSha, Scripts } from "./scripts.ts"
@@ -153,7 +153,7 @@ const MENTIONS_TIME = /expire|ttl|setex|["'](ex|px|exat|pxat|time)["']/i
 const usesClock = (command: Command): boolean =>
   isEval(command)
     ? MENTIONS_TIME.test(String(command.args[1]))
-    : isEvalSha(command) || REAL_CLOCK.has(nameOf(command)) ||
+    : isEvalSha(command) || usesRealClock(command) ||
       (involvesTime(command) && !/^(RENAME|COPY|MOVE)/.test(nameOf(command)))
 
 /** Warns when a real Redis client behind `world.remote` uses the clock of its server. */

@@ -4,6 +4,7 @@
  * @module
  */
 import { type Command, USE_A_FAKE_CHANNEL } from "./driver.ts"
+import { REAL_CLOCK } from "./lua.ts"
 
 /** The name of a command, in capitals. */
 export const nameOf = ({ args }: Command): string => String(args[0]).toUpperCase()
@@ -13,8 +14,7 @@ const setOf = (names: string): ReadonlySet<string> => new Set(names.split(" "))
 const EXPIRY = setOf("EXPIRE PEXPIRE EXPIREAT PEXPIREAT SETEX PSETEX")
 const EXPIRY_OPTION = /^(EX|PX)(AT)?$/i
 
-/** Whether a command gives a key a TTL. */
-export const setsExpiry = (command: Command): boolean => {
+const setsExpiry = (command: Command): boolean => {
   const name = nameOf(command)
   const options = name === "SET" ? command.args.slice(3) : name === "GETEX" ? command.args.slice(2) : []
   return EXPIRY.has(name) || options.some((option) => EXPIRY_OPTION.test(String(option)))
@@ -24,6 +24,10 @@ const TIMED = setOf("TTL PTTL TIME RENAME RENAMENX COPY MOVE RESTORE XADD")
 
 /** Whether a command reads the clock, or sets or moves a deadline. */
 export const involvesTime = (command: Command): boolean => TIMED.has(nameOf(command)) || setsExpiry(command)
+
+/** Whether a command uses the server's clock in a way that cannot be rewritten. */
+export const usesRealClock = (command: Command): boolean =>
+  REAL_CLOCK.has(nameOf(command)) || (nameOf(command) === "OBJECT" && /^idletime$/i.test(String(command.args[1])))
 
 const MANY_KEYS = setOf("MGET EXISTS TOUCH WATCH MSETNX SINTER SUNION SDIFF PFCOUNT")
 const NO_KEYS = setOf("DEL UNLINK PING ECHO INFO CLIENT CONFIG SCRIPT FLUSHDB FLUSHALL PUBLISH KEYS SCAN")

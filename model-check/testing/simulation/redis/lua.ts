@@ -22,15 +22,20 @@ export const REAL_CLOCK = new Set(
  * - `due KEY DEADLINE DB`: it has given a key a virtual deadline;
  * - `moved KEY DEADLINE DB`: it has renamed or copied a key that has a deadline;
  * - `foreign KEY`: it has used a key that has a real deadline;
- * - `real COMMAND`: it has called a command of {@link REAL_CLOCK}.
+ * - `real COMMAND`: it has called a command of {@link REAL_CLOCK};
+ * - `outdated`: it has not run, because the server is older than Redis 7.
  *
  * Keys are hexadecimal. The database is empty unless the script has named one.
  */
-export type NoteKind = "clock" | "due" | "moved" | "foreign" | "real"
+export type NoteKind = "clock" | "due" | "moved" | "foreign" | "real" | "outdated"
 
-// On one line, so that errors keep their line numbers. An argument that is not valid stays, and the server rejects it.
+// On one line, so that errors keep their line numbers, and in a scope of its own, so that a script's undefined variable
+// stays an error. An argument that is not valid is left as it is, for the server to reject.
 const PRELUDE = `
-local real, now, notes, db = redis, tonumber(table.remove(ARGV)), {}, ""
+if not redis.REDIS_VERSION_NUM then return { { "outdated" } } end
+local redis, __notes = redis, {}
+do
+local real, now, notes, db = redis, tonumber(table.remove(ARGV)), __notes, ""
 local function text(number) return string.format("%.0f", number) end
 local function note(kind, key, at, where)
   local hex = string.gsub(key, ".", function(byte) return string.format("%02x", string.byte(byte)) end)
@@ -96,6 +101,7 @@ local function run(call, ...)
   if string.find(" ${
   [...REAL_CLOCK].join(" ")
 } ", " " .. name .. " ", 1, true) then notes[#notes + 1] = "real " .. name end
+  if name == "OBJECT" and string.upper(tostring(key)) == "IDLETIME" then notes[#notes + 1] = "real OBJECT" end
   if key == nil then return call(...) end
   local at = rewrite(name, args)
   local carried = (name == "RENAME" or name == "RENAMENX" or name == "COPY" or name == "MOVE") and deadline(key)
@@ -116,11 +122,12 @@ local function run(call, ...)
   elseif current >= 0 then note("foreign", key, current) end
   return reply
 end
-local redis = setmetatable({
+redis = setmetatable({
   call = function(...) return run(real.call, ...) end,
   pcall = function(...) return run(real.pcall, ...) end,
 }, { __index = real })
-local server = redis
+end
+local server = redis.SERVER_NAME and redis
 local isOk, result = pcall(function()
 `.replaceAll(/\s*\n\s*/g, " ")
 
@@ -131,8 +138,7 @@ if not isOk and type(result) ~= "table" then
   result = tostring(result)
   result = { err = string.find(result, "^%u+ ") and result or "ERR " .. result }
 end
-if result == nil then result = false end
-return { notes, result }`
+return { __notes, result }`
 
 /** Makes a script run at the time that is its last argument, and return its notes and its result. */
 export const inVirtualTime = (source: string): string => {

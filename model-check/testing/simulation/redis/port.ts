@@ -4,7 +4,7 @@
  * @module
  */
 import type { Actor, Lane } from "../actor.ts"
-import type { Connection } from "../remote/connection.ts"
+import type { Connection, Network } from "../remote/connection.ts"
 import { invalid } from "../simulation-error.ts"
 import { atPlace, captureStack } from "../source-place.ts"
 import type { Backend } from "./backend.ts"
@@ -70,12 +70,15 @@ export class ClientPort implements Port {
     const { backend, driver, network } = this.#target
     const result = Promise.withResolvers<unknown>()
     // A process that is woken by the end of its execution must not reach the server.
-    if (actor.kind === "process" && (!network.isScheduling || actor.environment !== network)) return result.promise
+    if (actor.kind === "process" && !(actor.environment as Network).isScheduling) return result.promise
     if (actor.environment !== network) {
       throw actor.environment.abort(invalid(
         `a Redis client of another execution is used${atPlace(captureStack())}; call duplicate() in each execution, ` +
           "and run simulations that use the same client sequentially",
       ))
+    }
+    if (!given.args.every((arg) => typeof arg === "string" || Buffer.isBuffer(arg))) {
+      return Promise.reject(new TypeError(`the arguments of ${nameOf(given)} must be strings or buffers`))
     }
     const command = backend.scripts.resolve(given, () => driver.scriptsOf(this.#client))
     const name = nameOf(command)
@@ -89,6 +92,11 @@ export class ClientPort implements Port {
     }
     // Whether a script must be loaded may depend on earlier executions, so that must not add a step.
     const isLoading = id === undefined && (nameOf(given) === "SCRIPT" || isEvalSha(command))
+    if (isLoading) {
+      network.assume(
+        `Loading a script into ${this.#target.remote.name} takes no time, so no command overtakes a retry after NOSCRIPT.`,
+      )
+    }
     const add = network.isScheduling && !isLoading ? this.#schedule(actor) : this.#runDirectly(actor, isLoading)
     add({ command, result })
     this.#batch = { id, isTransaction: name === "MULTI", add }

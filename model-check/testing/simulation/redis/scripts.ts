@@ -32,6 +32,7 @@ export class Scripts {
   readonly missing = new Set<string>()
   readonly #sources = new Map<string, string>()
   readonly #digests = new Map<string, string>()
+  #isFlushed = false
 
   /** Learns a script, and returns its digest. */
   add(source: string): string {
@@ -50,7 +51,10 @@ export class Scripts {
   resolve(command: Command, defined: () => ReadonlyArray<string>): Command {
     const [name, first, ...rest] = command.args
     if (isEval(command)) this.add(String(first))
-    else if (isScriptCommand(command, "LOAD") && rest.length === 1) {
+    else if (isScriptCommand(command, "FLUSH")) {
+      this.#sources.clear()
+      this.#isFlushed = true
+    } else if (isScriptCommand(command, "LOAD") && rest.length === 1) {
       loaded.set(this.add(String(rest[0])), String(rest[0]))
     } else if (isScriptCommand(command, "EXISTS")) {
       const flags = rest.map((digest) => Number(this.#sourceOf(String(digest), defined) !== undefined))
@@ -67,6 +71,6 @@ export class Scripts {
   #sourceOf(given: string, defined: () => ReadonlyArray<string>): string | undefined {
     const digest = given.toLowerCase()
     if (!this.#sources.has(digest)) { for (const source of defined()) this.add(source) }
-    return this.#sources.get(digest) ?? loaded.get(digest)
+    return this.#sources.get(digest) ?? (this.#isFlushed ? undefined : loaded.get(digest))
   }
 }

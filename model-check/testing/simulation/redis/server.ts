@@ -5,9 +5,9 @@
  */
 import { EPOCH } from "../control/clocks.ts"
 import { isError } from "../remote/reflection.ts"
-import { involvesTime, keysOf, nameOf } from "./commands.ts"
+import { involvesTime, keysOf, nameOf, usesRealClock } from "./commands.ts"
 import type { Command, Wire } from "./driver.ts"
-import { inVirtualTime, type NoteKind, REAL_CLOCK, SETTLE, SINGLE_COMMAND } from "./lua.ts"
+import { inVirtualTime, type NoteKind, SETTLE, SINGLE_COMMAND } from "./lua.ts"
 import { isEval } from "./scripts.ts"
 
 /** Receives what commands reveal about the clock. */
@@ -60,12 +60,12 @@ export class Server {
     const unwrap = (reply: unknown, index: number): unknown => {
       if (!isRewritten(index) || !Array.isArray(reply)) return reply
       for (const note of reply[0]) this.#read(String(note), observer)
-      return reply[1]
+      return reply[1] ?? null
     }
     let queued: Array<number> = []
     return replies.map((reply, index) => {
       const name = nameOf(commands[index])
-      if (REAL_CLOCK.has(name) && !isRewritten(index)) observer.usedRealClock(name)
+      if (usesRealClock(commands[index])) observer.usedRealClock(name)
       if (name === "MULTI" && !isError(reply)) queued = []
       else if (name === "EXEC" && Array.isArray(reply)) return reply.map((result, at) => unwrap(result, queued[at]))
       else if (!isError(reply)) queued.push(index)
@@ -103,6 +103,7 @@ export class Server {
 
   #read(note: string, observer: ClockObserver): void {
     const [kind, subject, deadline, database] = note.split(" ") as [NoteKind, ...Array<string>]
+    if (kind === "outdated") throw new Error("virtual time needs Redis 7 or later")
     if (kind === "clock") return observer.usedClock()
     if (kind === "real") return observer.usedRealClock(subject)
     const [key, at] = [Buffer.from(subject, "hex"), Number(deadline)]
