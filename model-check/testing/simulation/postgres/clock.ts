@@ -10,14 +10,15 @@ import { wallClock } from "../control/clocks.ts"
 import type { Network } from "../remote/connection.ts"
 import { clockUsesOf, embeddedIn, isSpecialValue, type Reading } from "./clock-uses.ts"
 import type { QueryConfig } from "./driver.ts"
-import { headOf, syntaxAt, type Tokens } from "./sql.ts"
+import { outlineOf, syntaxAt, type Tokens } from "./sql.ts"
 
 /** Statements whose expressions are evaluated, and not stored. */
 const EVALUATED = /^(?:\(|select|insert|update|delete|merge|with|values|call|execute|explain|declare) /
-const TABLE_FROM_QUERY = /^create (?:\w+ )?table (?:[^(]* )?as /
-/** The catalog shows these definitions afterwards, unless they are temporary. */
-const DEFINITION =
-  /^(?:create|alter|comment|drop|grant|revoke) (?!(?:or replace |local |global )?(?:temp|materialized))/
+const TABLE_FROM_QUERY = /^create (?:\w+ ){0,2}table (?:\S+ )*?as /
+/** The catalog shows these definitions afterwards. */
+const DEFINITION = /^(?:create|alter|comment|drop|grant|revoke) /
+/** But not temporary ones, and these others fill existing rows immediately. */
+const UNLISTED = /^create (?:\w+ ){0,2}(?:temp|temporary|materialized) |^alter table (?:\S+ )*?(?:add|using) /
 const BEGINS = /^(?:begin|start) /
 const ENDS = /^(?:commit|end|abort|prepare transaction|rollback(?! (?:\w+ )?to )) /
 
@@ -90,10 +91,10 @@ export class SessionClock {
     this.#evaluation = undefined
     if (!isInTransaction) this.#transaction = undefined
     for (const tokens of statements) {
-      const head = headOf(tokens)
-      if (BEGINS.test(head)) this.#transaction ??= now()
-      if (ENDS.test(head)) this.#transaction = / and chain /.test(head) ? now() : undefined
-      for (const reading of this.#readingsOf(tokens, head)) {
+      const outline = outlineOf(tokens)
+      if (BEGINS.test(outline)) this.#transaction ??= now()
+      if (ENDS.test(outline)) this.#transaction = / and chain /.test(outline) ? now() : undefined
+      for (const reading of this.#readingsOf(tokens, outline)) {
         const { end, instant, start } = reading
         const timestamp = this.#format(instant === "transaction" ? this.#transaction ?? now() : now())
         rewritten += text.slice(copied, start) + substitute(text.slice(start, end), reading, timestamp)
@@ -117,9 +118,9 @@ export class SessionClock {
   }
 
   /** The expressions that get a virtual value. */
-  #readingsOf(tokens: Tokens, head: string): ReadonlyArray<Reading> {
-    const isEvaluated = EVALUATED.test(head) || TABLE_FROM_QUERY.test(head)
-    if (!isEvaluated && DEFINITION.test(head)) return []
+  #readingsOf(tokens: Tokens, outline: string): ReadonlyArray<Reading> {
+    const isEvaluated = EVALUATED.test(outline) || TABLE_FROM_QUERY.test(outline)
+    if (!isEvaluated && DEFINITION.test(outline) && !UNLISTED.test(outline)) return []
     const command = syntaxAt(tokens, 0)
     const uses = (command === "do" ? embeddedIn(tokens) : [tokens]).flatMap(clockUsesOf)
     return uses.flatMap(({ name, reading }) => {

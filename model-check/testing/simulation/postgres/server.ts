@@ -5,11 +5,8 @@
  */
 import { outside } from "../actor.ts"
 import { type Pool, type PoolClient, poolLike } from "./driver.ts"
-import { Session } from "./session.ts"
+import { Session, type Wait } from "./session.ts"
 import { statementsOf, type Tokens } from "./sql.ts"
-
-/** The default of `deadlock_timeout`. A shorter timeout ends a cycle of waits first. */
-const DEADLOCK_TIMEOUT = 1_000
 
 const ignore = (): void => {}
 
@@ -30,18 +27,18 @@ const realPoolOf = (pool: Pool): Pool => {
 /** Opens the sessions of one execution, and watches their waits for locks. */
 export class Server {
   readonly pool: Pool
-  /** The sessions whose statement has no result yet, in the order of arrival. */
-  readonly busy = new Set<Session>()
   /** The statements of each query that has arrived. */
   readonly queries = new Map<string, ReadonlyArray<Tokens>>()
   readonly #sessions: Array<Session> = []
+  /** The sessions whose statement has no result yet. */
+  readonly #busy = new Set<Session>()
 
   constructor(pool: Pool) {
     this.pool = outside(() => realPoolOf(pool))
   }
 
   open(): Session {
-    const session = new Session(this.pool, this.busy)
+    const session = new Session(this.pool, this.#busy)
     this.#sessions.push(session)
     return session
   }
@@ -51,24 +48,20 @@ export class Server {
     return this.queries.get(text)!
   }
 
-  /**
-   * Whether all statements in progress wait for locks. If so, it also returns the sessions that PostgreSQL could abort
-   * to break a cycle of waits, in the order of arrival.
-   */
-  async waits(): Promise<{ readonly victims: ReadonlyArray<Session> } | undefined> {
-    const sessions = [...this.busy]
+  /** Whether all statements in progress wait for locks, and if so, whether any of them is in a cycle of waits. */
+  async wait(): Promise<Wait> {
+    const sessions = [...this.#busy]
     const isResetting = (): boolean => this.#sessions.some((session) => session.isResetting)
     // A reset that ends during the probe may release a lock that the probe has seen.
-    if (isResetting()) return undefined
+    if (isResetting()) return null
     const waits = await Promise.all(sessions.map((session) => session.wait()))
-    if (waits.includes(null) || this.busy.size !== sessions.length || isResetting()) return undefined
-    const cycle = sessions.filter((_, index) => waits[index] === "cycle")
-    return { victims: cycle.some(({ timeout }) => timeout && timeout.delay < DEADLOCK_TIMEOUT) ? [] : cycle }
+    if (waits.includes(null) || this.#busy.size !== sessions.length || isResetting()) return null
+    return waits.includes("cycle") ? "cycle" : "blocked"
   }
 
   /** Rolls back what the execution left open. */
   async close(): Promise<void> {
-    await Promise.all([...this.busy].map((session) => session.cancel()))
+    await Promise.all([...this.#busy].map((session) => session.cancel()))
     await Promise.all(this.#sessions.map((session) => session.close()))
   }
 }

@@ -34,6 +34,9 @@ const mayLock = (tokens: Tokens): boolean =>
 
 const ignore = (): void => {}
 
+/** Whether a statement waits for a lock, and through others for itself. */
+export type Wait = "blocked" | "cycle" | null
+
 /** What a session holds between two statements. */
 export interface SessionState {
   /** As in `ReadyForQuery`: idle, in a transaction, or in a failed transaction. */
@@ -62,8 +65,6 @@ export interface Outcome {
 export class Session {
   /** Whether it is releasing its locks. */
   isResetting = false
-  /** The timeout of its latest statement. */
-  timeout: Timeout | undefined
   state: SessionState = CLEAN
   readonly #pool: Pool
   readonly #busy: Set<Session>
@@ -103,13 +104,13 @@ export class Session {
     this.#cancellation = undefined
     this.#mayHaveLock ||= statements.some(mayLock)
     return this.#run(async (client) => {
-      const timeout = this.timeout = await this.#timeouts.before(client, config)
+      const timeout = await this.#timeouts.before(client, config)
       if (timeout !== undefined) startTimer?.(timeout)
       return this.#send(client, config)
     }, () => this.#busy.delete(this))
   }
 
-  async wait(): Promise<"blocked" | "cycle" | null> {
+  async wait(): Promise<Wait> {
     return this.#cancellation ? null : (await this.#inspect(LOCK_WAIT))?.rows[0].wait ?? null
   }
 

@@ -90,6 +90,6 @@ export const statementsOf = (text: string): ReadonlyArray<Tokens> => {
   return statements.filter((tokens) => tokens.length > 0)
 }
 
-/** The first keywords of a statement, with a space after each. */
-export const headOf = (tokens: Tokens): string =>
-  tokens.slice(0, 8).map((_, index) => `${syntaxAt(tokens, index) || "_"} `).join("")
+/** The keywords of a statement that are outside parentheses, with a space after each. */
+export const outlineOf = (tokens: Tokens): string =>
+  syntaxAt(tokens, 0) === "(" ? "( " : listAt(tokens, -1).map((_, at, list) => `${syntaxAt(list, at) || "_"} `).join("")

@@ -18,6 +18,9 @@ const GENERATED = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?|[\da-f]{8}(?:-[\d
 /** So do the ids of backends, which such a query may take or return. */
 const ABOUT_BACKENDS = /\bpg_(?:\w*backend|blocking_pids|locks|stat_activity)/i
 
+/** The default of `deadlock_timeout`. A shorter timeout ends a cycle of waits first. */
+const DEADLOCK_TIMEOUT = 1_000
+
 const comparable = (value: unknown): string => {
   try {
     return JSON.stringify(value, (_, part) => typeof part === "bigint" ? String(part) : part).replaceAll(GENERATED, "")
@@ -51,8 +54,11 @@ export interface Carrier {
   lose(error: Error): void
 }
 
-/** For each execution, the statements of all pools that were sent and have no result yet, by their sessions. */
-const pending = new WeakMap<Network, Map<Session, Statement>>()
+/** For each execution, the statements of all pools that were sent and have no result yet. */
+const pending = new WeakMap<Network, Set<Statement>>()
+
+/** Those of them that the server runs, in the order of arrival. */
+const running = new WeakMap<Network, Set<Statement>>()
 
 /** Its request and its reply are messages of the simulation. Losing either breaks the connection, as in TCP. */
 export class Statement extends Call {
@@ -83,14 +89,14 @@ export class Statement extends Call {
     this.label = sql.split(" ", 1)[0]
     const describe = (): string => `${this.name}: ${sql}${values.length > 0 ? ` ${shown(values)}` : ""}`
     this.carry(this.label, [this.#comparable([this.#sql, values])], describe)
-    const others = pending.get(network) ?? new Map<Session, Statement>()
-    if (others.keys().some(({ isClosed }) => !isClosed)) {
+    const others = pending.get(network) ?? new Set<Statement>()
+    if (others.values().some((other) => !other.#carrier.session.isClosed)) {
       network.assume(
         `A statement of ${this.name} is atomic unless it waits for a lock; to explore a race within one, such as ` +
           "INSERT … WHERE NOT EXISTS, split it into its read and its write.",
       )
     }
-    pending.set(network, others.set(carrier.session, this))
+    pending.set(network, others.add(this))
   }
 
   /**
@@ -98,16 +104,21 @@ export class Statement extends Call {
    * waiter checks for one first, so the search gets a step for each.
    */
   static async areBlocked(network: Network, server: Server): Promise<boolean> {
-    const waits = await server.waits()
-    if (waits === undefined) return false
+    const wait = await server.wait()
+    if (wait === null) return false
+    const arrived = [...running.get(network) ?? []]
+    if (wait === "blocked" && !arrived.some((statement) => statement.#abort)) return true
+    // The first probe may have seen one waiter before another closed the cycle, and a cycle may span pools.
+    const waits = await Promise.all(arrived.map((statement) => statement.#carrier.session.wait()))
+    const cycle = arrived.filter((statement, index) => waits[index] === "cycle" && !statement.isAnswered)
+    const timesOut = cycle.some((statement) => (statement.#timer?.timer!.delay ?? Infinity) < DEADLOCK_TIMEOUT)
+    const victims = timesOut ? [] : cycle
     if (network.isLegacy) {
-      await waits.victims.at(-1)?.cancel()
-      return waits.victims.length === 0
+      const last = victims.at(-1)
+      if (last !== undefined) await last.#carrier.session.cancel()
+      return last === undefined
     }
-    for (const session of server.busy) {
-      const statement = pending.get(network)?.get(session)
-      if (statement !== undefined) statement.#offerAsVictim(waits.victims.includes(session))
-    }
+    for (const statement of arrived) statement.#offerAsVictim(victims.includes(statement))
     return true
   }
 
@@ -124,9 +135,11 @@ export class Statement extends Call {
 
   protected perform(): void {
     const carrier = this.#carrier
+    const { network } = this.connection
     this.#isInFlight = false
     // The end of the connection came first, so the statement was never sent.
-    if (carrier.session.isClosed) return void this.connection.network.openCalls.delete(this)
+    if (carrier.session.isClosed) return void network.openCalls.delete(this)
+    running.set(network, (running.get(network) ?? new Set<Statement>()).add(this))
     carrier.execute(this.#config, (outcome) => {
       const { error, result } = outcome
       const results: ReadonlyArray<QueryResult> = [result ?? []].flat()
@@ -202,7 +215,7 @@ export class Statement extends Call {
     const { network } = this.connection
     this.isAnswered = true
     this.#offerAsVictim(false)
-    pending.get(network)!.delete(this.#carrier.session)
+    for (const statements of [pending, running]) statements.get(network)!.delete(this)
     if (this.#timer !== undefined) network.cancel(this.#timer)
     if (error && isTimeout(error) && !this.#hasTimedOut) {
       network.assume(

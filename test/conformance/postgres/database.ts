@@ -1,0 +1,35 @@
+/**
+ * A PostgreSQL for the tests of one file.
+ *
+ * @module
+ */
+import { Pool, type PoolConfig } from "pg"
+import { afterAll, beforeAll, vi } from "vitest"
+import { postgresServer } from "../servers/postgres.ts"
+
+/** Real round trips are slow on a loaded machine. */
+export const LIMITS = { maxSeconds: 500, stallSeconds: 100 }
+
+/** Gives a pool the listeners without which a broken connection ends the program. */
+export const listening = (pool: Pool): Pool =>
+  pool.on("error", () => {}).on("connect", (client) => client.on("error", () => {}))
+
+/** Starts the server before the tests, and returns a function that creates pools for it. */
+export const usePostgres = (schema: string): (options?: PoolConfig) => Pool => {
+  const used = new AsyncDisposableStack()
+  let address: PoolConfig
+  const newPool = (options?: PoolConfig): Pool =>
+    used.adopt(new Pool({ ...address, idleTimeoutMillis: 0, ...options }), (pool) => pool.end())
+  beforeAll(async () => {
+    const { port } = used.use(await postgresServer())
+    address = { host: "127.0.0.1", port, user: "postgres", database: "postgres" }
+    // A library may open a connection of its own, as Knex does to cancel a query.
+    vi.stubEnv("PGHOST", "127.0.0.1").stubEnv("PGPORT", String(port))
+    await newPool().query(schema)
+  })
+  afterAll(async () => {
+    await used.disposeAsync()
+    vi.unstubAllEnvs()
+  })
+  return newPool
+}
