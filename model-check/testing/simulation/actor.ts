@@ -70,6 +70,8 @@ export interface Environment {
   readonly isOver: boolean
   /** False during the setup and the final check, when calls go straight to the target. */
   readonly isScheduling: boolean
+  /** Whether the simulation has ended because code escaped its control. */
+  readonly hasEscaped: boolean
   /** Whether it replays a token of 0.7.0 or earlier, and so must offer exactly the choices of that release. */
   readonly isLegacy: boolean
   /** Varies the random values of actors. It is 0 except in a swarm search. */
@@ -84,6 +86,8 @@ export interface Environment {
   cancel(event: PendingEvent): void
   /** Runs a callback in the next turn of the event loop, as part of the current step. */
   defer(actor: Actor, callback: () => void): void
+  /** Runs a callback as the last part of the current step. */
+  atEndOfStep(actor: Actor, callback: () => void): void
   /** Keeps the current step from ending, in real time, until the returned function is called. */
   holdStep(): () => void
   /** Virtual time for user code, which must not busy-wait on it. */
@@ -95,6 +99,10 @@ export interface Environment {
   threw(actor: Actor, error: unknown, how?: string): void
   /** Reports real I/O. */
   didIo(actor: Actor, what: string, advice?: string): void
+  /** Reports real I/O that is about to happen, and returns the error of the simulation if it must be refused. */
+  permitIo(actor: Actor, what: string, advice?: string): SimulationError | undefined
+  /** Adds a warning to the result. */
+  warn(warning: SimulationWarning): void
   /** Ends the simulation with an error, even if user code catches it. */
   abort(error: SimulationError): SimulationError
 }
@@ -215,6 +223,9 @@ export const currentActor = (): Actor | undefined => {
   const actor = context.getStore()
   return actor?.environment.isOver && actor.kind !== "process" ? undefined : actor
 }
+
+/** The actor that started the running code, even if it now belongs to the real world. */
+export const owningActor = (): Actor | undefined => context.getStore()
 
 /** Runs code with real timers, clocks and I/O. */
 export const outside = <A>(code: () => A): A => context.run(undefined, code)

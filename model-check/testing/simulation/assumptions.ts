@@ -160,7 +160,10 @@ export class Assumptions {
     if (message === undefined) return
     this.#called.add(message.remote.service ?? message.remote.name)
     this.#hasSharedHandler ||= actor.kind === "remote" && actor.service !== undefined
-    if (lane !== undefined && lane.length > 1) this.#ordered.add(message.remote.name)
+    // The lane of a handler holds the parts of one message.
+    if (lane !== undefined && lane.length > 1 && message.remote.service === undefined) {
+      this.#ordered.add(message.remote.name)
+    }
   }
 
   ran({ kind, message }: PendingEvent, pending: ReadonlyArray<PendingEvent>): void {

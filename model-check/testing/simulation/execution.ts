@@ -8,6 +8,7 @@
 import { type Actor, currentActor, keepsAlive, type PendingEvent } from "./actor.ts"
 import { Agenda, type Choice, type Hazard } from "./agenda.ts"
 import type { Assumptions } from "./assumptions.ts"
+import { expectStragglers } from "./control/stragglers.ts"
 import type { Controller } from "./controller.ts"
 import { remedyForIo, thrown, waitingIn, whyCut } from "./diagnosis.ts"
 import type { Ending, SimulatedViolation } from "./ending.ts"
@@ -130,6 +131,10 @@ export class Execution implements Controller {
     return this.#session.settings.isolated
   }
 
+  get hasEscaped(): boolean {
+    return this.#session.error?.reason === "escaped"
+  }
+
   get isLegacy(): boolean {
     return this.#session.settings.isLegacy
   }
@@ -217,6 +222,10 @@ export class Execution implements Controller {
     this.#realTime.defer(actor, callback)
   }
 
+  atEndOfStep(actor: Actor, callback: () => void): void {
+    this.#realTime.atEndOfStep(actor, callback)
+  }
+
   holdStep(): () => void {
     return this.#realTime.hold()
   }
@@ -280,6 +289,15 @@ export class Execution implements Controller {
     if (actor.kind === "process" || this.explores(actor)) {
       this.#watchdog.escaped(actor, what, advice ?? remedyForIo(captureStack()))
     } else this.#realTime.hasIo = true
+  }
+
+  permitIo(actor: Actor, what: string, advice?: string): SimulationError | undefined {
+    this.didIo(actor, what, advice)
+    if (actor.kind === "process" || this.explores(actor)) return this.#session.error
+    if (actor.service === undefined || !this.isScheduling) return undefined
+    const conflict = this.#realTime.conflictOf(actor, this.openCalls)
+    if (conflict !== undefined) this.abort(conflict)
+    return this.#session.error
   }
 
   abort(error: SimulationError): SimulationError {
@@ -522,6 +540,7 @@ export class Execution implements Controller {
 
   async #deadlock(isIdle: boolean): Promise<void> {
     const waiting = waitingIn(this)
+    expectStragglers()
     // A real server may break a deadlock after a timeout, but it was one all the same.
     if (this.isTraced && ![...this.openCalls].some(({ connection }) => connection.remote.isReal)) {
       for (let waited = 0; waited < GRACE;) waited += await this.#session.loop.sleep(GRACE)

@@ -45,6 +45,8 @@ export class RealTime {
   readonly #limit: number
   readonly #hasFailed: () => boolean
   readonly #deferred: Array<readonly [Actor, () => void]> = []
+  /** The callbacks that run once no deferred one is left. */
+  readonly #closing: Array<readonly [Actor, () => void]> = []
   #callbacks = 0
   /** The computations in progress on the thread pool. No callback runs before all have ended. */
   #holds = 0
@@ -69,6 +71,11 @@ export class RealTime {
     this.#loop.wake()
   }
 
+  atEndOfStep(actor: Actor, callback: () => void): void {
+    this.#closing.push([actor, callback])
+    this.#loop.wake()
+  }
+
   /** Waits for a computation, until the returned function is called. */
   hold(): () => void {
     this.#holds++
@@ -80,7 +87,7 @@ export class RealTime {
 
   /** Runs the next deferred callback, and returns whether there was one. */
   runDeferred(): boolean {
-    const next = this.#holds > 0 ? undefined : this.#deferred.shift()
+    const next = this.#holds > 0 ? undefined : this.#deferred.shift() ?? this.#closing.shift()
     if (next !== undefined) this.#run(...next)
     return next !== undefined
   }
@@ -132,7 +139,11 @@ export class RealTime {
       // The next probe, or the setup, may use the same connection as this one.
       const isProbing = probe !== undefined && probe.areBlocked === undefined && waited < this.#limit
       if ((open.length === 0 && !isProbing) || this.#hasFailed()) return
-      for (const call of open) this.#checkIsSelfContained(call, calls, waited >= this.#limit)
+      for (const { connection, remote } of open) {
+        // Any other remote than a handler may have sent a call that it does not await.
+        const conflict = connection.isHandler || waited >= this.#limit ? this.conflictOf(remote, calls) : undefined
+        if (conflict !== undefined) throw remote.environment.abort(conflict)
+      }
       if (probe?.failure !== undefined) throw probe.failure.error
       // A call that completed during the probe may have released a lock, so the answer would be out of date.
       if (probe?.areBlocked && probe.calls === open.length) return void (this.#areBlocked = true)
@@ -156,17 +167,11 @@ export class RealTime {
   }
 
   /** A real call is one step, so it can never receive the reply to a scheduled call of its own. */
-  #checkIsSelfContained(
-    { connection: { isHandler, remote } }: OpenCall,
-    calls: ReadonlySet<OpenCall>,
-    hasStalled: boolean,
-  ): void {
-    // Any other remote may have sent a call that it does not await.
-    if (!isHandler && !hasStalled) return
+  conflictOf(remote: Actor, calls: ReadonlySet<OpenCall>): SimulationError | undefined {
+    if (!calls.values().some((call) => call.remote === remote && isInProgress(call))) return undefined
     const own = [...this.#agenda.events, ...calls.values().map(({ request }) => request)]
       .find(({ actor, message }) => actor === remote && message !== undefined)
-    if (own === undefined) return
-    throw new SimulationError({
+    return own && new SimulationError({
       reason: "escaped",
       message: `${remote.name} ${remote.firstIo?.() ?? "does real I/O"}, and also calls ${own.message!.remote.name}. ` +
         "Put that I/O behind world.remote or world.postgres too, so that both are scheduled.",

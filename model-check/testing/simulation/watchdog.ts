@@ -6,6 +6,7 @@
  */
 import type { Actor } from "./actor.ts"
 import type { Choice } from "./agenda.ts"
+import { expectStragglers } from "./control/stragglers.ts"
 import type { Network } from "./remote/connection.ts"
 import { invalid, SimulationError } from "./simulation-error.ts"
 import { atPlace, captureStack } from "./source-place.ts"
@@ -75,6 +76,7 @@ export class Watchdog {
 
   /** Ends the simulation, because an actor is outside its control. */
   escaped(actor: Actor, what: string, advice: string, stack = captureStack()): SimulationError {
+    expectStragglers()
     return this.#network.abort(
       new SimulationError({ reason: "escaped", message: `${actor.name} ${what}${atPlace(stack)}. ${advice}` }),
     )

@@ -5,29 +5,35 @@
  */
 import type { EventLoop } from "../event-loop.ts"
 import { interceptFetch } from "../remote/fetch.ts"
+import { interceptHttpClients } from "../remote/http-client.ts"
 import { interceptAssertions } from "./caught-assertions.ts"
 import { interceptClocks } from "./clocks.ts"
+import { guardFiles } from "./file-io.ts"
 import { Interception } from "./interception.ts"
 import { interceptLogging } from "./logging.ts"
 import { findNamedImports, syncNamedImports } from "./named-imports.ts"
+import { guardNetwork } from "./network-io.ts"
 import { interceptRandomness } from "./randomness.ts"
-import { interceptRealIo, realIoHook } from "./real-io.ts"
+import { realIoHook } from "./real-io.ts"
+import { takeStragglers } from "./stragglers.ts"
 import { interceptTimers } from "./timers.ts"
 import { interceptUncaughtErrors } from "./uncaught-errors.ts"
 
 const interception = new Interception()
 const hook = realIoHook()
-const PARTS = [
+/** Stays in place after a simulation that may have left stragglers, and affects only them. */
+const aftermath = new Interception(({ environment }) => environment.isOver)
+const CONTAINMENT = [
   interceptTimers,
-  interceptClocks,
-  interceptRandomness,
   interceptUncaughtErrors,
-  interceptAssertions,
-  // Before the detection on sockets, which standard output thus bypasses.
+  // Before the guard on sockets, which standard output thus bypasses.
   interceptLogging,
-  interceptRealIo,
+  guardFiles,
+  guardNetwork,
   interceptFetch,
+  interceptHttpClients,
 ]
+const PARTS = [interceptClocks, interceptRandomness, interceptAssertions, ...CONTAINMENT]
 
 /** Concurrent tests may run simulations that overlap. */
 let simulations = 0
@@ -44,6 +50,10 @@ const release = (): true => {
   if (--simulations > 0) return true
   hook.disable()
   interception.restore()
+  if (takeStragglers()) {
+    aftermath.restore()
+    for (const intercept of CONTAINMENT) intercept(aftermath)
+  }
   syncNamedImports()
   return true
 }

@@ -5,14 +5,39 @@
  *
  * @module
  */
-import { type Actor, currentActor } from "../actor.ts"
+import { runInThisContext } from "node:vm"
+import { type Actor, currentActor, owningActor } from "../actor.ts"
 
-/** The replacement of a function for actors. `original` calls that function with the same receiver. */
-export type Substitute = (actor: Actor, args: Array<any>, original: (...args: Array<any>) => any) => unknown
+/** Under Jest the global `process` is a copy, on which Node emits nothing. */
+export const realProcess: NodeJS.Process = runInThisContext("process")
+
+/** The native functions behind one of Node's modules. There are none under its permission model. */
+export const bindingOf = (name: string): Record<string, any> => {
+  try {
+    return Reflect.get(realProcess, "binding")(name)
+  } catch {
+    return {}
+  }
+}
+
+/** The replacement of a function for actors. `original` calls that function with the same receiver, `self`. */
+export type Substitute = (actor: Actor, args: Array<any>, original: (...args: Array<any>) => any, self: any) => unknown
 
 /** Replaces global functions, and restores them in reverse order. */
 export class Interception {
   readonly #restorers: Array<() => void> = []
+  readonly #applies: (actor: Actor) => boolean
+
+  /** @param applies - selects the actors that get the substitutes. */
+  constructor(applies: (actor: Actor) => boolean = () => true) {
+    this.#applies = applies
+  }
+
+  /** The actor that started the running code, even if its execution is over. */
+  get owner(): Actor | undefined {
+    const actor = owningActor()
+    return actor && this.#applies(actor) ? actor : undefined
+  }
 
   replace(holder: object, key: string, replacement: unknown): void {
     this.redefine(holder, key, { value: replacement, writable: true })
@@ -38,11 +63,21 @@ export class Interception {
   }
 
   substitute(holder: object, key: string, substitute: Substitute): void {
+    this.guard(
+      holder,
+      key,
+      (actor, args, original, self) =>
+        actor === currentActor() ? substitute(actor, args, original, self) : original(...args),
+    )
+  }
+
+  /** Like {@link substitute}, but also for a remote or setup whose execution is over. */
+  guard(holder: object, key: string, substitute: Substitute): void {
     this.wrap(holder, key, (original, self, args) => {
-      const actor = currentActor()
+      const actor = this.owner
       return actor === undefined
         ? Reflect.apply(original, self, args)
-        : substitute(actor, args, (...given) => Reflect.apply(original, self, given))
+        : substitute(actor, args, (...given) => Reflect.apply(original, self, given), self)
     })
   }
 

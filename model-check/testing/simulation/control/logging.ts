@@ -11,8 +11,8 @@ import type { Interception } from "./interception.ts"
 const STDOUT = 1
 const STDERR = 2
 
-/** sonic-boom is the package through which pino writes. */
-const isLog = (descriptor: unknown): boolean =>
+/** Whether a write to this descriptor is logging. sonic-boom is the package through which pino writes. */
+export const isLog = (descriptor: unknown): boolean =>
   descriptor === STDOUT || descriptor === STDERR || /[\\/]sonic-boom[\\/]/.test(captureStack())
 
 /** Hides the logging of actors from the detection of real I/O. */

@@ -10,7 +10,7 @@ import { syncBuiltinESMExports } from "node:module"
 import vm from "node:vm"
 
 /** The modules whose functions a simulation replaces. */
-const BUILT_INS = ["child_process", "crypto", "fs", "process", "timers", "timers/promises"]
+const BUILT_INS = ["crypto", "dns", "dns/promises", "fs", "process", "timers", "timers/promises"]
 
 const snapshots = new Set<vm.SyntheticModule>()
 let search: Promise<void> | undefined

@@ -3,11 +3,8 @@
  *
  * @module
  */
-import { runInThisContext } from "node:vm"
-import type { Interception, Substitute } from "./interception.ts"
-
-/** Under Jest the global `process` is a copy, on which Node emits nothing. */
-const realProcess: NodeJS.Process = runInThisContext("process")
+import { currentActor } from "../actor.ts"
+import { type Interception, realProcess, type Substitute } from "./interception.ts"
 
 const guarded: Substitute = (actor, [callback, ...args], original) =>
   original(typeof callback === "function" ? () => actor.dispatch(() => callback(...args)) : callback)
@@ -17,9 +14,13 @@ export const interceptUncaughtErrors = (interception: Interception): void => {
   interception.substitute(process, "nextTick", guarded)
   interception.substitute(globalThis, "queueMicrotask", guarded)
   // Node emits these events in the asynchronous context of the rejected promise, or of the tick that threw.
-  interception.substitute(realProcess, "emit", (actor, args, original) => {
+  interception.guard(realProcess, "emit", (actor, args, original) => {
     const [event, error] = args
     if (event !== "unhandledRejection" && event !== "uncaughtException") return original(...args)
+    // The refusal of a handler's I/O may fail it after its execution has ended.
+    if (actor !== currentActor() && !(actor.service !== undefined && actor.environment.hasEscaped)) {
+      return original(...args)
+    }
     actor.environment.threw(actor, error, event === "unhandledRejection" ? "has an unhandled rejection" : "throws")
     return true
   })

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Actor, PendingEvent } from "../actor.ts"
+import type { Actor, Lane, PendingEvent } from "../actor.ts"
 import { mix, mixText } from "../hash.ts"
 import type { Failure } from "../warnings.ts"
 import { onAbort } from "./abort.ts"
@@ -52,6 +52,8 @@ export abstract class Call implements OpenCall {
   #text = ""
   #replies = 0
   #firstReply: PendingEvent | undefined
+  /** The parts in flight of a reply that is streamed. */
+  #parts: Lane | undefined
   #abortedBy: AbortSignal | undefined
   /** Whether a signal was aborted before the call, so that a client would send nothing. */
   #wasAbortedBefore = false
@@ -188,6 +190,7 @@ export abstract class Call implements OpenCall {
     this.#withdraw()
     this.request.message!.isAbandoned = true
     if (this.#firstReply !== undefined) network.cancel(this.#firstReply)
+    this.#cancelParts()
     if (this.#wasAbortedBefore) network.cancel(this.request)
     this.reject(this.#abortedBy.reason)
   }
@@ -201,6 +204,13 @@ export abstract class Call implements OpenCall {
     this.#send(this.loss(), false)
   }
 
+  /** Sends the start or the continuation of a reply that {@link complete} ends. If it is lost, the connection breaks. */
+  protected sendPart(part: Reply): void {
+    if (this.remote.status === "crashed") return
+    this.#parts ??= []
+    this.#send(part, true, true)
+  }
+
   protected complete(reply: Reply, canBeLost = true): void {
     const { network } = this.connection
     // The code of a crashed service may still run, if something outside resolves a promise that it awaits.
@@ -211,12 +221,17 @@ export abstract class Call implements OpenCall {
     this.#send(reply, canBeLost)
   }
 
+  #cancelParts(): void {
+    for (const part of this.#parts?.slice() ?? []) this.connection.network.cancel(part)
+  }
+
   /** Fails the call, while its request stays in flight or its method keeps running. */
   #break(): void {
     const { caller, connection, remote, request } = this
     const { network } = connection
     if (remote.history !== caller.history) network.touchShared()
     const isRunning = this.phase === "remote"
+    const hasReplied = this.#parts !== undefined
     const loss = this.loss()
     if (caller.isPaused || connection.lanesOf(caller)?.replies.length) {
       this.#send(loss, false)
@@ -224,9 +239,12 @@ export abstract class Call implements OpenCall {
     } else {
       this.#isBroken = this.#isAbandoned = true
       this.phase = "done"
+      if (hasReplied) this.#withdraw()
+      this.#cancelParts()
       loss.deliver()
     }
     if (isRunning) return remote.enter(() => this.onBreak())
+    if (hasReplied) return
     // Later requests use a new connection, so they may overtake this one, even within this instant.
     network.cancel(request)
     network.schedule({
@@ -251,16 +269,17 @@ export abstract class Call implements OpenCall {
     for (const forward of this.#earlyAborts) this.forwardEarlyAbort(forward)
   }
 
-  #send({ content, deliver, describe, isError }: Reply, canBeLost: boolean): void {
+  #send({ content, deliver, describe, isError }: Reply, canBeLost: boolean, isPart = false): void {
     if (this.#isAbandoned || this.#isBroken) return
-    this.#withdraw()
+    if (!isPart) this.#withdraw()
     const { caller, connection, remote, request } = this
     const { network, options } = connection
     const text = network.isTraced ? describe() : ""
     const receive = (action: () => void): void => {
-      this.phase = "done"
+      if (!isPart) this.phase = "done"
       if (!this.#isAbandoned) action()
     }
+    const lose = (): void => isPart ? this.#break() : receive(this.loss().deliver)
     // An error after an abort comes from the client, not from the server, so the network cannot delay or lose it.
     const isLocal = isError && this.#abortedBy !== undefined
     const event: PendingEvent = {
@@ -268,7 +287,7 @@ export abstract class Call implements OpenCall {
       actor: caller,
       serial: request.serial,
       content: options.volatile ? mix(0, Number(isError)) : fingerprintAll(0, content),
-      lane: isLocal ? undefined : connection.lanesOf(caller)?.replies,
+      lane: isLocal ? undefined : this.#parts ?? connection.lanesOf(caller)?.replies,
       thread: request.thread,
       stack: request.stack,
       run: () => receive(deliver),
@@ -277,12 +296,14 @@ export abstract class Call implements OpenCall {
         remote,
         ordinal: ++this.#replies,
         label: () => text,
-        lose: canBeLost && !isLocal ? () => receive(this.loss().deliver) : undefined,
+        lose: canBeLost && !isLocal ? lose : undefined,
         isLocal,
       },
     }
-    if (this.#firstReply === undefined) this.phase = isLocal ? "done" : "reply"
-    this.#firstReply ??= event
+    if (this.#firstReply === undefined && !isPart) {
+      this.phase = isLocal ? "done" : "reply"
+      this.#firstReply = event
+    }
     network.reply(event)
   }
 }

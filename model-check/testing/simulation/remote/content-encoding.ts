@@ -19,7 +19,7 @@ const DECODERS = new Map<string, Decoder>([
   // Some servers omit the zlib header, whose low four bits are 8.
   ["deflate", (bytes) => (bytes[0]! % 16 === 8 ? zlib.inflateSync : zlib.inflateRawSync)(bytes, LENIENT)],
   ["br", (bytes) => zlib.brotliDecompressSync(bytes, { finishFlush: zlib.constants.BROTLI_OPERATION_FLUSH })],
-  ["zstd", (bytes) => zlib.zstdDecompressSync(bytes)],
+  ["zstd", (bytes) => zlib.zstdDecompressSync(bytes, { finishFlush: zlib.constants.ZSTD_e_flush })],
 ])
 
 /** The `accept-encoding` of a request. */
@@ -35,5 +35,23 @@ export const decoded = (content: Uint8Array, headers: Headers): Uint8Array | Typ
     return outside(() => decoders.reduceRight((bytes, decode) => decode(bytes), content))
   } catch (cause) {
     return new TypeError("terminated", { cause })
+  }
+}
+
+/**
+ * Decodes the chunks of a body one by one. A stream of `node:zlib` would add scheduling points, so each call decodes
+ * the whole body so far, and returns what is new.
+ */
+export const decoder = (headers: Headers): (chunk: Uint8Array) => Uint8Array | TypeError => {
+  if (!headers.has("content-encoding")) return (chunk) => chunk
+  const chunks: Array<Uint8Array> = []
+  let length = 0
+  return (chunk) => {
+    chunks.push(chunk)
+    const content = decoded(Buffer.concat(chunks), headers)
+    if (content instanceof TypeError) return content
+    const fresh = content.subarray(length)
+    length = content.length
+    return fresh
   }
 }

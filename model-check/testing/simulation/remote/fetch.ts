@@ -3,13 +3,18 @@
  *
  * @module
  */
-import { type Actor, currentActor, type Environment, outside } from "../actor.ts"
+import { currentActor, outside } from "../actor.ts"
 import type { Interception } from "../control/interception.ts"
+import { refusalOf } from "../control/refusal.ts"
+import { expectStragglers } from "../control/stragglers.ts"
 import { invalid, SimulationError } from "../simulation-error.ts"
 import { atPlace, captureStack } from "../source-place.ts"
 import { type Connection, fetchFailed, type Network } from "./connection.ts"
-import { exchange, type HttpRequest, type HttpServer } from "./http-call.ts"
-import { type FetchHandler, handlerOf } from "./http-handler.ts"
+import { acceptedEncodings } from "./content-encoding.ts"
+import { fetchOnce } from "./fetch-response.ts"
+import { applicationOf, type FetchHandler } from "./http-handler.ts"
+import { END, type HttpRequest } from "./http-message.ts"
+import { isApplication, Origins, portOf } from "./origins.ts"
 import { shown } from "./payload.ts"
 import type { Service, ServiceTraits } from "./service.ts"
 
@@ -40,21 +45,45 @@ export interface FetchOptions {
   readonly stateless?: boolean
 }
 
-const ANY_ORIGIN = "every origin"
-
-/** The servers of each execution, by origin. */
-const servers = new WeakMap<Environment, Map<string, HttpServer>>()
-
 const REDIRECTS = new Set([301, 302, 303, 307, 308])
 const MAX_REDIRECTS = 20
 
 const isHttp = (url: URL | null): url is URL => url?.protocol === "http:" || url?.protocol === "https:"
 
-const serverFor = ({ environment }: Actor, { origin }: URL): HttpServer | undefined =>
-  servers.get(environment)?.get(origin) ?? servers.get(environment)?.get(ANY_ORIGIN)
+/** The headers that Node's `fetch` adds. */
+const DEFAULT_HEADERS = {
+  connection: "keep-alive",
+  accept: "*/*",
+  "accept-language": "*",
+  "sec-fetch-mode": "cors",
+  "user-agent": "node",
+}
+
+/** A request whose body has been read. */
+interface Fetched {
+  readonly url: URL
+  readonly method: string
+  readonly headers: Headers
+  readonly body: ArrayBuffer | null
+}
+
+const onTheWire = ({ body, headers: given, method, url }: Fetched, isLegacy: boolean): HttpRequest => {
+  const headers = new Headers(given)
+  headers.set("host", url.host)
+  headers.set("accept-encoding", acceptedEncodings(url, given))
+  if (body !== null) headers.set("content-length", String(body.byteLength))
+  if (!isLegacy) {
+    for (const [name, value] of Object.entries(DEFAULT_HEADERS)) if (!given.has(name)) headers.set(name, value)
+    if (body === null && ["POST", "PUT", "PATCH"].includes(method)) headers.set("content-length", "0")
+  }
+  // oxlint-disable-next-line no-restricted-properties -- this is an HTTP path
+  const target = url.pathname + url.search
+  const frames = body === null ? [END] : [{ type: "data", bytes: new Uint8Array(body) } as const, END]
+  return { url, target, method, headers: [...headers], frames }
+}
 
 /** The request that follows a redirect, according to the Fetch standard. */
-const redirected = (request: HttpRequest, status: number, url: URL): HttpRequest => {
+const redirected = (request: Fetched, status: number, url: URL): Fetched => {
   const { method } = request
   const becomesGet = status === 303 ? method !== "HEAD" : status < 303 && method === "POST"
   const headers = new Headers(request.headers)
@@ -80,24 +109,27 @@ const simulatedFetch: typeof fetch = async (input, init) => {
   const stack = caller.environment.stack()
   const source = new Request(input, init)
   source.signal.throwIfAborted()
-  let request: HttpRequest = {
+  let request: Fetched = {
     url: new URL(source.url),
     method: source.method,
     headers: source.headers,
     body: source.body && await source.arrayBuffer(),
-    sources: [source, input],
-    stack,
   }
+  const fetcher = { actor: caller, stack, sources: [source, input] } as const
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-    const server = serverFor(caller, request.url)
+    const server = Origins.of(caller)?.serverFor(request.url)
     if (server === undefined) {
       const message = `${caller.name} fetches ${request.url.href}${atPlace(captureStack())}, which has no handler. ` +
         `Add one with world.fetch(handler, { origin: "${request.url.origin}" }).`
-      throw caller.environment.abort(new SimulationError({ reason: "escaped", message }))
+      expectStragglers()
+      caller.environment.abort(new SimulationError({ reason: "escaped", message }))
+      // A retry loop would never end if this rejected.
+      return new Promise(() => {})
     }
-    const response = await exchange(server, caller, request)
+    const response = await fetchOnce(server, fetcher, onTheWire(request, caller.environment.isLegacy))
     const location = REDIRECTS.has(response.status) ? response.headers.get("location") : null
     if (location === null || source.redirect === "manual") return located(response, request.url, redirects > 0)
+    void response.body?.cancel().catch(() => {})
     const url = URL.parse(location, request.url.href)
     if (source.redirect === "error" || !isHttp(url)) throw fetchFailed(new Error("unexpected redirect"))
     request = redirected(request, response.status, url)
@@ -119,9 +151,6 @@ export const serve = (
   if (url !== undefined && !(isHttp(url) && url.href === `${url.origin}/`)) {
     throw invalid(`origin of fetch is ${shown(origin)}; it must be like "https://payments.example", without a path`)
   }
-  const byOrigin = servers.get(network) ?? new Map<string, HttpServer>()
-  const key = url?.origin ?? ANY_ORIGIN
-  if (byOrigin.has(key)) throw invalid(`world.fetch is given two handlers for ${key}; give each its own origin`)
   // Node loads its HTTP client on first use, which must not be the work of an actor.
   outside(() => Response)
   const service = serviceNamed(name ?? url?.host ?? "http", { reliable, stateless, restarts: restart !== undefined })
@@ -135,12 +164,12 @@ export const serve = (
     isHandler: true,
     lanesOf: () => undefined,
   }
-  let application = handlerOf(handler)
-  servers.set(network, byOrigin.set(key, { connection, handle: (request) => application(request) }))
+  let application = applicationOf(handler, network)
+  Origins.add(url, { connection, handle: (request, responder) => application(request, responder) })
   service.onRestart(() => {
     const next = restart?.()
     try {
-      if (next !== undefined) application = handlerOf(next)
+      if (next !== undefined) application = applicationOf(next, network)
     } catch (error) {
       throw error instanceof SimulationError ? network.abort(error) : error
     }
@@ -150,13 +179,21 @@ export const serve = (
 
 /** Routes the global `fetch` of actors to the handlers of their execution. */
 export const interceptFetch = (interception: Interception): void =>
-  interception.substitute(globalThis, "fetch", (actor, [input, init], original) => {
-    const handlers = servers.get(actor.environment)
-    if (handlers === undefined) return original(input, init)
+  interception.guard(globalThis, "fetch", (actor, [input, init], original) => {
+    const origins = Origins.of(actor)
     const url = URL.parse(input instanceof Request ? input.url : String(input))
-    // The setup, and a real client behind `world.remote`, may use the real network.
-    const isSimulated = actor.kind === "process" || actor.service !== undefined
-    return url === null || (isHttp(url) && (isSimulated || serverFor(actor, url) !== undefined))
-      ? simulatedFetch(input, init)
-      : original(input, init)
+    const isStraggler = actor !== currentActor()
+    if (origins !== undefined && isHttp(url)) {
+      // The setup, and a real client behind `world.remote`, may use the real network.
+      if (isApplication(actor) || (isStraggler ? origins.serverForClient(actor, url) : origins.serverFor(url))) {
+        return isStraggler ? new Promise(() => {}) : simulatedFetch(input, init)
+      }
+    } else if (origins !== undefined && url === null && !isStraggler) return simulatedFetch(input, init)
+    const error = refusalOf(actor, {
+      what: "calls fetch",
+      address: isHttp(url) ? url.host : undefined,
+      advice: "Give it a handler with world.fetch.",
+      ...isHttp(url) && { peer: { hosts: [url.hostname], port: portOf(url) } },
+    })
+    return error === undefined ? outside(() => original(input, init)) : new Promise(() => {})
   })

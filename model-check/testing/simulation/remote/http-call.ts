@@ -1,45 +1,37 @@
 /**
- * One HTTP request and its response. Each travels whole, as one message.
+ * One HTTP request and its response, on the simulated network.
  *
  * @module
  */
 import type { Actor } from "../actor.ts"
-import { invalid, isAssertion } from "../simulation-error.ts"
-import type { Failure } from "../warnings.ts"
 import { Call, type Reply } from "./call.ts"
-import { type Connection, connectionLost, fetchFailed } from "./connection.ts"
-import { acceptedEncodings, decoded } from "./content-encoding.ts"
-import { ConnectionClosed, EMPTY_STATUSES } from "./node-http.ts"
+import { type Connection, connectionLost } from "./connection.ts"
+import { type Application, bytesIn, type Frame, headIn, type HttpRequest, isFinal } from "./http-message.ts"
+import { HttpResponder, shownBody } from "./http-responder.ts"
 import { shown } from "./payload.ts"
 
 /** A handler behind the simulated network. */
 export interface HttpServer {
   readonly connection: Connection
   /** Calls the current application, which a restart may replace. */
-  readonly handle: (request: Request) => unknown
+  readonly handle: Application
 }
 
-/** A request whose body has been read. */
-export interface HttpRequest {
-  readonly url: URL
-  readonly method: string
-  readonly headers: Headers
-  readonly body: ArrayBuffer | null
-  /** The caller's request, and related ones. The signal of a `Request` stops working once that is garbage collected. */
-  readonly sources: [Request, ...Array<unknown>]
+/** The sender of a request. */
+export interface HttpClient {
+  readonly actor: Actor
   readonly stack: string | undefined
+  /** Aborts when the client gives up. */
+  readonly signal: AbortSignal
+  /** Receives a part of the response. An abort and a lost connection are a `reset`. */
+  readonly receive: (frames: ReadonlyArray<Frame>) => void
 }
 
-interface HttpResponse {
-  readonly response: Response
-  readonly describe: () => string
-  readonly failure?: Failure | undefined
-}
+/** Sends a later part of a request's body. */
+export type Upload = (frames: ReadonlyArray<Frame>) => void
 
-const shownBody = (body: ArrayBuffer | Uint8Array | null): string =>
-  body?.byteLength ? ` ${shown(new TextDecoder().decode(body))}` : ""
-
-const assumeWholeBody = ({ network, remote }: Connection): void => {
+/** Names the assumption about a body that travels in one message, unless nothing could interrupt it anyway. */
+export const assumeWholeBody = ({ network, remote }: Connection): void => {
   if (!network.canInterrupt) return
   network.assume(
     `A body to or from ${remote.name} arrives with its headers, so nothing interleaves or fails while it is read; to ` +
@@ -47,81 +39,38 @@ const assumeWholeBody = ({ network, remote }: Connection): void => {
   )
 }
 
-/** The body of a response, which notices whether the client reads it. */
-const bodyOf = (connection: Connection, content: Uint8Array | TypeError): ReadableStream =>
-  new ReadableStream({
-    type: "bytes",
-    pull: (controller) => {
-      if (content instanceof TypeError) return controller.error(content)
-      if (content.length > 0) {
-        assumeWholeBody(connection)
-        // The stream detaches the buffer that it is given.
-        controller.enqueue(new Uint8Array(content))
-      }
-      controller.close()
-      controller.byobRequest?.respond(0)
-    },
-  })
-
-const respond = async (server: HttpServer, request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> => {
-  const { connection: { network, remote }, handle } = server
-  const { body, headers, method, sources, url } = request
-  const received = new Request(url.href.replace(/#.*/, ""), { method, headers, body, signal })
-  sources.push(received)
-  received.headers.set("host", url.host)
-  received.headers.set("accept-encoding", acceptedEncodings(url, headers))
-  if (body !== null) received.headers.set("content-length", String(body.byteLength))
-  if (body?.byteLength) assumeWholeBody(server.connection)
-  try {
-    const response = await handle(received)
-    if (!(response instanceof Response)) {
-      throw network.abort(invalid(
-        // oxlint-disable-next-line no-restricted-properties -- this is an HTTP path
-        `${remote.name} returns ${shown(response)} for ${method} ${url.pathname}; a handler must return a Response`,
-      ))
-    }
-    if (response.type === "error") throw new ConnectionClosed("other side closed")
-    const { headers, status, statusText } = response
-    const content = method === "HEAD" || EMPTY_STATUSES.has(status)
-      ? null
-      : decoded(new Uint8Array(await response.arrayBuffer()), headers)
-    const describe = (): string =>
-      `${status}${content instanceof TypeError ? " with a corrupt encoding" : shownBody(content)}`
-    return {
-      response: new Response(content && bodyOf(server.connection, content), { headers, status, statusText }),
-      describe,
-      failure: status >= 400 ? { describe } : undefined,
-    }
-  } catch (error) {
-    if (error instanceof ConnectionClosed) throw fetchFailed(error)
-    if (isAssertion(error)) network.threw(remote, error)
-    // As in any server, an error of the handler fails only its request.
-    return {
-      response: new Response(null, { status: 500, statusText: "Internal Server Error" }),
-      describe: () => `500, since the handler throws ${shown(error)}`,
-      failure: { error },
-    }
-  }
+/** Requests are unordered, but the parts of one are not. */
+const withOwnLanes = (connection: Connection): Connection => {
+  const lanes = { requests: [], replies: [] }
+  return Object.create(connection, { lanesOf: { value: () => lanes } })
 }
 
 class HttpCall extends Call {
-  readonly result = Promise.withResolvers<Response>()
   protected readonly isAwaited = true
   protected readonly name: string
   protected readonly label: string
-  readonly #respond: () => Promise<HttpResponse>
-  readonly #reset = new AbortController()
+  readonly #server: HttpServer
+  readonly #client: HttpClient
+  readonly #request: HttpRequest
+  /** Ends the connection, as the handler sees it. */
+  readonly #closing = new AbortController()
+  /** The application's receiver for the rest of the request. */
+  #forward: ((frame: Frame) => void) | undefined
 
-  constructor(server: HttpServer, caller: Actor, request: HttpRequest) {
-    super(server.connection, caller, request.stack)
-    const { body, method, sources, url } = request
+  constructor(server: HttpServer, client: HttpClient, request: HttpRequest) {
+    const { frames, method, url } = request
+    super(isFinal(frames) ? server.connection : withOwnLanes(server.connection), client.actor, client.stack)
+    this.#server = server
+    this.#client = client
+    this.#request = request
     // oxlint-disable-next-line no-restricted-properties -- this is an HTTP path
     this.label = `${method} ${url.pathname}`
     this.name = `${server.connection.remote.name} ${this.label}`
     // Bodies are not compared, since they often carry the ids and timestamps of a real database.
-    this.carry(method, [url.href], () => `${this.name}${url.search}${shownBody(body)}`)
-    const signal = this.follow(sources[0].signal)
-    this.#respond = () => respond(server, request, AbortSignal.any([signal, this.#reset.signal]))
+    const describe = (): string =>
+      `${this.name}${url.search}${shownBody(bytesIn(frames))}${isFinal(frames) ? "" : " …"}`
+    this.carry(method, [url.href], describe)
+    const signal = this.follow(client.signal)
     const { network, remote } = this.connection
     const disconnected = (): void => {
       if (!network.openCalls.has(this)) return
@@ -129,9 +78,37 @@ class HttpCall extends Call {
         `A running handler of ${remote.name} sees its client's abort immediately, and its crash never; no option lifts this.`,
       )
     }
-    signal.addEventListener("abort", disconnected)
-    caller.onCrash(disconnected)
+    signal.addEventListener("abort", () => (disconnected(), this.#closing.abort(signal.reason)))
+    client.actor.onCrash(disconnected)
     this.abandonIfAborted()
+  }
+
+  /** A part cannot be lost alone: its connection breaks. */
+  upload(frames: ReadonlyArray<Frame>): void {
+    const { caller, connection: { network }, request } = this
+    const text = (): string => `…${shownBody(bytesIn(frames))}${isFinal(frames) ? " (end)" : " …"}`
+    const receiver = (): Actor => this.remote
+    network.schedule({
+      kind: "request",
+      actor: caller,
+      serial: caller.nextSerial(),
+      lane: request.lane,
+      thread: request.thread,
+      stack: request.stack,
+      describe: () => `${caller.name} → ${this.name}: ${text()}`,
+      message: {
+        get remote() {
+          return receiver()
+        },
+        ordinal: 0,
+        label: text,
+        lose: undefined,
+      },
+      run: () => {
+        if (isFinal(frames)) this.nested = 0
+        if (this.remote.status !== "crashed") { for (const frame of frames) this.#forward?.(frame) }
+      },
+    })
   }
 
   /** The client can abort at any time; the handler keeps running. */
@@ -140,7 +117,7 @@ class HttpCall extends Call {
   }
 
   protected override onBreak(): void {
-    this.#reset.abort()
+    this.#closing.abort()
   }
 
   /** A server reads the request in an earlier turn than the end of its connection. */
@@ -149,35 +126,60 @@ class HttpCall extends Call {
   }
 
   protected perform(): void {
-    this.#respond().then(
-      ({ describe, failure, response }) =>
-        this.complete({
-          isError: false,
-          content: [response.status],
-          describe,
-          failure,
-          deliver: () => this.result.resolve(response),
-        }),
-      (error) => this.complete({ ...this.#failure(error), failure: { error } }, false),
-    )
+    const { connection, remote } = this
+    const request = this.#request
+    // A handler that does real I/O still waits for the client.
+    if (!isFinal(request.frames)) this.nested = 1
+    else if (request.frames.some((frame) => frame.type === "data" && frame.bytes.length > 0)) {
+      assumeWholeBody(connection)
+    }
+    const responder: HttpResponder = new HttpResponder(connection.network, remote, this.#closing.signal, (frames) => {
+      const status = headIn(frames)?.status
+      const isError = frames.at(-1)!.type === "reset"
+      const reply: Reply = {
+        isError,
+        content: status === undefined ? [] : [status],
+        describe: () => responder.describe(frames),
+        deliver: () => this.#client.receive(frames),
+      }
+      if (isFinal(frames)) {
+        this.complete({ ...reply, failure: responder.failure(frames) }, frames.length > 1 || !isError)
+      } else this.sendPart(reply)
+    })
+    this.#forward = this.#server.handle(request, responder)
   }
 
-  protected reject(reason: unknown): void {
-    this.result.reject(reason)
+  protected reject(error: unknown): void {
+    const unsent = this.request.lane?.filter(({ serial }) => serial !== this.request.serial) ?? []
+    for (const part of unsent) this.connection.network.cancel(part)
+    this.#client.receive([{ type: "reset", error }])
   }
 
   protected loss(): Reply {
-    return this.#failure(fetchFailed(connectionLost(this.connection.remote)))
-  }
-
-  #failure(error: unknown): Reply {
+    const error = connectionLost(this.connection.remote)
     return { isError: true, content: [], describe: () => `throws ${shown(error)}`, deliver: () => this.reject(error) }
   }
 }
 
 /** Sends a request. During the setup and the final check, it goes straight to the handler. */
-export const exchange = async (server: HttpServer, caller: Actor, request: HttpRequest): Promise<Response> => {
+export const exchange = (server: HttpServer, client: HttpClient, request: HttpRequest): Upload => {
   const { network, remote } = server.connection
-  if (network.isScheduling || network.isOver) return new HttpCall(server, caller, request).result.promise
-  return (await remote.enter(() => respond(server, request, request.sources[0].signal))).response
+  if (network.isScheduling || network.isOver) {
+    const call = new HttpCall(server, client, request)
+    return (frames) => call.upload(frames)
+  }
+  const { actor, receive, signal } = client
+  const closing = new AbortController()
+  signal.addEventListener("abort", () => {
+    receive([{ type: "reset", error: signal.reason }])
+    network.defer(remote, () => closing.abort(signal.reason))
+  })
+  const responder = new HttpResponder(
+    network,
+    remote,
+    closing.signal,
+    (frames) => signal.aborted || actor.enter(() => receive(frames)),
+  )
+  const forward = remote.enter(() => server.handle(request, responder))
+  return (frames) => remote.enter(() => frames.forEach((frame) => forward(frame)))
 }

@@ -3,14 +3,20 @@
  *
  * @module
  */
-import { type RequestListener, Server } from "node:http"
+import { createServer, type RequestListener, Server } from "node:http"
+import { Server as HttpsServer } from "node:https"
+import type { Environment } from "../actor.ts"
 import { invalid } from "../simulation-error.ts"
-import { inject } from "./node-http.ts"
+import { observeExpress, observeFastify, observeHono } from "./http-errors.ts"
+import { functionApplication } from "./http-function.ts"
+import type { Application } from "./http-message.ts"
+import { inject } from "./injection.ts"
+import { nodeApplication } from "./node-http.ts"
 import { shown } from "./payload.ts"
 
 /**
  * An HTTP application: a function from `Request` to `Response`, an object with such a `fetch` method (Hono), an
- * application of Express or Fastify, or a `Server` of `node:http`. It need not listen on a port.
+ * application of Express or Fastify, or a `Server` of `node:http` or `node:https`. It need not listen on a port.
  *
  * @category Scenarios
  */
@@ -26,26 +32,43 @@ export type FetchHandler =
   }
 
 /** The members by which the frameworks are recognised. */
-interface Application {
+interface Members {
   readonly fetch?: (request: Request) => unknown
   readonly handle?: RequestListener
   readonly routing?: RequestListener
   readonly ready?: () => PromiseLike<unknown>
+  readonly server?: unknown
 }
 
+const isServer = (value: unknown): value is Server => value instanceof Server || value instanceof HttpsServer
+
 /** Gives every kind of application the same form. */
-export const handlerOf = (handler: FetchHandler): (request: Request) => unknown => {
-  const { fetch, handle, ready, routing }: Application = Object(handler)
-  if (typeof fetch === "function") return fetch.bind(handler)
+export const applicationOf = (handler: FetchHandler, { isLegacy }: Environment): Application => {
+  const { fetch, handle, ready, routing, server }: Members = Object(handler)
+  const serving = (listening: Server, booted?: Promise<unknown>): Application => {
+    if (!isLegacy) return nodeApplication(listening, booted)
+    const listener = handle?.bind(handler) ?? routing ?? ((...args) => listening.emit("request", ...args))
+    return functionApplication((request) => booted?.then(() => inject(listener, request)) ?? inject(listener, request))
+  }
+  if (typeof fetch === "function") {
+    observeHono(handler)
+    return functionApplication(fetch.bind(handler))
+  }
   if (typeof handler === "function") {
-    return typeof handle === "function" ? (request) => inject(handle.bind(handler), request) : handler
+    if (typeof handle !== "function") return functionApplication(handler)
+    observeExpress(handler)
+    return serving(createServer(handle.bind(handler)))
   }
   if (typeof routing === "function" && typeof ready === "function") {
+    observeFastify()
     // Fastify loads its plugins during the setup, so that the first request is like any other.
     const booted = Promise.resolve().then(() => ready.call(handler))
-    return (request) => booted.then(() => inject(routing, request))
+    return serving(isServer(server) ? server : createServer(routing), booted)
   }
-  if (handler instanceof Server) return (request) => inject((...args) => handler.emit("request", ...args), request)
+  if (isServer(handler)) {
+    for (const listener of handler.listeners("request")) observeExpress(listener)
+    return serving(handler)
+  }
   throw invalid(
     `the handler of world.fetch is ${shown(handler)}; give (request) => response, an application of Hono, Express or ` +
       "Fastify, or a Server of node:http",

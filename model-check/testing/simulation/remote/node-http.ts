@@ -1,101 +1,99 @@
 /**
- * Injects a `Request` into a listener of `node:http`, as Express and Fastify are, without a socket.
+ * Serves a request with a `Server` of `node:http`, as Express and Fastify are. The server gets a connection in memory,
+ * and Node's own client speaks to it, so nothing of HTTP is imitated.
  *
  * @module
  */
 import { addAbortListener } from "node:events"
-import { IncomingMessage, type RequestListener, ServerResponse } from "node:http"
-import type { Socket } from "node:net"
-import { Duplex } from "node:stream"
+import { ClientRequest, type IncomingMessage, type OutgoingMessage, type ServerResponse } from "node:http"
+import type { Server, Socket } from "node:net"
+import { Server as TlsServer } from "node:tls"
+import { invalid } from "../simulation-error.ts"
+import { reportErrorsOf } from "./http-errors.ts"
+import { type Application, ConnectionClosed, fieldsOf, type Frame, type Head } from "./http-message.ts"
+import { MemorySocket } from "./http-socket.ts"
 
-/** The handler has closed the connection without a complete response. */
-export class ConnectionClosed extends Error {
-  readonly code = "UND_ERR_SOCKET"
+/** The application's own client or server enforces the real limit. */
+export const MAX_HEADER_SIZE = 2 ** 24
+
+const headOf = (
+  { rawHeaders = [], statusCode, statusMessage = "" }: Partial<Pick<IncomingMessage, "rawHeaders">> & {
+    readonly statusCode?: number | undefined
+    readonly statusMessage?: string | undefined
+  },
+): Head => ({ type: "head", status: statusCode!, statusText: statusMessage, headers: fieldsOf(rawHeaders) })
+
+/** Passes on the body of a message as frames. */
+export const readFrames = (message: IncomingMessage, send: (frame: Frame) => void): void => {
+  message.on("data", (bytes: Buffer) => send({ type: "data", bytes }))
+  message.on("end", () => send({ type: "end", trailers: fieldsOf(message.rawTrailers) }))
 }
 
-/** The statuses whose response cannot have a body. */
-export const EMPTY_STATUSES: ReadonlySet<number> = new Set([204, 205, 304])
-
-const socketFor = ({ protocol }: URL, written: Array<Buffer>): Socket => {
-  const stream = new Duplex({
-    read: () => {},
-    write: (chunk: Buffer, _, done) => (written.push(chunk), done()),
-  })
-  const ignored = (): Duplex => stream
-  const socket: Duplex = Object.assign(stream, {
-    remoteAddress: "127.0.0.1",
-    encrypted: protocol === "https:",
-    setTimeout: ignored,
-    setNoDelay: ignored,
-    setKeepAlive: ignored,
-  })
-  return socket as Socket
+/** Writes a frame of a body. */
+export const writeFrame = (message: OutgoingMessage, frame: Frame): void => {
+  if (frame.type === "data") message.write(frame.bytes)
+  if (frame.type !== "end") return
+  if (frame.trailers.length > 0) message.addTrailers(frame.trailers as Array<[string, string]>)
+  message.end()
 }
 
-const withoutChunking = (bytes: Buffer): Buffer => {
-  const chunks: Array<Buffer> = []
-  for (let at = 0;;) {
-    const start = bytes.indexOf("\r\n", at) + 2
-    const size = Number.parseInt(bytes.toString("latin1", at, start), 16)
-    if (!(size > 0)) return Buffer.concat(chunks)
-    chunks.push(bytes.subarray(start, start + size))
-    at = start + size + 2
+/** An exception of a listener surfaces where the server parses the request. */
+const catchListenerErrors = (socket: MemorySocket, threw: (error: unknown) => void): void => {
+  const emit = socket.emit.bind(socket)
+  socket.emit = (event: string, ...args: Array<unknown>) => {
+    if (event !== "data") return emit(event, ...args)
+    try {
+      return emit(event, ...args)
+    } catch (error) {
+      threw(error)
+      socket.destroy()
+      return true
+    }
   }
 }
 
-/** Parses the bytes on the wire, since `getHeaders` lacks the headers that were given to `writeHead`. */
-const parse = (bytes: Buffer): Response => {
-  const end = bytes.indexOf("\r\n\r\n")
-  const [first, ...lines] = bytes.toString("latin1", 0, end).split("\r\n")
-  const [, code, ...reason] = first!.split(" ")
-  const status = Number(code)
-  const rest = bytes.subarray(end + 4)
-  if (status < 200) return parse(rest)
-  const headers = new Headers()
-  for (const line of lines) headers.append(line.slice(0, line.indexOf(":")), line.slice(line.indexOf(":") + 1))
-  const body = new Uint8Array(headers.get("transfer-encoding") === "chunked" ? withoutChunking(rest) : rest)
-  return new Response(EMPTY_STATUSES.has(status) ? null : body, { status, statusText: reason.join(" "), headers })
-}
+/** @param ready - resolves when the server can accept a connection. */
+export const nodeApplication = (server: Server, ready?: PromiseLike<unknown>): Application => (request, responder) => {
+  const { actor, signal } = responder
+  const { client, server: socket } = MemorySocket.connect(request.url)
+  const unfinished = (): ServerResponse | undefined => Reflect.get(socket, "_httpMessage") ?? undefined
+  const reset = (): void => responder.send({ type: "reset", error: new ConnectionClosed() })
+  const closed = (): void => void (signal.aborted || reset())
 
-/**
- * An abort closes the socket. The result still waits for the listener to end its response, since its work continues.
- *
- * @throws {@link ConnectionClosed}, or any error of the listener.
- */
-export const inject = async (listener: RequestListener, request: Request): Promise<Response> => {
-  const url = new URL(request.url)
-  const written: Array<Buffer> = []
-  const socket = socketFor(url, written)
-  const incoming = Object.assign(new IncomingMessage(socket), {
+  const outgoing = new ClientRequest({
     method: request.method,
-    // oxlint-disable-next-line no-restricted-properties -- this is an HTTP path
-    url: url.pathname + url.search,
-    headers: Object.fromEntries(request.headers),
-    rawHeaders: [...request.headers].flat(),
-    httpVersion: "1.1",
-    httpVersionMajor: 1,
-    httpVersionMinor: 1,
-    complete: true,
+    path: request.target,
+    headers: request.headers.flat(),
+    setDefaultHeaders: false,
+    maxHeaderSize: MAX_HEADER_SIZE,
+    createConnection: () => client as unknown as Socket,
   })
-  if (request.body !== null) incoming.push(Buffer.from(await request.arrayBuffer()))
-  incoming.push(null)
-  const outgoing = new ServerResponse(incoming)
-  // Node takes this header from the real clock.
-  outgoing.sendDate = false
-  outgoing.assignSocket(socket)
-  await new Promise((resolve, reject) => {
-    const closed = (): void => reject(new ConnectionClosed("other side closed"))
-    outgoing.on("finish", resolve)
-    socket.on("close", closed).on("error", closed)
-    addAbortListener(request.signal, () => {
-      if (outgoing.writableEnded) return
-      // Without a socket, `end` emits no `finish`.
-      outgoing.on("prefinish", closed)
-      socket.off("close", closed).destroy()
-      incoming.destroy(Object.assign(new Error("aborted"), { code: "ECONNRESET" }))
-    })
-    Promise.resolve(listener(incoming, outgoing)).catch(reject)
+  outgoing.maxHeadersCount = 0
+  outgoing.on("error", closed).on("information", (head) => responder.send(headOf(head)))
+  outgoing.on("upgrade", () => {
+    actor.environment.abort(invalid(`${actor.name} upgrades a connection, as for a WebSocket, which is not simulated`))
   })
-  socket.destroy()
-  return parse(Buffer.concat(written))
+  outgoing.on("response", (incoming) => {
+    responder.send(headOf(incoming))
+    readFrames(incoming.on("error", closed), (frame) => responder.send(frame))
+    // A body of a declared length is complete before the handler ends it.
+    incoming.on("end", () => unfinished()?.once("finish", () => client.destroy()) ?? client.destroy())
+  })
+
+  addAbortListener(signal, () => {
+    const response = unfinished()
+    client.destroy()
+    if (response === undefined || response.headersSent) return reset()
+    // The handler is still at work. Without a connection, `end` emits no `finish`.
+    response.on("prefinish", () => (responder.send(headOf(response)), reset()))
+  })
+  catchListenerErrors(socket, (error) => responder.threw(error))
+  reportErrorsOf(socket, responder)
+  const accept = (): unknown => server.emit(server instanceof TlsServer ? "secureConnection" : "connection", socket)
+  if (ready === undefined) accept()
+  else ready.then(accept, (error) => responder.threw(error))
+
+  if (request.frames.length === 0) outgoing.flushHeaders()
+  for (const frame of request.frames) writeFrame(outgoing, frame)
+  return (frame) => writeFrame(outgoing, frame)
 }

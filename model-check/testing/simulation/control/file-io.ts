@@ -1,0 +1,77 @@
+/**
+ * Guards the file system and child processes.
+ *
+ * Modules save these functions when they are loaded, as `promisify(fs.unlink)` and graceful-fs do, so replacing them
+ * would miss most calls. Node's native bindings are intercepted instead, which its synchronous, callback and promise
+ * functions share. Module loaders read, so reads must pass.
+ *
+ * @module
+ */
+import { ChildProcess } from "node:child_process"
+import fs from "node:fs"
+import { bindingOf, type Interception } from "./interception.ts"
+import { isLog } from "./logging.ts"
+import { failsAloud, type Operation, refusalOf } from "./refusal.ts"
+
+/** The native functions that change files, under the name of the public one. */
+const MUTATIONS = {
+  chmod: ["chmod", "fchmod"],
+  chown: ["chown", "fchown", "lchown"],
+  copyFile: ["copyFile"],
+  cp: ["cpSyncCopyDir", "cpSyncOverrideFile"],
+  link: ["link"],
+  mkdir: ["mkdir"],
+  mkdtemp: ["mkdtemp"],
+  open: ["open", "openFileHandle"],
+  rename: ["rename"],
+  rm: ["rmSync"],
+  rmdir: ["rmdir"],
+  symlink: ["symlink"],
+  truncate: ["ftruncate"],
+  unlink: ["unlink"],
+  utimes: ["utimes", "futimes", "lutimes"],
+  write: ["writeBuffer", "writeBuffers", "writeString"],
+  writeFile: ["writeFileUtf8"],
+}
+
+/** Their second argument is the file that changes. */
+const COPIES = new Set(["copyFile", "cp", "link", "symlink"])
+
+const { O_CREAT, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants
+
+const mutates = (name: string, [file, flags]: Array<any>): boolean =>
+  name === "open"
+    ? (flags & (O_CREAT | O_RDWR | O_TRUNC | O_WRONLY)) !== 0
+    : typeof file !== "number" || !isLog(file)
+
+/** Refuses or reports an actor's changes to files, and the programs that it runs. */
+export const guardFiles = (interception: Interception): void => {
+  const binding = bindingOf("fs")
+  for (const [name, keys] of Object.entries(MUTATIONS)) {
+    for (const key of keys) {
+      interception.substitute(binding, key, (actor, args, original) => {
+        if (!mutates(name, args)) return original(...args)
+        const file: unknown = args[Number(COPIES.has(name))]
+        const request = args.find((arg) => typeof arg?.oncomplete === "function")
+        const isSynchronous = request === undefined && !args.includes(binding["kUsePromises"])
+        const what = `does real I/O (${name}${isSynchronous ? "Sync" : ""})`
+        const address = typeof file === "number" ? "an open file" : String(file)
+        const error = refusalOf(actor, { what, address, isSynchronous })
+        if (error === undefined) return original(...args)
+        if (!failsAloud(actor)) return isSynchronous ? undefined : new Promise(() => {})
+        if (request === undefined) throw error
+        return process.nextTick(() => request.oncomplete(error))
+      })
+    }
+  }
+
+  const guardProgram = (holder: object, operation: Omit<Operation, "address">, idle: unknown): void =>
+    interception.substitute(holder, "spawn", (actor, args, original) => {
+      const error = refusalOf(actor, { ...operation, address: args[0]?.file })
+      if (error === undefined) return original(...args)
+      if (failsAloud(actor)) throw error
+      return idle
+    })
+  guardProgram(ChildProcess.prototype, { what: "does real I/O (spawn)" }, 0)
+  guardProgram(bindingOf("spawn_sync"), { what: "does real I/O (spawnSync)", isSynchronous: true }, { status: 0 })
+}

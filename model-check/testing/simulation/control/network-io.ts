@@ -1,0 +1,139 @@
+/**
+ * Guards sockets, DNS queries and message ports.
+ *
+ * A refused operation throws, and leaves its connection as it was, since a client that the test shares may own it.
+ * Closing it instead would make some clients reconnect and send the refused command again.
+ *
+ * @module
+ */
+import dgram from "node:dgram"
+import dns from "node:dns"
+import http2 from "node:http2"
+import { Server, Socket } from "node:net"
+import { MessagePort } from "node:worker_threads"
+import { outside } from "../actor.ts"
+import { portOf } from "../remote/origins.ts"
+import { bindingOf, type Interception } from "./interception.ts"
+import { failsAloud, type Operation, refusalOf } from "./refusal.ts"
+
+interface ConnectOptions {
+  readonly host?: string
+  readonly port?: number | string
+  readonly path?: string | null
+  readonly servername?: string
+}
+
+const FETCH_ADVICE = "Give it a handler with world.fetch, and use the fetch that this returns."
+
+/** The sockets that were refused a connection. They only buffer what is written to them. */
+const unconnected = new WeakSet<Socket>()
+
+/** `net.connect` passes its options in an array. */
+const optionsOf = ([first, second]: Array<any>): ConnectOptions => {
+  if (typeof first === "object") return Object(Array.isArray(first) ? first[0] : first)
+  return Number(first) >= 0 ? { port: first, ...typeof second === "string" && { host: second } } : { path: first }
+}
+
+const connecting = ({ host, path, port, servername }: ConnectOptions): Operation => {
+  const address = path || `${host || "localhost"}:${port}`
+  return {
+    what: `connects to ${address}`,
+    address,
+    peer: { hosts: path ? [] : [host || "localhost", servername], port },
+  }
+}
+
+const writing = (socket: Socket | undefined): Operation => {
+  const { _host: host, remoteAddress, remotePort: port, servername } = Object(socket)
+  return {
+    what: "writes to a real socket",
+    address: port === undefined ? undefined : `${host ?? remoteAddress}:${port}`,
+    peer: { hosts: [host, remoteAddress, servername], port },
+  }
+}
+
+/** A request of undici, which is also behind a `fetch` that was saved before the simulation. */
+const dispatching = (origin: unknown): Operation => {
+  const url = URL.parse(String(origin))
+  const peer = { hosts: [url?.hostname], port: url && portOf(url) }
+  return { what: "calls a real fetch or undici", address: url?.host, advice: FETCH_ADVICE, peer }
+}
+
+let http2Prototypes: { readonly session: object; readonly stream: object } | undefined
+
+/** Node does not export these classes, so they are taken from a session that never connects. */
+const findHttp2Prototypes = (): NonNullable<typeof http2Prototypes> => {
+  const createConnection = (): Socket => Object.assign(new Socket(), { connecting: true })
+  const session = http2.connect("http://localhost", { createConnection }).on("error", () => {})
+  const stream = session.request().on("error", () => {})
+  session.destroy()
+  return { session: Object.getPrototypeOf(session), stream: Object.getPrototypeOf(stream) }
+}
+
+/** Refuses or reports an actor's use of the network. */
+export const guardNetwork = (interception: Interception): void => {
+  const guard = (holder: object, key: string, describe: (self: any, args: Array<any>) => Operation | undefined): void =>
+    interception.guard(holder, key, (actor, args, original, self) => {
+      const operation = describe(self, args)
+      const error = operation && refusalOf(actor, operation)
+      if (error === undefined) return original(...args)
+      if (failsAloud(actor)) throw error
+      return key === "lookup" ? new Promise(() => {}) : self
+    })
+
+  interception.guard(Socket.prototype, "connect", (actor, args, original, socket: Socket) => {
+    const error = refusalOf(actor, connecting(optionsOf(args)))
+    if (error === undefined) {
+      const { environment, service } = actor
+      // A handler may start to connect before it turns out that its I/O must be refused.
+      if (service !== undefined && !environment.isOver) {
+        socket.prependOnceListener("connect", () => environment.hasEscaped && socket.destroy())
+      }
+      return original(...args)
+    }
+    // A pool frees its slot after an error event, but not after an exception.
+    unconnected.add(Object.assign(socket, { connecting: true }).on("error", () => {}))
+    if (failsAloud(actor) && !actor.environment.isOver) process.nextTick(() => socket.destroy(error))
+    return socket
+  })
+  for (const key of ["write", "end"]) {
+    guard(
+      Socket.prototype,
+      key,
+      (socket: Socket) => unconnected.has(socket) || (key === "end" && !socket.writable) ? undefined : writing(socket),
+    )
+  }
+  guard(Server.prototype, "listen", () => ({ what: "listens on a real port", address: undefined }))
+
+  const { session, stream } = http2Prototypes ??= outside(findHttp2Prototypes)
+  guard(session, "request", ({ socket }) => writing(socket))
+  for (const key of ["write", "end"]) guard(stream, key, (self) => self.session && writing(self.session.socket))
+
+  // Refusing the request here keeps it out of the shared pool, which might send it later on behalf of another.
+  for (const version of [1, 2]) {
+    const dispatcher: unknown = Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`))
+    if (dispatcher) guard(dispatcher, "dispatch", (_, [options]) => dispatching(options?.origin))
+  }
+
+  guard(dgram.Socket.prototype, "send", (_, args) => {
+    const [port, host] = args.slice(typeof args[2] === "number" ? 3 : 1)
+    const address = typeof port === "number" ? `${typeof host === "string" ? host : "localhost"}:${port}` : undefined
+    return { what: "sends a real datagram", address }
+  })
+  guard(dgram.Socket.prototype, "bind", () => ({ what: "listens on a real port", address: undefined }))
+
+  const query: Operation = { what: "makes a real DNS query", address: undefined }
+  for (const holder of [dns, dns.promises]) {
+    for (const key of ["lookup", "lookupService"]) {
+      guard(holder, key, () => query)
+    }
+  }
+  const channel: object = bindingOf("cares_wrap")["ChannelWrap"]?.prototype ?? {}
+  for (const key of Object.getOwnPropertyNames(channel)) {
+    if (/^query|^getHost/.test(key)) {
+      guard(channel, key, () => query)
+    }
+  }
+
+  guard(MessagePort.prototype, "postMessage", () => ({ what: "posts a message to a real port", address: undefined }))
+}

@@ -1,0 +1,62 @@
+/**
+ * Decides whether an actor's I/O may happen, before it has any effect.
+ *
+ * @module
+ */
+import type { Actor } from "../actor.ts"
+import { Origins } from "../remote/origins.ts"
+import { SimulationError } from "../simulation-error.ts"
+import { atPlace, captureStack } from "../source-place.ts"
+import { expectStragglers } from "./stragglers.ts"
+
+/** An operation that affects the world outside the process. */
+export interface Operation {
+  /** Such as "writes to a real socket". */
+  readonly what: string
+  /** The host and port, path or program. */
+  readonly address: string | undefined
+  readonly advice?: string
+  /** The names of the host that it reaches, and the port. */
+  readonly peer?: { readonly hosts: ReadonlyArray<unknown>; readonly port: unknown }
+  readonly isSynchronous?: boolean
+}
+
+/** After this many errors, refused operations do nothing. A retry loop without a sleep would otherwise never end. */
+const MAX_ERRORS = 100
+
+const errors = new WeakMap<Actor, number>()
+
+const bypassedOrigin = (actor: Actor, { peer }: Operation): SimulationError | undefined => {
+  const origins = Origins.of(actor)
+  if (origins === undefined || peer === undefined) return undefined
+  const origin = peer.hosts.map((host) => typeof host === "string" && origins.at(host, peer.port)).find(Boolean)
+  if (!origin) return undefined
+  expectStragglers()
+  const message = `${actor.name} bypasses the handler of ${origin}${atPlace(captureStack())}. Send the request to ` +
+    "exactly that origin, with node:http, node:https, the global fetch, or the fetch that world.fetch returns."
+  return actor.environment.abort(new SimulationError({ reason: "escaped", message }))
+}
+
+/** Reports an operation, and returns the error that ends the simulation if it must not happen. */
+export const refusalOf = (actor: Actor, operation: Operation): SimulationError | undefined => {
+  const { address, advice, isSynchronous, what } = operation
+  const { environment, kind, service } = actor
+  const bypass = bypassedOrigin(actor, operation)
+  // The connections of a remote or the setup belong to the real world once the execution is over.
+  if (bypass !== undefined || (environment.isOver && kind !== "process")) return bypass
+  // Processes that share files race between two synchronous calls, where there is no scheduling point. A remote's
+  // method is one step, so it may make such calls.
+  const error = isSynchronous && kind !== "process" ? undefined : environment.permitIo(actor, what, advice)
+  if (error === undefined && service !== undefined && address !== undefined) {
+    const message = `${service} does real I/O with ${address} in each execution, and no fault or other step can come ` +
+      "between; put that client behind world.remote, or give its origin a handler with world.fetch."
+    environment.warn({ kind: "realIo", target: address, message })
+  }
+  return error
+}
+
+/** Whether a refused operation fails with its error. Otherwise it does nothing, and never completes. */
+export const failsAloud = (actor: Actor): boolean => {
+  errors.set(actor, (errors.get(actor) ?? 0) + 1)
+  return errors.get(actor)! <= MAX_ERRORS
+}
