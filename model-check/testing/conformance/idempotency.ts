@@ -6,7 +6,6 @@
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import { timesDone } from "../../../spec/service/idempotency-key.ts"
-import type { RemoteOptions } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { invalid } from "../simulation/simulation-error.ts"
 import type { KitScenario } from "./kit.ts"
@@ -14,7 +13,8 @@ import { type KitOptions, settingsOf } from "./options.ts"
 import { type Async, attempt, described } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { afterSteps } from "./step-limit.ts"
-import { addProbe, clientName, connect, runClientKit } from "./store-clients.ts"
+import { addProbe, clientName, isLegacyReplay, runClientKit, ZOMBIE_REQUEST } from "./store-clients.ts"
+import { StoreConnector, type StoreOptions } from "./store-connector.ts"
 import { checkShape } from "./validation.ts"
 
 /**
@@ -24,8 +24,11 @@ import { checkShape } from "./validation.ts"
  * @category Idempotency
  */
 export interface IdempotencySubject<Store extends object> {
-  /** Creates an empty store. Its `effect` is synchronous, as if it were part of a transaction. */
-  readonly store: (effect: (key: string) => string) => Store
+  /**
+   * Returns a store without data, before each execution: a new fake, or a Redis client or `pg` Pool whose data it has
+   * reset. A fake's `effect` is synchronous, as if it were part of a transaction.
+   */
+  readonly store: (effect: (key: string) => string) => Async<Store>
   /**
    * Creates the handler of one server, which returns the receipt, or for "try later" throws or returns `null` or
    * nothing. Its `effect` is a remote call, whose reply can be lost.
@@ -36,8 +39,15 @@ export interface IdempotencySubject<Store extends object> {
   ) => (key: string) => Async<string | null | undefined>
   /** Whether a retry gets a receipt even after a fault. By default such a key may stay blocked. */
   readonly recovers?: boolean
+  /**
+   * For a handler whose effect is a write to the store itself, such as a row in its transaction: reads the receipt of
+   * each time that the effect for a key has happened. The kit's `effect` is then not used.
+   */
+  readonly receipts?: (store: Store, key: string) => Async<ReadonlyArray<string>>
+  /** The milliseconds for which a completed key must be remembered. The default is `timeout`. */
+  readonly retention?: number
   /** How the store is called. */
-  readonly remote?: RemoteOptions
+  readonly remote?: StoreOptions
 }
 
 interface Plan {
@@ -48,6 +58,10 @@ interface Plan {
    * handler that polls meanwhile takes many steps, so not all workloads do that.
    */
   readonly retriesLate: boolean
+  /** Whether each key is retried once more, shortly before its retention ends. */
+  readonly retriesLast?: boolean
+  /** Whether a request is retried on its own server until it succeeds, as `recovers` requires. */
+  readonly isSticky?: boolean
 }
 
 const MAX_DELAY = 30_000
@@ -57,29 +71,49 @@ const FAULTS = ["lost", "crash", "late"] as const
 const CLIENT_TIMEOUT = 2_000
 const RETRY_DELAY = 100
 
+/** A sticky request is retried this often, `timeout` apart. A fault can fail one of these retries. */
+const STICKY_RETRIES = 3
+
+/** A store that truncates keys, or matches their prefixes, confuses these. */
+const SIMILAR_KEYS = ["0", "00", "1"].map((end) => `5f0c1d52-7b3e-4c8a-9d16-2a4e6b8c0d${end}`)
+
 /** A blocked key is retried at doubling intervals, until either limit is reached. */
 const HORIZON = { milliseconds: 12 * 3_600_000, steps: 500 }
 
+const receiptsOf = async <Store extends object>(subject: IdempotencySubject<Store>, store: Store, key: string) => {
+  const outcome = await attempt(() => subject.receipts!(store, key))
+  if (Array.isArray(outcome.value)) return outcome.value as ReadonlyArray<unknown>
+  throw invalid(`receipts of checkIdempotency ${described(outcome)}; return a list`)
+}
+
 const scenarioOf = <Store extends object>(
   subject: IdempotencySubject<Store>,
+  connector: StoreConnector,
   timeout: number,
-  { retriesLate, servers }: Plan,
-): KitScenario<"duplicate"> =>
-(world, reach) => {
+  { isSticky, retriesLast, retriesLate, servers }: Plan,
+): KitScenario<"duplicate" | "success"> =>
+async (world, reach) => {
   const log: Array<string> = []
   let mayHaveForgotten = false
   const receiptOf = (key: string): string | undefined =>
     log.includes(key) ? `receipt-${log.lastIndexOf(key) + 1}` : undefined
   const perform = (key: string): string => {
     log.push(key)
+    reach("success")
     if (timesDone(log, key) > 1 && !mayHaveForgotten) {
       world.fail("atMostOnce", `the effect for ${shown(key)} happens twice`)
     }
     return receiptOf(key)!
   }
-  const store = connect(world, subject.store(perform), subject.remote)
+  const { store } = await connector.open(world, () => subject.store(perform))
+  // With the receipts of an earlier execution, every request would be a duplicate, and pass.
+  if (subject.receipts && (await receiptsOf(subject, store, "new")).length > 0) {
+    throw invalid("receipts of checkIdempotency finds one in a new store; reset it in store, before each execution")
+  }
   const effect = world.remote("effect", async (key: string) => perform(key), { ordered: false })
   const running: Array<string> = []
+  /** The responses that must be compared with `receipts`. */
+  const responses: Array<{ readonly key: string; readonly receipt: unknown }> = []
 
   /**
    * Starts a server. The returned function sends a request, and reports whether the server has returned a receipt for
@@ -100,6 +134,10 @@ const scenarioOf = <Store extends object>(
       world.note(() => `${id}: ${text()}`)
       if (outcome.value === undefined || outcome.value === null) return
       answered.add(key)
+      if (subject.receipts) {
+        responses.push({ key, receipt: outcome.value })
+        return reach("success")
+      }
       const receipt = receiptOf(key)
       if (outcome.value === receipt) return
       const truth = receipt === undefined ? "has not happened" : `returned ${shown(receipt)}`
@@ -119,7 +157,13 @@ const scenarioOf = <Store extends object>(
   for (const [index, keys] of servers.entries()) {
     world.process(clientName(index), () => {
       const send = start(clientName(index))
-      return Promise.all(keys.map(async (key) => await send(key) || sleep(RETRY_DELAY, key).then(send)))
+      return Promise.all(keys.map(async (key) => {
+        if (await send(key) || await sleep(RETRY_DELAY, key).then(send) || !isSticky) return
+        for (let tried = 0; tried < STICKY_RETRIES; tried++) {
+          if (await sleep(timeout).then(() => send(key, timeout))) return
+        }
+        world.fail("progress", `the request ${shown(key)} gets no receipt from the server on which it first failed`)
+      }))
     })
   }
 
@@ -143,10 +187,25 @@ const scenarioOf = <Store extends object>(
     )
   }
 
+  const checkReceipts = async (key: string): Promise<void> => {
+    const receipts = await receiptsOf(subject, store, key)
+    if (receipts.length > 1) {
+      return world.fail("atMostOnce", `the effect for ${shown(key)} has the receipts ${shown(receipts)}`)
+    }
+    const wrong = responses.find((response) => response.key === key && response.receipt !== receipts[0])
+    if (wrong === undefined) return
+    const message = `the request ${shown(key)} returned ${shown(wrong.receipt)}, but its receipts are ${
+      shown(receipts)
+    }`
+    world.fail("sameResponse", message)
+  }
+
   addProbe(world, async (id) => {
+    const keys = new Set([...servers.flat(), "new"])
+    if (retriesLast) await sleep(Math.max(0, 0.95 * (subject.retention ?? timeout) - world.now))
     const send = start(id)
     let blocked: string | undefined
-    for (const key of new Set([...servers.flat(), "new"])) {
+    for (const key of keys) {
       const isRequired = key === "new" || subject.recovers || world.faults.length === 0
       if (await send(key) || !(isRequired || retriesLate)) continue
       await sleep(timeout)
@@ -159,6 +218,7 @@ const scenarioOf = <Store extends object>(
       }
       if (log.includes(key)) blocked = key
     }
+    if (subject.receipts) { for (const key of keys) await checkReceipts(key) }
     if (blocked !== undefined) await Promise.race([outwaitClaim(id, blocked, "new"), afterSteps(world, HORIZON.steps)])
   })
 }
@@ -194,9 +254,18 @@ export const checkIdempotency = async <Store extends object>(
     store: "function",
     handler: "function",
     recovers: "boolean?",
+    receipts: "function?",
+    retention: "positive?",
     remote: "object?",
   })
   const settings = settingsOf(name, options)
+  const { recovers, retention = settings.timeout } = subject
+  if (retention < settings.timeout) {
+    throw invalid(
+      `retention in the subject of ${name} is ${retention}; it must be at least timeout, ${settings.timeout}`,
+    )
+  }
+  const connector = new StoreConnector(subject.remote, isLegacyReplay(settings))
   return runClientKit<"duplicate", Plan>({
     name,
     properties: {
@@ -206,6 +275,21 @@ export const checkIdempotency = async <Store extends object>(
     },
     faults: FAULTS,
     cases: { duplicate: "two requests with the same key overlap" },
+    limits: [
+      `A delay lasts at most ${MAX_DELAY / 1_000} s. A completed key is retried within ${
+        retention.toLocaleString("en-US")
+      } ms (retention).`,
+      ...recovers ? [] : [
+        subject.receipts
+          ? "A fault may block its key forever, and such a key is retried only after timeout; add recovers: true."
+          : `A fault may block its key, which is then retried for ${
+            HORIZON.milliseconds / 3_600_000
+          } hours or ${HORIZON.steps} steps.`,
+      ],
+      "There are at most four keys, so none is evicted. Requests have no payload that could differ.",
+    ],
+    connector,
+    expiry: recovers ? {} : undefined,
     reference: "service/idempotency-key",
     fixed: [
       { plan: { servers: [["k"], ["k"]], retriesLate: false } },
@@ -213,6 +297,12 @@ export const checkIdempotency = async <Store extends object>(
       ...FAULTS.map((fault) => ({ plan: { servers: [["k"]], retriesLate: false }, fault })),
       ...FAULTS.map((fault) => ({ plan: { servers: [["k"]], retriesLate: true }, fault })),
       ...FAULTS.map((fault) => ({ plan: { servers: [["k"], ["k"]], retriesLate: false }, fault })),
+      { plan: { servers: [SIMILAR_KEYS], retriesLate: false }, weight: 0 },
+      { plan: { servers: [["k"]], retriesLate: false, retriesLast: true }, weight: 0 },
+      { plan: { servers: [["k"], ["k"], ["k"]], retriesLate: false } },
+      { plan: { servers: [["k", "k"]], retriesLate: false }, fault: "lost" },
+      { plan: { servers: [["k"]], retriesLate: false }, fault: ZOMBIE_REQUEST, weight: 2 },
+      ...recovers ? [{ plan: { servers: [["k"]], retriesLate: false, isSticky: true }, fault: "lost" } as const] : [],
     ],
     generated: (fc) => {
       const keys = fc.array(fc.constantFrom("k", "k", "l", "m"), { minLength: 1, maxLength: 3 })
@@ -220,7 +310,7 @@ export const checkIdempotency = async <Store extends object>(
     },
     describe: ({ servers }) =>
       servers.map((keys, index) => `server ${clientName(index)} gets ${keys.map(shown).join(", ")}`).join("; "),
-    scenario: (plan) => scenarioOf(subject, settings.timeout, plan),
+    scenario: (plan) => scenarioOf(subject, connector, settings.timeout, plan),
     maxDelay: MAX_DELAY,
   }, settings)
 }

@@ -1,39 +1,52 @@
 /**
- * Checks each grant of a lock against the oracle's `mutex` and `fencedLock`.
+ * Checks each grant of a lock against its current holders.
  *
  * The oracle's `leased` must assume that a lease began as early as a history allows, which excuses too much after a
  * wait in `acquire`. A simulation knows the time of each grant and fault, so this monitor expires leases itself.
  *
  * @module
  */
-import { fencedLock } from "../../../src/history/objects/fenced-lock.ts"
-import { mutex } from "../../../src/history/objects/mutex.ts"
 import type { World } from "../simulation/index.ts"
 import { hasCrashed } from "./watchdog.ts"
 
-const EXCLUSIVE = mutex()
-const FENCED = fencedLock(-Infinity)
-
-/** The timing of a lock, in milliseconds. */
-export interface LeaseTerms {
+/** The terms of a lock. Times are in milliseconds. */
+export interface LockTerms {
   /** `Infinity` if the lock does not expire. */
   readonly lease: number
   readonly renews: boolean
+  readonly permits: number
   readonly maxDelay: number
+  readonly timeout: number
+  /** Converts a percentage of the lease. */
+  readonly milliseconds: (percent: number) => number
+  /** Whether a token of 0.7.0 is replayed, which needs the steps and the checks of that version. */
+  readonly isLegacy: boolean
 }
 
-/** Tracks which client may rely on the lock in one execution. */
+/** A grant or an extension. */
+export interface Grant {
+  readonly owner: string
+  readonly isShared: boolean
+  /** When its lease began. */
+  readonly since: number
+  readonly token?: number | bigint | undefined
+}
+
+interface Holder extends Grant {
+  /** Since when it has held the lock without a gap. */
+  readonly heldSince: number
+}
+
+/** Tracks which clients may rely on the lock in one execution. */
 export class LockMonitor {
   /** Whether a client has released the lock only after its lease. */
   hasOverrun = false
   readonly #world: World
-  readonly #terms: LeaseTerms
-  #lock = EXCLUSIVE.initial
-  #fence = FENCED.initial
-  /** When the lease of the owner began. */
-  #since = 0
+  readonly #terms: LockTerms
+  readonly #holders = new Map<string, Holder>()
+  #lastToken: number | bigint = -Infinity
 
-  constructor(world: World, terms: LeaseTerms) {
+  constructor(world: World, terms: LockTerms) {
     this.#world = world
     this.#terms = terms
   }
@@ -43,47 +56,72 @@ export class LockMonitor {
     return this.#world.faults.some(({ target, time }) => target === client && time + this.#terms.maxDelay >= since)
   }
 
+  holds(client: string): boolean {
+    const holder = this.#holders.get(client)
+    return holder !== undefined && this.#isValid(holder)
+  }
+
   /**
-   * Records a grant or an extension. One that has expired on arrival does not count.
+   * Records a grant or an extension. One that has expired on arrival makes no holder.
    *
-   * @param since - when its lease began.
    * @param advice - is added to the message of a violation.
    */
-  grant(owner: string, since: number, token?: number | bigint, advice = ""): void {
+  grant(grant: Grant, advice = ""): void {
     const world = this.#world
-    if (!this.#isValid(owner, since)) return
-    const previous = this.#lock.owner
-    if (previous !== null && (previous === owner || !this.#isValid(previous, this.#since))) this.#unlock(previous)
-    const operation = { _tag: "Lock", owner } as const
-    const [lock] = EXCLUSIVE.step(this.#lock, operation, undefined)
-    if (lock === undefined) {
-      const { lease, renews } = this.#terms
-      const term = renews || lease === Infinity ? "" : ` with a lease until ${this.#since + lease} ms`
-      const message = `${owner} gets the lock at ${world.now} ms, while ${previous} holds it${term}${advice}`
+    const { owner, token } = grant
+    const rivals = this.#rivalsOf(grant)
+    if (!this.#isValid(grant)) {
+      // Its client cannot know that, and a resource that has seen this token would reject the true holder.
+      if (token === undefined || token < this.#lastToken || this.#terms.isLegacy) return
+      const writer = rivals.find(({ isShared }) => !isShared)
+      if (writer === undefined) return
+      const message = `${owner} gets the token ${token} with a grant that has expired, while ${writer.owner} holds ` +
+        `the lock with ${this.#lastToken}. Issue the token atomically with the grant`
+      return world.fail("fencing", message)
+    }
+    if (rivals.length >= this.#terms.permits) {
+      const what = grant.isShared ? "the shared lock" : "the lock"
+      const message = `${owner} gets ${what} at ${world.now} ms, while ${this.#described(rivals)}${advice}`
       return world.fail("mutualExclusion", message)
     }
-    this.#lock = lock
-    this.#since = since
+    const heldSince = this.holds(owner) ? this.#holders.get(owner)!.heldSince : world.now
+    this.#holders.set(owner, { ...grant, heldSince })
     if (token === undefined) return
-    // The specification only compares tokens, so a bigint keeps its precision.
-    const [fence] = FENCED.step(this.#fence, operation, { result: { _tag: "LockOk", token: token as number } })
-    if (fence !== undefined) this.#fence = { ...fence, owner: null }
-    else world.fail("fencing", `${owner} gets the token ${token}, but an earlier holder had ${this.#fence.token}`)
+    if (token > this.#lastToken) this.#lastToken = token
+    else world.fail("fencing", `${owner} gets the token ${token}, but an earlier holder had ${this.#lastToken}`)
+  }
+
+  /** Checks a call of `isHeld` that started at `since`, and returns true. It is wrong if it was so throughout. */
+  believes(belief: Grant): void {
+    const rivals = this.#rivalsOf(belief).filter(({ heldSince }) => heldSince < belief.since)
+    if (rivals.length < this.#terms.permits) return
+    const message = `isHeld of ${belief.owner} returns true at ${this.#world.now} ms, while ${this.#described(rivals)}`
+    this.#world.fail("mutualExclusion", message)
   }
 
   /** Records that a client no longer relies on the lock. */
   release(client: string): void {
-    this.hasOverrun ||= this.#lock.owner !== client || !this.#isValid(client, this.#since)
-    this.#unlock(client)
+    this.hasOverrun ||= !this.holds(client)
+    this.#holders.delete(client)
   }
 
-  #unlock(owner: string): void {
-    this.#lock = EXCLUSIVE.step(this.#lock, { _tag: "Unlock", owner }, undefined)[0]!
+  /** The other holders whose mode conflicts with that of a grant. */
+  #rivalsOf({ isShared, owner }: Grant): Array<Holder> {
+    return [...this.#holders.values()]
+      .filter((holder) => holder.owner !== owner && !(isShared && holder.isShared) && this.#isValid(holder))
   }
 
-  #isValid(client: string, since: number): boolean {
+  #described(holders: ReadonlyArray<Holder>): string {
     const { lease, renews } = this.#terms
-    if (hasCrashed(this.#world, client)) return false
-    return this.#world.now < since + lease || (renews && !this.wasDisturbed(client, since))
+    return holders.map(({ isShared, owner, since }) => {
+      const term = renews || lease === Infinity ? "" : ` with a lease until ${since + lease} ms`
+      return `${owner} ${isShared ? "shares" : "holds"} it${term}`
+    }).join(" and ")
+  }
+
+  #isValid({ owner, since }: Grant): boolean {
+    const { lease, renews } = this.#terms
+    if (hasCrashed(this.#world, owner)) return false
+    return this.#world.now < since + lease || (renews && !this.wasDisturbed(owner, since))
   }
 }

@@ -8,7 +8,6 @@
  * @module
  */
 import { setTimeout as sleep } from "node:timers/promises"
-import type { RemoteOptions } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { count } from "../simulation/report.ts"
 import { invalid } from "../simulation/simulation-error.ts"
@@ -16,7 +15,17 @@ import type { KitScenario } from "./kit.ts"
 import { type KitOptions, settingsOf } from "./options.ts"
 import { type Async, described } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
-import { addProbe, clientName, connect, runClientKit } from "./store-clients.ts"
+import {
+  addCallers,
+  addProbe,
+  clientName,
+  describeSharing,
+  isLegacyReplay,
+  runClientKit,
+  UNSHARED_CLIENTS,
+  ZOMBIE_REQUEST,
+} from "./store-clients.ts"
+import { type Sharing, StoreConnector, type StoreOptions } from "./store-connector.ts"
 import { checkMethods, checkShape } from "./validation.ts"
 import { watchdog } from "./watchdog.ts"
 
@@ -26,8 +35,11 @@ import { watchdog } from "./watchdog.ts"
  * @category Locks
  */
 export interface OptimisticLockSubject<Store extends object> {
-  /** Creates a store whose record has the value 0. Each call of it is a request and a reply. */
-  readonly store: () => Store
+  /**
+   * Returns a store whose record has the value 0, before each execution: a new fake, each call of which is a request and
+   * a reply; or a Redis client or `pg` Pool, whose data it has reset. Values grow to 10^15, so a column needs 64 bits.
+   */
+  readonly store: () => Async<Store>
   /** Creates a client of the store. Each has its own `id`. */
   readonly client: (store: Store, id: string) => {
     /** Returns the current value. */
@@ -35,15 +47,28 @@ export interface OptimisticLockSubject<Store extends object> {
     /** Writes `change` of the current value. It may retry. `false` means a conflict, and any other result success. */
     update(change: (value: number) => number): unknown
   }
+  /** Whether one client may serve concurrent callers, as a singleton in a server does. By default each has its own. */
+  readonly sharedClient?: boolean
   /** How the store is called. */
-  readonly remote?: RemoteOptions
+  readonly remote?: StoreOptions
 }
 
 /**
  * The number of updates of each client. With the probe's there are at most 8, so that their sum is a safe integer. In
  * the plan "rival", one client writes during every attempt of another, whatever its backoff.
  */
-type Plan = ReadonlyArray<number> | "rival"
+type Plan = ReadonlyArray<number> | "rival" | { readonly sharing: Sharing; readonly times: ReadonlyArray<number> }
+
+const callersOf = (
+  plan: Exclude<Plan, "rival">,
+): { readonly sharing?: Sharing; readonly times: ReadonlyArray<number> } => "times" in plan ? plan : { times: plan }
+
+const describePlan = (plan: Plan): string => {
+  if (plan === "rival") return "a rival writes during each attempt of a; then each updates alone"
+  const { sharing, times } = callersOf(plan)
+  return describeSharing(sharing) +
+    times.map((updates, index) => `${clientName(index)} makes ${count(updates, "update")}`).join("; ")
+}
 
 /** An update, with the result of each call that made it. */
 interface Update {
@@ -77,19 +102,22 @@ const problemWith = (value: number, updates: ReadonlyArray<Update>): readonly [s
 
 const scenarioOf = <Store extends object>(
   subject: OptimisticLockSubject<Store>,
+  connector: StoreConnector,
   timeout: number,
   plan: Plan,
-): KitScenario<"contention"> =>
-(world, reach) => {
-  const store = connect(world, subject.store(), subject.remote)
+): KitScenario<"contention" | "success"> =>
+async (world, reach) => {
+  const { store } = await connector.open(world, () => subject.store())
   // The last sleep of an exponential backoff is a multiple of the time for which the rival wrote.
   const call = watchdog(world, timeout + (plan === "rival" ? 20 : 1) * MAX_DELAY)
   const updates: Array<Update> = []
   let running = 0
+  let advice = ""
+  const create = (id: string) =>
+    checkMethods("client of checkOptimisticLock", subject.client(store, id), ["read", "update"])
 
   /** A client whose updates are recorded. */
-  const recorded = (id: string) => {
-    const client = checkMethods("client of checkOptimisticLock", subject.client(store, id), ["read", "update"])
+  const recorded = (id: string, client = create(id)) => {
     let current: Update | undefined
     /** Returns how the call ended, unless it succeeded. */
     const update = async (onAttempt?: () => void): Promise<string | undefined> => {
@@ -108,13 +136,19 @@ const scenarioOf = <Store extends object>(
       running--
       world.note(() => `${id}: update(+${amount}) ${described(outcome)}`)
       if (outcome.ok) results[index] = outcome.value === false ? "conflict" : "success"
-      return results[index] === "success" ? undefined : described(outcome)
+      if (results[index] !== "success") return described(outcome)
+      reach("success")
+      if (outcome.value === 0 || outcome.value === null) advice = `. If ${outcome.value} means a conflict, return false`
+      return undefined
     }
     const updateAlone = async (retryDelays: ReadonlyArray<number> = []): Promise<void> => {
+      const faults = world.faults.length
       let failure = await update()
       for (const delay of retryDelays) failure &&= await sleep(delay).then(() => update())
       const tries = retryDelays.length > 0 ? `, after ${retryDelays.length} other tries that failed` : ""
-      if (failure) world.fail("progress", `${current!.name} runs alone, but ${failure}${tries}`)
+      if (failure && world.faults.length === faults) {
+        world.fail("progress", `${current!.name} runs alone, but ${failure}${tries}`)
+      }
     }
     return { read: () => call(id, "read", () => client.read()), update, updateAlone }
   }
@@ -144,17 +178,30 @@ const scenarioOf = <Store extends object>(
     })
   }
 
-  const addClient = (id: string, times: number, isAlone: boolean): void =>
-    world.process(id, async () => {
-      const { read, update, updateAlone } = recorded(id)
-      // The workload with one client runs first, so another initial value is not mistaken for a repeated update.
-      const initial = isAlone && (await read()).value
-      if (initial) throw invalid(`read of checkOptimisticLock returns ${shown(initial)} for a new store; start it at 0`)
-      for (let done = 0; done < times; done++) await (isAlone ? updateAlone() : update())
-    })
-
   if (plan === "rival") addRivals()
-  else for (const [index, times] of plan.entries()) addClient(clientName(index), times, plan.length === 1)
+  else {
+    const { sharing, times } = callersOf(plan)
+    const isAlone = (): boolean => times.length === 1 && world.faults.length === 0
+    addCallers(
+      world,
+      sharing,
+      create,
+      times.map((total) => async (id, client) => {
+        const { read, update, updateAlone } = recorded(id, client)
+        // The workload with one client runs first, so another initial value is not mistaken for a repeated update.
+        const initial = isAlone() && (await read()).value
+        if (initial) {
+          throw invalid(
+            `read of checkOptimisticLock returns ${
+              shown(initial)
+            } for a new store; start it at the number 0, and reset ` +
+              "a real server in store, which runs before each execution",
+          )
+        }
+        for (let done = 0; done < total; done++) await (isAlone() ? updateAlone() : update())
+      }),
+    )
+  }
 
   addProbe(world, async (id) => {
     const { read, updateAlone } = recorded(id)
@@ -164,7 +211,7 @@ const scenarioOf = <Store extends object>(
     const { value } = outcome
     if (typeof value !== "number") throw invalid(`read of checkOptimisticLock ${described(outcome)}; return a number`)
     const [property, reason] = problemWith(value, updates) ?? []
-    if (property !== undefined) world.fail(property, `the final value is ${value}: ${reason}`)
+    if (property !== undefined) world.fail(property, `the final value is ${value}: ${reason}${advice}`)
   })
 }
 
@@ -195,8 +242,15 @@ export const checkOptimisticLock = async <Store extends object>(
   options?: KitOptions,
 ): Promise<KitResult> => {
   const name = "checkOptimisticLock"
-  checkShape(`the subject of ${name}`, subject, { store: "function", client: "function", remote: "object?" })
+  checkShape(`the subject of ${name}`, subject, {
+    store: "function",
+    client: "function",
+    sharedClient: "boolean?",
+    remote: "object?",
+  })
   const settings = settingsOf(name, options)
+  const connector = new StoreConnector(subject.remote, isLegacyReplay(settings))
+  const sharing = await connector.sharingOf(subject)
   return runClientKit<"contention", Plan>({
     name,
     properties: {
@@ -207,20 +261,28 @@ export const checkOptimisticLock = async <Store extends object>(
     },
     faults: FAULTS,
     cases: { contention: "two updates overlap" },
+    limits: [
+      `A delay lasts at most ${MAX_DELAY / 1_000} s, and a rival writes during at most ${MAX_RIVAL_UPDATES} attempts.`,
+      "There is one record, which is never deleted, and whose value never repeats.",
+      ...sharing === "client" ? [] : [UNSHARED_CLIENTS],
+    ],
+    connector,
     reference: "lock/optimistic-lock",
     fixed: [
       ...[[2], [1, 1], [1, 3], [1, 1, 1]].map((plan) => ({ plan })),
       { plan: "rival" },
       ...FAULTS.map((fault) => ({ plan: [1, 1], fault })),
+      ...sharing ? [[1, 1], [1, 2]].map((times) => ({ plan: { sharing, times } })) : [],
+      // After a failed call, the client's next update may start from what the failure left behind.
+      { plan: [2, 1], fault: "lost", weight: 2 },
+      { plan: [1], fault: ZOMBIE_REQUEST },
+      { plan: [1, 1], fault: ZOMBIE_REQUEST, weight: 2 },
     ],
     generated: (fc) =>
       fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 2, maxLength: 4 })
         .filter((plan) => plan.reduce((sum, times) => sum + times) < 8),
-    describe: (plan) =>
-      plan === "rival"
-        ? "a rival writes during each attempt of a; then each updates alone"
-        : plan.map((times, index) => `${clientName(index)} makes ${count(times, "update")}`).join("; "),
-    scenario: (plan) => scenarioOf(subject, settings.timeout, plan),
+    describe: describePlan,
+    scenario: (plan) => scenarioOf(subject, connector, settings.timeout, plan),
     maxDelay: MAX_DELAY,
   }, settings)
 }

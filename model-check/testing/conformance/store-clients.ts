@@ -2,57 +2,106 @@
  * The search of the kits whose subjects are clients of a store that never crashes.
  *
  * Small fixed workloads are searched exhaustively as far as the budget allows, and then randomly. After them fast-check
- * generates further workloads, and shrinks one that fails. An execution has at most one fault.
+ * generates further workloads, and shrinks one that fails. An execution has at most two faults.
  *
  * @module
  */
 import type * as FastCheck from "fast-check"
 import { runProperty } from "../property-runner.ts"
-import type { RemoteOptions, SimulationOptions, SimulationResult, World } from "../simulation/index.ts"
+import type { SimulationOptions, SimulationResult, World } from "../simulation/index.ts"
+import { isLegacyToken } from "../simulation/search/replay-token.ts"
 import { type Kit, KitRun, type KitScenario, loadFastCheck, type WorkloadLabel } from "./kit.ts"
 import type { KitFault, KitSettings } from "./options.ts"
 import type { KitResult } from "./result.ts"
-import { checkMethods } from "./validation.ts"
+import type { Sharing, StoreConnector } from "./store-connector.ts"
+import { StoreControls } from "./store-controls.ts"
 
-/** The clients' plan, as JSON, and the fault that may hit one of them. */
+/** The faults that may hit the clients in one execution. */
+export type Faults = KitFault | ReadonlyArray<KitFault> | undefined
+
+/** With both, a call can fail while its request is late, so that the request arrives after the caller has moved on. */
+export const ZOMBIE_REQUEST: Faults = ["late", "lost"]
+
+/** The clients' plan, as JSON, and their faults. */
 export interface Workload<Plan> {
   readonly plan: Plan
-  readonly fault?: KitFault | undefined
+  readonly fault?: Faults
+  /** Its share of the budget, by default 1. With 0 only its plain schedule runs, which suits a long execution. */
+  readonly weight?: number
 }
 
-/** A kit for clients of a store. */
+/** A kit for clients of a store. Its scenarios reach `success` when an operation works as it does on a new store. */
 export interface ClientKit<Case extends string, Plan> extends Kit<Case> {
-  /** The simplest first. Replay tokens refer to them by position. */
+  readonly connector: StoreConnector
+  /** The simplest first. Replay tokens refer to them by position, so add new ones at the end. */
   readonly fixed: ReadonlyArray<Workload<Plan>>
   readonly generated: (fc: typeof FastCheck) => FastCheck.Arbitrary<Plan>
   readonly describe: (plan: Plan) => string
-  readonly scenario: (plan: Plan) => KitScenario<Case>
+  readonly scenario: (plan: Plan) => KitScenario<Case | "success">
   /** The longest delay or pause, in virtual milliseconds. */
   readonly maxDelay: number
+  /** Present if `progress` may depend on the store's clock. A `plan` passes only if that clock is virtual. */
+  readonly expiry?: { readonly plan?: Plan } | undefined
 }
 
 /**
  * The steps for each fixed workload, on average. A shallow pass comes first, so that a simple bug is found quickly.
  * Beyond `MAX_SHARES` workloads the total stays the same.
  */
-const PASSES = [["exhaustive", 2_000], ["exhaustive", 4_000], ["random", 2_500]] as const
-const MAX_SHARES = 13
+const PASSES = [["exhaustive", 1_200], ["exhaustive", 4_800], ["random", 2_000]] as const
+const MAX_SHARES = 18
 
 /** The steps for all generated workloads, for each of them, and for shrinking one. */
 const GENERATED = { total: 35_000, each: 1_000, shrinking: 40_000 }
 
+/** A step on a real server costs several times as much as one in memory. */
+const REAL_SERVER_EFFORT = 0.2
+
+const OWN_CLOCK = "The store does real I/O, and a server's own clock does not follow virtual time, so its TTLs may " +
+  "never expire. Return a Redis client or a pg Pool from store, or send Date.now() with each call."
+
+/** The limit of a subject without `sharedClient`. */
+export const UNSHARED_CLIENTS = "Each caller has a client of its own; if callers share one, add sharedClient: true."
+
+/** Whether the option `replay` is a token of 0.7.0 or earlier. */
+export const isLegacyReplay = ({ replay }: KitSettings): boolean =>
+  replay !== undefined && isLegacyToken(replay.slice(replay.lastIndexOf("/") + 1))
+
 /** The name of the client at a position in a plan. */
 export const clientName = (index: number): string => String.fromCodePoint(0x61 + index)
-
-/** Puts a store behind the network. Each element of an array is a server of its own. */
-export const connect = <Store extends object>(world: World, store: Store, options?: RemoteOptions): Store =>
-  Array.isArray(store)
-    ? store.map((server, index) => world.remote(`store${index}`, server, options)) as Store
-    : world.remote("store", checkMethods("store", store, []), options)
 
 /** Adds the client that runs last, alone and without faults. The execution ends with it, even if timers remain. */
 export const addProbe = (world: World, body: (name: string) => Promise<void>): void =>
   world.process("probe", () => body("probe").then(world.stop), { probe: true })
+
+/**
+ * Adds a process for each caller, or one for all if they share something.
+ *
+ * @param create - creates the client with an id.
+ */
+export const addCallers = <Client>(
+  world: World,
+  sharing: Sharing | undefined,
+  create: (id: string) => Client,
+  callers: ReadonlyArray<(id: string, client: Client) => Promise<void>>,
+): void => {
+  const run = (index: number, client = create(clientName(index))): Promise<void> =>
+    callers[index](clientName(index), client)
+  if (sharing === undefined) {
+    for (const index of callers.keys()) world.process(clientName(index), () => run(index))
+  } else {
+    world.process("app", () => {
+      const shared = sharing === "client" ? create("app") : undefined
+      return Promise.all(callers.map((_, index) => run(index, shared)))
+    })
+  }
+}
+
+/** The start of a plan's description. */
+export const describeSharing = (sharing: Sharing | undefined): string =>
+  sharing === undefined ? "" : `the callers share one ${sharing}; `
+
+const faultsOf = ({ fault = [] }: Workload<unknown>): ReadonlyArray<KitFault> => [fault].flat()
 
 const encode = (workload: Workload<unknown>): string => Buffer.from(JSON.stringify(workload)).toString("base64url")
 
@@ -64,48 +113,47 @@ const decode = <Plan>(id: string): Workload<Plan> | undefined => {
   }
 }
 
-/** Runs a kit for clients of a store. */
-export const runClientKit = async <Case extends string, Plan>(
-  kit: ClientKit<Case, Plan>,
-  settings: KitSettings,
-): Promise<KitResult> => {
-  const { effort, replay, seed, without } = settings
-  const run = new KitRun(kit, settings)
-  const labelOf = (workload: Workload<Plan>): WorkloadLabel => ({
-    id: kit.fixed.includes(workload) ? String(kit.fixed.indexOf(workload)) : encode(workload),
-    title: kit.describe(workload.plan),
-  })
-  if (replay !== undefined) {
-    return run.replay(replay, (id) => {
-      const workload = /^\d+$/.test(id) ? kit.fixed[Number(id)] : decode<Plan>(id)
-      return workload?.plan ? { scenario: kit.scenario(workload.plan), label: labelOf(workload) } : undefined
-    })
-  }
+const labelOf = <Plan>(kit: ClientKit<string, Plan>, workload: Workload<Plan>): WorkloadLabel => ({
+  id: kit.fixed.includes(workload) ? String(kit.fixed.indexOf(workload)) : encode(workload),
+  title: kit.describe(workload.plan),
+})
 
+const searchWorkloads = async <Plan>(
+  kit: ClientKit<string, Plan>,
+  run: KitRun<string>,
+  { effort, seed, without }: KitSettings,
+): Promise<KitResult> => {
   const fc = await loadFastCheck(kit.name)
-  const search = (workload: Workload<Plan>, steps: number, options: SimulationOptions): Promise<SimulationResult> =>
-    run.search(kit.scenario(workload.plan), {
+  const search = (workload: Workload<Plan>, steps: number, options: SimulationOptions): Promise<SimulationResult> => {
+    const budgets: { [Fault in KitFault]?: number } = {}
+    for (const fault of faultsOf(workload)) budgets[fault] = (budgets[fault] ?? 0) + 1
+    return run.search(kit.scenario(workload.plan), {
       ...options,
-      faults: { maxDelay: kit.maxDelay, ...workload.fault && { [workload.fault]: 1 } },
-      maxTotalSteps: Math.ceil(steps),
-    }, labelOf(workload).id)
-  const faults = [undefined, ...kit.faults.filter((fault) => !without.includes(fault))]
-  const fixed = kit.fixed.filter(({ fault }) => faults.includes(fault))
+      faults: { maxDelay: kit.maxDelay, ...budgets },
+      maxTotalSteps: Math.max(1, Math.ceil(steps)),
+    }, labelOf(kit, workload).id)
+  }
+  const isTolerated = (fault: KitFault): boolean => kit.faults.includes(fault) && !without.includes(fault)
+  const fixed = kit.fixed.filter((workload) => faultsOf(workload).every(isTolerated))
 
   const open = new Set(fixed)
-  for (const [kind, budget] of PASSES) {
+  for (const [pass, [kind, budget]] of PASSES.entries()) {
     let left = effort * budget * Math.min(kit.fixed.length, MAX_SHARES)
-    let waiting = open.size
+    let weights = open.values().reduce((sum, { weight = 1 }) => sum + weight, 0)
     for (const workload of open) {
+      const { weight = 1 } = workload
+      if (weight === 0 && pass > 0) continue
       // Unused budget passes to later workloads. One long execution may overrun its share, at no cost to them.
-      const share = left / waiting--
+      const share = weight && left * weight / weights
+      weights -= weight
       const result = await search(workload, share, { search: kind, ...kind === "random" && { seed } })
-      if (result.violation !== undefined) return run.violated(result, labelOf(workload))
+      if (result.violation !== undefined) return run.violated(result, labelOf(kit, workload))
       if (result.verdict === "holds") open.delete(workload)
       left -= Math.min(share, result.steps)
     }
   }
 
+  const faults = [undefined, ...kit.faults, ZOMBIE_REQUEST].filter((fault = []) => [fault].flat().every(isTolerated))
   const workloads = fc.record({ plan: kit.generated(fc), fault: fc.constantFrom(...faults) })
   let failure: { readonly result: SimulationResult; readonly label: WorkloadLabel } | undefined
   let { executions } = run
@@ -118,7 +166,7 @@ export const runClientKit = async <Case extends string, Plan>(
     left -= Math.max(result.steps, GENERATED.each)
     if (result.violation === undefined) return "passed"
     if (failure === undefined) [executions, left] = [run.executions, GENERATED.shrinking]
-    failure = { result, label: labelOf(workload) }
+    failure = { result, label: labelOf(kit, workload) }
     return "failed"
   })
   if (failure !== undefined) return { ...run.violated(failure.result, failure.label), executions }
@@ -126,4 +174,47 @@ export const runClientKit = async <Case extends string, Plan>(
     open.size === 0 ? "holds" : "passed",
     `${fixed.length} fixed (${fixed.length - open.size} in all schedules), and a sample of ${generated} generated`,
   )
+}
+
+const replayWorkload = <Plan>(kit: ClientKit<string, Plan>, run: KitRun<string>, token: string): Promise<KitResult> =>
+  run.replay(token, (id) => {
+    const workload = /^\d+$/.test(id) ? kit.fixed[Number(id)] : decode<Plan>(id)
+    return workload?.plan ? { scenario: kit.scenario(workload.plan), label: labelOf(kit, workload) } : undefined
+  })
+
+/** Runs a kit for clients of a store. */
+export const runClientKit = async <Case extends string, Plan>(
+  kit: ClientKit<Case, Plan>,
+  settings: KitSettings,
+): Promise<KitResult> => {
+  const { expiry, name } = kit
+  const controls = new StoreControls(name, kit.connector, kit.scenario(kit.fixed[0].plan))
+  await controls.prepare()
+  const { hasOwnClock, isReal } = controls
+  const limits = [
+    ...kit.limits ?? [],
+    "An execution has one fault, or a late message and a lost one. The store never crashes, and clocks never drift.",
+    ...isReal ? [`On a real server the budget is ${100 * REAL_SERVER_EFFORT} % of that in memory; raise effort.`] : [],
+    ...kit.connector.pool
+      ? ["The kit listens to the error events of the pool and its clients; your program must too."]
+      : [],
+    ...hasOwnClock ? [OWN_CLOCK] : [],
+  ]
+  const run = new KitRun<string>({ ...kit, limits }, settings)
+  const effort = settings.effort * (isReal ? REAL_SERVER_EFFORT : 1)
+  const result = await (settings.replay === undefined
+    ? searchWorkloads(kit, run, { ...settings, effort })
+    : replayWorkload(kit, run, settings.replay))
+    .catch((error: unknown) => Promise.reject(controls.explained(error)))
+  if (result.verdict !== "violated") return result
+
+  const { property, ...rest } = result
+  await controls.checkUnchanged(property === "progress")
+  const realClock = hasOwnClock ? OWN_CLOCK : result.warnings?.find(({ kind }) => kind === "realClock")?.message
+  if (property !== "progress" || expiry === undefined || realClock === undefined) return result
+  if (expiry.plan !== undefined && await controls.passes(kit.scenario(expiry.plan))) return result
+  const report =
+    `${name} is incomplete: a client waits in vain, but the server's clock may be the cause. ${realClock}\n` +
+    `If it is not, this is the violation:\n${result.report}`
+  return { ...rest, verdict: "incomplete", report }
 }

@@ -12,6 +12,7 @@ import {
 import { runKit } from "../../../../model-check/testing/conformance/kit.ts"
 import { settingsOf } from "../../../../model-check/testing/conformance/options.ts"
 import { runClientKit } from "../../../../model-check/testing/conformance/store-clients.ts"
+import { StoreConnector } from "../../../../model-check/testing/conformance/store-connector.ts"
 import { slow } from "../../../support/slow.ts"
 import { ring } from "./subjects/balancers.ts"
 import { Documents } from "./subjects/documents.ts"
@@ -36,6 +37,7 @@ const KIT = {
 const checkSize = (limit: number, replay?: string) =>
   runClientKit<never, { readonly size: number }>({
     ...KIT,
+    connector: new StoreConnector(),
     fixed: [{ plan: { size: 1 } }],
     generated: (fc) => fc.record({ size: fc.nat(100) }),
     describe: ({ size }) => `size ${size}`,
@@ -53,6 +55,12 @@ describe("the verdict of a kit", () => {
       "  methods: tryAcquire, release",
       "  faults: N late; without pause",
       "  workloads: N fixed (N in all schedules), and a sample of N generated",
+      "  limits:",
+      "    A delay or pause lasts at most N ms, and a client waits about N ms for other holders.",
+      "    Without a lease, no client crashes, no message is lost, and a hold lasts at most N ms.",
+      "    Each caller has a client of its own; if callers share one, add sharedClient: true.",
+      expect.stringContaining("Fairness and starvation are not checked."),
+      expect.stringContaining("The store never crashes"),
     ])
   })
 
@@ -151,7 +159,7 @@ describe("a mistake in the test", () => {
     ["a fault in without is 'loss'", () => checkLock(lock, { without: ["loss" as never] })],
     ["a token that checkLock printed", () => checkLock(lock, { replay: "checkBalancer//1" })],
     ["replay is 'checkLock/xyz/1'", () => checkLock(lock, { replay: "checkLock/xyz/1" })],
-    ["store returns a promise", () => checkLock({ ...lock, store: (async () => store()) as never })],
+    ["store returns undefined", () => checkLock({ ...lock, store: (async () => {}) as never })],
     ["client of checkLock returns a promise", () => withClient(async () => ({}))],
     ["client of checkLock returns undefined", () => withClient(() => {})],
     ["without the method release", () => withClient(() => ({ acquire() {}, unlock() {} }))],

@@ -1,0 +1,193 @@
+/**
+ * Calls one client of a lock, in any of its forms, and tells the monitor what it may rely on.
+ *
+ * @module
+ */
+import { setTimeout as sleep } from "node:timers/promises"
+import type { World } from "../simulation/index.ts"
+import { shown } from "../simulation/remote/payload.ts"
+import { invalid } from "../simulation/simulation-error.ts"
+import type { LockMonitor, LockTerms } from "./lock-monitor.ts"
+import type { AcquireMethod, AnyLockSubject, LockClient } from "./lock-subject.ts"
+import { described, type Outcome } from "./outcome.ts"
+import type { WatchedCall } from "./watchdog.ts"
+
+/** The state that the callers of one execution share. */
+export interface LockContext {
+  readonly world: World
+  readonly terms: LockTerms
+  readonly monitor: LockMonitor
+  readonly call: WatchedCall
+  readonly method: Exclude<AcquireMethod, "isHeld">
+  readonly token: AnyLockSubject["token"]
+  /** The callers between the start of an acquisition and its failure or release. */
+  readonly contenders: Set<string>
+  readonly reach: (reached: "contention" | "success") => void
+  /** Whether there is one client, and no fault has happened. */
+  readonly isAlone: () => boolean
+}
+
+/** The interval at which a holder calls `isHeld`, as a percentage of the lease. */
+const CHECK_INTERVAL = 25
+
+/** A long hold has at most this many checks. */
+const MAX_CHECKS = 20
+
+const checkToken = (token: unknown): number | bigint => {
+  if (typeof token === "bigint" || (typeof token === "number" && !Number.isNaN(token))) return token
+  throw invalid(`token of checkLock returns ${shown(token)}; it must return a number or a bigint`)
+}
+
+/** A caller that holds the lock at most once at a time. */
+export class LockCaller {
+  /** Whether a call has failed while it held the lock, after which its client may consider it a holder still. */
+  isInDoubt = false
+  readonly #context: LockContext
+  readonly #id: string
+  readonly #client: LockClient<unknown>
+  readonly #isShared: boolean
+  #handle: unknown
+  /** The running critical section of `withLock`, and the outcome of that call. */
+  #section: { readonly end: PromiseWithResolvers<void>; readonly outcome: Promise<Outcome<unknown>> } | undefined
+
+  constructor(context: LockContext, id: string, client: LockClient<unknown>, isShared = false) {
+    this.#context = context
+    this.#id = id
+    this.#client = isShared ? client.shared! : client
+    this.#isShared = isShared
+  }
+
+  get holds(): boolean {
+    return this.#context.monitor.holds(this.#id)
+  }
+
+  async acquire(): Promise<boolean> {
+    const { contenders, method, reach, world } = this.#context
+    if (contenders.add(this.#id).size > 1 && world.faults.length === 0) reach("contention")
+    const isGranted = await (method === "withLock" ? this.#enter() : this.#acquire(method))
+    if (!isGranted) contenders.delete(this.#id)
+    return isGranted
+  }
+
+  /** Holds the lock for a percentage of the lease. Returns `false` as soon as `isHeld` does. */
+  async work(percent: number): Promise<boolean> {
+    const { isLegacy, milliseconds } = this.#context.terms
+    if (isLegacy || typeof this.#client.isHeld !== "function") return sleep(milliseconds(percent), true)
+    const checks = Math.min(MAX_CHECKS, Math.ceil(percent / CHECK_INTERVAL) || 1)
+    for (let done = 0; await this.#isHeld(); done++) {
+      if (done === checks) return true
+      await sleep(milliseconds(percent / checks))
+    }
+    return false
+  }
+
+  /** Returns whether the caller may go on. A shared mode without `extend` just lets its lease run out. */
+  async extend(): Promise<boolean> {
+    const { call, isAlone, monitor, world } = this.#context
+    if (this.#client.extend === undefined) return true
+    const id = this.#id
+    const since = world.now
+    const outcome = await call(id, "extend", () => this.#client.extend!(this.#handle))
+    world.note(() => `${id}: extend ${described(outcome)}`)
+    this.isInDoubt ||= !outcome.ok
+    if (outcome.value) monitor.grant({ owner: id, isShared: this.#isShared, since })
+    else if (isAlone()) world.fail("progress", `${id} holds the lock, but extend does not return true`)
+    return Boolean(outcome.value)
+  }
+
+  /** @param throws - whether the critical section of `withLock` ends with an error. */
+  async release(throws = false): Promise<void> {
+    const { call, contenders, monitor, world } = this.#context
+    const id = this.#id
+    const section = this.#section
+    monitor.release(id)
+    contenders.delete(id)
+    world.note(`${id}: ${section ? `the critical section ${throws ? "throws" : "ends"}` : "calls release"}`)
+    if (throws) section?.end.reject(new Error("the critical section failed"))
+    else section?.end.resolve()
+    const outcome = await (section?.outcome ?? call(id, "release", () => this.#client.release!(this.#handle)))
+    this.isInDoubt ||= !outcome.ok
+    if (!outcome.ok) world.note(() => `${id}: ${section ? "withLock" : "release"} ${described(outcome)}`)
+  }
+
+  async #acquire(method: "tryAcquire" | "acquire"): Promise<boolean> {
+    const { call, world } = this.#context
+    const called = world.now
+    const outcome = await call(this.#id, method, () => this.#client[method]!())
+    world.note(() => `${this.#id}: ${this.#isShared ? "shared." : ""}${method} ${described(outcome)}`)
+    const { ok, value } = outcome
+    if (!ok || (method === "tryAcquire" && (value ?? false) === false)) return false
+    const advice = value || value === undefined
+      ? ""
+      : `. If ${shown(value)} means that the lock is taken, return false from a method named tryAcquire`
+    this.#grant(value, called, advice)
+    this.#handle = value
+    return true
+  }
+
+  /** Calls `withLock`, and returns when the critical section starts, or the call ends without it. */
+  #enter(): Promise<boolean> {
+    const { call, monitor, world } = this.#context
+    const id = this.#id
+    const called = world.now
+    const end = Promise.withResolvers<void>()
+    const entry = Promise.withResolvers<boolean>()
+    let isAwaited = true
+    const section = (handle: unknown): Promise<void> => {
+      world.note(`${id}: the ${this.#isShared ? "shared " : ""}critical section starts`)
+      if (!isAwaited) {
+        // A section that is repeated, or runs after the call has ended, needs the lock too. It takes no time.
+        const since = monitor.wasDisturbed(id, called) ? called : world.now
+        if (!this.holds) {
+          monitor.grant({ owner: id, isShared: this.#isShared, since })
+          monitor.release(id)
+        }
+        return Promise.resolve()
+      }
+      this.#grant(handle, called)
+      isAwaited = false
+      this.#handle = handle
+      entry.resolve(true)
+      return end.promise
+    }
+    const outcome = call(id, "withLock", () =>
+      this.#client.withLock!((handle) => {
+        try {
+          return section(handle)
+        } catch (error) {
+          // A mistake in the test must end the check, even if the lock catches it.
+          entry.reject(error)
+          return end.promise
+        }
+      }))
+    this.#section = { end, outcome }
+    void outcome.then((ended) => {
+      if (isAwaited) world.note(() => `${id}: withLock ${described(ended)}`)
+      isAwaited = false
+      entry.resolve(false)
+    })
+    return entry.promise
+  }
+
+  #grant(handle: unknown, called: number, advice = ""): void {
+    const { method, monitor, reach, token, world } = this.#context
+    const owner = this.#id
+    const isShared = this.#isShared
+    const since = method === "tryAcquire" || monitor.wasDisturbed(owner, called) ? called : world.now
+    monitor.grant({ owner, isShared, since, token: token && !isShared ? checkToken(token(handle)) : undefined }, advice)
+    reach("success")
+  }
+
+  async #isHeld(): Promise<boolean> {
+    const { call, isAlone, monitor, world } = this.#context
+    const id = this.#id
+    const since = world.now
+    const outcome = await call(id, "isHeld", () => this.#client.isHeld!(this.#handle))
+    if (outcome.value) monitor.believes({ owner: id, isShared: this.#isShared, since })
+    else {
+      world.note(() => `${id}: isHeld ${described(outcome)}`)
+      if (isAlone()) world.fail("progress", `${id} is the only client, but isHeld does not return true in its lease`)
+    }
+    return Boolean(outcome.value)
+  }
+}

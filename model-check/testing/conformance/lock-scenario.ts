@@ -1,0 +1,133 @@
+/**
+ * The scenario of the lock kit: clients follow their scripts, and then a probe requires the lock to be free.
+ *
+ * @module
+ */
+import { setTimeout as sleep } from "node:timers/promises"
+import type { KitScenario } from "./kit.ts"
+import { LockCaller, type LockContext } from "./lock-caller.ts"
+import { LockMonitor, type LockTerms } from "./lock-monitor.ts"
+import { type AnyLockSubject, checkClient, type LockClient } from "./lock-subject.ts"
+import { type LockPlan, RECOVERY_LEASES, type Script } from "./lock-workloads.ts"
+import { addCallers, addProbe } from "./store-clients.ts"
+import type { StoreConnector } from "./store-connector.ts"
+import { hasCrashed, watchdog } from "./watchdog.ts"
+
+/**
+ * The delay before retrying a failed acquisition, as a percentage of the lease. It is shorter than a lease, so that a
+ * refused attempt that renews the lease keeps the lock taken. All retries together outlast one lease.
+ */
+const RETRY_DELAY = 55
+const RETRIES = 3
+const RECOVERY_RETRIES = Math.ceil(100 * RECOVERY_LEASES / RETRY_DELAY)
+
+/** Returns whether the callers hold the lock simultaneously. If not, none of them holds it any more. */
+const acquireAll = async (callers: ReadonlyArray<LockCaller>): Promise<boolean> => {
+  let granted = 0
+  while (granted < callers.length && await callers[granted].acquire()) granted++
+  // A caller that waits may have been given the expired permit of an earlier one.
+  if (granted === callers.length && callers.slice(0, -1).every(({ holds }) => holds)) return true
+  await releaseAll(callers.slice(0, granted))
+  return false
+}
+
+const releaseAll = async (callers: ReadonlyArray<LockCaller>): Promise<void> => {
+  for (const caller of callers) await caller.release()
+}
+
+const probe = async (context: LockContext, create: (id: string) => LockClient<unknown>, hasReaders: boolean) => {
+  const { isAlone, monitor, terms: { isLegacy, lease, milliseconds, permits }, world } = context
+  const callersOf = (name: string, length: number, isShared = false): ReadonlyArray<LockCaller> =>
+    Array.from({ length }, (_, index) => `${name}${index === 0 ? "" : index + 1}`)
+      .map((id) => new LockCaller(context, id, create(id), isShared))
+  const callers = callersOf("probe", permits)
+  const expectFree = async (group: ReadonlyArray<LockCaller>): Promise<boolean> => {
+    const start = world.now
+    const isGranted = await acquireAll(group)
+    if (isGranted && world.now - start < lease / 2) return true
+    const outcome = group.length > 1
+      ? `${group.length} new clients do not get it together${isGranted ? " in time" : ""}`
+      : `a new client ${isGranted ? `waits ${world.now - start} ms for it` : "does not get it"}`
+    world.fail("progress", `every holder has released the lock, but ${outcome}`)
+    return false
+  }
+  if (world.faults.length === 0 && !monitor.hasOverrun) {
+    const readers = hasReaders ? callersOf("reader", 2, true) : []
+    if (hasReaders && await expectFree(readers)) await releaseAll(readers)
+    if (!await expectFree(callers) || !isAlone()) return
+    // A renewal that outlives its release may take the lock again.
+    await releaseAll(callers)
+    await sleep(milliseconds(110))
+    return void await expectFree(callers)
+  }
+  const start = world.now
+  const [retries, delay] = isLegacy ? [RECOVERY_LEASES, 100] : [RECOVERY_RETRIES, RETRY_DELAY]
+  for (let tried = 0; tried < retries; tried++) if (await sleep(milliseconds(delay), callers).then(acquireAll)) return
+  const what = permits > 1 ? "a permit" : "the lock"
+  world.fail("progress", `no other client is left, but ${what} is still taken after ${world.now - start} ms`)
+}
+
+/** The scenario of a plan whose clients acquire the lock. */
+export const lockScenario = (
+  subject: AnyLockSubject,
+  connector: StoreConnector,
+  terms: LockTerms,
+  { isAbandoned, isFaultyOnce, readers = [], scripts, sharing, throws }: LockPlan,
+  method: LockContext["method"],
+): KitScenario<"contention" | "success"> =>
+async (world, reach) => {
+  const { isLegacy, maxDelay, milliseconds, timeout } = terms
+  const { store } = await connector.open(world, () => subject.store())
+  // A client may have to wait for the work of all others, and for a recovery.
+  const work = scripts.flat(2).reduce((sum, percent) => sum + percent)
+  const context: LockContext = {
+    world,
+    terms,
+    method,
+    reach,
+    token: subject.token,
+    monitor: new LockMonitor(world, terms),
+    call: watchdog(world, timeout + maxDelay + milliseconds(work + 100 * RECOVERY_LEASES)),
+    contenders: new Set(),
+    isAlone: () => scripts.length === 1 && world.faults.length === 0,
+  }
+  const create = (id: string): LockClient<unknown> => checkClient(subject.client(store, id))
+
+  if (isAbandoned) {
+    // Only a node can be crashed on demand.
+    const owner = world.node("owner", (): object => {
+      if (hasCrashed(world, "owner")) return {}
+      void new LockCaller(context, "owner", create("owner")).acquire().then(() => owner.crash())
+      return {}
+    })
+  }
+
+  const follow = async ([arrival, ...turns]: Script, id: string, caller: LockCaller): Promise<void> => {
+    // A lone client must recover from a failed attempt, which may have left a flag set or a connection checked out.
+    const mustRecover = (): boolean => scripts.length === 1 && !caller.isInDoubt && !isLegacy
+    if (arrival > 0) await sleep(milliseconds(arrival))
+    for (const turn of turns) {
+      for (let retry = 0; !await caller.acquire(); retry++) {
+        if (retry < RETRIES || (retry < RECOVERY_RETRIES && mustRecover() && !context.isAlone())) {
+          await sleep(milliseconds(RETRY_DELAY))
+        } else if (context.isAlone() || mustRecover()) {
+          return world.fail("progress", `${id} is the only client, but does not get the lock`)
+        } else return
+      }
+      for (const [part, duration] of turn.entries()) {
+        if ((part > 0 && !await caller.extend()) || !await caller.work(duration)) break
+      }
+      await caller.release(throws)
+      if (isFaultyOnce) world.endFaults()
+    }
+  }
+  addCallers(
+    world,
+    sharing,
+    create,
+    scripts.map((script, index) => (id, client) =>
+      follow(script, id, new LockCaller(context, id, client, readers.includes(index)))
+    ),
+  )
+  addProbe(world, () => probe(context, create, readers.length > 0))
+}

@@ -1,0 +1,127 @@
+/**
+ * Control experiments that keep a kit from blaming an implementation for its store: for data that survives between
+ * executions, or for a server whose clock does not follow virtual time.
+ *
+ * @module
+ */
+import { currentActor } from "../simulation/actor.ts"
+import type { Execution } from "../simulation/execution.ts"
+import { simulate, SimulationError, type SimulationResult } from "../simulation/index.ts"
+import { type KitScenario, SEARCH_LIMITS } from "./kit.ts"
+import type { StoreConnector } from "./store-connector.ts"
+
+/** The plain schedule of a workload, without faults. */
+interface Control {
+  readonly result?: SimulationResult
+  readonly error?: SimulationError
+  readonly hasPassed: boolean
+  /** Whether it reached the case `success`: an operation had the result that a new store gives. */
+  readonly hasSucceeded: boolean
+}
+
+const RESET = "store runs before each execution, and must return a store without data: create a new fake in it, or " +
+  "reset the server, as in async () => { await redis.flushDb(); return redis }. Keep no other state outside the factories."
+
+const scheduleOf = ({ error, result }: Control): string =>
+  error?.message ?? [...result!.schedule ?? [], result!.violation?.message ?? ""].join("\n")
+
+/** Runs the controls of one check. */
+export class StoreControls {
+  /** Whether the store does real I/O. */
+  isReal = false
+  readonly #kit: string
+  readonly #connector: StoreConnector
+  readonly #simplest: KitScenario<string>
+  #baseline: Control | undefined
+
+  /** @param simplest - a short workload, which reaches the case `success`. */
+  constructor(kit: string, connector: StoreConnector, simplest: KitScenario<string>) {
+    this.#kit = kit
+    this.#connector = connector
+    this.#simplest = simplest
+  }
+
+  /** Whether the store is a real server that the simulation cannot put on virtual time. */
+  get hasOwnClock(): boolean {
+    return this.isReal && !this.#connector.hasKnownClient
+  }
+
+  /**
+   * Runs the simplest workload twice. That also warms up the caches of a real server and its client, such as those of
+   * Lua scripts, which would make the first execution of a search differ from the others.
+   *
+   * @throws {@link SimulationError} if the store keeps its data.
+   */
+  async prepare(): Promise<void> {
+    const connector = this.#connector
+    let first = await this.#run(this.#simplest)
+    // Only calling a method shows that it returns an Effect, and by then its caller has been given a promise.
+    if ((first.error?.reason === "invalid" || (!first.error && !first.hasSucceeded)) && !this.isReal) {
+      connector.usesEffects = true
+      const withEffects = await this.#run(this.#simplest)
+      connector.usesEffects = connector.hasReturnedEffect
+      if (connector.usesEffects) first = withEffects
+    }
+    if (first.error !== undefined) throw this.explained(first.error)
+    const second = this.#baseline = await this.#run(this.#simplest)
+    if (first.hasPassed && !second.hasPassed) throw this.#survives(second)
+    if (first.hasPassed || first.hasSucceeded || !(this.isReal || connector.isReused)) return
+    throw new SimulationError({
+      reason: "invalid",
+      message: `${this.#kit} cannot start, because no call succeeds even without faults. Either the store has data ` +
+        `from an earlier execution, or the implementation never works.\n${scheduleOf(first)}\n${RESET}`,
+    })
+  }
+
+  /** @throws {@link SimulationError} if the simplest workload no longer runs as it did before the search. */
+  async checkUnchanged(isAboutProgress: boolean): Promise<void> {
+    const baseline = this.#baseline!
+    if (!baseline.hasPassed) return
+    const control = await this.#run(this.#simplest)
+    // A client that waits for a leftover lease still passes, with more steps.
+    const hasChanged = !control.hasPassed || (isAboutProgress && control.result!.steps !== baseline.result!.steps)
+    if (hasChanged) throw this.#survives(control)
+  }
+
+  /** Whether a workload passes in its plain schedule. */
+  async passes(scenario: KitScenario<string>): Promise<boolean> {
+    return (await this.#run(scenario)).hasPassed
+  }
+
+  /** Adds a kit's remedy to the error about an unrepeatable execution. */
+  explained(error: unknown): unknown {
+    if (!(error instanceof SimulationError && error.reason === "unrepeatable")) return error
+    const message =
+      `${error.message}\nIn a kit, ${RESET} The option for generated values is remote: { volatile: true }.`
+    return new SimulationError({ reason: "unrepeatable", message })
+  }
+
+  #survives(control: Control): SimulationError {
+    const cause = this.#connector.isReused ? " store returns the same object each time." : ""
+    return new SimulationError({
+      reason: "unrepeatable",
+      message:
+        `State survives between executions of ${this.#kit}: its first workload passed, and now runs differently.` +
+        `${cause}\n${control.hasPassed ? "" : `${scheduleOf(control)}\n`}${RESET}`,
+    })
+  }
+
+  async #run(scenario: KitScenario<string>): Promise<Control> {
+    let hasSucceeded = false
+    let execution: Execution | undefined
+    try {
+      const result = await simulate((world) => {
+        execution = currentActor()!.environment as Execution
+        return scenario(world, (reached) => hasSucceeded ||= reached === "success")
+      }, { ...SEARCH_LIMITS, maxExecutions: 1 })
+      const { violation } = result
+      if (violation?.error instanceof SimulationError) throw violation.error
+      return { result, hasPassed: violation === undefined, hasSucceeded }
+    } catch (error) {
+      if (error instanceof SimulationError) return { error, hasPassed: false, hasSucceeded }
+      throw error
+    } finally {
+      this.isReal ||= execution?.population.hasRealServer ?? false
+    }
+  }
+}
