@@ -63,6 +63,7 @@ export const GUIDES = {
     guide("model-based-testing", "Model-based testing", "vitest", "MBT"),
     guide("simulation", "Deterministic simulation", "DST", "race condition", "interleaving", "virtual time"),
     guide("simulating-applications", "Simulating applications", "fetch", "Redis"),
+    guide("simulating-postgresql", "Simulating PostgreSQL", "pg", "advisory lock"),
     guide("simulating-clusters", "Simulating clusters", "swarm testing", "fault profile"),
     guide(
       "linearizability",

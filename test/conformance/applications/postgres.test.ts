@@ -8,7 +8,7 @@ import { drizzle } from "drizzle-orm/node-postgres"
 import { integer, pgTable } from "drizzle-orm/pg-core"
 import { transform } from "esbuild"
 import knex from "knex"
-import { Kysely, PostgresDialect } from "kysely"
+import { Kysely, PostgresDialect, sql } from "kysely"
 import assert from "node:assert"
 import { readFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
@@ -115,7 +115,7 @@ describe.each(Object.entries(WITHDRAWALS))("two withdrawals with %s", (_, withdr
 })
 
 it("runs the recipe of the guide", async () => {
-  const guide = readFileSync(new URL("../../../docs/simulating-applications.md", import.meta.url), "utf8")
+  const guide = readFileSync(new URL("../../../docs/simulating-postgresql.md", import.meta.url), "utf8")
   const { code } = await transform(/```ts postgres.mts\n([^]*?)\n```/.exec(guide)![1]!, { loader: "ts" })
   const { withdrawals } = await import(`data:text/javascript,${encodeURIComponent(code)}`)
   await pool.query("create table wallet (balance int)")
@@ -150,6 +150,21 @@ it("frees the advisory locks of a crashed process", async () => {
 it("breaks the connection of a lost message, so a retry transfers twice only if the commit's reply is lost", async () => {
   expect(await explore([() => transfer(0, 10)().catch(transfer(0, 10))], { faults: { lost: 1 } }))
     .toMatchObject({ verdict: "holds", outcomes: ["30,70", "40,60"] })
+})
+
+// Each expectation was observed in plain Node, by resetting the socket during the statement.
+it.each<[string, (own: Pool) => Promise<unknown>, boolean]>([
+  ["pool.query", (own) => own.query("select 1"), false],
+  ["a query of Drizzle", (own) => drizzle(own).execute("select 1"), false],
+  ["a transaction of Drizzle", (own) => drizzle(own).transaction((tx) => tx.execute("select 1")), true],
+  ["Kysely", (own) => sql`select 1`.execute(new Kysely({ dialect: new PostgresDialect({ pool: own }) })), true],
+  ["Knex", (own) => knex({ client: "pg", connectionPool: own }).raw("select 1"), true],
+])("needs an error listener on the client only where pg does: %s", async (_, query, needsListener) => {
+  const violationOf = async (own: Pool) =>
+    (await explore([() => query(own).catch(() => {})], { faults: { lost: 1 } }, own)).violation?.message
+  const unhandled = await violationOf(newPool().on("error", () => {}))
+  expect(unhandled?.includes("checked-out client")).toBe(needsListener || undefined)
+  expect(await violationOf(pool)).toBeUndefined()
 })
 
 it("aborts either transaction of a deadlock with PostgreSQL's error", async () => {

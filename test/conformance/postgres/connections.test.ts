@@ -289,9 +289,9 @@ it.each<[string, () => Promise<unknown>, string | undefined]>([
     assert.equal((await rollback).command, "ROLLBACK")
   }, undefined],
 ])("warns only of a session that returns to the pool with something: %s", async (_, body, leak) => {
-  expect((await explore([body])).warnings ?? []).toEqual(
-    leak === undefined ? [] : [{ kind: "leakedSession", target: "postgres", message: expect.stringContaining(leak) }],
-  )
+  const { warnings = [] } = await explore([body])
+  expect(warnings.map(({ kind, message }) => [kind, /with (.*?),/.exec(message)?.[1]]))
+    .toEqual(leak === undefined ? [] : [["leakedSession", leak]])
 })
 
 it("warns of a statement that always fails", async () => {
