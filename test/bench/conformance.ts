@@ -11,6 +11,7 @@ import type { Family } from "../model-check/testing/conformance/subjects/family.
 import { handlers } from "../model-check/testing/conformance/subjects/handlers.ts"
 import { locks } from "../model-check/testing/conformance/subjects/locks.ts"
 import { optimisticLocks } from "../model-check/testing/conformance/subjects/optimistic-locks.ts"
+import { rafts } from "../model-check/testing/conformance/subjects/raft.ts"
 import { stores } from "../model-check/testing/conformance/subjects/stores.ts"
 
 const KITS: ReadonlyArray<readonly [kit: string, budgetSeconds: number, families: ReadonlyArray<Family>]> = [
@@ -19,8 +20,8 @@ const KITS: ReadonlyArray<readonly [kit: string, budgetSeconds: number, families
   ["idempotency", 5, handlers],
   ["balancer", 5, balancers],
   ["atomic commit", 5, commits],
-  ["consensus", 10, consensus],
-  ["replicated store", 10, stores],
+  ["consensus", 15, consensus],
+  ["replicated store", 15, [...stores, ...rafts]],
 ]
 
 const [pattern = "", seeds = "1"] = process.argv.slice(2)

@@ -9,7 +9,16 @@ import type * as FastCheck from "fast-check"
 import type { Disk, NodeContext, Peer, SimulatedNode } from "../simulation/index.ts"
 import { invalid } from "../simulation/simulation-error.ts"
 import { type Kit, type KitScenario, loadFastCheck, runKit } from "./kit.ts"
-import { type NodeKitOptions, type NodeSettings, nodeSettingsOf, sleep, swarm, tolerated, within } from "./nodes.ts"
+import {
+  duplicateLimit,
+  type NodeKitOptions,
+  type NodeSettings,
+  nodeSettingsOf,
+  sleep,
+  swarm,
+  tolerated,
+  within,
+} from "./nodes.ts"
 import { type Async, attempt, described, type Outcome } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { afterSteps } from "./step-limit.ts"
@@ -62,7 +71,7 @@ interface Workload {
 type Decision = "committed" | "aborted"
 type Case = "commit" | "veto"
 
-const STEPS = 80_000
+const STEPS = 120_000
 const STATES: ReadonlyArray<CommitState> = ["working", "prepared", "committed", "aborted"]
 
 /** Enough milliseconds for three round trips. */
@@ -233,6 +242,10 @@ export const checkAtomicCommit = async <Participant = any, Coordinator = any>(
     },
     faults: recovers ? ["lost", "late", "crash"] : ["lost", "late"],
     cases: { commit: "the transaction commit", veto: "a participant vote no" },
+    limits: [
+      "A delay or downtime lasts for at most 30 s, and a partition for at most an hour or 1,500 steps.",
+      ...duplicateLimit(settings),
+    ],
     reference: "commit/two-phase-commit",
   }
   return runKit(kit, settings, {

@@ -12,6 +12,7 @@ import { type KitScenario, loadFastCheck, runKit } from "./kit.ts"
 import {
   clusterSize,
   connected,
+  duplicateLimit,
   type NodeKitOptions,
   type NodeSettings,
   nodeSettingsOf,
@@ -204,6 +205,10 @@ export const checkConsensus = async <Node = any>(
       decision: "a node decide before the faults ended",
       ...!settings.without.includes("crash") && { failover: "the majority decide while a minority was down" },
     },
+    limits: [
+      "The faults last for at most 10 s, so a longer timeout does not expire during them.",
+      ...duplicateLimit(settings),
+    ],
     reference: "consensus/single-decree-paxos",
   }
   return runKit<Case>(kit, settings, {

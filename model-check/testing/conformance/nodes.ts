@@ -84,6 +84,10 @@ export const turnsIn = (
   return takeTurns(nodes[0])
 }
 
+/** The limit of a search without duplicates. */
+export const duplicateLimit = ({ duplicates }: NodeSettings): Array<string> =>
+  duplicates ? [] : ["No request arrives twice; { duplicates: true } lifts this."]
+
 /** A swarm search with this step budget at the default effort. Executions have no faults until the kit sets some. */
 export const swarm = (steps: number, { effort, seed }: KitSettings): SimulationOptions => ({
   search: "swarm",

@@ -13,6 +13,7 @@ import { type KitScenario, loadFastCheck, runKit } from "./kit.ts"
 import {
   clusterSize,
   connected,
+  duplicateLimit,
   type NodeKitOptions,
   type NodeSettings,
   nodeSettingsOf,
@@ -29,7 +30,8 @@ import { described } from "./outcome.ts"
 import { Clients, type Key, type Method, type Replica } from "./replica-clients.ts"
 import { type Phase, type Session, type Workload, workloadsOf } from "./replica-workloads.ts"
 import { asserted, type KitResult } from "./result.ts"
-import { type Tolerance, toleranceOf } from "./tolerance.ts"
+import { afterSteps } from "./step-limit.ts"
+import { limitsOf, type Tolerance, toleranceOf } from "./tolerance.ts"
 import { checkMethods, checkShape } from "./validation.ts"
 
 /**
@@ -135,14 +137,21 @@ const scenarioOf = (
     await sleep(duration)
   }
 
+  /** One call at a time, often at the same node. Few writes leave time for reads to expose what a torn one has done. */
+  const callSequentially = async (isOver: () => boolean): Promise<void> => {
+    for (let node = clients.leader!; !isOver();) {
+      const isDone = await within(election, clients.call(node, world.choose("method", ["read", "write"]), "x"))
+      if (isDone) { for (const reader of nodes) await within(MIN_ELECTION, clients.call(reader, "read", "x")) }
+      else await sleep(election / 8)
+      node = world.choose("node", [...nodes.map(() => node), ...nodes])
+    }
+  }
+
   /** Calls a node that has just broadcast, as a leader does, or else any. After a write, reads at all other nodes. */
-  const runTurns = async (broadcasts: (id: number) => number): Promise<void> => {
+  const callBroadcasters = async (broadcasts: (id: number) => number, isOver: () => boolean): Promise<void> => {
     const gaps = world.choose<ReadonlyArray<number>>("gaps", [[1, 2, 3, 6], [1, 3, 7, 12]])
     const due = nodes.map(({ name }) => world.choose(name, gaps))
     const nextDue = (): number => due.findIndex((count, id) => broadcasts(id) >= count)
-    let steps = 0
-    const isOver = (): boolean => steps > TURN_STEPS * size
-    void world.until(() => ++steps > 0 && isOver())
     while (!isOver()) {
       let isWaiting = true
       await within(2 * election, world.until(() => !isWaiting || nextDue() >= 0))
@@ -161,7 +170,12 @@ const scenarioOf = (
   const runFaults = async (): Promise<void> => {
     // Turns are made for quorums. They seldom change the primary of another design.
     const broadcasts = turnsIn(world, nodes, settings, tolerance ? [false, false, false, true] : [false, true, true])
-    if (broadcasts !== undefined) return runTurns(broadcasts)
+    if (broadcasts !== undefined) {
+      let isOver = false
+      void afterSteps(world, TURN_STEPS * size).then(() => isOver = true)
+      const isSequential = world.choose("sequential", [false, false, false, true])
+      return isSequential ? callSequentially(() => isOver) : callBroadcasters(broadcasts, () => isOver)
+    }
     const maxDelay = [MIN_ELECTION, election, 3 * election]
     world.setFaults(tolerated({ ...world.choose("profile", PROFILES), maxDelay, stallingPartition: 0.5 }, settings))
     for (const phase of phases) await runPhase(phase)
@@ -283,12 +297,17 @@ export const checkReplicatedStore = async <Node = any>(
       ...!settings.without.includes("crash") && tolerance?.failures !== 0 &&
         { failover: tolerance ? "a node fail for good" : "the node that wrote last stay down" },
     },
-    reference: "replication/raft-cluster",
+    limits: [
+      "A delay or downtime is at most three times as long as the first write took, and a partition awaits a failover " +
+      "for at most 5 s.",
+      ...duplicateLimit(settings),
+      ...tolerance ? limitsOf(tolerance) : [],
+    ],
+    reference: tolerance ? "replication/primary-backup" : "replication/raft-cluster",
   }
   return runKit<Case>(kit, settings, {
     scenario: scenarioOf(subject, size, tolerance, settings, workloadsOf(await loadFastCheck(name), size, settings)),
-    // The explanation of the oracle takes the rest of a screen.
-    options: { ...swarm(STEPS, settings), maxLines: 30 },
+    options: swarm(STEPS, settings),
     workloads: `concurrent reads and writes of two keys at ${size} nodes`,
   })
 }

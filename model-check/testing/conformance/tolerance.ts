@@ -52,7 +52,7 @@ export const toleranceOf = (kit: string, given: Tolerance, size: number): Requir
 }
 
 /** What a pass under a tolerance leaves out. */
-export const assumptionsOf = ({ beyond, failures, of, reliable }: Required<Tolerance>): Array<string> => {
+export const limitsOf = ({ beyond, failures, of, reliable }: Required<Tolerance>): Array<string> => {
   const listed = (ids: ReadonlyArray<number>): string => ids.map((id) => `n${id}`).join(", ")
   const tolerated = `at most ${failures} of ${listed(of) || "the nodes"} fail, 5 s apart and with no other fault`
   return [

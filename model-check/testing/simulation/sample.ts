@@ -30,6 +30,9 @@ export interface SamplePlan {
   readonly shrinks: ReadonlyMap<number, ReadonlyArray<number>>
 }
 
+/** The assumption of a swarm search that runs Effects. */
+export const COOPERATIVE = "A swarm search switches fibers only where they wait."
+
 /** A counter-based generator of random numbers. */
 export class RandomStream {
   readonly #key: number

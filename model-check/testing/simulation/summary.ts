@@ -4,12 +4,14 @@
  *
  * @module
  */
+import { isTimer, RANK, ranksOf } from "./relevance.ts"
 import { count } from "./report.ts"
 import type { TracedStep } from "./trace.ts"
 
 /** A step, and the later ones that are folded into it. */
 interface Line extends TracedStep {
   text: string
+  rank: number
   times: number
   until: number
 }
@@ -23,6 +25,9 @@ const PROMPT = 5
 /** A step is periodic if it occurs more often than this, apart from its numbers. */
 const PERIODIC = 8
 
+/** A violation names the values in conflict first. Those that follow are context. */
+const QUOTED = 3
+
 const joinReplies = (lines: ReadonlyArray<Line>): Array<Line> => {
   const requests = new Map<string, Line>()
   return lines.filter((line) => {
@@ -33,15 +38,28 @@ const joinReplies = (lines: ReadonlyArray<Line>): Array<Line> => {
     const request = requests.get(call)
     if (request === undefined || line.role === "fault" || event.fate || line.time > request.time + PROMPT) return true
     if (event.message.label() !== "done") request.text += `: ${event.message.label()}`
+    request.rank = Math.max(request.rank, line.rank)
     return !requests.delete(call)
   })
 }
+
+const joinRestarts = (lines: ReadonlyArray<Line>): Array<Line> =>
+  lines.filter(({ choice: { action, actor }, time }, index) => {
+    const crash = lines[index - 1]
+    const follows = crash?.choice.action === "crash" && crash.choice.actor.name === actor?.name && crash.time === time
+    if (action !== "restart" || !follows) return true
+    crash.text += " and restarts"
+    return false
+  })
 
 /** Folds each group of more than `least` lines with the same key into its first. */
 const fold =
   (keyOf: (line: Line) => string | undefined, least: number) => (lines: ReadonlyArray<Line>): Array<Line> => {
     const folded = new Set<Line>()
-    for (const [key, [first, ...rest]] of Map.groupBy(lines.slice(0, -LAST), keyOf)) {
+    const foldable = lines.slice(0, -LAST).filter(({ rank, role }) =>
+      rank < (role === "note" ? RANK.decisive : RANK.consequence)
+    )
+    for (const [key, [first, ...rest]] of Map.groupBy(foldable, keyOf)) {
       if (key === undefined || rest.length < least) continue
       for (const line of rest) {
         first!.times += line.times
@@ -60,27 +78,23 @@ const shapeOf = ({ place, text }: Line): string => `${text.replaceAll(/(?<=\b|'\
  * @param message - the violation. Steps that carry a value which it quotes are kept longest.
  */
 export const summaryLines = (steps: ReadonlyArray<TracedStep>, maxLines: number, message: string): Array<string> => {
-  const quoted = Array.from(message.matchAll(/(['"])(\S{2,}?)\1/g), ([, , value]) => `'${value}'`)
-  const isRelevant = ({ text }: Line): boolean => quoted.some((value) => text.includes(value))
-  const isTimer = ({ choice }: Line): boolean => choice.event?.kind === "timer" || choice.event?.kind === "task"
+  const values = new Set(Array.from(message.matchAll(/(['"])(\S{2,}?)\1/g), ([, , value]) => `'${value}'`))
+  const quotations = [...values].slice(0, QUOTED).map((value) => ({ text }: TracedStep) => text.includes(value))
+  const ranks = ranksOf(steps, quotations)
+  const isRelevant = (line: Line): boolean => quotations.some((quotes) => quotes(line))
   const stages = [
     joinReplies,
     fold((line) => line.role !== "step" ? undefined : isTimer(line) ? shapeOf(line) : `${line.text} ${line.place}`, 1),
     fold((line) => line.choice.action === "call" && !isRelevant(line) ? shapeOf(line) : undefined, 2),
     fold((line) => line.role === "fault" || isRelevant(line) ? undefined : shapeOf(line), PERIODIC),
+    joinRestarts,
   ]
-  let lines = steps.map((step): Line => ({ ...step, times: 1, until: step.time }))
+  let lines = steps.map((step, index): Line => ({ ...step, rank: ranks[index], times: 1, until: step.time }))
   for (const stage of stages) if (lines.length > maxLines) lines = stage(lines)
 
-  const importance = (line: Line): number => {
-    if (line.role !== "step" && line.choice.event?.message === undefined) return isRelevant(line) ? 6 : 5
-    if (line.role === "fault") return 3
-    if (isTimer(line) || line.choice.event?.fate === "partitioned") return 0
-    return isRelevant(line) ? 2 : 1
-  }
   const excess = lines.length > maxLines ? lines.length - maxLines + 1 : 0
   const omitted = new Set(
-    lines.slice(0, -LAST).toSorted((one, other) => importance(one) - importance(other)).slice(0, excess),
+    lines.slice(0, -LAST).toSorted((one, other) => one.rank - other.rank).slice(0, excess),
   )
   const width = String(steps.at(-1)?.time ?? 0).length
   const kept = lines.filter((line) => !omitted.has(line)).map(({ place, text, time, times, until }) => {

@@ -17,6 +17,8 @@ export interface TracedStep {
   readonly place: string | undefined
   readonly role: "step" | "note" | "fault"
   readonly choice: Taken | Remark
+  /** Whether a node wrote to its disk in this step. */
+  hasWritten?: boolean
 }
 
 type Taken = Exclude<Choice, { readonly action: "advance" | "choose" }>
@@ -28,7 +30,7 @@ interface Remark {
   readonly event?: undefined
 }
 
-const ROLES = { note: "note", restart: "note", partition: "fault", call: "step" } as const
+const ROLES = { note: "note", restart: "note", partition: "fault", call: "step", result: "note" } as const
 
 const textOf = ({ action, actor, event }: Taken): string => {
   if (event === undefined) return `FAULT ${actor.name} ${action === "crash" ? "crashes" : "pauses"}`

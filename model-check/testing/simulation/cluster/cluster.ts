@@ -222,7 +222,7 @@ export class Cluster {
       host.lastEffect = "send"
       if (trace !== undefined && trace.steps.at(-1) === called) trace.steps.pop()
       const since = controller.now > now ? `, called at ${now} ms` : ""
-      trace?.note(host.actor, `${text}${since}: ${outcomeText(isError, value)}`, isError ? "call" : "note")
+      trace?.note(host.actor, `${text}${since}: ${outcomeText(isError, value)}`, isError ? "call" : "result")
       // As an event, the result waits for a paused caller, and a loop of failing calls cannot hang the simulation.
       const run = (): void => settle(isError, value)
       controller.schedule({ kind: "task", actor: caller, serial: caller.nextSerial(), run, describe: () => "" })

@@ -11,6 +11,7 @@ import type { Controller } from "../controller.ts"
 import { SequenceHash } from "../hash.ts"
 import { shown } from "../remote/payload.ts"
 import { isThenable } from "../remote/reflection.ts"
+import { COOPERATIVE } from "../sample.ts"
 import { invalid, isAssertion } from "../simulation-error.ts"
 import { atPlace, captureStack, placeIn } from "../source-place.ts"
 import type { Disk } from "./node.ts"
@@ -166,6 +167,7 @@ export class Host {
       if (isThenable(result)) result.then(finish, fail)
       // Preempting a fiber at each operation would spend a swarm's budget inside nodes rather than between them.
       else if (Effect.isEffect(result)) {
+        if (controller.sample) controller.assume(COOPERATIVE)
         finish((controller.sample ? Effect.runPromise : runFiber)(result as Effect.Effect<unknown, unknown>))
       } else if (types.isGeneratorObject(result)) {
         this.#invalid(`${name}.${method} is a generator, which nothing would run; use an async function or Effect.gen`)
@@ -204,6 +206,12 @@ export class Host {
       this.#hasConsecutiveWrites ||= this.lastEffect === "write"
       this.lastEffect = "write"
       this.writes++
+      const step = this.#controller.trace?.steps.findLast(({ choice }) => choice.event !== undefined)
+      const { actor: sender, kind, message } = step?.choice.event ?? {}
+      // The current step has no line if a client has called the node locally.
+      if (step?.time === this.#controller.now && (kind === "request" ? message!.remote : sender)!.name === this.name) {
+        step.hasWritten = true
+      }
     }
     return {
       get: <Value>(key: string) => this.copy(stored.get(key) as Value | undefined, "disk.get"),

@@ -15,6 +15,10 @@ interface Routed extends Message {
   readonly packet: Packet
 }
 
+const WIDTH = 50
+
+const abridged = (text: string): string => text.length > WIDTH ? `${text.slice(0, WIDTH - 1)}…` : text
+
 /** Collects the packets of each step, since a broadcast is known only when the step has ended, and then routes them. */
 export class TurnRouter {
   readonly turns: Turns<Routed>
@@ -47,9 +51,11 @@ export class TurnRouter {
         if (isBare) controller.injected("partition", this.#listed(quorum))
         if (controller.trace === undefined) return
         const tear = torn &&
-          `${this.#names[torn.message.from]}'s broadcast of ${torn.message.packet.payload} reaches ${
-            torn.reached.length === 0 ? "no node" : `only ${this.#listed(torn.reached)}`
-          }${torn.message.isMuted ? ", and the responses are withheld" : ""}; then `
+          `${this.#names[torn.message.from]}'s broadcast of ${
+            abridged(torn.message.packet.payload ?? "replies")
+          } reaches ${torn.reached.length === 0 ? "no node" : `only ${this.#listed(torn.reached)}`}${
+            torn.message.isMuted ? ", and the responses are withheld" : ""
+          }; then `
         const text = `${tear ?? ""}${isBare ? `the quorum is ${this.#listed(quorum)}` : "all nodes are connected"}`
         controller.trace.note(undefined, isBare || torn ? `FAULT ${text}` : text, isBare || torn ? "partition" : "note")
       },

@@ -43,6 +43,10 @@ interface Odds<A> {
   readonly opening: A
   /** A broadcast is torn, if a message has caused it. */
   readonly reaction: A
+  /** A new turn starts before such a broadcast, so that the phases of a round have different quorums. */
+  readonly shift: A
+  /** A torn broadcast reaches no node at all. */
+  readonly total: A
   /** The responses to a torn broadcast are withheld. */
   readonly mute: A
   /** A withheld request follows a fresh one of the same type. */
@@ -53,13 +57,23 @@ interface Odds<A> {
   readonly sender: A
 }
 
-const PLAIN = { opening: [0], reaction: [0.25, 0.6, 0.9], mute: [0], rival: [0], receiver: [0], sender: [0] }
+const PLAIN = {
+  opening: [0],
+  reaction: [0.25, 0.6, 0.9],
+  shift: [0],
+  total: [0],
+  mute: [0],
+  rival: [0],
+  receiver: [0],
+  sender: [0],
+}
 
 /** As in swarm testing, an execution stresses few kinds of faults, since the others would keep it from getting far. */
 const MIXES: ReadonlyArray<Odds<ReadonlyArray<number>>> = [
   { ...PLAIN, rival: [0, 1, 1] },
+  { ...PLAIN, reaction: [0.4, 0.6], shift: [0.5, 0.9], total: [0.7], rival: [1] },
   { ...PLAIN, reaction: [0.9], mute: [0.7] },
-  { ...PLAIN, opening: [0.4], reaction: [0.1, 0.25], mute: [1] },
+  { ...PLAIN, opening: [0.4], reaction: [0.1, 0.25], mute: [1], sender: [0, 0.5] },
   { ...PLAIN, opening: [0, 0.25], rival: [1], receiver: [0.4] },
   { ...PLAIN, rival: [0, 1], sender: [0.5] },
 ]
@@ -94,12 +108,14 @@ export class Turns<M extends Message> {
 
   constructor(size: number, sample: Sample, wires: Wires<M>) {
     const random = this.#random = sample.stream("turns")
-    const { mute, opening, reaction, receiver, rival, sender } = random.pick(MIXES)
+    const { mute, opening, reaction, receiver, rival, sender, shift, total } = random.pick(MIXES)
     this.#wires = wires
     this.#sample = sample
     this.#odds = {
       opening: random.pick(opening),
       reaction: random.pick(reaction),
+      shift: random.pick(shift),
+      total: random.pick(total),
       mute: random.pick(mute),
       rival: random.pick(rival),
       receiver: random.pick(receiver),
@@ -138,7 +154,7 @@ export class Turns<M extends Message> {
 
   /** Returns the nodes that a broadcast reaches. */
   #broadcast(messages: ReadonlyArray<M>, isReaction: boolean): ReadonlyArray<number> {
-    const { mute, opening, reaction, sender } = this.#odds
+    const { mute, opening, reaction, sender, shift, total } = this.#odds
     const [{ from, type }] = messages
     const size = this.#nodes.length
     const node = this.#nodes[from]
@@ -155,13 +171,13 @@ export class Turns<M extends Message> {
       }
       if (!isReaction) this.#patience += size
       this.#startTurn([from])
-    }
+    } else if (isReaction && this.#strikes(shift)) this.#startTurn([])
     this.#silence = 0
     if (!this.#strikes(isReaction ? reaction : isFresh ? opening : REPETITION)) return this.#quorum
 
     // A node that sends nothing to itself has acted on its own broadcast.
     const isImplicit = !messages.some(({ to }) => to === from)
-    const minority = this.#fill((size - 1) >> 1, isImplicit ? [from] : [], this.#quorum)
+    const minority = this.#fill(this.#strikes(total) ? 0 : (size - 1) >> 1, isImplicit ? [from] : [], this.#quorum)
     const isMuted = !releaseResponses(1) && this.#strikes(mute)
     for (const message of messages) message.isMuted = isMuted
     if (this.#strikes(sender)) this.#wires.restart(from)

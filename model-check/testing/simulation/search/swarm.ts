@@ -7,7 +7,7 @@
  */
 import type { Session, Strategy } from "../execution.ts"
 import { mix } from "../hash.ts"
-import { type Generate, Sample, type SamplePlan } from "../sample.ts"
+import { COOPERATIVE, type Generate, Sample, type SamplePlan } from "../sample.ts"
 import { generatorOf, loadFastCheck } from "./fast-check.ts"
 import type { Progress, SearchEnd } from "./progress.ts"
 import { execute, type Run } from "./schedule.ts"
@@ -15,12 +15,11 @@ import { execute, type Run } from "./schedule.ts"
 /** The first executions have no faults, so that a simple bug has a simple report. */
 const FAULT_FREE_EXECUTIONS = 5
 const SHRINKING_RUNS = 600
-const SHRINKING_STEPS = 100_000
+const SHRINKING_STEPS = 150_000
 
 const ONLY_NODES =
   "A swarm search injects faults only into nodes and their calls, and none into processes or remotes; " +
   "the option faults of the other searches lifts this."
-const COOPERATIVE = "A swarm search switches fibers only where they wait."
 
 /** Orders simultaneous events by a hash of their identity, which does not change if an earlier step is shrunk away. */
 const shuffled: Strategy = (choices, { sample }) => {
@@ -57,8 +56,12 @@ const shrink = async (progress: Progress, generate: Generate, found: Run): Promi
   }
   const removeFaults = async (): Promise<void> => {
     for (let size = best.sample!.faults.length; size > 0; size >>= 1) {
-      for (let start = 0; start < best.sample!.faults.length && hasBudget();) {
-        if (!await improves({ faults: best.sample!.faults.toSpliced(start, size) })) start += size
+      // The last faults go first: removing one leaves the execution before it as it was.
+      for (let end = best.sample!.faults.length; end > 0 && hasBudget(); end -= size) {
+        const { faults } = best.sample!
+        end = Math.min(end, faults.length)
+        if (end === 0) return
+        await improves({ faults: [...faults.slice(0, Math.max(0, end - size)), ...faults.slice(end)] })
       }
     }
   }

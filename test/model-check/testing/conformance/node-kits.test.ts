@@ -36,6 +36,27 @@ describe("the kits for nodes", () => {
     await expect(assertConsensus(dictatorship, { timeout: 100 })).rejects.toThrow("is violated")
   })
 
+  it("duplicate requests on demand, and otherwise name that limit", async () => {
+    const check = (duplicates: boolean) =>
+      assertConsensus(dictatorship, { without: ["crash"], effort: 0.003, duplicates })
+    const [plain, duplicated] = [await check(false), await check(true)]
+    expect(plain.limits).toContainEqual(expect.stringContaining("arrives twice"))
+    expect(plain.report).not.toMatch(/\d duplicate/)
+    expect(duplicated.report).toMatch(/\d duplicate/)
+    expect(duplicated.report).not.toContain("arrives twice")
+  })
+
+  it("demand progress only after the failures that a store tolerates", async () => {
+    const check = (failures: number) =>
+      checkReplicatedStore<any>({
+        nodes: 2,
+        tolerates: { failures },
+        node: ({ disk, peers }) => ({ get: disk.get, set: disk.set, read: peers[0].get, write: peers[0].set }),
+      }, { effort: 0.01, timeout: 100 })
+    expect((await check(0)).report).toMatch(/ passed[^]*\d crash[^]*once all nodes are back/)
+    expect((await check(1)).property).toBe("progress")
+  })
+
   it("are incomplete if the nodes never call each other", async () => {
     const { report, verdict } = await checkConsensus({ node: () => ({ propose: () => "v1" }) }, { effort: 0.001 })
     expect([verdict, report]).toEqual(["incomplete", expect.stringContaining(`no execution had the fault "lost"`)])
@@ -52,6 +73,8 @@ describe("the kits for nodes", () => {
     ["n0 has no such method", () => checkConsensus({ node: ({ peers }) => ({ propose: peers[0].prepare }) })],
     ["unknown key size", () => checkConsensus({ ...dictatorship, size: 5 } as never)],
     ["it must be at least 3", () => checkConsensus({ ...dictatorship, nodes: 2 })],
+    ["it must be from 0 to 2", () => checkReplicatedStore<any>({ node: () => ({}), tolerates: { failures: 3 } })],
+    ["a failing node", () => checkReplicatedStore<any>({ node: () => ({}), tolerates: { failures: 1, of: [3] } })],
     ["sleep", () => checkConsensus({ node: () => ({ propose: spin }) })],
     ["it must be synchronous", () => checkReplicatedStore<any>({ node: async () => ({}) })],
     [

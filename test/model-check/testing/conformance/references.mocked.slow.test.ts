@@ -31,8 +31,10 @@ const build = (suite: string, bug?: string) => {
 }
 
 const unchanged: references.Seed = (_, process) => process
-const seeded = (who: string, change: Change): references.Seed => (role, process) =>
-  role === who ? changed(process, change) as typeof process : process
+const seeded = (who: string, change: Change | Function): references.Seed => (role, process) => {
+  if (role !== who && who !== "everybody") return process
+  return typeof change === "function" ? change(process, role) : changed(process, change)
+}
 
 const effort = all ? 1 : 0.03
 
@@ -61,6 +63,15 @@ describe.each<[string, references.Reference, Bugs]>([
     ],
     progress: ["retry-forgotten", "reply-lost", "given-up"],
   }],
+  ["replication/primary-backup", references.primaryBackup, {
+    linearizability: [
+      "answers-early-stopped",
+      "reads-alone-slow",
+      "gap-taken",
+      "not-fenced",
+      "promoted-without-state",
+    ],
+  }],
   ["lock/fenced-lease", references.fencedLease, { mutualExclusion: ["released-by-anybody"], progress: ["no-lease"] }],
   ["lock/redlock", references.redlock, {
     mutualExclusion: ["deletes-anothers", "sets-anothers"],
@@ -81,6 +92,13 @@ describe.each<[string, references.Reference, Bugs]>([
     const { change, who } = vi.mocked(sabotage).mock.lastCall![1]
     expect((await reference(seeded(who!, change as Change))).property).toBe(property)
   })
+})
+
+it("a primary that waits for only one of two backups violates linearizability", async () => {
+  build("replication/primary-backup", "one-backup-is-enough")
+  const { change, who } = vi.mocked(sabotage).mock.lastCall![1]
+  expect((await references.primaryBackup(unchanged, { effort }, 4)).report).toMatch(/^\w+ passed/)
+  expect((await references.primaryBackup(seeded(who!, change as Change), {}, 4)).property).toBe("linearizability")
 })
 
 describe("Raft", () => {

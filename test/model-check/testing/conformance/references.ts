@@ -5,6 +5,7 @@
  */
 import { randomInt } from "node:crypto"
 import { keyValueStore } from "../../../../model-check/oracle/index.ts"
+import { changed } from "../../../../model-check/suites/sabotage.ts"
 import {
   type BalancerSubject,
   checkAtomicCommit,
@@ -30,8 +31,9 @@ import {
   redlockClient,
   redlockNode,
 } from "../../../../src/lock/index.ts"
-import { raftServer } from "../../../../src/replication/index.ts"
+import { firstView, primaryBackupServer, raftServer, viewService } from "../../../../src/replication/index.ts"
 import { keyedClient, keyedService } from "../../../../src/service/index.ts"
+import { untyped } from "../../../../src/system/process/machine.ts"
 import type { AnyProcess } from "../../../../src/system/process/process.ts"
 
 /** Roles are named as in the suites. */
@@ -122,6 +124,62 @@ export const raft = (seed: Seed, options?: KitOptions, nodes = 3, preVote = true
         receive: server.receive,
         read: async (key: string) => (await request({ _tag: "Get", key })).result.value || null,
         write: (key: string, value: string) => request({ _tag: "Put", key, value }),
+      }
+    },
+  }, options)
+}
+
+const sleep = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds))
+
+/** All keys are in one register, since the seeded bugs of reads know only its `Read`. */
+const table = {
+  ...keyValueStore(),
+  initial: {},
+  apply: (state: object, { _tag, key, value }: any) =>
+    _tag === "Read" ? [state, { _tag: "ReadOk", value: state }] as const : [{ ...state, [key]: value }, null] as const,
+}
+
+/** Node 0 is the view service. The adapter supplies what the protocol assumes: retransmission, and a failure detector. */
+export const primaryBackup: Reference = (seed, options, nodes = 3) => {
+  const names = Array.from({ length: nodes }, (_, id) => id === 0 ? "views" : `s${id}`)
+  const servers = names.slice(1)
+  const view = firstView(servers, servers)
+  const alive = new Set<string>()
+  const unlessAlive = (name: string) => (usual: () => any, state: unknown) =>
+    alive.delete(name) ? untyped.next(state, untyped.setTimer(name)) : usual()
+  const processes = [
+    changed(seed("views", viewService({ servers, view, notifies: "first", subscribers: [] })), {
+      timers: Object.fromEntries(servers.map((name) => [name, unlessAlive(name)])),
+    }),
+    ...servers.map((self) => seed("s", primaryBackupServer({ self, views: "views", view, object: table }))),
+  ]
+  return checkReplicatedStore({
+    nodes,
+    tolerates: { failures: nodes - 2, reliable: [0], beyond: "blocks" },
+    node: ({ disk, id, peers }) => {
+      const name = names[id]
+      const waiting = new Map<string, (response: any) => void>()
+      const send = async (to: string, message: unknown): Promise<void> => {
+        if (!names.includes(to)) return waiting.get(to)?.(message)
+        const deliver = () => peers[names.indexOf(to)].receive(name, message).then(() => true, () => false)
+        for (let delay = 50; !await deliver(); delay *= 2) await sleep(delay)
+      }
+      const process = hostProcess(processes[id], { name, disk, tick: 600, send })
+      if (id === 0) alive.clear()
+      else setInterval(() => peers[0].heartbeat(name).catch(() => {}), 500)
+      const request = (operation: object) =>
+        new Promise<any>((resolve) => {
+          const { sessions, view } = process.state()
+          if (!sessions || view.members[0] !== name) throw new Error("not the primary")
+          const client = crypto.randomUUID()
+          waiting.set(client, resolve)
+          process.receive(client, { _tag: "Request", view: view.number, sequence: 1, operation }).forEach(resolve)
+        })
+      return {
+        heartbeat: (from: string) => void alive.add(from),
+        receive: (from: string, message: any) => process.receive(from, message).forEach((one) => void send(from, one)),
+        read: async (key: string) => (await request({ _tag: "Read" })).result.value[key],
+        write: (key: string, value: string) => request({ _tag: "Write", key, value }),
       }
     },
   }, options)

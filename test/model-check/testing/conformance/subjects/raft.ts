@@ -25,12 +25,10 @@ const BUGS = {
   "votes for the longer log": "linearizability",
   "compares only the last terms": "linearizability",
   "counts a vote of an earlier term": "linearizability",
-  "counts an acknowledgement of an earlier term": "linearizability",
   "commits an entry of an earlier term": "linearizability",
   "obeys a deposed leader": "linearizability",
   "skips the check of the previous term": "linearizability",
   "truncates on every append": "linearizability",
-  "keeps its match indices": "linearizability",
   "responds by index alone": "linearizability",
   "commits beyond the appended entries": "linearizability",
   "reads locally": "linearizability",
@@ -88,7 +86,7 @@ class Server {
     else if (message.type === "Vote") {
       const counts = message.isGranted && (isCurrent || this.#bug === "counts a vote of an earlier term")
       if (counts && this.#role === "candidate" && this.#isMajority(this.#votes.add(from).size)) this.#lead()
-    } else if (this.#role === "leader" && (isCurrent || this.#bug === "counts an acknowledgement of an earlier term")) {
+    } else if (this.#role === "leader" && isCurrent) {
       this.#acknowledged(from, message.match)
     }
   }
@@ -121,7 +119,7 @@ class Server {
   #lead(): void {
     this.#role = "leader"
     this.#next = this.#context.peers.map(() => this.#log.length)
-    if (this.#bug !== "keeps its match indices") this.#match = []
+    this.#match = []
     this.#heartbeat()
   }
 

@@ -1,0 +1,14 @@
+import { readFileSync } from "node:fs"
+import { expect, it } from "vitest"
+import * as kits from "../../model-check/testing/conformance/index.ts"
+import { simulate } from "../../model-check/testing/simulation/index.ts"
+
+const { checksOf } = await import(new URL("0.7.0/nodes.mjs", import.meta.url).href)
+const stored = readFileSync(new URL("0.7.0/node-tokens.jsonl", import.meta.url), "utf8").trim().split("\n")
+  .map((line): { check: string; replay: string; property: string } => JSON.parse(line))
+
+// A token ends with a checksum of its execution, so a replay that took another schedule would throw.
+it.each(stored)("a token of 0.7.0 for nodes replays: $check %#", async ({ check, property, replay }) => {
+  const result = await checksOf({ ...kits, simulate })[check]({ replay })
+  expect([result.verdict, result.property ?? result.violation.property]).toEqual(["violated", property])
+})
