@@ -61,7 +61,7 @@ const write = (client: Pool | PoolClient, entry: string) => client.query("insert
 const codeOf = ({ code, message }: { code?: string; message: string }) => code ?? message
 
 /** Runs a body on a connection of its own, which it then closes. */
-const connected = (body: (client: PoolClient) => Promise<unknown>, own = pool) =>
+const connected = <A>(body: (client: PoolClient) => Promise<A>, own = pool) =>
   own.connect().then((client) => body(client).finally(() => client.release(true)))
 
 const TRY_LOCK = "select pg_try_advisory_lock(1) as got"
