@@ -24,7 +24,6 @@ const hook = realIoHook()
 /** Stays in place after a simulation that may have left stragglers, and affects only them. */
 const aftermath = new Interception(({ environment }) => environment.isOver)
 const CONTAINMENT = [
-  interceptTimers,
   interceptUncaughtErrors,
   // Before the guard on sockets, which standard output thus bypasses.
   interceptLogging,
@@ -33,7 +32,7 @@ const CONTAINMENT = [
   interceptFetch,
   interceptHttpClients,
 ]
-const PARTS = [interceptClocks, interceptRandomness, interceptAssertions, ...CONTAINMENT]
+const PARTS = [interceptTimers, interceptClocks, interceptRandomness, interceptAssertions, ...CONTAINMENT]
 
 /** Concurrent tests may run simulations that overlap. */
 let simulations = 0

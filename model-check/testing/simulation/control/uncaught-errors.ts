@@ -17,10 +17,8 @@ export const interceptUncaughtErrors = (interception: Interception): void => {
   interception.guard(realProcess, "emit", (actor, args, original) => {
     const [event, error] = args
     if (event !== "unhandledRejection" && event !== "uncaughtException") return original(...args)
-    // The refusal of a handler's I/O may fail it after its execution has ended.
-    if (actor !== currentActor() && !(actor.service !== undefined && actor.environment.hasEscaped)) {
-      return original(...args)
-    }
+    // Refused I/O may fail a remote or the setup after its execution has ended.
+    if (actor !== currentActor() && !actor.environment.hasEscaped) return original(...args)
     actor.environment.threw(actor, error, event === "unhandledRejection" ? "has an unhandled rejection" : "throws")
     return true
   })

@@ -74,6 +74,7 @@ const onTheWire = ({ body, headers: given, method, url }: Fetched, isLegacy: boo
   if (body !== null) headers.set("content-length", String(body.byteLength))
   if (!isLegacy) {
     for (const [name, value] of Object.entries(DEFAULT_HEADERS)) if (!given.has(name)) headers.set(name, value)
+    if (method === "HEAD") headers.set("connection", "close")
     if (body === null && ["POST", "PUT", "PATCH"].includes(method)) headers.set("content-length", "0")
   }
   // oxlint-disable-next-line no-restricted-properties -- this is an HTTP path

@@ -13,7 +13,7 @@ import type { Interception } from "../control/interception.ts"
 import { failsAloud, refusalOf } from "../control/refusal.ts"
 import { inCurrentContext } from "../control/tasks.ts"
 import { exchange, type HttpServer, type Upload } from "./http-call.ts"
-import { fieldsOf, type Frame, type Head, isFinal, Outbox } from "./http-message.ts"
+import { fieldsOf, type Frame, type Head, headersOf, headIn, isFinal, Outbox } from "./http-message.ts"
 import { MemorySocket } from "./http-socket.ts"
 import { MAX_HEADER_SIZE, readFrames, writeFrame } from "./node-http.ts"
 import { Origins, portOf } from "./origins.ts"
@@ -55,6 +55,11 @@ const relay = (route: Route, incoming: IncomingMessage, outgoing: ServerResponse
   const receive = (frames: ReadonlyArray<Frame>): void => {
     isAnswered = isFinal(frames)
     if (connection.signal.aborted) return
+    const headers = headIn(frames)?.headers
+    // A body may end with its connection. One that can still break off needs chunks, so that the client notices.
+    if (headers && frames.at(-1)!.type === "end" && headersOf(headers).get("connection") === "close") {
+      outgoing.removeHeader("transfer-encoding")
+    }
     for (const frame of frames) {
       if (frame.type === "reset") socket.end()
       else if (frame.type !== "head") writeFrame(outgoing, frame)
@@ -69,7 +74,8 @@ const relay = (route: Route, incoming: IncomingMessage, outgoing: ServerResponse
     const request = { url, target, method, headers: fieldsOf(rawHeaders), frames }
     upload = exchange(server, { actor, stack, signal: connection.signal, receive }, request)
   })
-  outgoing.sendDate = false
+  // These come from the handler.
+  for (const name of ["date", "connection"]) outgoing.removeHeader(name)
   outbox.sendSoon()
   readFrames(incoming, (frame) => outbox.add(frame))
   socket.once("close", () => isAnswered || connection.abort())

@@ -68,7 +68,8 @@ export const nodeApplication = (server: Server, ready?: PromiseLike<unknown>): A
     maxHeaderSize: MAX_HEADER_SIZE,
     createConnection: () => client as unknown as Socket,
   })
-  outgoing.maxHeadersCount = 0
+  // Without an agent, the client would close the connection as soon as it has the response.
+  Object.assign(outgoing, { maxHeadersCount: 0, shouldKeepAlive: true })
   outgoing.on("error", closed).on("information", (head) => responder.send(headOf(head)))
   outgoing.on("upgrade", () => {
     actor.environment.abort(invalid(`${actor.name} upgrades a connection, as for a WebSocket, which is not simulated`))
