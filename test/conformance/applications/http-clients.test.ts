@@ -9,6 +9,7 @@ import fastify from "fastify"
 import { got } from "got"
 import { Hono } from "hono"
 import nodeFetch from "node-fetch"
+import assert from "node:assert"
 import { createRequire } from "node:module"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Stripe } from "stripe"
@@ -26,7 +27,7 @@ const shop = await listening()
 const { host, origin, port } = bank
 afterAll(async () => {
   for (const server of [bank, shop]) await server[Symbol.asyncDispose]()
-  expect([bank.seen.connections, shop.seen.connections]).toEqual([0, 0])
+  assert.deepEqual([bank.seen.connections, shop.seen.connections], [0, 0])
 })
 
 const stripe = (maxNetworkRetries: number, timeout = 80_000): Stripe =>

@@ -103,6 +103,15 @@ export const guardNetwork = (interception: Interception): void => {
       (socket: Socket) => unconnected.has(socket) || (key === "end" && !socket.writable) ? undefined : writing(socket),
     )
   }
+  // A client may close its connection after a refused write, and then fail that request a second time, as pg's pool
+  // does. The events of the closing belong to the actor, so that such errors do not reach the test runner.
+  interception.guard(Socket.prototype, "destroy", (actor, args, original, socket: Socket) => {
+    if (actor.kind === "process" && actor.environment.hasEscaped && !socket.destroyed) {
+      const emit = socket.emit.bind(socket)
+      socket.emit = (event: string, ...values: Array<unknown>) => (actor.dispatch(() => emit(event, ...values)), true)
+    }
+    return original(...args)
+  })
   guard(Server.prototype, "listen", () => ({ what: "listens on a real port", address: undefined }))
 
   const { session, stream } = http2Prototypes ??= outside(findHttp2Prototypes)

@@ -1,3 +1,4 @@
+import assert from "node:assert"
 import http, { Agent, ClientRequest, createServer, get, request, type RequestListener } from "node:http"
 import https from "node:https"
 import { Readable } from "node:stream"
@@ -14,7 +15,7 @@ const other = await listening()
 const { host, origin, port } = real
 afterAll(async () => {
   for (const server of [real, other]) await server[Symbol.asyncDispose]()
-  expect([real.seen.connections, other.seen.connections]).toEqual([0, 0])
+  assert.deepEqual([real.seen.connections, other.seen.connections], [0, 0])
 })
 
 const ok = (): Response => new Response("ok")
