@@ -11,7 +11,7 @@ import { invalid } from "../simulation/simulation-error.ts"
 import type { KitScenario } from "./kit.ts"
 import type { LockTerms } from "./lock-monitor.ts"
 import { type AnyLockSubject, checkClient, type LockClient } from "./lock-subject.ts"
-import { type LockPlan, MAX_DELAY, RECOVERY_LEASES } from "./lock-workloads.ts"
+import { type LockPlan, RECOVERY_LEASES } from "./lock-workloads.ts"
 import { addProbe, clientName } from "./store-clients.ts"
 import type { StoreConnector } from "./store-connector.ts"
 import { hasCrashed } from "./watchdog.ts"
@@ -26,7 +26,7 @@ const leads = (candidate: LockClient<unknown>): boolean => {
 export const electionScenario = (
   subject: AnyLockSubject,
   connector: StoreConnector,
-  { milliseconds, permits }: LockTerms,
+  { maxDelay, milliseconds, permits }: LockTerms,
   { isAbandoned, scripts }: LockPlan,
 ): KitScenario<"contention" | "success"> =>
 async (world, reach) => {
@@ -74,7 +74,7 @@ async (world, reach) => {
   addProbe(world, async (id) => {
     if (candidates.keys().every((name) => hasCrashed(world, name))) campaign(id)
     // A leader that no longer renews its lease must not count.
-    if (world.faults.length > 0) await sleep(milliseconds(MAX_DELAY))
+    if (world.faults.length > 0) await sleep(maxDelay)
     const limit = milliseconds(100 * RECOVERY_LEASES)
     const isLed = await Promise.race([world.until(() => leaders.length > 0).then(() => true), sleep(limit, false)])
     if (!isLed) world.fail("progress", `the faults have ended, but no candidate leads within ${limit} ms`)

@@ -34,6 +34,9 @@ type Workloads = ReadonlyArray<Workload<LockPlan>>
 /** The longest delay or pause. It outlasts a lease, and ends while a client that arrived at 110 holds the lock. */
 export const MAX_DELAY = 125
 
+/** A candidate takes over only at its first poll after the lease, so a delay must outlast both. */
+export const MAX_ELECTION_DELAY = 200
+
 /** After a fault, the lock must be free within this many leases. */
 export const RECOVERY_LEASES = 10
 

@@ -24,6 +24,7 @@ import {
   LONG_HOLD,
   LONG_WAIT,
   MAX_DELAY,
+  MAX_ELECTION_DELAY,
 } from "./lock-workloads.ts"
 import { type KitOptions, settingsOf } from "./options.ts"
 import { asserted, type KitResult } from "./result.ts"
@@ -117,7 +118,7 @@ export const checkLock = async <Store extends object, Handle = any>(
   checkFeatures(subject, features)
   const { canExtend, hasIsHeld, hasSharedMode, isLeased, methods, permits, renews } = features
   const milliseconds = (percent: number): number => Math.max(1, Math.round(percent * (subject.lease ?? 1_000) / 100))
-  const maxDelay = milliseconds(MAX_DELAY)
+  const maxDelay = milliseconds(methods[0] === "isHeld" ? MAX_ELECTION_DELAY : MAX_DELAY)
   const terms: LockTerms = {
     lease: subject.lease ?? Infinity,
     renews,

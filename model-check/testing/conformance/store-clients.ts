@@ -49,7 +49,7 @@ export interface ClientKit<Case extends string, Plan> extends Kit<Case> {
  * Beyond `MAX_SHARES` workloads the total stays the same.
  */
 const PASSES = [["exhaustive", 1_200], ["exhaustive", 4_800], ["random", 2_000]] as const
-const MAX_SHARES = 18
+const MAX_SHARES = 16
 
 /** The steps for all generated workloads, for each of them, and for shrinking one. */
 const GENERATED = { total: 35_000, each: 1_000, shrinking: 40_000 }
@@ -193,7 +193,7 @@ export const runClientKit = async <Case extends string, Plan>(
   const { hasOwnClock, isReal } = controls
   const limits = [
     ...kit.limits ?? [],
-    "An execution has one fault, or a late message and a lost one. The store never crashes, and clocks never drift.",
+    "An execution has at most one fault, or a late message and a lost one. The store never crashes, and clocks never drift.",
     ...isReal ? [`On a real server the budget is ${100 * REAL_SERVER_EFFORT} % of that in memory; raise effort.`] : [],
     ...kit.connector.pool
       ? ["The kit listens to the error events of the pool and its clients; your program must too."]

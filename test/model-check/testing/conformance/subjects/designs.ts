@@ -1,0 +1,204 @@
+/**
+ * Further designs for the lock, optimistic lock and idempotency kits. Each bug needs a feature or workload of its own.
+ *
+ * @module
+ */
+import { Effect, Ref } from "effect"
+import { setTimeout as sleep } from "node:timers/promises"
+import {
+  checkIdempotency,
+  checkLock,
+  checkOptimisticLock,
+} from "../../../../../model-check/testing/conformance/index.ts"
+import { Documents } from "./documents.ts"
+import { family } from "./family.ts"
+
+const LEASE = 2_000
+
+/** Each method is one script of a server. */
+class Leases {
+  #holders: Array<{ owner: string; until: number; isShared: boolean }> = []
+  #token = 0
+  readonly #bug: string | undefined
+  readonly #permits: number
+
+  constructor(bug?: string, permits = 1) {
+    this.#bug = bug
+    this.#permits = permits
+  }
+
+  async take(owner: string, isShared = false, until = Date.now() + LEASE): Promise<number | false> {
+    const holders = this.#holders = this.#holders.filter((holder) => holder.until > Date.now())
+    if (holders.filter((holder) => !(isShared && holder.isShared)).length >= this.#permits) {
+      if (this.#bug === "renews the TTL when it refuses") holders[0]!.until = until
+      return false
+    }
+    const first = this.#bug === "keeps the TTL of the first holder" ? holders[0] : undefined
+    holders.push({ owner, isShared, until: first?.until ?? until })
+    return this.increment()
+  }
+
+  async increment(): Promise<number> {
+    return ++this.#token
+  }
+
+  async drop(owner: string): Promise<void> {
+    if (this.#bug === "releases all holders" && this.#holders.some((holder) => holder.owner === owner)) {
+      this.#holders = []
+    }
+    this.#holders = this.#holders.filter((holder) => holder.owner !== owner)
+  }
+}
+
+const clientOf = (leases: Leases, isShared = false) => ({
+  async tryAcquire() {
+    const owner = crypto.randomUUID()
+    return await leases.take(owner, isShared) && owner
+  },
+  release: (owner: string) => leases.drop(owner),
+})
+
+const ONE_TTL = { "keeps the TTL of the first holder": "mutualExclusion", "releases all holders": "mutualExclusion" }
+
+export const designs = [
+  family("a fenced lock with isHeld", {
+    "draws the token in a second call": "fencing",
+    "renews the TTL when it refuses": "progress",
+    "uses its id as the owner, which a late release matches": "mutualExclusion",
+    "counts its lease from the reply": "mutualExclusion",
+    "stays busy after an error": "progress",
+  }, (bug, options) =>
+    checkLock({
+      lease: LEASE,
+      store: async () => new Leases(bug),
+      token: ({ token }) => token,
+      client: (leases, id) => {
+        let isBusy = false
+        return {
+          async tryAcquire() {
+            const [start, owner] = [Date.now(), bug?.startsWith("uses its id") ? id : crypto.randomUUID()]
+            if (isBusy) return false
+            isBusy = bug === "stays busy after an error"
+            let token = await leases.take(owner)
+            isBusy = false
+            if (token && bug === "draws the token in a second call") token = await leases.increment()
+            return token !== false &&
+              { owner, token, since: bug === "counts its lease from the reply" ? Date.now() : start }
+          },
+          isHeld: ({ since }) => Date.now() < since + LEASE,
+          release: ({ owner }) => leases.drop(owner),
+        }
+      },
+    }, options)),
+  family("withLock", {
+    "does not await the section": "mutualExclusion",
+    "does not release after an error": "progress",
+    "runs the section after its last attempt": "mutualExclusion",
+    "computes the expiry before it waits": "mutualExclusion",
+    "keeps the owner in the shared client": "mutualExclusion",
+  }, (bug, options) =>
+    checkLock({
+      lease: LEASE,
+      sharedClient: true,
+      store: () => new Leases(),
+      client: (leases) => {
+        let latest: string
+        return {
+          async withLock(section) {
+            const owner = latest = crypto.randomUUID()
+            const until = bug === "computes the expiry before it waits" ? Date.now() + LEASE : undefined
+            for (let tried = 1; !await leases.take(owner, false, until); tried++) {
+              if (tried === 10 && bug === "runs the section after its last attempt") break
+              await sleep(500)
+            }
+            const release = () => leases.drop(bug === "keeps the owner in the shared client" ? latest : owner)
+            if (bug === "does not await the section") return Promise.all([section(), release()])
+            return bug === "does not release after an error" ? section().then(release) : section().finally(release)
+          },
+        }
+      },
+    }, options)),
+  family(
+    "a semaphore",
+    ONE_TTL,
+    (bug, options) =>
+      checkLock(
+        { lease: LEASE, permits: 3, store: () => new Leases(bug, 3), client: (leases) => clientOf(leases) },
+        options,
+      ),
+  ),
+  family("a reader–writer lock", ONE_TTL, (bug, options) =>
+    checkLock({
+      lease: LEASE,
+      store: () => new Leases(bug),
+      client: (leases) => ({ ...clientOf(leases), shared: clientOf(leases, true) }),
+    }, options)),
+  family("an election", {
+    "stops campaigning after an error": "progress",
+    "leads until a renewal is refused": "mutualExclusion",
+  }, (bug, options) =>
+    checkLock({
+      lease: LEASE,
+      store: () => new Documents<string>(),
+      client: (db, id) => {
+        let until = 0
+        const campaign = async (): Promise<void> => {
+          const start = Date.now()
+          const leads = await db.touch("leader", id, LEASE) || await db.put("leader", id, { at: 0, ttl: LEASE })
+          until = !leads ? 0 : bug === "leads until a renewal is refused" ? Infinity : start + LEASE
+        }
+        const again = (): unknown => sleep(700).then(loop)
+        const loop = (): unknown => campaign().then(again, () => bug === "stops campaigning after an error" || again())
+        loop()
+        return { isHeld: () => Date.now() < until }
+      },
+    }, options)),
+  family("a store in Effect", {
+    "retries the write": "noEffectOnConflict",
+    "takes an unchanged version after an error for a conflict": "noEffectOnConflict",
+  }, (bug, options) =>
+    checkOptimisticLock({
+      store: () =>
+        Effect.map(Ref.make({ value: 0, version: 0 }), (ref) => ({
+          row: Ref.get(ref),
+          save: (value: number, version: number) =>
+            Ref.modify(ref, (row) => row.version === version ? [true, { value, version: version + 1 }] : [false, row]),
+        })),
+      client: (table) => ({
+        read: () => Effect.map(table.row, ({ value }) => value),
+        update: (change) =>
+          Effect.flatMap(table.row, ({ value, version }) =>
+            table.save(change(value), version).pipe(
+              Effect.retry({ times: bug === "retries the write" ? 1 : 0 }),
+              Effect.catchIf(
+                () => bug?.startsWith("takes") === true,
+                (error) =>
+                  Effect.flatMap(table.row, (row) =>
+                    row.version === version ? Effect.succeed(false) : Effect.fail(error)),
+              ),
+            )),
+      }),
+    }, options)),
+  family("a transaction behind a map of requests", {
+    "truncates the key": "sameResponse",
+    "forgets a key after an hour": "atMostOnce",
+    "keeps a failed request in the map": "progress",
+  }, (bug, options) =>
+    checkIdempotency({
+      recovers: true,
+      retention: 86_400_000,
+      store: (ship) => {
+        const saved = new Map<string, { receipt: string; until: number }>()
+        return async (key: string) => {
+          const id = bug === "truncates the key" ? key.slice(0, 32) : key
+          const until = Date.now() + (bug === "forgets a key after an hour" ? 3_600_000 : 86_400_000)
+          if ((saved.get(id)?.until ?? 0) <= Date.now()) saved.set(id, { receipt: ship(key), until })
+          return saved.get(id)!.receipt
+        }
+      },
+      handler: (transact) => {
+        const running: Record<string, Promise<string>> = {}
+        return (key) => running[key] ??= transact(key).finally(() => bug?.startsWith("keeps") || delete running[key])
+      },
+    }, options)),
+]
