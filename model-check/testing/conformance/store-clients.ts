@@ -190,18 +190,19 @@ export const runClientKit = async <Case extends string, Plan>(
   const { expiry, name } = kit
   const controls = new StoreControls(name, kit.connector, kit.scenario(kit.fixed[0].plan))
   await controls.prepare()
-  const { hasOwnClock, isReal } = controls
+  const { hasOwnClock } = controls
+  const { hasKnownClient } = kit.connector
   const limits = [
     ...kit.limits ?? [],
     "An execution has at most one fault, or a late message and a lost one. The store never crashes, and clocks never drift.",
-    ...isReal ? [`On a real server the budget is ${100 * REAL_SERVER_EFFORT} % of that in memory; raise effort.`] : [],
+    ...hasKnownClient ? [`On a real server, the budget is ${100 * REAL_SERVER_EFFORT} % of that in memory.`] : [],
     ...kit.connector.pool
       ? ["The kit listens to the error events of the pool and its clients; your program must too."]
       : [],
     ...hasOwnClock ? [OWN_CLOCK] : [],
   ]
   const run = new KitRun<string>({ ...kit, limits }, settings)
-  const effort = settings.effort * (isReal ? REAL_SERVER_EFFORT : 1)
+  const effort = settings.effort * (hasKnownClient ? REAL_SERVER_EFFORT : 1)
   const result = await (settings.replay === undefined
     ? searchWorkloads(kit, run, { ...settings, effort })
     : replayWorkload(kit, run, settings.replay))

@@ -6,7 +6,7 @@ import { Documents } from "./subjects/documents.ts"
 
 describe.each(designs)("$name", ({ bugs, check }) => {
   it("passes", async () => {
-    expect((await check(undefined, { effort: all ? 1 : 0.05 })).report).toMatch(/^\w+ (passed|holds)/)
+    expect((await check(undefined, { effort: all ? 1 : 0.1 })).report).toMatch(/^\w+ (passed|holds)/)
   })
 
   it.each(Object.entries(bugs))("if it %s, violates %s", async (bug, expected) => {
