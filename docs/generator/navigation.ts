@@ -62,8 +62,9 @@ export const GUIDES = {
     guide("conformance-services", "Test your services", "test my load balancer"),
     guide("model-based-testing", "Model-based testing", "vitest", "MBT"),
     guide("simulation", "Deterministic simulation", "DST", "race condition", "interleaving", "virtual time"),
-    guide("simulating-applications", "Simulating applications", "fetch", "Redis"),
+    guide("simulating-applications", "Simulating applications", "fetch"),
     guide("simulating-postgresql", "Simulating PostgreSQL", "pg", "advisory lock"),
+    guide("simulating-redis", "Simulating Redis", "ioredis", "TTL", "Lua"),
     guide("simulating-clusters", "Simulating clusters", "swarm testing", "fault profile"),
     guide(
       "linearizability",

@@ -1,28 +1,47 @@
 /**
- * Runs the Redis recipe of the guide on a real server.
+ * Runs the scenario of the Redis guide, and a plain remote, on a real server.
  *
  * @module
  */
 import { createClient } from "@redis/client"
 import { transform } from "esbuild"
 import { readFileSync } from "node:fs"
-import { expect, it } from "vitest"
-import { simulate } from "../../model-check/testing/simulation/index.ts"
+import { afterAll, beforeAll, expect, it } from "vitest"
+import { type Scenario, simulate } from "../../model-check/testing/simulation/index.ts"
 import { redisServer } from "./servers/redis.ts"
 
-it("finds the lost update of the Redis recipe, and none in its repairs", async () => {
-  const guide = readFileSync(new URL("../../docs/simulating-applications.md", import.meta.url), "utf8")
-  const { code } = await transform(/```ts redis.mts\n([^]*?)\n```/.exec(guide)![1]!, { loader: "ts" })
-  const { atomic, racy, visits } = await import(`data:text/javascript,${encodeURIComponent(code)}`)
-  await using used = new AsyncDisposableStack()
-  const { port } = used.use(await redisServer())
-  const client = await createClient({ socket: { host: "127.0.0.1", port } }).connect()
+const connect = (port: number) => createClient({ socket: { host: "127.0.0.1", port } }).connect()
+
+const used = new AsyncDisposableStack()
+let client: Awaited<ReturnType<typeof connect>>
+beforeAll(async () => {
+  client = await connect(used.use(await redisServer()).port)
   used.defer(() => client.close())
-  const outcomeOf = async (visit: (redis: typeof client) => unknown): Promise<string> => {
-    const { verdict, violation } = await simulate(visits(client, visit), { maxSeconds: 500, stallSeconds: 100 })
-    return violation?.message ?? verdict
+})
+afterAll(() => used.disposeAsync())
+
+const outcomeOf = async (scenario: Scenario): Promise<string> => {
+  const { verdict, violation } = await simulate(scenario, { maxSeconds: 500, stallSeconds: 100 })
+  return violation?.message ?? verdict
+}
+
+it("finds the guide's release of another owner's lock, and none in its repair", async () => {
+  const guide = readFileSync(new URL("../../docs/simulating-redis.md", import.meta.url), "utf8")
+  const { code } = await transform(/```ts redis.mts\n([^]*?)\n```/.exec(guide)![1]!, { loader: "ts" })
+  const { comparesFirst, deletes, handover } = await import(`data:text/javascript,${encodeURIComponent(code)}`)
+  expect(await outcomeOf(handover(client, deletes))).toBe("the final check returns false")
+  expect(await outcomeOf(handover(client, comparesFirst))).toBe("holds")
+})
+
+it("finds a lost update of a client behind world.remote, and none in its repairs", async () => {
+  const visits = (visit: (redis: typeof client) => unknown): Scenario => async (world) => {
+    const redis = world.remote("redis", client)
+    await redis.set("visits", 0)
+    for (const name of ["a", "b"]) world.process(name, () => visit(redis))
+    return async () => await redis.get("visits") === "2"
   }
-  expect(await outcomeOf(racy)).toBe("the final check returns false")
-  expect(await outcomeOf(atomic)).toBe("holds")
-  expect(await outcomeOf((redis) => redis.multi().incrBy("visits", 2).decr("visits").exec())).toBe("holds")
+  expect(await outcomeOf(visits(async (redis) => redis.set("visits", Number(await redis.get("visits")) + 1))))
+    .toBe("the final check returns false")
+  expect(await outcomeOf(visits((redis) => redis.incr("visits")))).toBe("holds")
+  expect(await outcomeOf(visits((redis) => redis.multi().incrBy("visits", 2).decr("visits").exec()))).toBe("holds")
 })

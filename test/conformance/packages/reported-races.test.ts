@@ -13,7 +13,6 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { type Scenario, simulate, type SimulationOptions } from "../../../model-check/testing/simulation/index.ts"
 import { redisServer } from "../servers/redis.ts"
 import { connectTo } from "./redis-connections.ts"
-import { virtualRedis } from "./virtual-redis.ts"
 
 /** The versions differ in their types, and some have none. */
 const load = (name: string): Promise<any> => import(name)
@@ -76,7 +75,7 @@ const reports: ReadonlyArray<Report> = [
     options: { faults: { pause: 1, maxDelay: 1_000 } },
     scenario: ({ Mutex }) => async (world) => {
       await real.flushall()
-      const redis = virtualRedis(world, real, "redis")
+      const redis = world.redis(real)
       let intrusions = 0
       world.process("owner", async () => {
         let isNotified = false

@@ -24,14 +24,13 @@ import {
 } from "../../../model-check/testing/simulation/index.ts"
 import { redisServer } from "../servers/redis.ts"
 import { connectTo } from "./redis-connections.ts"
-import { virtualRedis } from "./virtual-redis.ts"
 
 const used = new AsyncDisposableStack()
-let real: Redis
+let real: Array<Redis>
 beforeAll(async () => {
-  const { clients, end } = await connectTo([used.use(await redisServer())])
+  const { clients, end } = await connectTo(await Promise.all([1, 2, 3].map(async () => used.use(await redisServer()))))
   used.defer(end)
-  real = clients[0]!
+  real = clients
   // Two of the packages use Bluebird, whose default scheduler is the `setImmediate` that it saved when it was loaded.
   used.adopt(Bluebird.setScheduler((drain) => process.nextTick(drain)), Bluebird.setScheduler)
 })
@@ -39,8 +38,8 @@ afterAll(() => used.disposeAsync())
 
 const withRedis =
   (count: number, setUp: (world: World, servers: Array<Redis>) => ReturnType<Scenario>): Scenario => async (world) => {
-    await real.flushall()
-    return setUp(world, Array.from({ length: count }, (_, index) => virtualRedis(world, real, `redis${index + 1}`)))
+    await Promise.all(real.slice(0, count).map((client) => client.flushall()))
+    return setUp(world, real.slice(0, count).map((client, index) => world.redis(client, { name: `redis${index + 1}` })))
   }
 
 /** The violation that a search finds, or its verdict. A slow machine must not change either. */
@@ -198,15 +197,15 @@ describe("in simulation", () => {
     it.each([[1_000, "extends without a pause"], [30_000, "holds"]])(
       "with a lease of %i ms: %s",
       async (ttl, expected) => {
-        const outcome = await outcomeOf(async (world) => {
-          await real.flushall()
+        const outcome = await outcomeOf(withRedis(1, (world, [original]) => {
+          const server = original.duplicate()
+          const send = server.sendCommand.bind(server)
           let commands = 0
-          const server = virtualRedis(world, real, "redis", {
-            onCommand: () => assert.ok(++commands < 20, "extends without a pause"),
-          })
+          server.sendCommand = (command) => (commands++, send(command))
+          world.invariant("extends without a pause", () => assert.ok(commands < 20, "extends without a pause"))
           const lock = createLock({ adapter: new IoredisAdapter(server), key: "job", ttl })
           world.process("a", () => lock.using(() => sleep(ttl)))
-        })
+        }))
         expect(outcome).toContain(expected)
       },
     )
@@ -234,9 +233,9 @@ describe("in simulation", () => {
 
   it("ioredis-lock releases the wrong one of two keys", async () => {
     const scenario: Scenario = async (world) => {
-      await real.flushall()
+      await real[0].flushall()
       // Its lock ids come from a counter in a module.
-      const server = virtualRedis(world, real, "redis", { volatile: true })
+      const server = world.redis(real[0], { volatile: true })
       const lock = ioredisLock.createLock(server)
       for (const [key, work] of [["first", 10], ["second", 20]] as const) {
         world.process(key, async () => {

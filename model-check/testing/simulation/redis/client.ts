@@ -68,10 +68,12 @@ const backendOf = (
   backends.set(network, { backend, cleanups })
   network.teardown(() => {
     for (const digest of backend.scripts.missing) {
-      network.assume(
-        `EVALSHA ${digest} fails with NOSCRIPT even if the server has the script, because virtual time needs its source; ` +
-          "load it in the scenario, after world.redis.",
-      )
+      network.warn({
+        kind: "alwaysFails",
+        target: `${remote.name} EVALSHA`,
+        message: `EVALSHA ${digest} fails with NOSCRIPT even if the server has the script, because virtual time ` +
+          "needs its source; load it in the scenario, after world.redis",
+      })
     }
     network.didIo(remote, "releases its keys")
     return backend.close().finally(() => cleanups.forEach((cleanup) => cleanup()))

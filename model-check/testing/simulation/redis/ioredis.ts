@@ -5,6 +5,7 @@
  */
 import type { EventEmitter } from "node:events"
 import { type Actor, currentActor, outside } from "../actor.ts"
+import { VirtualTimer } from "../control/timers.ts"
 import { checkSameAddress, type Command, type Driver, USE_A_FAKE_CHANNEL, type Wire } from "./driver.ts"
 
 /** The parts of its `Command` that are needed. */
@@ -29,6 +30,7 @@ interface Client extends EventEmitter {
   readonly condition?: object | null
   readonly stream?: { cork(): void; uncork(): void }
   readonly scriptsSet: { readonly [name: string]: { readonly lua: string } }
+  readonly _addedScriptHashesCleanInterval?: NodeJS.Timeout
   sendCommand(request: Request): unknown
   pipeline(): { ping(): { readonly _queue: ReadonlyArray<Request> } }
   duplicate(overrides: object): Client
@@ -95,6 +97,10 @@ export const ioredis: Driver<Client> = {
     // Both keep state in the client, which would outlive the execution. An automatic pipeline would also mix actors.
     interception.replace(options, "enableAutoPipelining", false)
     if ("_addedScriptHashes" in client) interception.replace(client, "_addedScriptHashes", {})
+
+    // If the setup has created the client, this interval is virtual, and would keep the execution alive.
+    const { _addedScriptHashesCleanInterval: interval } = client
+    if (interval instanceof VirtualTimer) clearInterval(interval)
 
     interception.substitute(client, "sendCommand", (actor, args, original) => {
       const [request, pipeline] = args as [Request, object?]

@@ -244,8 +244,12 @@ export const nodeRedis4: Driver<Client> = {
     interception.substitute(
       queue,
       "addCommand",
-      (actor, [args, { chainId, returnBuffers, signal } = {}], original) =>
-        signal?.aborted ? original(args, { signal }) : port.send(actor, { args, decoding: { returnBuffers } }, chainId),
+      (actor, [args, options], original) => {
+        const { chainId, returnBuffers, signal } = options ?? {}
+        return signal?.aborted
+          ? original(args, options)
+          : port.send(actor, { args, decoding: { returnBuffers } }, chainId)
+      },
     )
   },
 
