@@ -14,32 +14,43 @@ import { createLock, IoredisAdapter } from "redlock-universal"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { checkLock, type KitOptions, type LockUnderTest } from "../../../model-check/testing/conformance/index.ts"
 import { redisServer } from "../servers/redis.ts"
+import type { Server } from "../servers/server.ts"
 import { connectTo } from "./redis-connections.ts"
-import { REDIS_CALLS, virtualServer } from "./virtual-redis.ts"
+import { libraryNamed } from "./redis-libraries.ts"
+
+/** Some have no types, and some have those of another client library. */
+const load = (name: string): Promise<any> => import(name)
 
 const LEASE = 2_000
 const used = new AsyncDisposableStack()
-let real: Redis
+let addresses: Array<Server>
+let real: Array<Redis>
 beforeAll(async () => {
-  const { clients, end } = await connectTo([used.use(await redisServer())])
+  addresses = await Array.fromAsync([1, 2, 3], async () => used.use(await redisServer()))
+  const { clients, end } = await connectTo(addresses)
   used.defer(end)
-  real = clients[0]!
+  real = clients
   // Bluebird's default scheduler is the `setImmediate` that it saved when it was loaded.
   used.adopt(Bluebird.setScheduler((drain) => process.nextTick(drain)), Bluebird.setScheduler)
 })
 afterAll(() => used.disposeAsync())
 
-let stores = 0
+const flushed = async <Client>(client: Client): Promise<Client> => {
+  await real[0].flushall()
+  return client
+}
 
-/** Each command runs on a real Redis, so the budget is smaller than the default. */
+const connect = async (library: string): Promise<any> =>
+  used.adopt(await libraryNamed(library).connect(addresses[0]), (client) => client.disconnect())
+
 const onRedis = async <Handle = any>(
   client: (servers: Array<Redis>) => LockUnderTest<Handle>,
   { renews = false, servers = 1, ...options }: KitOptions & { renews?: boolean; servers?: number } = {},
 ): Promise<string> => {
-  const store = (): Array<Redis> => Array.from({ length: servers }, () => virtualServer(real, `${stores++}:`))
+  const store = (): Promise<Array<Redis>> => Promise.all(real.slice(0, servers).map((server) => server.flushall().then(() => server)))
   // Some packages draw their lock ids from a counter in a module.
-  const remote = { ...REDIS_CALLS, volatile: true }
-  return (await checkLock({ lease: LEASE, renews, store, client, remote }, { effort: 0.2, ...options })).report
+  const remote = { volatile: true }
+  return (await checkLock({ lease: LEASE, renews, store, client, remote }, options)).report
 }
 
 const PASSED = /^checkLock passed/
@@ -102,6 +113,76 @@ describe("the lock kit", { timeout: 600_000 }, () => {
       new Mutex(server!, "job", { lockTimeout: LEASE, retryInterval: 200, onLockLost: () => {} }) as LockUnderTest<any>
     expect(await onRedis(client, { renews: true })).toMatch(/noUncaughtError is violated[^]*unhandled rejection/)
     expect(await onRedis(client, { renews: true, without: ["lost"] })).toMatch(PASSED)
+  })
+
+  it("finds the late DEL of redis-lock, which passes if nothing is delayed", async () => {
+    const { default: redisLock } = await load("redis-lock")
+    const redis = await connect("node-redis 4")
+    const check = async (options: KitOptions) =>
+      (await checkLock({
+        lease: LEASE,
+        store: () => flushed(redis),
+        client: (store) => ({ acquire: () => redisLock(store)("job", LEASE), release: (done: any) => done() }),
+      }, options)).report
+    const report = await check({})
+    console.log(report)
+    expect(report).toMatch(/mutualExclusion is violated[^]*DEL lock.job/)
+    expect(await check({ without: ["late", "pause"] })).toMatch(PASSED)
+  })
+
+  it("finds the fencing tokens of simple-redis-mutex out of order, and passes its lock", async () => {
+    const { tryLock } = await load("simple-redis-mutex")
+    const redis = await connect("node-redis 5")
+    // The first call opens a subscription for the whole module, which only `lock` needs.
+    await tryLock(redis, "warm-up")
+    const subject = {
+      lease: LEASE,
+      store: () => flushed(redis),
+      client: (store: unknown) => ({
+        async tryAcquire() {
+          const [hasLock, release] = await tryLock(store, "job", { timeout: LEASE })
+          return hasLock && release
+        },
+        release: (release: any) => release(),
+      }),
+    }
+    const { report } = await checkLock({ ...subject, token: (release) => release.fencingToken })
+    console.log(report)
+    expect(report).toMatch(/fencing is violated[^]*INCR/)
+    expect((await checkLock(subject)).report).toMatch(PASSED)
+  })
+
+  it("finds that using of redlock 5 does not extend its lease after a long wait", async () => {
+    const { default: Redlock5 } = await load("redlock5")
+    const redis = await connect("ioredis 5")
+    const { report } = await checkLock({
+      lease: LEASE,
+      renews: true,
+      store: () => flushed(redis),
+      client: (store) => {
+        const redlock = new Redlock5([store], { retryCount: 100 })
+        return { withLock: (section: any) => redlock.using(["job"], LEASE, section) }
+      },
+    })
+    console.log(report)
+    expect(report).toMatch(/mutualExclusion is violated/)
+  })
+
+  it("passes @verrou/core", async () => {
+    const [{ LockFactory }, { RedisStore }] = [await load("@verrou/core"), await load("@verrou/core/drivers/redis")]
+    const report = await onRedis(([connection]) => {
+      const locks = new LockFactory(new RedisStore({ connection }))
+      return {
+        async tryAcquire() {
+          const lock = locks.createLock("job", LEASE)
+          return await lock.acquireImmediately() && lock
+        },
+        extend: (lock) => lock.extend(LEASE).then(() => true),
+        release: (lock) => lock.release(),
+      }
+    })
+    console.log(report)
+    expect(report).toMatch(PASSED)
   })
 
   it("finds both races of proper-lockfile", async () => {
