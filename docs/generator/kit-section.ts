@@ -29,8 +29,11 @@ export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = 
     "balance/haproxy-round-robin",
     "balance/uniform-random",
     "balance/weighted-random",
+    "balance/least-connections",
     "tutorials/round-robin",
   ],
+  Saga: ["service/saga"],
+  "Transactional outbox": ["service/transactional-outbox"],
 }
 
 /** Empty if no kit checks the subject's problem. */

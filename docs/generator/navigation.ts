@@ -59,7 +59,7 @@ export const GUIDES = {
   "Testing real code": [
     guide("conformance", "Test your implementation", "conformance kit", "test my lock", "correctness oracle"),
     guide("conformance-clusters", "Test your cluster", "test my Raft", "test my Paxos"),
-    guide("conformance-services", "Test your services", "test my load balancer"),
+    guide("conformance-services", "Test your services", "test my load balancer", "test my saga", "test my outbox"),
     guide("model-based-testing", "Model-based testing", "vitest", "MBT"),
     guide("simulation", "Deterministic simulation", "DST", "race condition", "interleaving", "virtual time"),
     guide("simulating-applications", "Simulating applications", "fetch"),

@@ -11,7 +11,9 @@ import type { Family } from "../model-check/testing/conformance/subjects/family.
 import { handlers } from "../model-check/testing/conformance/subjects/handlers.ts"
 import { locks } from "../model-check/testing/conformance/subjects/locks.ts"
 import { optimisticLocks } from "../model-check/testing/conformance/subjects/optimistic-locks.ts"
+import { outboxes } from "../model-check/testing/conformance/subjects/outboxes.ts"
 import { rafts } from "../model-check/testing/conformance/subjects/raft.ts"
+import { sagas } from "../model-check/testing/conformance/subjects/sagas.ts"
 import { stores } from "../model-check/testing/conformance/subjects/stores.ts"
 
 const KITS: ReadonlyArray<readonly [kit: string, budgetSeconds: number, families: ReadonlyArray<Family>]> = [
@@ -19,6 +21,8 @@ const KITS: ReadonlyArray<readonly [kit: string, budgetSeconds: number, families
   ["optimistic lock", 5, optimisticLocks],
   ["idempotency", 5, handlers],
   ["balancer", 5, balancers],
+  ["saga", 5, sagas],
+  ["outbox", 5, outboxes],
   ["atomic commit", 5, commits],
   ["consensus", 15, consensus],
   ["replicated store", 15, [...stores, ...rafts]],

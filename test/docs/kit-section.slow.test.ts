@@ -11,5 +11,5 @@ it.each(Object.values(KIT_PAGES).flat())("shows a complete test on the page of %
 
 it("links to the section of the page's own kit", () => {
   expect(kitSection({ name: "lock/optimistic-lock" })).toContain(`#optimistic-lock"><code>assertOptimisticLock`)
-  expect(kitSection({ name: "service/saga" })).toBe("")
+  expect(kitSection({ name: "service/deadline" })).toBe("")
 })

@@ -4,13 +4,15 @@
  * @module
  */
 import { backendPool } from "../../../src/history/objects/backend-pool.ts"
+import type { WeightedBackend } from "../../../src/history/objects/balanced.ts"
 import type { World } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { count } from "../simulation/report.ts"
 import { invalid } from "../simulation/simulation-error.ts"
 import type { LoopGuard } from "./loop-guard.ts"
 import { type Async, described, type Outcome } from "./outcome.ts"
-import type { WatchedCall } from "./watchdog.ts"
+import { checkMethods } from "./validation.ts"
+import { watchdog, type WatchedCall } from "./watchdog.ts"
 
 /**
  * The methods of a load balancer.
@@ -22,50 +24,98 @@ export interface BalancerUnderTest {
   pick(): Async<string | null | undefined>
   /** Reports the result of a health check. Like a periodic health check, the kit may repeat an unchanged status. */
   setHealth?(name: string, healthy: boolean): unknown
+  /**
+   * Lowers the weight of a degraded backend, or restores it. A backend of weight 0 counts as unhealthy. Only called for
+   * a weighted policy.
+   */
+  setWeight?(name: string, weight: number): unknown
+  /** Reports that one request on this backend has ended. Required for least connections, and not called otherwise. */
+  release?(name: string): unknown
 }
+
+/** The state that the executions of one check share. */
+export interface BalancerCheck {
+  readonly create: (backends: Array<{ name: string; weight: number }>) => BalancerUnderTest
+  readonly required: ReadonlyArray<string>
+  /** Whether the kit may call `setWeight`. */
+  readonly changesWeights: boolean
+  readonly timeout: number
+  readonly guard: LoopGuard
+  /** Collects the methods that were found, for the report. */
+  readonly methods: Set<string>
+}
+
+/** The names of the backends. */
+export const NAMES = ["a", "b", "c", "d", "e"]
 
 const POOL = backendPool()
 const SHOWN_PICKS = 30
 const ENDLESS_SEARCH = "pick of checkBalancer loops forever when no backend is healthy; stop after trying each one"
 
-/** Calls a balancer, and checks each pick against the health of the backends. */
+/** Creates and calls a balancer, and checks each pick against the health of the backends. */
 export class MonitoredBalancer {
-  healthy: ReadonlyArray<string>
-  readonly #names: ReadonlyArray<string>
+  /** The backends with their initial weights. */
+  readonly backends: ReadonlyArray<WeightedBackend>
+  readonly tracksHealth: boolean
+  readonly tracksWeights: boolean
+  readonly instance: BalancerUnderTest
+  readonly #weights: Map<string, number>
+  readonly #down = new Set<string>()
   readonly #world: World
   readonly #call: WatchedCall
   readonly #guard: LoopGuard
-  readonly #balancer: BalancerUnderTest
+  /** The names of the backends that may be picked. */
+  #healthy: ReadonlyArray<string>
 
-  constructor(
-    balancer: BalancerUnderTest,
-    names: ReadonlyArray<string>,
-    world: World,
-    call: WatchedCall,
-    guard: LoopGuard,
-  ) {
-    this.#balancer = balancer
-    this.healthy = this.#names = names
+  constructor(world: World, check: BalancerCheck, weights: ReadonlyArray<number>) {
+    const backends = weights.map((weight, index) => ({ name: NAMES[index], weight }))
+    world.note(() => `create(${backends.map(({ name, weight }) => `${name}: weight ${weight}`).join(", ")})`)
+    this.instance = checkMethods("create of checkBalancer", check.create(structuredClone(backends)), check.required)
+    this.backends = backends
+    this.tracksHealth = this.instance.setHealth !== undefined
+    this.tracksWeights = check.changesWeights && this.instance.setWeight !== undefined
+    if (this.tracksHealth) check.methods.add("setHealth")
+    if (this.tracksWeights) check.methods.add("setWeight")
+    this.#weights = new Map(backends.map(({ name, weight }) => [name, weight]))
+    this.#healthy = backends.map(({ name }) => name)
     this.#world = world
-    this.#call = call
-    this.#guard = guard
+    this.#call = watchdog(world, check.timeout)
+    this.#guard = check.guard
   }
 
-  get tracksHealth(): boolean {
-    return this.#balancer.setHealth !== undefined
+  /** The backends that may be picked, with their current weights. */
+  get candidates(): ReadonlyArray<WeightedBackend> {
+    return this.#healthy.map((name) => ({ name, weight: this.#weights.get(name)! }))
   }
 
-  async setHealth(backend: string, healthy: boolean): Promise<void> {
+  isUp(backend: string): boolean {
+    return !this.#down.has(backend)
+  }
+
+  setHealth(backend: string, healthy: boolean): Promise<void> {
     const text = `setHealth('${backend}', ${healthy})`
-    this.#world.note(healthy === this.healthy.includes(backend) ? `${text}, which repeats its status` : text)
-    this.healthy = POOL.step(this.healthy, { _tag: "SetHealth", backend, healthy }, undefined)[0]!
-    const outcome = await this.#call("client", text, () => this.#balancer.setHealth!(backend, healthy))
-    if (!outcome.ok) await this.#fail("progress", `${text} ${described(outcome)}`)
+    this.#world.note(healthy === this.isUp(backend) ? `${text}, which repeats its status` : text)
+    if (healthy) this.#down.delete(backend)
+    else this.#down.add(backend)
+    return this.#update(text, () => this.instance.setHealth!(backend, healthy))
+  }
+
+  setWeight(backend: string, weight: number): Promise<void> {
+    const text = `setWeight('${backend}', ${weight})`
+    this.#world.note(text)
+    this.#weights.set(backend, weight)
+    return this.#update(text, () => this.instance.setWeight!(backend, weight))
+  }
+
+  release(backend: string): Promise<void> {
+    const text = `release('${backend}')`
+    this.#world.note(text)
+    return this.#update(text, () => this.instance.release!(backend))
   }
 
   async pick(times: number, { concurrent = false, isShown = true } = {}): Promise<ReadonlyArray<unknown>> {
-    const direct = (): unknown => this.#balancer.pick()
-    const method = this.healthy.length > 0 ? direct : (): unknown => this.#guard.run(direct, ENDLESS_SEARCH)
+    const direct = (): unknown => this.instance.pick()
+    const method = this.#healthy.length > 0 ? direct : (): unknown => this.#guard.run(direct, ENDLESS_SEARCH)
     const pick = (): Promise<Outcome<unknown>> => this.#call("client", "pick", method)
     const outcomes = concurrent ? await Promise.all(Array.from({ length: times }, pick)) : []
     while (outcomes.length < times) outcomes.push(await pick())
@@ -79,8 +129,25 @@ export class MonitoredBalancer {
       )
     }
     if (wrong < 0) return picked
-    const message = `pick ${described(outcomes[wrong]!)}, while the healthy backends are ${shown(this.healthy)}`
-    return this.#fail(picked[wrong] === null ? "progress" : "onlyHealthy", message)
+    return this.failPick(outcomes[wrong])
+  }
+
+  /** Reports a pick that did not return a healthy backend. */
+  failPick(outcome: Outcome<unknown>): Promise<never> {
+    const message = `pick ${described(outcome)}, while the healthy backends are ${shown(this.#healthy)}`
+    return this.fail((outcome.value ?? null) === null ? "progress" : "onlyHealthy", message)
+  }
+
+  /** Never returns, since the rest of a synchronous workload would run in the same step. */
+  fail(property: string, message: string): Promise<never> {
+    this.#world.fail(property, message)
+    return new Promise(() => {})
+  }
+
+  async #update(text: string, call: () => unknown): Promise<void> {
+    this.#healthy = NAMES.filter((name) => this.isUp(name) && Boolean(this.#weights.get(name)))
+    const outcome = await this.#call("client", text, call)
+    if (!outcome.ok) await this.fail("progress", `${text} ${described(outcome)}`)
   }
 
   #allows(backend: unknown): boolean {
@@ -88,13 +155,7 @@ export class MonitoredBalancer {
       throw invalid(`pick of checkBalancer returns ${shown(backend)}; it must return the name of a backend`)
     }
     // With no healthy backend, a balancer may fail open, as Envoy does.
-    const candidates = this.healthy.length === 0 && backend !== null ? this.#names : this.healthy
+    const candidates = this.#healthy.length === 0 && backend !== null ? [...this.#weights.keys()] : this.#healthy
     return POOL.step(candidates, { _tag: "Choose" }, { result: { _tag: "ChooseOk", backend } }).length > 0
-  }
-
-  /** Never returns, since the rest of a synchronous workload would run in the same step. */
-  #fail(property: string, message: string): Promise<never> {
-    this.#world.fail(property, message)
-    return new Promise(() => {})
   }
 }

@@ -1,18 +1,18 @@
 /**
- * The kit for load balancers: backends fail and recover, and then the share of each is counted.
+ * The kit for load balancers: backends fail, recover and change their weights, and the picks must follow the policy.
  *
  * @module
  */
-import type * as FastCheck from "fast-check"
-import { setTimeout as sleep } from "node:timers/promises"
-import type { WeightedBackend } from "../../../src/history/objects/balanced.ts"
-import { type BalancerUnderTest, MonitoredBalancer } from "./balancer-monitor.ts"
-import { type KitScenario, loadFastCheck, runKit } from "./kit.ts"
+import { detectableBias, type LongRun, longRunOf, longRuns, longRunScenario, resolutionOf } from "./balancer-bias.ts"
+import { loadScenario } from "./balancer-load.ts"
+import { type BalancerCheck, type BalancerUnderTest, NAMES } from "./balancer-monitor.ts"
+import { RANDOM_PICKS, sharesScenario } from "./balancer-shares.ts"
+import { KitRun, loadFastCheck } from "./kit.ts"
 import { LoopGuard } from "./loop-guard.ts"
 import { type KitOptions, settingsOf } from "./options.ts"
 import { asserted, type KitResult } from "./result.ts"
-import { checkMethods, checkOneOf, checkShape } from "./validation.ts"
-import { watchdog } from "./watchdog.ts"
+import { isLegacyReplay } from "./store-clients.ts"
+import { checkOneOf, checkShape } from "./validation.ts"
 
 /**
  * A load balancer for {@link checkBalancer}.
@@ -20,115 +20,55 @@ import { watchdog } from "./watchdog.ts"
  * @category Load balancers
  */
 export interface BalancerSubject {
-  /** Round robin must be exact after each cycle, in any order. A random policy must pass a statistical test. */
-  readonly policy: "roundRobin" | "weightedRoundRobin" | "random" | "weightedRandom"
+  /**
+   * Round robin must be exact after each cycle, in any order. A random policy must pass a statistical test. Least
+   * connections must pick a backend with the fewest active requests for its weight.
+   */
+  readonly policy:
+    | "roundRobin"
+    | "weightedRoundRobin"
+    | "random"
+    | "weightedRandom"
+    | "leastConnections"
+    | "weightedLeastConnections"
   /** Creates a balancer whose backends are all healthy. Their weights are 1 unless the policy is weighted. */
   readonly create: (backends: Array<{ name: string; weight: number }>) => BalancerUnderTest
 }
 
+/**
+ * The result of {@link checkBalancer}.
+ *
+ * @category Load balancers
+ */
+export interface BalancerResult extends KitResult {
+  /**
+   * If a random policy has passed: the smallest error in the share of a backend, as a fraction of all picks, that the
+   * longest run would have detected with a probability of 99 %.
+   */
+  readonly detectableBias?: number
+}
+
 const POLICIES = {
-  roundRobin: { maxWeight: 1, isRandom: false, reference: "balance/round-robin" },
-  weightedRoundRobin: { maxWeight: 6, isRandom: false, reference: "balance/smooth-weighted-round-robin" },
-  random: { maxWeight: 1, isRandom: true, reference: "balance/uniform-random" },
-  weightedRandom: { maxWeight: 6, isRandom: true, reference: "balance/weighted-random" },
+  roundRobin: { maxWeight: 1, rule: "cycle", reference: "balance/round-robin" },
+  weightedRoundRobin: { maxWeight: 6, rule: "cycle", reference: "balance/smooth-weighted-round-robin" },
+  random: { maxWeight: 1, rule: "chance", reference: "balance/uniform-random" },
+  weightedRandom: { maxWeight: 6, rule: "chance", reference: "balance/weighted-random" },
+  leastConnections: { maxWeight: 1, rule: "load", reference: "balance/least-connections" },
+  weightedLeastConnections: { maxWeight: 6, rule: "load", reference: "balance/least-connections" },
+} as const
+
+const LIMITS = {
+  cycle: ["After a change, the count of a backend may be off by the sum of all weights."],
+  chance: [],
+  load: ["Ties may be broken in any way."],
 }
 
-interface Plan {
-  readonly weights: ReadonlyArray<number>
-  /** After some picks, a backend fails, recovers or repeats its status. The shares are counted at the end. */
-  readonly changes: ReadonlyArray<readonly [picks: number, backend: number, repeats: boolean]>
-  /** Whether the picks of a cycle run concurrently. */
-  readonly concurrent: boolean
-}
-
-const NAMES = ["a", "b", "c", "d", "e"]
-const BUDGET = { workloads: 100, steps: 300_000 }
-const CYCLES = 100
-const RANDOM_PICKS = 4_000
-
-/** A correct random balancer fails the test of one count with a probability below 2 / e^28, about 10^-12. */
-const MAX_CHERNOFF_EXPONENT = 28
-
-/** `trials` times the relative entropy of the observed frequency and the expected probability. */
-const chernoffExponent = (hits: number, trials: number, probability: number): number => {
-  const term = (observed: number, expected: number): number => observed && observed * Math.log(observed / expected)
-  return term(hits, trials * probability) + term(trials - hits, trials * (1 - probability))
-}
-
-const totalWeight = (backends: ReadonlyArray<WeightedBackend>): number =>
-  backends.reduce((sum, { weight }) => sum + weight, 0)
-
-const plansOf = (fc: typeof FastCheck, maxWeight: number): FastCheck.Arbitrary<Plan> => {
-  const repeats = fc.constantFrom(false, false, false, false, true)
-  // Credit that builds up while a backend is down shows only after a long outage.
-  const change = fc.tuple(fc.oneof(fc.nat(8), fc.nat(200)), fc.nat(NAMES.length - 1), repeats)
-  return fc.record({
-    weights: fc.array(fc.integer({ min: 1, max: maxWeight }), { minLength: 1, maxLength: NAMES.length }),
-    changes: fc.oneof(fc.array(change, { maxLength: 1 }), fc.array(change, { maxLength: 8 })),
-    concurrent: fc.boolean(),
-  })
-}
-
-const scenarioOf = (
-  subject: BalancerSubject,
-  timeout: number,
-  plans: FastCheck.Arbitrary<Plan>,
-  methods: Set<string>,
-  guard: LoopGuard,
-): KitScenario<"choice" | "recovery"> =>
-(world, reach) => {
-  // An error in the setup ends the search without shrinking.
-  guard.throwIfInterrupted()
-  const { isRandom } = POLICIES[subject.policy]
-  const { changes, concurrent, weights } = world.choose("workload", plans)
-  const backends = weights.map((weight, index) => ({ name: NAMES[index]!, weight }))
-  const call = watchdog(world, timeout)
-
-  const countShares = async (balancer: MonitoredBalancer): Promise<void> => {
-    const healthy = backends.filter(({ name }) => balancer.healthy.includes(name))
-    if (healthy.length > 1) reach("choice")
-    const cycle = totalWeight(healthy)
-    const cycles = isRandom && healthy.length > 1 ? Math.ceil(RANDOM_PICKS / cycle) : CYCLES
-    // A change in the middle of a cycle may leave some backends permanently ahead.
-    const tolerance = balancer.tracksHealth && changes.length > 0 ? totalWeight(backends) : 0
-    const counts = new Map<unknown, number>()
-    for (let done = 1; done <= cycles; done++) {
-      for (const name of await balancer.pick(cycle, { concurrent, isShown: done <= 3 })) {
-        counts.set(name, (counts.get(name) ?? 0) + 1)
-      }
-      for (const { name, weight } of isRandom && done < cycles ? [] : healthy) {
-        const [hits, picks, share] = [counts.get(name) ?? 0, done * cycle, done * weight]
-        const isFair = isRandom
-          ? chernoffExponent(hits, picks, weight / cycle) <= MAX_CHERNOFF_EXPONENT
-          : Math.abs(hits - share) <= tolerance
-        if (!isFair) return world.fail("fairShare", `${name} gets ${hits} of ${picks} picks, but its share is ${share}`)
-      }
-      // Otherwise thousands of picks that each take a step would look like a busy loop.
-      if (done * cycle % 200 < cycle) await sleep(1)
-    }
-  }
-
-  world.process("client", async () => {
-    world.note(() => `create(${backends.map(({ name, weight }) => `${name}: weight ${weight}`).join(", ")})`)
-    const created = checkMethods("create of checkBalancer", subject.create(structuredClone(backends)), ["pick"])
-    const balancer = new MonitoredBalancer(created, NAMES.slice(0, backends.length), world, call, guard)
-    if (balancer.tracksHealth) methods.add("setHealth")
-    else reach("recovery")
-    for (const [picks, index, repeats] of balancer.tracksHealth ? changes : []) {
-      const { name } = backends[index % backends.length]!
-      await balancer.pick(balancer.healthy.length === 0 ? Math.min(picks, 3) : picks)
-      await sleep(1)
-      const wasHealthy = balancer.healthy.includes(name)
-      await balancer.setHealth(name, repeats ? wasHealthy : !wasHealthy)
-      if (!wasHealthy && !repeats) reach("recovery")
-    }
-    await (balancer.healthy.length === 0 ? balancer.pick(1) : countShares(balancer))
-    world.stop()
-  }, { reliable: true })
-}
+const WORKLOADS = { cycle: 100, chance: 100, load: 1_000 }
+const MAX_STEPS = 300_000
 
 /**
- * Checks a load balancer for `onlyHealthy`, `fairShare` and `progress`, while backends fail and recover.
+ * Checks a load balancer for `onlyHealthy`, `fairShare` or `leastLoaded`, and `progress`, while backends fail,
+ * recover and change their weights.
  *
  * @throws {@link touchstone/simulation!SimulationError | SimulationError} if the subject or the options are invalid.
  *
@@ -145,35 +85,70 @@ const scenarioOf = (
  *
  * @category Load balancers
  */
-export const checkBalancer = async (subject: BalancerSubject, options?: KitOptions): Promise<KitResult> => {
+export const checkBalancer = async (subject: BalancerSubject, options?: KitOptions): Promise<BalancerResult> => {
   const name = "checkBalancer"
   checkShape(`the subject of ${name}`, subject, { policy: "string", create: "function" })
   checkOneOf(`policy in the subject of ${name}`, subject.policy, Object.keys(POLICIES))
   const settings = settingsOf(name, options)
-  const { effort, seed, timeout } = settings
-  const { maxWeight, reference } = POLICIES[subject.policy]
-  const kit = {
+  const { effort, replay, seed, timeout } = settings
+  const { maxWeight, reference, rule } = POLICIES[subject.policy]
+  const required = rule === "load" ? ["pick", "release"] : ["pick"]
+  const check: BalancerCheck = {
+    create: (backends) => subject.create(backends),
+    required,
+    changesWeights: maxWeight > 1 && !isLegacyReplay(settings),
+    timeout,
+    guard: new LoopGuard(),
+    methods: new Set(required),
+  }
+  const limits = [...LIMITS[rule]]
+  const run = new KitRun<"choice" | "recovery">({
     name,
     properties: {
       onlyHealthy: "While any backend is healthy, only healthy backends are picked.",
-      fairShare: "Each healthy backend gets picks in proportion to its weight.",
+      ...rule === "load"
+        ? { leastLoaded: "No healthy backend has fewer active requests for its weight than the one that is picked." }
+        : { fairShare: "Each healthy backend gets picks in proportion to its weight." },
       progress: "Every call ends, and a backend is picked if one is healthy.",
     },
-    methods: new Set(["pick"]),
+    methods: check.methods,
     faults: [],
     cases: { choice: "the balancer choose among several backends", recovery: "a backend fail and recover" },
+    limits,
     reference,
+  }, settings)
+  const fc = await loadFastCheck(name)
+  const scenario = rule === "load"
+    ? loadScenario(fc, check, maxWeight)
+    : sharesScenario(fc, check, maxWeight, rule === "chance")
+  if (replay !== undefined) {
+    return run.replay(replay, (id) => {
+      const longRun = longRunOf(id)
+      return id === "" ? { scenario } : longRun && { scenario: longRunScenario(check, longRun), label: longRun }
+    }, { search: "swarm" })
   }
-  return runKit(kit, settings, {
-    scenario: scenarioOf(subject, timeout, plansOf(await loadFastCheck(name), maxWeight), kit.methods, new LoopGuard()),
-    options: {
-      search: "swarm",
-      seed,
-      maxExecutions: Math.ceil(effort * BUDGET.workloads),
-      maxTotalSteps: Math.ceil(effort * BUDGET.steps),
-    },
-    workloads: `1 to ${NAMES.length} backends, which fail and recover if the balancer has setHealth`,
+
+  const result = await run.search(scenario, {
+    search: "swarm",
+    seed,
+    maxExecutions: Math.ceil(effort * WORKLOADS[rule]),
+    maxTotalSteps: Math.ceil(effort * MAX_STEPS),
   })
+  if (result.violation !== undefined) return run.violated(result)
+  const workloads = `1 to ${NAMES.length} backends, which fail and recover if the balancer has setHealth` +
+    (maxWeight > 1 ? ", and change their weights if it has setWeight" : "")
+  if (rule !== "chance") return run.finish("passed", workloads)
+
+  const completed: Array<Pick<LongRun, "weights" | "picks">> = []
+  for (const longRun of longRuns(maxWeight > 1, effort)) {
+    let picks = 0
+    const scenario = longRunScenario(check, longRun, (made) => picks = made)
+    const result = await run.search(scenario, { search: "swarm", seed, maxExecutions: 1 }, longRun.id)
+    if (result.violation !== undefined) return run.violated(result, longRun)
+    completed.push({ weights: longRun.weights, picks })
+  }
+  limits.push(...resolutionOf(completed, RANDOM_PICKS, effort))
+  return { ...run.finish("passed", workloads), detectableBias: Math.min(...completed.map(detectableBias)) }
 }
 
 /**
@@ -195,5 +170,5 @@ export const checkBalancer = async (subject: BalancerSubject, options?: KitOptio
  *
  * @category Load balancers
  */
-export const assertBalancer = (subject: BalancerSubject, options?: KitOptions): Promise<KitResult> =>
+export const assertBalancer = (subject: BalancerSubject, options?: KitOptions): Promise<BalancerResult> =>
   asserted(checkBalancer(subject, options))

@@ -1,7 +1,6 @@
 /**
  * The reference protocols pass their own kits, and the seeded bugs of their suites fail them. The bugs that are left out
- * break a property that no kit has, or need a fault that the kit does not inject, such as a crash of the store;
- * or, like a bias of 1 in 256, are below the resolution of the kit.
+ * break a property that no kit has, or need a fault that the kit does not inject, such as a crash of the store.
  *
  * @module
  */
@@ -148,7 +147,7 @@ describe.each<[string, BalancerSubject["policy"], Bugs]>([
     fairShare: ["rounded-off", "unweighted", "stands-still"],
     progress: ["refusing", "blind"],
   }],
-  ["uniform-random", "random", { onlyHealthy: ["blind"], progress: ["refusing"] }],
+  ["uniform-random", "random", { fairShare: nightly("remainder"), onlyHealthy: ["blind"], progress: ["refusing"] }],
   ["weighted-random", "weightedRandom", { fairShare: ["unweighted", "next-in-line"] }],
 ])("balance/%s", (suite, policy, bugs) => {
   const balancerOf = (bug?: string) => {

@@ -129,4 +129,52 @@ export const balancers = [
         }),
       }, options),
   ),
+  family("tickets from random bytes", {
+    "reduces one byte modulo the number of tickets": "fairShare",
+    "ignores a new weight": "onlyHealthy",
+  }, (bug, options) =>
+    checkBalancer({
+      policy: "weightedRandom",
+      create: (backends) => {
+        const ticketsOf = () => backends.flatMap(({ name, weight }) => Array<string>(weight).fill(name))
+        let tickets = ticketsOf()
+        return {
+          setWeight(name, weight) {
+            backends.find((backend) => backend.name === name)!.weight = weight
+            if (bug !== "ignores a new weight") tickets = ticketsOf()
+          },
+          pick: () => tickets[randomInt(bug?.startsWith("reduces") ? 256 : 2 ** 32) % tickets.length],
+        }
+      },
+    }, options)),
+  family("counters of connections", {
+    "awaits between choosing and counting": "leastLoaded",
+    "resets the count of a recovered backend": "leastLoaded",
+    "keeps the old weight of a degraded backend": "leastLoaded",
+  }, (bug, options) =>
+    checkBalancer({
+      policy: "weightedLeastConnections",
+      create: (backends) => {
+        const hosts = backends.map((backend) => ({ ...backend, active: 0, isUp: true }))
+        const host = (name: string) => hosts.find((other) => other.name === name)!
+        return {
+          setHealth(name, isUp) {
+            if (isUp && !host(name).isUp && bug === "resets the count of a recovered backend") host(name).active = 0
+            host(name).isUp = isUp
+          },
+          setWeight(name, weight) {
+            const isStale = bug === "keeps the old weight of a degraded backend" && weight > 0 && host(name).weight > 0
+            if (!isStale) host(name).weight = weight
+          },
+          release: (name) => host(name).active--,
+          async pick() {
+            const [best] = hosts.filter(({ isUp, weight }) => isUp && weight > 0)
+              .toSorted((a, b) => (a.active + 1) / a.weight - (b.active + 1) / b.weight)
+            if (bug === "awaits between choosing and counting") await nextTurn()
+            if (best !== undefined) best.active++
+            return best?.name
+          },
+        }
+      },
+    }, options)),
 ]

@@ -1,0 +1,123 @@
+/**
+ * The outbox and saga kits on a real PostgreSQL.
+ *
+ * @module
+ */
+import { Pool } from "pg"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import {
+  checkOutbox,
+  checkSaga,
+  type OutboxSubject,
+  type Publish,
+} from "../../model-check/testing/conformance/index.ts"
+import { postgresServer } from "./servers/postgres.ts"
+
+const used = new AsyncDisposableStack()
+let pool: Pool
+beforeAll(async () => {
+  const { port } = used.use(await postgresServer())
+  pool = used.adopt(new Pool({ host: "127.0.0.1", port, user: "postgres" }), (own) => own.end())
+  await pool.query(`
+    create table orders (id text primary key);
+    create table outbox (id serial primary key, payload text, sent boolean default false);
+    create table sagas (id text primary key, step int)`)
+})
+afterAll(() => used.disposeAsync())
+
+const transaction = async (body: (query: (text: string, values?: Array<unknown>) => Promise<any>) => Promise<void>) => {
+  const client = await pool.connect()
+  try {
+    await client.query("begin")
+    await body((text, values) => client.query(text, values))
+    await client.query("commit")
+    client.release()
+  } catch (error) {
+    client.release(true)
+    throw error
+  }
+}
+
+const outbox: Omit<OutboxSubject<Pool>, "relay"> = {
+  async store() {
+    await pool.query("delete from orders; delete from outbox; select setval('outbox_id_seq', 1, false)")
+    return pool
+  },
+  service: () => (order) =>
+    transaction(async (query) => {
+      await query("insert into orders values ($1)", [order])
+      await query("insert into outbox (payload) values ($1)", [order])
+    }),
+  committed: async () => (await pool.query("select id from orders order by id")).rows.map(({ id }) => id),
+}
+
+describe("an outbox", () => {
+  it("passes with two relays that lock the unsent rows", async () => {
+    const relay = (_: Pool, publish: Publish) => () =>
+      transaction(async (query) => {
+        const { rows } = await query("select * from outbox where not sent order by id limit 50 for update skip locked")
+        for (const { id, payload } of rows) {
+          await publish(payload)
+          await query("update outbox set sent = true where id = $1", [id])
+        }
+      })
+    expect((await checkOutbox({ ...outbox, relay, relays: 2 })).report).toMatch(/^checkOutbox passed/)
+  })
+
+  it("loses an event whose id commits late, if the relay polls above the last id", async () => {
+    const subject = {
+      ...outbox,
+      relay: (_: Pool, publish: Publish) => {
+        let last = 0
+        return async () => {
+          for (
+            const { id, payload } of (await pool.query("select * from outbox where id > $1 order by id", [last])).rows
+          ) {
+            await publish(payload)
+            last = id
+          }
+        }
+      },
+    }
+    const { property, replay } = await checkOutbox(subject)
+    expect(property).toBe("noLostEvent")
+    expect((await checkOutbox(subject, { replay: replay! })).property).toBe("noLostEvent")
+  })
+})
+
+describe("a saga", () => {
+  it.each([["before", undefined], ["after", "progress"]])(
+    "that logs %s each step violates %s",
+    async (when, expected) => {
+      const { property, verdict } = await checkSaga({
+        store: () => pool.query("delete from sagas").then(() => pool),
+        orchestrator: (db, steps) => {
+          const save = (id: string, step: number) =>
+            db.query("insert into sagas values ($1, $2) on conflict (id) do update set step = $2", [id, step])
+          const finish = (id: string) => db.query("delete from sagas where id = $1", [id])
+          const abort = async (id: string, last: number) => {
+            for (let step = last; step >= 0; step--) await steps[step].compensate(id)
+            await finish(id)
+            return false
+          }
+          return {
+            async run(id) {
+              for (const [index, step] of steps.entries()) {
+                if (when === "before") await save(id, index)
+                const isDone = await step.execute(id).catch(() => false)
+                if (when === "after") await save(id, index)
+                if (!isDone) return abort(id, index)
+              }
+              await finish(id)
+              return true
+            },
+            async recover() {
+              for (const { id, step } of (await db.query("select * from sagas order by id")).rows) await abort(id, step)
+            },
+          }
+        },
+      })
+      expect({ property, verdict }).toEqual({ property: expected, verdict: expected ? "violated" : "passed" })
+    },
+  )
+})

@@ -1,0 +1,81 @@
+import { randomInt } from "node:crypto"
+import { readFileSync } from "node:fs"
+import { describe, expect, it } from "vitest"
+import { checkBalancer, checkOutbox, checkSaga } from "../../../../model-check/testing/conformance/index.ts"
+import { all } from "../../../support/replay.ts"
+import { balancers } from "./subjects/balancers.ts"
+import { outboxes } from "./subjects/outboxes.ts"
+import { backward, sagas } from "./subjects/sagas.ts"
+
+describe.each([...sagas, ...outboxes])("$name", ({ bugs, check }) => {
+  it("passes", async () => {
+    expect((await check(undefined, { effort: all ? 3 : 0.1 })).report).toMatch(/^\w+ passed/)
+  })
+
+  // The nightly run tests every bug; other runs test one per property.
+  const sample = Object.entries(bugs).filter(([, of], index) => all || Object.values(bugs).indexOf(of) === index)
+  it.each(sample)("if it %s, violates %s", async (bug, expected) => {
+    const { property, replay, report } = await check(bug)
+    expect(property).toBe(expected)
+    // An execution that violates liveness is long, and slow to trace.
+    if (/progress|noLostEvent/.test(expected) && !all) return
+    expect((await check(bug, { replay: replay! })).report).toBe(report)
+  })
+})
+
+const outbox = { store: () => ({}), service: () => () => {}, relay: () => () => {}, committed: () => [] }
+const saga = { store: () => ({}), orchestrator: () => ({ run() {} }) }
+
+describe("the saga and outbox kits", () => {
+  it("are incomplete if no order commits", async () => {
+    const { report, verdict } = await checkOutbox(outbox, { effort: 0.01 })
+    expect(verdict).toBe("incomplete")
+    expect(report).toContain("in no execution did an order commit")
+  })
+
+  it("leave out outages and crashes on request", async () => {
+    const without = ["lost", "crash", "late"] as const
+    const { limits, verdict } = await backward.check("logs a step after it has run", { without, effort: 0.05 })
+    expect(verdict).toBe("passed")
+    expect(limits).toContainEqual(expect.stringContaining("One orchestrator runs at a time"))
+  })
+
+  it.each<[string, () => Promise<unknown>]>([
+    ["at least two different names", () => checkSaga({ ...saga, steps: ["a", "a"] })],
+    ["is 'pay'; expected one of", () => checkSaga({ ...saga, pivot: "pay" })],
+    ["true, false or nothing", () => checkSaga({ ...saga, orchestrator: () => ({ run: () => "done" as never }) })],
+    ["a list of the orders", () => checkOutbox({ ...outbox, committed: () => ["left over"] })],
+    ["must return a function", () => checkOutbox({ ...outbox, relay: () => undefined as never })],
+    ["at least 1", () => checkOutbox({ ...outbox, relays: 0 })],
+  ])("reject a mistake in the test: %s", async (message, check) => {
+    await expect(check()).rejects.toThrow(message)
+  })
+})
+
+describe("the balancer kit", () => {
+  /** Adds a bias to the share of the first backend. */
+  const biased = (bias: number, effort: number) =>
+    checkBalancer({
+      policy: "random",
+      create: (backends) => ({
+        pick() {
+          const share = 1 / backends.length + bias
+          const index = randomInt(2 ** 32) / 2 ** 32 < share ? 0 : randomInt(1, backends.length)
+          return backends[index].name
+        },
+      }),
+    }, { effort })
+
+  it("detects the bias that a passing result states, and not a quarter of it", async () => {
+    const { detectableBias, report } = await biased(0, 0.1)
+    expect(report).toContain(`is ${(100 * detectableBias!).toPrecision(2)} with the weights 1:1:1:1:1`)
+    expect((await biased(detectableBias!, 0.1)).property).toBe("fairShare")
+    expect((await biased(detectableBias! / 4, 0.1)).verdict).toBe("passed")
+  })
+
+  const stored = readFileSync("test/compatibility/0.7.0/balancer-tokens.jsonl", "utf8").trim().split("\n")
+    .map((line): { family: string; bug: string; replay: string; message: string } => JSON.parse(line))
+  it.each(stored)("replays a token of 0.7.0: $family $bug", async ({ bug, family, message, replay }) => {
+    expect((await balancers.find(({ name }) => name === family)!.check(bug, { replay })).report).toContain(message)
+  })
+})
