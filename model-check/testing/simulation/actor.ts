@@ -9,7 +9,7 @@ import type { Delay } from "./delay.ts"
 import type { Granularity } from "./granularity.ts"
 import { mix, mixText, type SequenceHash } from "./hash.ts"
 import type { SimulationError } from "./simulation-error.ts"
-import type { SimulationWarning } from "./warnings.ts"
+import type { SimulationWarning } from "./simulation-warning.ts"
 
 /** A FIFO channel. Only its first event is enabled. */
 export type Lane = Array<PendingEvent>

@@ -6,7 +6,7 @@
  */
 import { type Actor, currentActor, type PendingEvent } from "./actor.ts"
 import type { Settings } from "./options.ts"
-import type { SimulationWarning } from "./warnings.ts"
+import type { SimulationWarning } from "./simulation-warning.ts"
 import type { Population } from "./world.ts"
 
 /**

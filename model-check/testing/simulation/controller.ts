@@ -8,7 +8,8 @@ import type { Agenda } from "./agenda.ts"
 import type { Monitors } from "./monitors.ts"
 import type { Network } from "./remote/connection.ts"
 import type { Sample } from "./sample.ts"
-import type { SimulatedFault } from "./scenario.ts"
+import type { SimulatedFault } from "./simulated-fault.ts"
+import { invalid } from "./simulation-error.ts"
 import type { Trace } from "./trace.ts"
 
 /** An execution, with the operations that steer it. */
@@ -29,4 +30,10 @@ export interface Controller extends Network {
   endFaults(): void
   fail(property: string, message: string): void
   stop(): void
+}
+
+/** Rejects a feature under `isolated`, which would skip orders of steps that the feature distinguishes. */
+export const checkNotIsolated = (controller: Controller, feature: string): void => {
+  if (!controller.isIsolated) return
+  throw controller.abort(invalid(`${feature} depends on the order of all steps; remove { isolated: true }`))
 }

@@ -7,7 +7,6 @@
  *
  * @module
  */
-import type { PendingEvent } from "./actor.ts"
 
 /** The interval in which a delayed event happens: after `since`, and by `until`. */
 export interface Delay {
@@ -47,7 +46,7 @@ export const MAX_INSTANTS = 2 * REACH
  */
 export const extensionOf = (
   { since, until }: Delay,
-  events: ReadonlyArray<PendingEvent>,
+  events: ReadonlyArray<{ readonly timer?: { readonly delay: number; readonly due: number } | undefined }>,
   readsClock: boolean,
 ): number | undefined => {
   const bound = until - since

@@ -15,6 +15,7 @@ import type { RemoteOptions } from "./remote/connection.ts"
 import type { FetchOptions } from "./remote/fetch.ts"
 import type { FetchHandler } from "./remote/http-handler.ts"
 import type { ArbitraryLike } from "./sample.ts"
+import type { SimulatedFault } from "./simulated-fault.ts"
 
 /**
  * How a process behaves.
@@ -36,19 +37,6 @@ export interface ProcessOptions {
    * their messages have arrived. The faults end then.
    */
   readonly probe?: boolean
-}
-
-/**
- * A fault that has happened.
- *
- * @category Scenarios
- */
-export interface SimulatedFault {
-  readonly kind: "late" | "lost" | "pause" | "crash" | "duplicate" | "partition"
-  /** The process or node. For a request or reply it is the caller, and for a partition the nodes of one side. */
-  readonly target: string
-  /** Virtual milliseconds since the execution started. */
-  readonly time: number
 }
 
 /**

@@ -5,7 +5,7 @@
  */
 import { currentActor } from "./actor.ts"
 import { hasCrashedInStep } from "./cluster/host.ts"
-import type { Controller } from "./controller.ts"
+import { checkNotIsolated, type Controller } from "./controller.ts"
 import { checkProfile } from "./fault-profile.ts"
 import { shown } from "./remote/payload.ts"
 import type { ArbitraryLike } from "./sample.ts"
@@ -13,12 +13,6 @@ import type { World } from "./scenario.ts"
 import { invalid, type SimulationError } from "./simulation-error.ts"
 
 type Steering = Pick<World, "choose" | "invariant" | "until" | "fail" | "note" | "stop" | "setFaults" | "endFaults">
-
-/** Rejects a feature under `isolated`, which would skip orders of steps that the feature distinguishes. */
-export const checkNotIsolated = (controller: Controller, feature: string): void => {
-  if (!controller.isIsolated) return
-  throw controller.abort(invalid(`${feature} depends on the order of all steps; remove { isolated: true }`))
-}
 
 /** Creates those methods. */
 export const steeringOf = (controller: Controller): Steering => {

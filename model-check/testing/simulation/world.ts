@@ -10,7 +10,7 @@ import { Actor } from "./actor.ts"
 import { Cluster } from "./cluster/cluster.ts"
 import type { NodeContext, SimulatedNode } from "./cluster/node.ts"
 import { runFiber } from "./control/fibers.ts"
-import type { Controller } from "./controller.ts"
+import { checkNotIsolated, type Controller } from "./controller.ts"
 import { SequenceHash } from "./hash.ts"
 import { pgliteCaveats } from "./pglite.ts"
 import { interceptPool } from "./postgres/pool.ts"
@@ -23,7 +23,7 @@ import { shown } from "./remote/payload.ts"
 import { Service, type ServiceTraits } from "./remote/service.ts"
 import type { ProcessOptions, World } from "./scenario.ts"
 import { checkKeys, invalid, type SimulationError } from "./simulation-error.ts"
-import { checkNotIsolated, steeringOf } from "./steering.ts"
+import { steeringOf } from "./steering.ts"
 
 interface ProcessDefinition extends ProcessOptions {
   readonly body: Parameters<World["process"]>[1]

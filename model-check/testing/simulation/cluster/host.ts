@@ -16,13 +16,17 @@ import { invalid, isAssertion } from "../simulation-error.ts"
 import { atPlace, captureStack, placeIn } from "../source-place.ts"
 import type { Disk } from "./node.ts"
 import { snapshot } from "./snapshot.ts"
-import type { Transport } from "./transport.ts"
 
 /** Receives the result or the error of a call. */
 export type Settle = (isError: boolean, value: unknown) => void
 
 /** Creates the object whose methods a node serves. */
 export type Start = (context: { readonly disk: Disk }) => object
+
+/** The part of the transport that a host uses. */
+interface CrashSource {
+  crashesBeforeWrite(host: Host): boolean
+}
 
 /** After a crash, this many writes throw. Later ones are ignored, so that a loop that retries a write ends. */
 const MAX_UNWINDINGS = 1_000
@@ -50,14 +54,14 @@ export class Host {
   /** The last thing that it did in the current step, of those that outlast a crash. */
   lastEffect: "send" | "write" | undefined
   readonly #controller: Controller
-  readonly #transport: Transport
+  readonly #transport: CrashSource
   readonly #start: Start
   readonly #stored = new Map<string, unknown>()
   readonly #openCalls = new Set<Settle>()
   #restart: PendingEvent | undefined
   #hasConsecutiveWrites = false
 
-  constructor(controller: Controller, transport: Transport, name: string, order: number, start: Start) {
+  constructor(controller: Controller, transport: CrashSource, name: string, order: number, start: Start) {
     this.name = this.role = name
     this.#controller = controller
     this.#transport = transport

@@ -3,16 +3,24 @@
  *
  * @module
  */
+import type { Actor, PendingEvent } from "../actor.ts"
 import type { Controller } from "../controller.ts"
 import type { RandomStream, Sample } from "../sample.ts"
 import type { Host } from "./host.ts"
 import { messageType } from "./message-type.ts"
-import type { SampledTransport } from "./sampled-transport.ts"
 import type { Packet } from "./transport.ts"
 import { type Message, Turns } from "./turns.ts"
 
 interface Routed extends Message {
   readonly packet: Packet
+}
+
+/** The part of the sampled transport that carries out the decisions of the turns. */
+interface Carrier {
+  crashAfterStep(host: Host, downtime: number): void
+  latency(random: RandomStream): number
+  postAfter(delay: number, packet: Packet, run: () => void, fate: PendingEvent["fate"]): void
+  later(actor: Actor, delay: number, run: () => void): void
 }
 
 const WIDTH = 50
@@ -24,7 +32,7 @@ export class TurnRouter {
   readonly turns: Turns<Routed>
   readonly #controller: Controller
   readonly #sample: Sample
-  readonly #transport: SampledTransport
+  readonly #transport: Carrier
   readonly #names: ReadonlyArray<string>
   readonly #random: RandomStream
   #outbox: Array<Routed> = []
@@ -35,7 +43,7 @@ export class TurnRouter {
   /** The calls of withheld replies stay open, so that a reply can arrive in a later round. */
   readonly #openCalls = new Set<Packet>()
 
-  constructor(controller: Controller, sample: Sample, transport: SampledTransport, hosts: ReadonlyArray<Host>) {
+  constructor(controller: Controller, sample: Sample, transport: Carrier, hosts: ReadonlyArray<Host>) {
     this.#controller = controller
     this.#sample = sample
     this.#transport = transport

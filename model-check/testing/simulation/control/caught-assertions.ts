@@ -33,8 +33,8 @@ export const interceptAssertions = (interception: Interception): void => {
   })
   // This is for chai, and so for Vitest. It must add no frame to a stack, since some libraries count frames.
   const { captureStackTrace } = Error
-  const capture = (target: object, above: Function = capture): void => {
-    captureStackTrace(target, above)
+  const capture = (target: object, above?: Function): void => {
+    captureStackTrace(target, above ?? capture)
     if (Object(target.constructor).name === "AssertionError" && !(target instanceof AssertionError)) failed()
   }
   interception.replace(Error, "captureStackTrace", capture)

@@ -7,7 +7,7 @@ import { realTime } from "../event-loop.ts"
 import type { Execution, Session, Strategy } from "../execution.ts"
 import { COARSE, type Granularity } from "../granularity.ts"
 import type { Sample } from "../sample.ts"
-import type { SimulatedFault } from "../scenario.ts"
+import type { SimulatedFault } from "../simulated-fault.ts"
 import { execute, type Run } from "./schedule.ts"
 
 /**

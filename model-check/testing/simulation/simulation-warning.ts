@@ -1,0 +1,39 @@
+/**
+ * The warnings in the result of a simulation.
+ *
+ * @module
+ */
+
+/**
+ * A reason to distrust the verdict of a simulation.
+ *
+ * @category Running simulations
+ */
+export interface SimulationWarning {
+  /**
+   * - `noInterleaving`: no remote was called, or each process ran in a single step;
+   * - `nullCheck`: the final check returned `null`, which passes;
+   * - `unusedBudget`: a fault had a budget, and never happened;
+   * - `alwaysFails`: a route or method failed each time that it was called, apart from injected faults;
+   * - `programmingError`: a route or method threw a `ReferenceError` or `TypeError`, and its caller carried on;
+   * - `caughtAssertion`: an assertion of `node:assert`, chai or Vitest failed, and the code caught its error;
+   * - `realIo`: a handler did I/O that is not scheduled;
+   * - `realClock`: a real server used its own clock instead of virtual time;
+   * - `leakedSession`: a connection returned to its pool with a transaction or a session lock.
+   */
+  readonly kind:
+    | "noInterleaving"
+    | "nullCheck"
+    | "unusedBudget"
+    | "alwaysFails"
+    | "programmingError"
+    | "caughtAssertion"
+    | "realIo"
+    | "realClock"
+    | "leakedSession"
+  /** The fault, route, method, address or server that it is about. */
+  readonly target?: string
+  readonly message: string
+  /** The first error of a route or method. */
+  readonly error?: unknown
+}
