@@ -48,6 +48,9 @@ const isPartOfCall = ({ actor, kind }: PendingEvent): boolean => kind === "task"
 const awaitsPausedService = ({ kind, message }: PendingEvent): boolean =>
   kind === "request" && message!.remote.isPaused && message!.remote.service !== undefined
 
+/** Whether a pause of its actor holds an event back. A request has left its sender. */
+const isPausable = ({ kind }: PendingEvent): boolean => kind !== "request" && kind !== "resume"
+
 /** Whether a message may never have been sent, because its sender crashed or gave up. */
 const mayBeUnsent = ({ actor, kind, message }: PendingEvent): boolean =>
   actor.status === "crashed" || message!.isAbandoned === true ||
@@ -143,13 +146,13 @@ export class Agenda {
     let continuing = 0
     let next = Infinity
     for (const event of this.events) {
-      const { actor, held, kind, lane, timer } = event
+      const { actor, held, lane, timer } = event
       if (timer !== undefined && timer.due > now) {
         next = Math.min(next, timer.due)
         continue
       }
       if (lane !== undefined && lane[0] !== event) continue
-      if (actor.isPaused && kind !== "request" && kind !== "resume") continue
+      if (actor.isPaused && isPausable(event)) continue
       if (awaitsPausedService(event)) continue
       if (timer !== undefined && this.#followsAnotherTimer(event)) continue
       const choice: Choice = { action: "run", event, actor }
@@ -179,11 +182,14 @@ export class Agenda {
       if (budgets.late > 0 && message !== undefined && !message.isLocal && held === undefined) {
         choices.push({ action: "late", event, actor })
       }
-      const canPause = actor.kind === "process" || (actor.service !== undefined && !this.#model.isLegacy)
-      if (budgets.pause > 0 && canPause && kind !== "request" && kind !== "resume") {
-        choices.push({ action: "pause", actor })
-      }
+      if (this.#canPause(actor) && isPausable(event)) choices.push({ action: "pause", actor })
     }
+    // A pause of a service also holds back the requests for it, so it must be possible before such a plain choice.
+    const callee = choices[0].event?.kind === "request" ? choices[0].event.message!.remote : undefined
+    if (
+      !this.#delaysAnyEvent && callee?.service !== undefined && this.#canPause(callee) &&
+      choices.slice(1, due).some(({ actor, event }) => actor === callee && isPausable(event!))
+    ) choices.push({ action: "pause", actor: callee })
     for (let index = 0; index < due; index++) {
       const { event } = choices[index]!
       if (event?.held?.extension !== undefined && event.held.until === now) {
@@ -206,6 +212,11 @@ export class Agenda {
 
   canBreak({ actor, isExposed }: Hazard): boolean {
     return this.budgets.lost > 0 && actor.status !== "crashed" && isExposed()
+  }
+
+  #canPause({ isReliable, kind, service }: Actor): boolean {
+    return this.budgets.pause > 0 && !isReliable &&
+      (kind === "process" || (service !== undefined && !this.#model.isLegacy))
   }
 
   /** Node fires the timers of a process by due time, and guarantees an order among equal ones only for equal delays. */

@@ -1,5 +1,6 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
+import type { Choice } from "../../../../model-check/testing/simulation/agenda.ts"
 import { Assumptions } from "../../../../model-check/testing/simulation/assumptions.ts"
 import { underControl } from "../../../../model-check/testing/simulation/control/control.ts"
 import { EventLoop } from "../../../../model-check/testing/simulation/event-loop.ts"
@@ -12,13 +13,18 @@ import { Warnings } from "../../../../model-check/testing/simulation/warnings.ts
 import { all, inFull, models, replay } from "../../../support/replay.ts"
 import { type IsolatedProgram, isolatedPrograms, isolatedScenario } from "./isolated-program.ts"
 
+const faultOf = ({ action, actor, event }: Choice): string => {
+  if (event?.kind === "connection") return "broken connection"
+  return event === undefined && actor?.service !== undefined ? `${action} of a handler` : action
+}
+
 /** Runs one enumeration alone, since in `simulate` the other would hide its gaps. It continues after a deadlock. */
 const outcomesOf = (
   program: IsolatedProgram,
   enumerate: (progress: Progress) => Enumeration<unknown>,
   isolated: boolean,
   maxExecutions = Infinity,
-): Promise<{ readonly outcomes: ReadonlySet<string>; readonly progress: Progress }> => {
+) => {
   let logs: unknown
   const scenario = isolatedScenario(program, (current) => logs = current)
   const settings = settingsOf({ faults: program.faults, isolated })
@@ -27,11 +33,20 @@ const outcomesOf = (
   const progress = new Progress(session, undefined)
   return underControl(loop, async () => {
     const outcomes = new Set<string>()
+    const actions = new Set<string>()
     let trials = enumerate(progress)
     for (let next = trials.next(); !next.done;) {
       fc.pre(progress.executions < maxExecutions)
       const { granularity, strategy } = next.value
-      const run = await progress.execute(strategy, undefined, granularity)
+      const run = await progress.execute(
+        (choices, execution) => {
+          const index = strategy(choices, execution)
+          if (index !== undefined) actions.add(faultOf(choices[index]!))
+          return index
+        },
+        undefined,
+        granularity,
+      )
       if (run.ending.type !== "abandoned") outcomes.add(JSON.stringify([run.ending.type, logs]))
       if (granularity.fakes !== progress.fakes) {
         trials = enumerate(progress)
@@ -39,7 +54,7 @@ const outcomesOf = (
       }
       next = trials.next(run)
     }
-    return { outcomes, progress }
+    return { actions, outcomes, progress }
   })
 }
 
@@ -80,6 +95,20 @@ it("the full search delays a reply to a process that then pauses before an earli
   expect((await outcomesOf(program, byDeviations, false)).outcomes).toEqual(outcomes)
 })
 
+it("the full search pauses a handler before a request that comes first in the plain schedule", async () => {
+  const program: IsolatedProgram = {
+    processes: [
+      { role: "reliable", code: [["call", "sleeps"]] },
+      { role: "plain", code: [["sleep", "swap"], ["call", "swap"]] },
+    ],
+    ordered: true,
+    handler: "restart",
+    faults: { pause: 1, maxDelay: 2 },
+  }
+  const { outcomes } = await outcomesOf(program, byPartialOrder, true)
+  expect((await outcomesOf(program, byDeviations, false)).outcomes).toEqual(outcomes)
+})
+
 // The long tier multiplies the counts by ten. A program with more executions is replaced by another.
 it.each([
   { of: "the full search", caches: false, shapes: [[1, 1], [2, 1], [1, 2], [2, 2], [1, 1, 1]], count: 200, limit: 400 },
@@ -92,17 +121,20 @@ it.each([
   },
 ])("partial-order reduction finds the outcomes of $of", async ({ caches, count, limit, shapes }) => {
   const seen = { late: 0, lost: 0, pause: 0, crash: 0, racy: 0, reduced: 0 }
+  const rare = { "broken connection": 0, "crash of a handler": 0, "pause of a handler": 0, prolong: 0 }
   await fc.assert(
     fc.asyncProperty(isolatedPrograms(...shapes), async (program) => {
       const full = await outcomesOf(program, byDeviations, caches, limit)
-      const { outcomes, progress } = await outcomesOf(program, byPartialOrder, true)
+      const { actions, outcomes, progress } = await outcomesOf(program, byPartialOrder, true)
       expect({ missing: [...full.outcomes.difference(outcomes)], extra: [...outcomes.difference(full.outcomes)] })
         .toEqual({ missing: [], extra: [] })
       for (const fault of ["late", "lost", "pause", "crash"] as const) seen[fault] += Number(fault in progress.faults)
+      for (const action of Object.keys(rare) as Array<keyof typeof rare>) rare[action] += Number(actions.has(action))
       seen.racy += Number(outcomes.size > 2)
       seen.reduced += Number(progress.executions < full.progress.executions / 2)
     }),
     { ...replay, numRuns: models(count) },
   )
   expect(Math.min(...Object.values(seen))).toBeGreaterThan(inFull(count / 10))
+  expect(Math.min(...Object.values(rare))).toBeGreaterThanOrEqual(inFull(count / 100))
 }, 1_800_000)
