@@ -35,9 +35,9 @@ const outcomesOf = (
     const outcomes = new Set<string>()
     const actions = new Set<string>()
     let trials = enumerate(progress)
+    let alternatives = 0
     for (let next = trials.next(); !next.done;) {
-      fc.pre(progress.executions < maxExecutions)
-      const { granularity, strategy } = next.value
+      const { granularity, known, strategy } = next.value
       const run = await progress.execute(
         (choices, execution) => {
           const index = strategy(choices, execution)
@@ -47,6 +47,9 @@ const outcomesOf = (
         undefined,
         granularity,
       )
+      // Each alternative at a new step costs the full search an execution, so a large program is rejected early.
+      alternatives += run.widths.slice(known).reduce((sum, width) => sum + width - 1, 0)
+      fc.pre(Math.max(alternatives, progress.executions) < maxExecutions)
       if (run.ending.type !== "abandoned") outcomes.add(JSON.stringify([run.ending.type, logs]))
       if (granularity.fakes !== progress.fakes) {
         trials = enumerate(progress)
