@@ -102,6 +102,8 @@ const furtherWorkloads = (features: LockFeatures, method: AcquireMethod): Worklo
     isLeased && hasIsHeld && workloads(["late", "pause", "lost"], [0, [150]], [110, [45]]),
     // A release that has failed arrives when its client, or another, holds the lock again.
     isLeased && workloadsOf({ method, isFaultyOnce: true }, 3)([ZOMBIE_REQUEST], [0, [10], [90]], [150, [10]]),
+    // A client that has waited for longer than a lease must still renew its own.
+    renews && long(NONE, [0, [200]], [10, [300]], [400, [10]]),
   )
 }
 
