@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { setTimeout as sleep } from "node:timers/promises"
+import { once } from "node:events"
 import { afterAll, beforeAll, expect, it, vi } from "vitest"
 import { redisServer } from "../servers/redis.ts"
 import type { Server } from "../servers/server.ts"
@@ -71,7 +71,7 @@ it("redlock 5 aborts using at its start after a long wait, and lets another clie
   await redlock.acquire(["job"], 1.5 * LEASE)
   let observed: unknown
   await redlock.using(["job"], LEASE, async (signal: AbortSignal & { error?: Error }) => {
-    await sleep(50)
+    if (!signal.aborted) await once(signal, "abort")
     const error = signal.error?.message
     const next = await redlock.acquire(["job"], 600_000)
     observed = [signal.aborted, error, next.expiration > Date.now()]

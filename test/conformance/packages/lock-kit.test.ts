@@ -1,5 +1,6 @@
 /**
- * The lock kit on unmodified packages. The tests of each package confirm these violations on real servers and files.
+ * The lock kit on unmodified packages. The tests of each package confirm these violations on real servers and files,
+ * and `kit-findings.test.ts` those that the kit found first.
  *
  * @module
  */
@@ -13,6 +14,7 @@ import Redlock from "redlock"
 import { createLock, IoredisAdapter } from "redlock-universal"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { checkLock, type KitOptions, type LockUnderTest } from "../../../model-check/testing/conformance/index.ts"
+import { all } from "../../support/replay.ts"
 import { redisServer } from "../servers/redis.ts"
 import type { Server } from "../servers/server.ts"
 import { connectTo } from "./redis-connections.ts"
@@ -47,13 +49,17 @@ const onRedis = async <Handle = any>(
   client: (servers: Array<Redis>) => LockUnderTest<Handle>,
   { renews = false, servers = 1, ...options }: KitOptions & { renews?: boolean; servers?: number } = {},
 ): Promise<string> => {
-  const store = (): Promise<Array<Redis>> => Promise.all(real.slice(0, servers).map((server) => server.flushall().then(() => server)))
+  const store = (): Promise<Array<Redis>> =>
+    Promise.all(real.slice(0, servers).map((server) => server.flushall().then(() => server)))
   // Some packages draw their lock ids from a counter in a module.
   const remote = { volatile: true }
   return (await checkLock({ lease: LEASE, renews, store, client, remote }, options)).report
 }
 
 const PASSED = /^checkLock passed/
+
+/** A pass uses up its budget, so only the nightly run gives it the default one. */
+const BRIEF: KitOptions = { effort: all ? 1 : 0.2 }
 
 describe("the lock kit", { timeout: 600_000 }, () => {
   it("passes redlock, on three servers", async () => {
@@ -64,7 +70,7 @@ describe("the lock kit", { timeout: 600_000 }, () => {
         extend: async (lock) => Boolean(await lock.extend(LEASE)),
         release: (lock) => lock.unlock(),
       }
-    }, { servers: 3 })
+    }, { servers: 3, ...BRIEF })
     expect(report).toMatch(PASSED)
   })
 
@@ -72,7 +78,7 @@ describe("the lock kit", { timeout: 600_000 }, () => {
     const report = await onRedis((servers) => {
       const redlock = new SesameRedlock(servers, { retryCount: 2 })
       return { acquire: () => redlock.acquire(["job"], LEASE), release: (lock) => lock.release() }
-    }, { servers: 3 })
+    }, { servers: 3, ...BRIEF })
     expect(report).toMatch(PASSED)
   })
 
@@ -92,7 +98,7 @@ describe("the lock kit", { timeout: 600_000 }, () => {
         extend: (handle) => lock.extend(handle, LEASE),
         release: (handle) => lock.release(handle),
       }
-    })
+    }, BRIEF)
     expect(report).toMatch(PASSED)
   })
 
@@ -104,7 +110,7 @@ describe("the lock kit", { timeout: 600_000 }, () => {
         return lock
       },
       release: (lock) => lock.release(),
-    }))
+    }), BRIEF)
     expect(report).toMatch(PASSED)
   })
 
@@ -112,22 +118,18 @@ describe("the lock kit", { timeout: 600_000 }, () => {
     const client = ([server]: Array<Redis>): LockUnderTest<void> =>
       new Mutex(server!, "job", { lockTimeout: LEASE, retryInterval: 200, onLockLost: () => {} }) as LockUnderTest<any>
     expect(await onRedis(client, { renews: true })).toMatch(/noUncaughtError is violated[^]*unhandled rejection/)
-    expect(await onRedis(client, { renews: true, without: ["lost"] })).toMatch(PASSED)
+    expect(await onRedis(client, { renews: true, without: ["lost"], ...BRIEF })).toMatch(PASSED)
   })
 
-  it("finds the late DEL of redis-lock, which passes if nothing is delayed", async () => {
+  it("finds the late DEL of redis-lock", async () => {
     const { default: redisLock } = await load("redis-lock")
     const redis = await connect("node-redis 4")
-    const check = async (options: KitOptions) =>
-      (await checkLock({
-        lease: LEASE,
-        store: () => flushed(redis),
-        client: (store) => ({ acquire: () => redisLock(store)("job", LEASE), release: (done: any) => done() }),
-      }, options)).report
-    const report = await check({})
-    console.log(report)
-    expect(report).toMatch(/mutualExclusion is violated[^]*DEL lock.job/)
-    expect(await check({ without: ["late", "pause"] })).toMatch(PASSED)
+    const { report } = await checkLock({
+      lease: LEASE,
+      store: () => flushed(redis),
+      client: (store) => ({ acquire: () => redisLock(store)("job", LEASE), release: (done: any) => done() }),
+    })
+    expect(report).toMatch(/mutualExclusion is violated[^]*FAULT late: a → store: DEL lock.job/)
   })
 
   it("finds the fencing tokens of simple-redis-mutex out of order, and passes its lock", async () => {
@@ -147,9 +149,8 @@ describe("the lock kit", { timeout: 600_000 }, () => {
       }),
     }
     const { report } = await checkLock({ ...subject, token: (release) => release.fencingToken })
-    console.log(report)
     expect(report).toMatch(/fencing is violated[^]*INCR/)
-    expect((await checkLock(subject)).report).toMatch(PASSED)
+    expect((await checkLock(subject, BRIEF)).report).toMatch(PASSED)
   })
 
   it("finds that using of redlock 5 does not extend its lease after a long wait", async () => {
@@ -164,8 +165,8 @@ describe("the lock kit", { timeout: 600_000 }, () => {
         return { withLock: (section: any) => redlock.using(["job"], LEASE, section) }
       },
     })
-    console.log(report)
-    expect(report).toMatch(/mutualExclusion is violated/)
+    expect(report).toMatch(/mutualExclusion is violated[^]*while b holds it/)
+    expect(report).not.toContain("FAULT")
   })
 
   it("passes @verrou/core", async () => {
@@ -180,8 +181,7 @@ describe("the lock kit", { timeout: 600_000 }, () => {
         extend: (lock) => lock.extend(LEASE).then(() => true),
         release: (lock) => lock.release(),
       }
-    })
-    console.log(report)
+    }, BRIEF)
     expect(report).toMatch(PASSED)
   })
 

@@ -7,7 +7,7 @@ import * as fc from "fast-check"
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, expect, it } from "vitest"
 import { simulate } from "../../../model-check/testing/simulation/index.ts"
-import { inFull, models } from "../../support/replay.ts"
+import { all, inFull, models } from "../../support/replay.ts"
 import { redisServer } from "../servers/redis.ts"
 import type { Server } from "../servers/server.ts"
 import { libraries } from "./redis-libraries.ts"
@@ -194,11 +194,11 @@ it.each(libraries)("keys expire as in a model of Redis, with $name", async (libr
     for (const name of KEYS) {
       const left = (model.entries.get(name)?.deadline ?? end) - end
       const ttl = await library.send(clients[0], "PTTL", name)
-      if (left === Infinity) expect(ttl).toBe(-1)
-      else expect(ttl === -2 || (left > 0 && ttl >= 0 && ttl <= left), `${name} has ${ttl} ms of ${left}`).toBe(true)
+      const isRight = left === Infinity ? ttl === -1 : ttl === -2 || (left > 0 && ttl >= 0 && ttl <= left)
+      expect(isRight, `${name} has ${ttl} ms of ${left}`).toBe(true)
     }
     expiries += model.expiries
   })
-  await fc.assert(property, { numRuns: models(150) })
-  expect(expiries).toBeGreaterThan(inFull(300))
+  await fc.assert(property, { numRuns: models(all ? 150 : 30) })
+  expect(expiries).toBeGreaterThan(inFull(all ? 300 : 40))
 }, 300_000)

@@ -1,0 +1,46 @@
+/**
+ * Runs the examples of the kits' guides that need a real Redis, which are those that read `TEST_REDIS_PORT`.
+ *
+ * @module
+ */
+import { execFile } from "node:child_process"
+import { globSync, readFileSync } from "node:fs"
+import { join } from "node:path"
+import { promisify } from "node:util"
+import { afterAll, beforeAll, expect, it } from "vitest"
+import { redisServer } from "../servers/redis.ts"
+import type { Server } from "../servers/server.ts"
+
+const DOCS = join(import.meta.dirname, "../../../docs")
+const KITS = new URL("../../../model-check/testing/conformance/index.ts", import.meta.url)
+
+const examples = globSync("conformance*.md", { cwd: DOCS }).toSorted()
+  .flatMap((page) => Array.from(readFileSync(join(DOCS, page), "utf8").matchAll(/^```ts\n([^]*?)^```/gm)))
+  .map(([, code]) => code)
+  .filter((code) => code.includes("TEST_REDIS_PORT"))
+
+let server: Server
+beforeAll(async () => void (server = await redisServer()))
+afterAll(() => server[Symbol.asyncDispose]())
+
+/** Runs a test file against the sources, and returns its output. */
+const outputOf = (code: string): Promise<string> => {
+  const source = code.replaceAll("touchstone/conformance", KITS.href)
+  return promisify(execFile)(
+    process.execPath,
+    ["--input-type=module-typescript", "--test-reporter=tap", "-e", source],
+    {
+      cwd: import.meta.dirname,
+      env: { ...process.env, TEST_REDIS_PORT: String(server.port) },
+    },
+  ).catch((error) => error).then(({ stderr, stdout }) => stdout + stderr)
+}
+
+it.each(examples)("example %# passes", async (code) => {
+  expect(await outputOf(code)).toMatch(/^# pass [1-9]\d*\n# fail 0\n# cancelled 0/m)
+})
+
+it("the first example fails if its release does not compare the owner", async () => {
+  expect(await outputOf(examples[0].replace(/redis\.eval\(.*\)/, `redis.del("job")`)))
+    .toContain("mutualExclusion is violated")
+})
