@@ -273,6 +273,7 @@ export const checkOutbox = async <Store extends object>(
     ],
     reference: "service/transactional-outbox",
     connector,
+    liveness: ["noLostEvent", "progress"],
     plain: [
       { orders: [1], isWatched: true },
       { orders: [3], isSpaced: true, isWatched: true },

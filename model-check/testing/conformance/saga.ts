@@ -249,6 +249,7 @@ export const checkSaga = async <Store extends object, Participant extends object
     ],
     reference: "service/saga",
     connector,
+    liveness: ["nonTriviality", "progress"],
     plain: [
       ...outcomes.map((rejects) => ({ sagas: [rejects] })),
       { sagas: [last, null] },

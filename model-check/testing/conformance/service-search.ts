@@ -12,10 +12,13 @@ import { MAX_DELAY, SERVICE_LIMITS, type ServicePlan } from "./remote-services.t
 import type { KitResult } from "./result.ts"
 import type { StoreConnector } from "./store-connector.ts"
 import { StoreControls } from "./store-controls.ts"
+import { decodeWorkload, encodeWorkload } from "./workload-id.ts"
 
 /** A kit whose subject has a store, and calls remote services. */
 export interface ServiceKit<Case extends string, Plan extends ServicePlan> extends Omit<Kit<Case>, "faults"> {
   readonly connector: StoreConnector
+  /** The properties that a wait for a server's own clock could violate. */
+  readonly liveness: ReadonlyArray<string>
   /** Run once, in the plain schedule. The first must reach the case `success`, which `StoreControls` needs. */
   readonly plain: ReadonlyArray<Plan>
   /** Run with this fault or one reordering, at each step in turn. The budget may end early, so the vital come first. */
@@ -51,26 +54,16 @@ const combinationsFor = ({ outage }: ServicePlan): ReadonlyArray<FaultBudgets> =
   { late: 3 },
 ]
 
-const encode = (plan: ServicePlan): string => Buffer.from(JSON.stringify(plan)).toString("base64url")
-
-const decode = <Plan>(id: string): Plan | undefined => {
-  try {
-    return JSON.parse(Buffer.from(id, "base64url").toString())
-  } catch {
-    return undefined
-  }
-}
-
 const searchWorkloads = async <Plan extends ServicePlan>(
   kit: ServiceKit<string, Plan>,
   run: KitRun<string>,
   { effort, replay, seed, without }: KitSettings,
   budget: typeof BUDGETS.real,
 ): Promise<KitResult> => {
-  const labelOf = (plan: Plan): WorkloadLabel => ({ id: encode(plan), title: kit.describe(plan) })
+  const labelOf = (plan: Plan): WorkloadLabel => ({ id: encodeWorkload(plan), title: kit.describe(plan) })
   if (replay !== undefined) {
     return run.replay(replay, (id) => {
-      const plan = decode<Plan>(id)
+      const plan = decodeWorkload<Plan>(id)
       return plan && { scenario: kit.scenario(plan), label: labelOf(plan) }
     })
   }
@@ -84,7 +77,7 @@ const searchWorkloads = async <Plan extends ServicePlan>(
     const result = await run.search(kit.scenario(plan), {
       ...options,
       faults: { ...Object.fromEntries(allowed), maxDelay: MAX_DELAY },
-    }, encode(plan))
+    }, encodeWorkload(plan))
     steps += result.steps
     return result.violation && run.violated(result, labelOf(plan))
   }
@@ -133,19 +126,19 @@ export const runServiceKit = async <Case extends string, Plan extends ServicePla
 ): Promise<KitResult> => {
   const controls = new StoreControls(kit.name, kit.connector, kit.scenario(kit.plain[0]))
   await controls.prepare()
-  const { hasOwnClock, isReal } = controls
+  const { isReal } = controls
   const limits = [
     ...kit.limits ?? [],
     ...SERVICE_LIMITS,
     ...isReal ? ["On a real server the budget is about a fifth of that in memory; raise effort."] : [],
-    ...hasOwnClock ? ["The store does real I/O, and its own clock does not follow virtual time."] : [],
-    ...kit.connector.pool
-      ? ["The kit listens to the error events of the pool and its clients; your program must too."]
-      : [],
+    ...controls.limits,
   ]
   const run = new KitRun<string>({ ...kit, faults: FAULTS, limits }, settings)
   const result = await searchWorkloads(kit, run, settings, isReal ? BUDGETS.real : BUDGETS.inMemory)
     .catch((error: unknown) => Promise.reject(controls.explained(error)))
-  if (result.verdict === "violated") await controls.checkUnchanged(false)
-  return result
+  if (result.verdict !== "violated") return result
+
+  const isAboutLiveness = kit.liveness.includes(result.property!)
+  await controls.checkUnchanged(isAboutLiveness)
+  return isAboutLiveness ? controls.excusedByClock(result) : result
 }

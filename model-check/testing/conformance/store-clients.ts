@@ -15,6 +15,7 @@ import type { KitFault, KitSettings } from "./options.ts"
 import type { KitResult } from "./result.ts"
 import type { Sharing, StoreConnector } from "./store-connector.ts"
 import { StoreControls } from "./store-controls.ts"
+import { decodeWorkload, encodeWorkload } from "./workload-id.ts"
 
 /** The faults that may hit the clients in one execution. */
 export type Faults = KitFault | ReadonlyArray<KitFault> | undefined
@@ -56,9 +57,6 @@ const GENERATED = { total: 35_000, each: 1_000, shrinking: 40_000 }
 
 /** A step on a real server costs several times as much as one in memory. */
 const REAL_SERVER_EFFORT = 0.2
-
-const OWN_CLOCK = "The store does real I/O, and a server's own clock does not follow virtual time, so its TTLs may " +
-  "never expire. Return a Redis client or a pg Pool from store, or send Date.now() with each call."
 
 /** The limit of a subject without `sharedClient`. */
 export const UNSHARED_CLIENTS = "Each caller has a client of its own; if callers share one, add sharedClient: true."
@@ -103,18 +101,8 @@ export const describeSharing = (sharing: Sharing | undefined): string =>
 
 const faultsOf = ({ fault = [] }: Workload<unknown>): ReadonlyArray<KitFault> => [fault].flat()
 
-const encode = (workload: Workload<unknown>): string => Buffer.from(JSON.stringify(workload)).toString("base64url")
-
-const decode = <Plan>(id: string): Workload<Plan> | undefined => {
-  try {
-    return JSON.parse(Buffer.from(id, "base64url").toString())
-  } catch {
-    return undefined
-  }
-}
-
 const labelOf = <Plan>(kit: ClientKit<string, Plan>, workload: Workload<Plan>): WorkloadLabel => ({
-  id: kit.fixed.includes(workload) ? String(kit.fixed.indexOf(workload)) : encode(workload),
+  id: kit.fixed.includes(workload) ? String(kit.fixed.indexOf(workload)) : encodeWorkload(workload),
   title: kit.describe(workload.plan),
 })
 
@@ -178,7 +166,7 @@ const searchWorkloads = async <Plan>(
 
 const replayWorkload = <Plan>(kit: ClientKit<string, Plan>, run: KitRun<string>, token: string): Promise<KitResult> =>
   run.replay(token, (id) => {
-    const workload = /^\d+$/.test(id) ? kit.fixed[Number(id)] : decode<Plan>(id)
+    const workload = /^\d+$/.test(id) ? kit.fixed[Number(id)] : decodeWorkload<Workload<Plan>>(id)
     return workload?.plan ? { scenario: kit.scenario(workload.plan), label: labelOf(kit, workload) } : undefined
   })
 
@@ -190,16 +178,12 @@ export const runClientKit = async <Case extends string, Plan>(
   const { expiry, name } = kit
   const controls = new StoreControls(name, kit.connector, kit.scenario(kit.fixed[0].plan))
   await controls.prepare()
-  const { hasOwnClock } = controls
   const { hasKnownClient } = kit.connector
   const limits = [
     ...kit.limits ?? [],
     "An execution has at most one fault, or a late message and a lost one. The store never crashes, and clocks never drift.",
     ...hasKnownClient ? [`On a real server, the budget is ${100 * REAL_SERVER_EFFORT} % of that in memory.`] : [],
-    ...kit.connector.pool
-      ? ["The kit listens to the error events of the pool and its clients; your program must too."]
-      : [],
-    ...hasOwnClock ? [OWN_CLOCK] : [],
+    ...controls.limits,
   ]
   const run = new KitRun<string>({ ...kit, limits }, settings)
   const effort = settings.effort * (hasKnownClient ? REAL_SERVER_EFFORT : 1)
@@ -209,13 +193,8 @@ export const runClientKit = async <Case extends string, Plan>(
     .catch((error: unknown) => Promise.reject(controls.explained(error)))
   if (result.verdict !== "violated") return result
 
-  const { property, ...rest } = result
-  await controls.checkUnchanged(property === "progress")
-  const realClock = hasOwnClock ? OWN_CLOCK : result.warnings?.find(({ kind }) => kind === "realClock")?.message
-  if (property !== "progress" || expiry === undefined || realClock === undefined) return result
-  if (expiry.plan !== undefined && await controls.passes(kit.scenario(expiry.plan))) return result
-  const report =
-    `${name} is incomplete: a client waits in vain, but the server's clock may be the cause. ${realClock}\n` +
-    `If it is not, this is the violation:\n${result.report}`
-  return { ...rest, verdict: "incomplete", report }
+  const isAboutProgress = result.property === "progress"
+  await controls.checkUnchanged(isAboutProgress)
+  if (!isAboutProgress || expiry === undefined) return result
+  return controls.excusedByClock(result, expiry.plan && kit.scenario(expiry.plan))
 }

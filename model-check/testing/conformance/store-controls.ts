@@ -8,6 +8,7 @@ import { currentActor } from "../simulation/actor.ts"
 import type { Execution } from "../simulation/execution.ts"
 import { simulate, SimulationError, type SimulationResult } from "../simulation/index.ts"
 import { type KitScenario, SEARCH_LIMITS } from "./kit.ts"
+import type { KitResult } from "./result.ts"
 import type { StoreConnector } from "./store-connector.ts"
 
 /** The plain schedule of a workload, without faults. */
@@ -21,6 +22,11 @@ interface Control {
 
 const RESET = "store runs before each execution, and must return a store without data: create a new fake in it, or " +
   "reset the server, as in async () => { await redis.flushDb(); return redis }. Keep no other state outside the factories."
+
+const OWN_CLOCK = "The store does real I/O, and a server's own clock does not follow virtual time, so its TTLs may " +
+  "never expire. Return a Redis client or a pg Pool from store, or send Date.now() with each call."
+
+const POOL_ERRORS = "The kit listens to the error events of the pool and its clients; your program must too."
 
 const scheduleOf = ({ error, result }: Control): string =>
   error?.message ?? [...result!.schedule ?? [], result!.violation?.message ?? ""].join("\n")
@@ -41,8 +47,13 @@ export class StoreControls {
     this.#simplest = simplest
   }
 
+  /** The limits of a result that follow from the kind of store. */
+  get limits(): ReadonlyArray<string> {
+    return [...this.#connector.pool ? [POOL_ERRORS] : [], ...this.#hasOwnClock ? [OWN_CLOCK] : []]
+  }
+
   /** Whether the store is a real server that the simulation cannot put on virtual time. */
-  get hasOwnClock(): boolean {
+  get #hasOwnClock(): boolean {
     return this.isReal && !this.#connector.hasKnownClient
   }
 
@@ -83,9 +94,19 @@ export class StoreControls {
     if (hasChanged) throw this.#survives(control)
   }
 
-  /** Whether a workload passes in its plain schedule. */
-  async passes(scenario: KitScenario<string>): Promise<boolean> {
-    return (await this.#run(scenario)).hasPassed
+  /**
+   * Turns a violation of liveness into `incomplete` if the server has used its own clock.
+   *
+   * @param control - a workload that passes only if the clock that matters is virtual. Then the violation stands.
+   */
+  async excusedByClock(result: KitResult, control?: KitScenario<string>): Promise<KitResult> {
+    const cause = this.#hasOwnClock ? OWN_CLOCK : result.warnings?.find(({ kind }) => kind === "realClock")?.message
+    if (cause === undefined || (control !== undefined && (await this.#run(control)).hasPassed)) return result
+    const { property: _, ...rest } = result
+    const report =
+      `${this.#kit} is incomplete: a client waits in vain, but the server's clock may be the cause. ${cause}\n` +
+      `If it is not, this is the violation:\n${result.report}`
+    return { ...rest, verdict: "incomplete", report }
   }
 
   /** Adds a kit's remedy to the error about an unrepeatable execution. */
