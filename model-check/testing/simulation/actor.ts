@@ -94,6 +94,9 @@ export interface Environment {
   readClock(actor: Actor): number
   /** Notes that user code has drawn a random number, whose other values are not explored. */
   drewNumber(): void
+  /** Names, in the report, an assumption that has excluded schedules. */
+  assume(sentence: string): void
+  /** Adds a warning to the result. */
   warn(warning: SimulationWarning): void
   /** Reports an uncaught error, which is a violation. */
   threw(actor: Actor, error: unknown, how?: string): void
@@ -101,8 +104,8 @@ export interface Environment {
   didIo(actor: Actor, what: string, advice?: string): void
   /** Reports real I/O that is about to happen, and returns the error of the simulation if it must be refused. */
   permitIo(actor: Actor, what: string, advice?: string): SimulationError | undefined
-  /** Adds a warning to the result. */
-  warn(warning: SimulationWarning): void
+  /** Notes the address that a handler's real I/O has reached. */
+  reached(service: string, address: string): void
   /** Ends the simulation with an error, even if user code catches it. */
   abort(error: SimulationError): SimulationError
 }

@@ -67,6 +67,11 @@ export class Agenda {
   readonly hazards: Array<Hazard> = []
   /** Whether explored code has read the clock. */
   isClockRead = false
+  /**
+   * Whether any code has learnt the time, even the setup or through `world.now`. That prolongs no delay, since a module
+   * that the setup loads reads the clock in the first execution only, but the result names the limit.
+   */
+  mayHaveLease = false
   /** The remaining fault budgets. */
   readonly budgets: { -readonly [Fault in keyof FaultBudgets]-?: number }
   readonly #delaysAnyEvent: boolean
@@ -120,7 +125,9 @@ export class Agenda {
       if (held.stage === "bounded" && this.#model.prolongsDelays) {
         held.extension = extensionOf(held, events, isClockRead)
       }
-      if (held.extension === undefined && (isClockRead || events.some(({ timer }) => timer && timer.due > time))) {
+      if (
+        held.extension === undefined && (this.mayHaveLease || events.some(({ timer }) => timer && timer.due > time))
+      ) {
         shortest = Math.min(shortest, time - held.since)
       }
     }

@@ -5,7 +5,11 @@
  * @module
  */
 import { type Actor, currentActor, type PendingEvent } from "./actor.ts"
+import type { Agenda } from "./agenda.ts"
+import { isInForeignFiber } from "./control/fibers.ts"
 import type { Settings } from "./options.ts"
+import { isApplication } from "./remote/origins.ts"
+import type { SimulatedFault } from "./simulated-fault.ts"
 import type { SimulationWarning } from "./simulation-warning.ts"
 import type { Population } from "./world.ts"
 
@@ -35,6 +39,8 @@ const WRAP_THE_CLIENT = "The code must use the client that world.remote returns,
 const FIXED_NUMBERS = "Math.random and randomInt give the same numbers in every execution; to explore others, use " +
   `world.choose or { search: "swarm" }.`
 
+const USE_A_DRIVER = "world.postgres and world.redis lift this."
+
 /** Watches all executions of a simulation. */
 export class Assumptions {
   readonly #settings: Settings
@@ -44,6 +50,9 @@ export class Assumptions {
   readonly #called = new Set<string>()
   readonly #ordered = new Set<string>()
   readonly #atomic = new Set<string>()
+  /** Names of handlers: those that have made calls without `stateless`, and those that have `restart`. */
+  readonly #calling = new Set<string>()
+  readonly #stateful = new Set<string>()
   #hasSeveralProcesses = false
   #hasSchedulingPoints = false
   #hasNullCheck = false
@@ -52,7 +61,6 @@ export class Assumptions {
   #hasBeatenTimer = false
   /** The shortest delay that had to end, although a longer one might have made a difference. */
   #delayLimit = Infinity
-  #hasSharedHandler = false
   #hasRandomNumbers = false
 
   constructor(settings: Settings) {
@@ -64,9 +72,9 @@ export class Assumptions {
     return this.#declared.size > 0 && this.#called.size === 0
   }
 
-  /** Whether a handler that is not declared stateless has made calls, whose orders the reduction must all try. */
-  get hasSharedHandler(): boolean {
-    return this.#hasSharedHandler
+  /** The handlers that might be declared stateless. Until then, the reduction must try all orders of their calls. */
+  get undeclaredHandlers(): ReadonlyArray<string> {
+    return [...this.#calling.difference(this.#stateful)]
   }
 
   /** Why the search says nothing about races, if so. */
@@ -153,13 +161,32 @@ export class Assumptions {
     for (const caveat of caveats) this.add(caveat)
     this.#hasSeveralProcesses ||= processes.length > 1
     for (const name of [...remotes.keys(), ...services.keys()]) this.#declared.add(name)
+    for (const [name, { traits }] of services) if (traits.restarts) this.#stateful.add(name)
+  }
+
+  /** Notes where the real servers of an execution have differed from simulated ones. */
+  ended({ proxied }: Population, { isClockRead, now }: Agenda, faults: ReadonlyArray<SimulatedFault>): void {
+    for (const { isReal, name } of proxied) {
+      if (!isReal) continue
+      if (now > 0 || isClockRead) {
+        this.add(
+          `A real server behind ${name} keeps its own clock, so nothing expires in virtual time; ${USE_A_DRIVER}`,
+        )
+      }
+      if (faults.some(({ kind }) => kind === "crash" || kind === "lost")) {
+        this.add(`A fault does not close the real connection of ${name}, so its session survives; ${USE_A_DRIVER}`)
+      }
+    }
   }
 
   scheduled({ actor, kind, lane, message }: PendingEvent): void {
     this.#hasTimers ||= kind === "timer"
+    if (isApplication(actor) && actor === currentActor() && isInForeignFiber()) {
+      this.add(`The fibers of ${actor.service ?? actor.name} switch only where they wait; simulationLayer lifts this.`)
+    }
     if (message === undefined) return
     this.#called.add(message.remote.service ?? message.remote.name)
-    this.#hasSharedHandler ||= actor.kind === "remote" && actor.service !== undefined
+    if (actor.kind === "remote" && actor.service !== undefined) this.#calling.add(actor.service)
     // The lane of a handler holds the parts of one message.
     if (lane !== undefined && lane.length > 1 && message.remote.service === undefined) {
       this.#ordered.add(message.remote.name)

@@ -49,6 +49,20 @@ export const waitingIn = ({ openCalls, population, trace }: Stopped): ReadonlyAr
       : { actor, text: request.describe().replace(" → ", " waits for "), stack: request.stack }
   })
 
+/**
+ * Explains a deadlock that a real crash might not cause, if this is one: a request waits inside a handler whose memory
+ * has survived a crash, perhaps for a mutex or a shared promise of a request that has died.
+ */
+export const whyStale = ({ openCalls, population }: Stopped): string | undefined => {
+  const calls = [...openCalls]
+  const stale = calls.find(({ remote }) =>
+    remote.service !== undefined && remote.restarts > 0 && !population.services.get(remote.service)!.traits.restarts &&
+    !calls.some(({ request }) => request.actor === remote)
+  )
+  return stale && `${stale.remote.name} kept its memory in a crash, and then never responded to ` +
+      `${stale.request.message!.label()}; reset that memory with the option restart of world.fetch`
+}
+
 /** Explains why an execution was still alive at `maxSteps`. */
 export const whyCut = (execution: Stopped): string => {
   const cut = `an execution was cut off after ${execution.step} steps (maxSteps)`

@@ -10,7 +10,7 @@ import { Agenda, type Choice, type Hazard } from "./agenda.ts"
 import type { Assumptions } from "./assumptions.ts"
 import { expectStragglers } from "./control/stragglers.ts"
 import type { Controller } from "./controller.ts"
-import { remedyForIo, thrown, waitingIn, whyCut } from "./diagnosis.ts"
+import { remedyForIo, thrown, waitingIn, whyCut, whyStale } from "./diagnosis.ts"
 import type { Ending, SimulatedViolation } from "./ending.ts"
 import type { EventLoop } from "./event-loop.ts"
 import { NO_FAULTS } from "./fault-profile.ts"
@@ -244,6 +244,10 @@ export class Execution implements Controller {
     this.#session.warnings.add(warning)
   }
 
+  reached(service: string, address: string): void {
+    this.#session.warnings.reached(service, address)
+  }
+
   answered(callee: string, failure?: Failure): void {
     if (this.isScheduling) this.#session.warnings.answered(callee, failure)
   }
@@ -265,6 +269,7 @@ export class Execution implements Controller {
     this.#watchdog.readClock(actor)
     this.population.cluster.usedClock(actor)
     this.agenda.isClockRead ||= this.isScheduling
+    this.agenda.mayHaveLease = true
     return this.agenda.now
   }
 
@@ -279,10 +284,13 @@ export class Execution implements Controller {
   }
 
   didIo(actor: Actor, what: string, advice?: string): void {
+    // A handler may respond before its I/O completes.
+    if (actor.service !== undefined) expectStragglers()
     if (actor.kind === "remote") {
       if (!actor.isReal) {
         const origin = captureLazily()
         actor.firstIo = () => `${what}${atPlace(origin.stack)}`
+        if (actor.service !== undefined) this.#session.warnings.didIo(actor.service, actor.firstIo)
       }
       actor.isReal = true
       this.#deferTasks((owner) => owner === actor)
@@ -415,8 +423,11 @@ export class Execution implements Controller {
     population.cluster.boot()
     let stop: Stop
     while ((stop = await loop.repeat(() => this.#next())) === "server") await this.#realTime.servers(this.openCalls)
-    if (stop === "deadlock" || stop === "idle") await this.#deadlock(stop === "idle")
+    const isStuck = stop === "deadlock" || stop === "idle"
+    const staleness = isStuck ? whyStale(this) : undefined
+    if (isStuck && staleness === undefined) await this.#deadlock(stop === "idle")
     if (stop === "abandoned") return { type: "abandoned" }
+    this.#session.assumptions.ended(population, this.agenda, this.faults)
     this.isScheduling = false
 
     if (stop === "finished" && check !== undefined) await this.#check(check as () => unknown)
@@ -426,7 +437,8 @@ export class Execution implements Controller {
       if (problem?.isUndecided) return { type: "cut", reason: problem.explanation }
       if (problem !== undefined) this.#violation ??= { kind: "history", message: problem.explanation }
     }
-    return stop === "cut" ? { type: "cut", reason: whyCut(this) } : { type: "passed" }
+    const reason = stop === "cut" ? whyCut(this) : staleness
+    return reason === undefined ? { type: "passed" } : { type: "cut", reason }
   }
 
   /**

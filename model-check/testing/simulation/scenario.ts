@@ -82,8 +82,9 @@ export interface World {
    */
   readonly remote: <Target extends object>(name: string, target: Target, options?: RemoteOptions) => Target
   /**
-   * Puts an HTTP application behind the global `fetch`. Requests are unordered and abortable, and a lost one fails with
-   * the `TypeError` of `fetch`. The handler's own calls are scheduled, and continue after the client gives up.
+   * Puts an HTTP application behind the global `fetch`, `node:http` and `node:https`. Requests are unordered and
+   * abortable, and a lost one fails as it does in Node. The handler can crash and pause. Its own calls are scheduled, and
+   * continue after the client gives up.
    *
    * @returns the same `fetch`, for a client that takes it as an option.
    */

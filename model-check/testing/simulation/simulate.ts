@@ -194,8 +194,11 @@ const coverageLines = (progress: Progress): ReadonlyArray<string> => {
   if (settings.search !== "exhaustive" || cut !== undefined) return lines
   if (!settings.isolated) lines.push("If the processes share no memory, { isolated: true } needs far fewer executions.")
   else if (settings.maxDeviations < Infinity) lines.push("Partial-order reduction is off because of maxDeviations.")
-  if (assumptions.hasSharedHandler) {
-    lines.push("If the requests of a handler share no memory, give world.fetch { stateless: true }, under isolated.")
+  for (const name of assumptions.undeclaredHandlers) {
+    lines.push(
+      `If the requests of ${name} share no memory, world.fetch(…, { stateless: true }) with { isolated: true } needs ` +
+        "far fewer executions.",
+    )
   }
   return lines
 }

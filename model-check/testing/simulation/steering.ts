@@ -55,7 +55,12 @@ export const steeringOf = (controller: Controller): Steering => {
       // A node that crashes in the middle of a step may still run a catch clause, or the rest of its microtasks.
       if (!hasCrashedInStep(currentActor())) controller.fail(property, message)
     },
-    note: (text) => void controller.trace?.note(currentActor(), typeof text === "function" ? text() : String(text)),
+    note: (text) => {
+      // Only a traced execution calls the function, so its use of the clock must not change the choices.
+      const { isClockRead } = controller.agenda
+      controller.trace?.note(currentActor(), typeof text === "function" ? text() : String(text))
+      controller.agenda.isClockRead = isClockRead
+    },
     stop: () => {
       checkNotIsolated(controller, "world.stop")
       expect(controller.isScheduling, "world.stop is called in the setup or the final check; call it from a process")

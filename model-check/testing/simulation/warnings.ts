@@ -36,9 +36,23 @@ const described = (failure: Failure): string =>
 export class Warnings {
   readonly #warnings = new Map<string, SimulationWarning>()
   readonly #tallies = new Map<string, Tally>()
+  /** The first real I/O of each handler, which matters only if none of its I/O has an address. */
+  readonly #firstIo = new Map<string, () => string>()
+  readonly #withAddress = new Set<string>()
 
   add(warning: SimulationWarning): void {
     this.#warnings.set(`${warning.kind} ${warning.target} ${warning.message}`, warning)
+  }
+
+  didIo(service: string, describe: () => string): void {
+    if (!this.#firstIo.has(service)) this.#firstIo.set(service, describe)
+  }
+
+  reached(service: string, address: string): void {
+    this.#withAddress.add(service)
+    const message = `${service} does real I/O with ${address} in each execution, and no fault or other step can come ` +
+      "between; put that client behind world.remote, or give its origin a handler with world.fetch."
+    this.add({ kind: "realIo", target: address, message })
   }
 
   answered(callee: string, failure: Failure | undefined): void {
@@ -67,9 +81,16 @@ export class Warnings {
       }
       return warnings
     })
+    const ofIo = [...this.#firstIo].filter(([service]) => !this.#withAddress.has(service))
+      .map(([target, describe]): SimulationWarning => ({
+        kind: "realIo",
+        target,
+        message:
+          `${target} ${describe()}, and no fault or other request can come between; put that behind world.remote.`,
+      }))
     // The assertion that has ended a search was not caught.
     const noted = this.#warnings.values().filter(({ kind }) => isFinished || kind !== "caughtAssertion")
-    const byKind = Map.groupBy([...noted, ...ofCalls.flat()], ({ kind }) => kind)
+    const byKind = Map.groupBy([...noted, ...ofIo, ...ofCalls.flat()], ({ kind }) => kind)
     return [...byKind.values()].flatMap((warnings) => warnings.slice(0, MAX_PER_KIND))
   }
 }

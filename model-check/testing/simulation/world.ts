@@ -82,6 +82,7 @@ class Readings {
   }
 
   get now(): number {
+    this.#network.agenda.mayHaveLease = true
     return this.#network.now
   }
 
@@ -96,6 +97,8 @@ export class Population {
   /** The current incarnation of each process. */
   readonly processes: Array<Actor> = []
   readonly remotes = new Map<string, Actor>()
+  /** The remotes of `world.remote`, which knows nothing of the server behind them. */
+  readonly proxied = new Set<Actor>()
   readonly services = new Map<string, Service>()
   /** The assumptions that follow from the setup alone. */
   readonly caveats: Array<string> = []
@@ -148,6 +151,7 @@ export class Population {
         }
         if (options.methods?.length === 0) throw invalid(`remote ${name} has an empty list of methods`)
         const remote = this.#remoteNamed(name)
+        this.proxied.add(remote)
         if (options.blocked !== undefined) remote.isReal = true
         this.caveats.push(...pgliteCaveats(name, target))
         watchRealClock(this.#network, name, target)

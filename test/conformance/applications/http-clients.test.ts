@@ -84,12 +84,14 @@ it("keeps Stripe's idempotency key across its retries", async () => {
 it.each<[string, () => Promise<unknown>]>([
   ["global dispatcher", () => request(origin)],
   ["own client", () => new Client(origin).request({ method: "DELETE", path: "/" })],
-])("refuses undici's %s in a handler", async (_, send) => {
-  await expect(simulate((world) => {
-    world.fetch(() => new Response(), { origin })
-    world.fetch(() => send().then(() => new Response()), { origin: shop.origin })
-    world.process("a", () => fetch(shop.origin))
-  })).rejects.toMatchObject({ reason: "escaped", message: expect.stringContaining("bypasses the handler") })
+])("refuses undici's %s in a handler, also if the default handler has that origin", async (_, send) => {
+  for (const options of [{ origin }, {}]) {
+    await expect(simulate((world) => {
+      world.fetch(() => new Response(), options)
+      world.fetch(() => send().then(() => new Response()), { origin: shop.origin })
+      world.process("a", () => fetch(shop.origin))
+    })).rejects.toMatchObject({ reason: "escaped", message: expect.stringContaining("bypasses the handler") })
+  }
 })
 
 const error = new RangeError("no such order")

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { Cause, Clock, Context, Duration, Effect, Exit, type Fiber, Layer, Scheduler } from "effect"
+import { Cause, Clock, Context, Duration, Effect, Exit, Fiber, Layer, Scheduler } from "effect"
 import { type Actor, currentActor } from "../actor.ts"
 import { invalid, isAssertion } from "../simulation-error.ts"
 import { monotonicClock, wallClock } from "./clocks.ts"
@@ -113,6 +113,12 @@ const services = Context.make(Scheduler.Scheduler, scheduler).pipe(Context.add(C
  * @category Scenarios
  */
 export const simulationLayer: Layer.Layer<never> = Layer.succeedContext(services)
+
+/** Whether the running code is a fiber that could wait, and whose scheduler is not that of the simulation. */
+export const isInForeignFiber = (): boolean => {
+  const own = Fiber.getCurrent()?.getRef(Scheduler.Scheduler)
+  return own !== undefined && own !== scheduler && own.executionMode === "async"
+}
 
 /** Runs the Effect of a process. */
 export const runFiber = (effect: Effect.Effect<unknown, unknown>): Promise<unknown> =>

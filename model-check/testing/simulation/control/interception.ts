@@ -81,6 +81,11 @@ export class Interception {
     })
   }
 
+  /** Undoes a change of another kind, together with the replacements. */
+  onRestore(undo: () => void): void {
+    this.#restorers.push(undo)
+  }
+
   restore(): void {
     for (const restore of this.#restorers.splice(0).toReversed()) restore()
   }

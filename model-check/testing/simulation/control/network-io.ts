@@ -7,12 +7,13 @@
  * @module
  */
 import dgram from "node:dgram"
+import { subscribe, unsubscribe } from "node:diagnostics_channel"
 import dns from "node:dns"
 import http2 from "node:http2"
 import { Server, Socket } from "node:net"
 import { MessagePort } from "node:worker_threads"
 import { outside } from "../actor.ts"
-import { portOf } from "../remote/origins.ts"
+import { Origins, portOf } from "../remote/origins.ts"
 import { bindingOf, type Interception } from "./interception.ts"
 import { failsAloud, type Operation, refusalOf } from "./refusal.ts"
 
@@ -24,6 +25,9 @@ interface ConnectOptions {
 }
 
 const FETCH_ADVICE = "Give it a handler with world.fetch, and use the fetch that this returns."
+
+/** The channel on which every copy of undici, including Node's own, announces a request before it sends it. */
+const UNDICI_REQUESTS = "undici:request:create"
 
 /** The sockets that were refused a connection. They only buffer what is written to them. */
 const unconnected = new WeakSet<Socket>()
@@ -118,10 +122,20 @@ export const guardNetwork = (interception: Interception): void => {
   guard(session, "request", ({ socket }) => writing(socket))
   for (const key of ["write", "end"]) guard(stream, key, (self) => self.session && writing(self.session.socket))
 
+  // A socket does not tell that it carries HTTP. Once the default handler has claimed the origin, the guards refuse it.
+  const claim = (origin: unknown): void => {
+    const actor = interception.owner
+    const url = URL.parse(String(origin))
+    if (actor?.service !== undefined && url !== null) Origins.of(actor)?.serverFor(url)
+  }
+  const created = ({ request }: any): void => claim(request.origin)
+  subscribe(UNDICI_REQUESTS, created)
+  interception.onRestore(() => unsubscribe(UNDICI_REQUESTS, created))
   // Refusing the request here keeps it out of the shared pool, which might send it later on behalf of another.
   for (const version of [1, 2]) {
     const dispatcher: unknown = Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`))
-    if (dispatcher) guard(dispatcher, "dispatch", (_, [options]) => dispatching(options?.origin))
+    if (!dispatcher) continue
+    guard(dispatcher, "dispatch", (_, [options]) => (claim(options?.origin), dispatching(options?.origin)))
   }
 
   guard(dgram.Socket.prototype, "send", (_, args) => {

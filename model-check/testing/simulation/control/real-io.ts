@@ -11,7 +11,6 @@ import { type AsyncHook, asyncWrapProviders, createHook } from "node:async_hooks
 import { currentActor } from "../actor.ts"
 import { interceptBlobRead } from "./blobs.ts"
 import { adoptImmediate } from "./saved-immediate.ts"
-import { expectStragglers } from "./stragglers.ts"
 import { interceptComputation } from "./thread-pool.ts"
 
 const RESOURCES = new Set([...Object.keys(asyncWrapProviders), "Timeout", "Immediate"])
@@ -33,7 +32,6 @@ export const realIoHook = (): AsyncHook =>
         return
       }
       if (type === "Immediate" && adoptImmediate(actor, resource)) return
-      if (actor.service !== undefined) expectStragglers()
       if (type === "Timeout" || type === "Immediate") actor.environment.didIo(actor, "starts a real timer", SAVED_TIMER)
       else actor.environment.didIo(actor, `does real I/O (${type})`)
     },

@@ -33,7 +33,8 @@ const bypassedOrigin = (actor: Actor, { peer }: Operation): SimulationError | un
   if (!origin) return undefined
   expectStragglers()
   const message = `${actor.name} bypasses the handler of ${origin}${atPlace(captureStack())}. Send the request to ` +
-    "exactly that origin, with node:http, node:https, the global fetch, or the fetch that world.fetch returns."
+    "exactly that origin, with node:http, node:https, the global fetch, or the fetch that world.fetch returns. " +
+    "The client of a real server belongs behind world.remote."
   return actor.environment.abort(new SimulationError({ reason: "escaped", message }))
 }
 
@@ -47,11 +48,7 @@ export const refusalOf = (actor: Actor, operation: Operation): SimulationError |
   // Processes that share files race between two synchronous calls, where there is no scheduling point. A remote's
   // method is one step, so it may make such calls.
   const error = isSynchronous && kind !== "process" ? undefined : environment.permitIo(actor, what, advice)
-  if (error === undefined && service !== undefined && address !== undefined) {
-    const message = `${service} does real I/O with ${address} in each execution, and no fault or other step can come ` +
-      "between; put that client behind world.remote, or give its origin a handler with world.fetch."
-    environment.warn({ kind: "realIo", target: address, message })
-  }
+  if (error === undefined && service !== undefined && address !== undefined) environment.reached(service, address)
   return error
 }
 

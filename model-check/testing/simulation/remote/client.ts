@@ -64,6 +64,8 @@ export class Client implements ProxyConnection {
   readonly #lanes = new Map<Actor, { readonly requests: Lane; readonly replies: Lane }>()
   readonly #proxies = new Map<object, object>()
   readonly #targets = new Map<object, object>()
+  /** The last caller that received each instance. */
+  readonly #receivers = new Map<object, Actor>()
 
   constructor(network: Network, remote: Actor, options: RemoteOptions) {
     this.network = network
@@ -85,7 +87,9 @@ export class Client implements ProxyConnection {
       if (proxies.has(part)) return part
       if (receiver !== undefined && part instanceof AbortSignal) return signalFor(receiver, part)
       const known = this.#proxies.get(part) ?? this.callbacks.originalOf(part)
-      return known ?? (this.#isHandle(part) ? this.proxy(part, this.remote.name, true) : undefined)
+      const handle = known ?? (this.#isHandle(part) ? this.proxy(part, this.remote.name, true) : undefined)
+      if (receiver !== undefined && this.#proxies.has(part)) this.#handOver(part, receiver)
+      return handle
     })
 
   readonly exposed = (value: unknown): unknown =>
@@ -234,6 +238,22 @@ export class Client implements ProxyConnection {
     return !isData(result) &&
       hasMethod(result, (key, method) => !this.remote.isReal || this.#isCall(key, method, true)) &&
       this.#canProxy(result)
+  }
+
+  /** An instance without calls is data, of which a network would give each caller a copy. */
+  #handOver(instance: object, receiver: Actor): void {
+    const earlier = this.#receivers.get(instance)
+    this.#receivers.set(instance, receiver)
+    if (earlier === undefined || typeof instance === "function" || Object.isFrozen(instance)) return
+    // One handler serves many requests.
+    if (earlier === receiver && receiver.kind === "process") return
+    if (hasMethod(instance, (key, method) => this.#isCall(key, method, true))) return
+    this.network.assume(
+      `${this.remote.name} gives the same ${
+        instance.constructor?.name ?? "object"
+      } to several callers, which hides a ` +
+        "lost update if they modify it; let the fake return copies.",
+    )
   }
 
   #isCall(key: string, method: Function, isResult: boolean): boolean {

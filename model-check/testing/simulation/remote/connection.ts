@@ -72,8 +72,6 @@ export interface Network extends Environment {
   readonly openCalls: Set<OpenCall>
   /** Notes that the current step uses state that actors share, so its order among such steps matters. */
   touchShared(): void
-  /** Names, in the report, an assumption that has excluded schedules. */
-  assume(sentence: string): void
   /** Counts a result of a route or method, unless a fault caused it. */
   answered(callee: string, failure?: Failure): void
   /** Offers to break a connection, once, until the returned function is called. */

@@ -12,8 +12,8 @@ import type { Actor } from "../actor.ts"
 import type { Interception } from "../control/interception.ts"
 import { failsAloud, refusalOf } from "../control/refusal.ts"
 import { inCurrentContext } from "../control/tasks.ts"
-import { exchange, type HttpServer, type Upload } from "./http-call.ts"
-import { fieldsOf, type Frame, type Head, headersOf, headIn, isFinal, Outbox } from "./http-message.ts"
+import { assumeWholeBody, exchange, type HttpServer, type Upload } from "./http-call.ts"
+import { bytesIn, fieldsOf, type Frame, type Head, headersOf, headIn, isFinal, Outbox } from "./http-message.ts"
 import { MemorySocket } from "./http-socket.ts"
 import { MAX_HEADER_SIZE, readFrames, writeFrame } from "./node-http.ts"
 import { Origins, portOf } from "./origins.ts"
@@ -56,9 +56,10 @@ const relay = (route: Route, incoming: IncomingMessage, outgoing: ServerResponse
     isAnswered = isFinal(frames)
     if (connection.signal.aborted) return
     const headers = headIn(frames)?.headers
-    // A body may end with its connection. One that can still break off needs chunks, so that the client notices.
-    if (headers && frames.at(-1)!.type === "end" && headersOf(headers).get("connection") === "close") {
-      outgoing.removeHeader("transfer-encoding")
+    if (headers && frames.at(-1)!.type === "end") {
+      if (bytesIn(frames).length > 0) assumeWholeBody(server.connection)
+      // A body may end with its connection. One that can still break off needs chunks, so that the client notices.
+      if (headersOf(headers).get("connection") === "close") outgoing.removeHeader("transfer-encoding")
     }
     for (const frame of frames) {
       if (frame.type === "reset") socket.end()

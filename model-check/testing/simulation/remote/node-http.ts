@@ -10,7 +10,7 @@ import type { Server, Socket } from "node:net"
 import { Server as TlsServer } from "node:tls"
 import { invalid } from "../simulation-error.ts"
 import { reportErrorsOf } from "./http-errors.ts"
-import { type Application, ConnectionClosed, fieldsOf, type Frame, type Head } from "./http-message.ts"
+import { type Application, ConnectionClosed, fieldsOf, type Frame, type Head, isFinal } from "./http-message.ts"
 import { MemorySocket } from "./http-socket.ts"
 
 /** The application's own client or server enforces the real limit. */
@@ -94,6 +94,12 @@ export const nodeApplication = (server: Server, ready?: PromiseLike<unknown>): A
   if (ready === undefined) accept()
   else ready.then(accept, (error) => responder.threw(error))
 
+  // Node enforces this timeout in native code, with the real clock.
+  if (!isFinal(request.frames)) {
+    actor.environment.assume(
+      `The requestTimeout of ${actor.service} never expires during an upload; no option lifts this.`,
+    )
+  }
   if (request.frames.length === 0) outgoing.flushHeaders()
   for (const frame of request.frames) writeFrame(outgoing, frame)
   return (frame) => writeFrame(outgoing, frame)

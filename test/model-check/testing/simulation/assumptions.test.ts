@@ -35,10 +35,16 @@ describe("the report", () => {
     ["A call of db is atomic", calling(() => readDisk().then(readDisk), [once, once])],
     ["db is PGlite", calling(Object.assign(async () => {}, { $client: { execProtocolRaw: nothing } }), [once])],
     ["cache is never called", (world) => (world.remote("cache", nothing), calling(nothing, [once])(world))],
-    ["fibers of db are atomic", calling(() => immediate(), [once]), { search: "swarm", maxExecutions: 1 }],
   ])("names an assumption: %s", async (text, scenario, options) => {
     const naming = expect.stringContaining(text)
     expect(await simulate(scenario, options)).toMatchObject({ assumptions: [naming], report: naming })
+  })
+
+  it("names what a swarm search leaves out in a scenario without nodes", async () => {
+    const { assumptions } = await simulate(calling(() => immediate(), [once]), { search: "swarm", maxExecutions: 1 })
+    expect(assumptions).toEqual(
+      ["faults only into nodes", "fibers of db are atomic"].map((text) => expect.stringContaining(text)),
+    )
   })
 
   it.each<[string, Scenario, SimulationOptions?]>([

@@ -3,22 +3,23 @@
  *
  * @module
  */
-import { execFile, execFileSync } from "node:child_process"
+import { ChildProcess, execFile, execFileSync } from "node:child_process"
 import { createSocket } from "node:dgram"
 import { Resolver } from "node:dns/promises"
 import { once } from "node:events"
 import fs from "node:fs"
-import { Agent, get, request } from "node:http"
+import { Agent, ClientRequest, get, request } from "node:http"
 import http2 from "node:http2"
 import https from "node:https"
-import { type AddressInfo, connect, createServer } from "node:net"
+import { type AddressInfo, connect, createServer, Socket } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import tls from "node:tls"
 import { promisify } from "node:util"
+import { Worker } from "node:worker_threads"
 import { describe, expect, it, onTestFinished } from "vitest"
-import { type Scenario, simulate } from "../../../../model-check/testing/simulation/index.ts"
+import { type Scenario, simulate, type SimulationResult } from "../../../../model-check/testing/simulation/index.ts"
 import { bodyOf, listening, type Loopback } from "./loopback.ts"
 
 const savedFetch = fetch
@@ -74,6 +75,18 @@ describe.each(["a handler", "a remote", "the setup"])("%s cannot reach a simulat
     }, `bypasses the handler of ${bank.origin}`)
     expect(await settled(bank)).toEqual(NOTHING)
   })
+})
+
+it.each([false, true])("refuses a handler's saved fetch beside a default handler (pooled: %s)", async (isPooled) => {
+  await using bank = await listening()
+  await using shop = await listening()
+  if (isPooled) await (await savedFetch(bank.origin)).text()
+  await escapes((world) => {
+    world.fetch(ok)
+    world.fetch(() => savedFetch(bank.origin, { method: "POST" }).then(ok), { origin: shop.origin })
+    world.process("a", () => fetch(shop.origin))
+  }, `bypasses the handler of ${bank.origin}`)
+  expect((await settled(bank)).requests).toBe(Number(isPooled))
 })
 
 describe("an open connection carries nothing of a process, and stays usable", () => {
@@ -135,7 +148,7 @@ it("refuses to listen", async () => {
   expect(server.listening).toBe(false)
 })
 
-const removing = (file: string): Array<string> => ["-e", "require('fs').rmSync(process.argv[1])", file]
+const removing = (file: string): Array<string> => ["-e", "require('fs').rmSync(process.argv.at(-1))", file]
 
 it.each<[string, (file: string, handle: fs.promises.FileHandle) => unknown]>([
   ["writeFileSync", (file) => fs.writeFileSync(file, "new")],
@@ -151,6 +164,7 @@ it.each<[string, (file: string, handle: fs.promises.FileHandle) => unknown]>([
   ["a file handle", (_, handle) => handle.write("new")],
   ["execFileSync", (file) => execFileSync(process.execPath, removing(file))],
   ["execFile", (file) => execFile(process.execPath, removing(file))],
+  ["a worker thread", (file) => new Worker(removing(file)[1], { eval: true, argv: [file] })],
   ["a retry loop that never sleeps", async (file) => {
     while (!await fs.promises.unlink(file).then(() => true, () => false));
   }],
@@ -161,7 +175,8 @@ it.each<[string, (file: string, handle: fs.promises.FileHandle) => unknown]>([
   fs.writeFileSync(file, "old")
   await using handle = await fs.promises.open(file, "r+")
   await escapes(alone(() => change(file, handle)))
-  await (name === "execFile" ? promisify(execFile)(process.execPath, ["-e", ""]) : undefined)
+  // A program or thread that had started would have finished by the time that this one has.
+  if (/^execFile$|worker/.test(name)) await promisify(execFile)(process.execPath, ["-e", ""])
   await sleep(30)
   expect([fs.readdirSync(folder), fs.readFileSync(file, "utf8")]).toEqual([["file"], "old"])
 })
@@ -170,33 +185,74 @@ describe.each<[string, (origin: string) => Promise<unknown>]>([
   ["fetch", (origin) => fetch(origin)],
   ["node:http", (origin) => bodyOf(get(origin))],
 ])("after the simulation, nothing is sent through %s", (_, send) => {
+  /** The guards that an earlier test has left would protect this one too, so it shows that it gets its own. */
+  const leavingGuards = async (scenario: Scenario): Promise<SimulationResult> => {
+    const before = globalThis.fetch
+    const result = await simulate(scenario)
+    expect(globalThis.fetch).not.toBe(before)
+    return result
+  }
+
   it("by a process that something outside wakes", async () => {
     await using server = await listening()
     const gate = Promise.withResolvers<void>()
     let woken = 0
-    const { violation } = await simulate(alone(() => gate.promise.then(() => (woken++, send(server.origin)))))
+    const { violation } = await leavingGuards(alone(() => gate.promise.then(() => (woken++, send(server.origin)))))
     gate.resolve()
     expect(await settled(server)).toEqual(NOTHING)
     expect([violation?.kind, woken > 0]).toEqual(["deadlock", true])
   })
 
-  it("to a simulated origin by the background work of a handler", async () => {
+  it.each(["a file", "an open socket"])("to a simulated origin by a handler that has used %s", async (resource) => {
     await using bank = await listening()
     await using shop = await listening()
+    await using cache = await listening()
+    const socket = connect(cache.port, cache.host).on("error", () => {})
+    await once(socket, "connect")
+    const use = async (): Promise<unknown> => resource === "a file" ? fs.promises.stat(".") : socket.write("\r\n")
     const gate = Promise.withResolvers<void>()
     let woken = 0
     const charge = (): unknown => (woken++, send(bank.origin))
-    await simulate((world) => {
+    await leavingGuards((world) => {
       world.fetch(ok, { origin: bank.origin })
-      world.fetch(() => (void fs.promises.stat(".").then(() => gate.promise).then(charge), ok()), {
-        origin: shop.origin,
-      })
+      world.fetch(() => (void use().then(() => gate.promise).then(charge), ok()), { origin: shop.origin })
       world.process("a", () => fetch(shop.origin))
     })
     gate.resolve()
     expect(await settled(bank)).toEqual(NOTHING)
     expect(woken).toBeGreaterThan(0)
   })
+})
+
+it("leaves no patch behind after a simulation without real I/O or a deadlock", async () => {
+  const holders = [
+    globalThis,
+    process,
+    console,
+    Error,
+    fs,
+    Socket.prototype,
+    ClientRequest.prototype,
+    MessagePort.prototype,
+    ChildProcess.prototype,
+    Reflect.get(process, "binding")("fs"),
+  ]
+  const scenario: Scenario = (world) => {
+    world.fetch(ok, { origin: server.origin })
+    world.process("a", () => bodyOf(get(server.origin)))
+  }
+  await using server = await listening()
+  // Node replaces its lazy globals when they are first used.
+  await simulate(scenario)
+  const before = holders.map((holder) => Object.getOwnPropertyDescriptors(holder))
+  await simulate(scenario)
+  const changed = holders.flatMap((holder, index) =>
+    Object.entries(Object.getOwnPropertyDescriptors(holder))
+      .filter(([key, { get: getter, value }]) =>
+        (typeof value === "function" && value !== before[index][key]?.value) || getter !== before[index][key]?.get
+      ).map(([key]) => key)
+  )
+  expect(changed).toEqual([])
 })
 
 describe("other real I/O", () => {

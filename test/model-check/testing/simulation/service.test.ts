@@ -104,6 +104,32 @@ describe("the memory of a handler", () => {
     expect((await simulate(deduplicating(false), { faults: { crash: 1 } })).assumptions)
       .toEqual([expect.stringMatching(/^http crashes only while it waits, and keeps its memory/)])
   })
+
+  it("is not blamed for a mutex that survives a crash", async () => {
+    const serialised = (restarts: boolean): Scenario => (world) => {
+      const save = world.remote("db", async () => {})
+      let queue = Promise.resolve()
+      const restart = (): void => void (queue = Promise.resolve())
+      world.fetch(() => (queue = queue.then(() => save())).then(ok), restarts ? { restart } : {})
+      world.process("a", retrying, { reliable: true })
+    }
+    expect(await simulate(serialised(false), { faults: { crash: 1 } }))
+      .toMatchObject({ verdict: "incomplete", reason: expect.stringMatching(/^http kept its memory .* restart/) })
+    expect((await simulate(serialised(true), { faults: { crash: 1 } })).verdict).toBe("holds")
+  })
+
+  it("does not excuse a lock that a crash leaves in a remote", async () => {
+    const { violation } = await simulate((world) => {
+      let isLocked = false
+      const db = world.remote("db", {
+        lock: async () => isLocked ? new Promise(() => {}) : isLocked = true,
+        unlock: async () => isLocked = false,
+      })
+      world.fetch(() => db.lock().then(() => db.unlock()).then(ok))
+      world.process("a", retrying, { reliable: true })
+    }, { faults: { crash: 1 } })
+    expect(violation?.kind).toBe("deadlock")
+  })
 })
 
 describe("a stateless handler", () => {
@@ -126,8 +152,16 @@ describe("a stateless handler", () => {
       .toMatchObject({ verdict: "holds", executions })
   })
 
-  it("is suggested when the search of a handler does not finish", async () => {
-    expect((await simulate(counter({}), { isolated: true, maxExecutions: 20 })).report).toMatch(/stateless: true/)
+  it.each([false, true])("is suggested if a search is cut short, and completes it (isolated: %s)", async (isolated) => {
+    const maxExecutions = 100
+    const hint = "If the requests of http share no memory, world.fetch(…, { stateless: true }) with { isolated: true }"
+    expect((await simulate(counter({}), { isolated, maxExecutions })).report).toContain(hint)
+    expect((await simulate(counter({ stateless: true }), { isolated: true, maxExecutions })).verdict).toBe("holds")
+  })
+
+  it("is not suggested for a handler with restart, which would reject it", async () => {
+    expect((await simulate(counter({ restart: () => {} }), { maxExecutions: 2 })).report)
+      .toMatch(/^incomplete(?![^]*stateless)/)
   })
 
   it("still races through its remotes", async () => {
