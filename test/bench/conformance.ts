@@ -7,6 +7,11 @@
 import { balancers } from "../model-check/testing/conformance/subjects/balancers.ts"
 import { commits } from "../model-check/testing/conformance/subjects/commits.ts"
 import { consensus } from "../model-check/testing/conformance/subjects/consensus.ts"
+import {
+  handlerDesigns,
+  lockDesigns,
+  optimisticLockDesigns,
+} from "../model-check/testing/conformance/subjects/designs.ts"
 import type { Family } from "../model-check/testing/conformance/subjects/family.ts"
 import { handlers } from "../model-check/testing/conformance/subjects/handlers.ts"
 import { locks } from "../model-check/testing/conformance/subjects/locks.ts"
@@ -17,9 +22,9 @@ import { sagas } from "../model-check/testing/conformance/subjects/sagas.ts"
 import { stores } from "../model-check/testing/conformance/subjects/stores.ts"
 
 const KITS: ReadonlyArray<readonly [kit: string, budgetSeconds: number, families: ReadonlyArray<Family>]> = [
-  ["lock", 5, locks],
-  ["optimistic lock", 5, optimisticLocks],
-  ["idempotency", 5, handlers],
+  ["lock", 5, [...locks, ...lockDesigns]],
+  ["optimistic lock", 5, [...optimisticLocks, ...optimisticLockDesigns]],
+  ["idempotency", 5, [...handlers, ...handlerDesigns]],
   ["balancer", 5, balancers],
   ["saga", 5, sagas],
   ["outbox", 5, outboxes],

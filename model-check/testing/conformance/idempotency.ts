@@ -14,21 +14,22 @@ import { type Async, attempt, described } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { afterSteps } from "./step-limit.ts"
 import { addProbe, clientName, isLegacyReplay, runClientKit, ZOMBIE_REQUEST } from "./store-clients.ts"
-import { StoreConnector, type StoreOptions } from "./store-connector.ts"
+import { type CreatedStore, StoreConnector, type StoreOptions } from "./store-connector.ts"
 import { checkShape } from "./validation.ts"
 
 /**
  * A request handler for {@link checkIdempotency}. The kit supplies the `effect`, such as a payment: it is not
  * idempotent, takes the key of the request, and returns a unique receipt.
  *
+ * @typeParam Created - the result of `store`, such as `Promise<Store>`.
  * @category Idempotency
  */
-export interface IdempotencySubject<Store extends object> {
+export interface IdempotencySubject<Store extends object, Created = Store> {
   /**
    * Returns a store without data, before each execution: a new fake, or a Redis client or `pg` Pool whose data it has
    * reset. A fake's `effect` is synchronous, as if it were part of a transaction.
    */
-  readonly store: (effect: (key: string) => string) => Async<Store>
+  readonly store: (effect: (key: string) => string) => Created
   /**
    * Creates the handler of one server, which returns the receipt, or for "try later" throws or returns `null` or
    * nothing. Its `effect` is a remote call, whose reply can be lost.
@@ -80,14 +81,18 @@ const SIMILAR_KEYS = ["0", "00", "1"].map((end) => `5f0c1d52-7b3e-4c8a-9d16-2a4e
 /** A blocked key is retried at doubling intervals, until either limit is reached. */
 const HORIZON = { milliseconds: 12 * 3_600_000, steps: 500 }
 
-const receiptsOf = async <Store extends object>(subject: IdempotencySubject<Store>, store: Store, key: string) => {
+const receiptsOf = async <Store extends object>(
+  subject: IdempotencySubject<Store, CreatedStore<Store>>,
+  store: Store,
+  key: string,
+) => {
   const outcome = await attempt(() => subject.receipts!(store, key))
   if (Array.isArray(outcome.value)) return outcome.value as ReadonlyArray<unknown>
   throw invalid(`receipts of checkIdempotency ${described(outcome)}; return a list`)
 }
 
 const scenarioOf = <Store extends object>(
-  subject: IdempotencySubject<Store>,
+  subject: IdempotencySubject<Store, CreatedStore<Store>>,
   connector: StoreConnector,
   timeout: number,
   { isSticky, retriesLast, retriesLate, servers }: Plan,
@@ -246,7 +251,7 @@ async (world, reach) => {
  * @category Idempotency
  */
 export const checkIdempotency = async <Store extends object>(
-  subject: IdempotencySubject<Store>,
+  subject: IdempotencySubject<Store, CreatedStore<Store>>,
   options?: KitOptions,
 ): Promise<KitResult> => {
   const name = "checkIdempotency"
@@ -336,6 +341,6 @@ export const checkIdempotency = async <Store extends object>(
  * @category Idempotency
  */
 export const assertIdempotency = <Store extends object>(
-  subject: IdempotencySubject<Store>,
+  subject: IdempotencySubject<Store, CreatedStore<Store>>,
   options?: KitOptions,
 ): Promise<KitResult> => asserted(checkIdempotency(subject, options))

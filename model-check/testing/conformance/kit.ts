@@ -19,6 +19,7 @@ import {
 import { shown } from "../simulation/remote/payload.ts"
 import { count } from "../simulation/report.ts"
 import { invalid } from "../simulation/simulation-error.ts"
+import { isReferenceError } from "../simulation/warnings.ts"
 import { Caveats } from "./caveats.ts"
 import { excerptOf } from "./diagram-excerpt.ts"
 import type { KitFault, KitSettings } from "./options.ts"
@@ -171,7 +172,7 @@ export class KitRun<Case extends string> {
     const { executions } = this
     const { assumptions, warnings } = this.#caveats
     // A `TypeError` may reject bad input, but no program throws a `ReferenceError` on purpose.
-    if (warnings.some(({ error }) => Object(error).name === "ReferenceError")) {
+    if (warnings.some(({ error }) => isReferenceError(error))) {
       const property = "noUncaughtError"
       const report = [`${name}: ${property} is violated. No method throws a ReferenceError.`, ...warningLines(warnings)]
       return { verdict: "violated", property, executions, report: legible(report.join("\n")), warnings }

@@ -20,6 +20,7 @@ export interface LockContext {
   readonly call: WatchedCall
   readonly method: Exclude<AcquireMethod, "isHeld">
   readonly token: AnyLockSubject["token"]
+  readonly detectsLoss: boolean
   /** The callers between the start of an acquisition and its failure or release. */
   readonly contenders: Set<string>
   readonly reach: (reached: "contention" | "success") => void
@@ -47,6 +48,8 @@ export class LockCaller {
   readonly #client: LockClient<unknown>
   readonly #isShared: boolean
   #handle: unknown
+  /** When the lease of its last grant began. */
+  #since = 0
   /** The running critical section of `withLock`, and the outcome of that call. */
   #section: { readonly end: PromiseWithResolvers<void>; readonly outcome: Promise<Outcome<unknown>> } | undefined
 
@@ -71,8 +74,8 @@ export class LockCaller {
 
   /** Holds the lock for a percentage of the lease. Returns `false` as soon as `isHeld` does. */
   async work(percent: number): Promise<boolean> {
-    const { isLegacy, milliseconds } = this.#context.terms
-    if (isLegacy || typeof this.#client.isHeld !== "function") return sleep(milliseconds(percent), true)
+    const { detectsLoss, terms: { milliseconds } } = this.#context
+    if (!detectsLoss) return sleep(milliseconds(percent), true)
     const checks = Math.min(MAX_CHECKS, Math.ceil(percent / CHECK_INTERVAL) || 1)
     for (let done = 0; await this.#isHeld(); done++) {
       if (done === checks) return true
@@ -173,20 +176,23 @@ export class LockCaller {
     const { method, monitor, reach, token, world } = this.#context
     const owner = this.#id
     const isShared = this.#isShared
-    const since = method === "tryAcquire" || monitor.wasDisturbed(owner, called) ? called : world.now
+    const since = this.#since = method === "tryAcquire" || monitor.wasDisturbed(owner, called) ? called : world.now
     monitor.grant({ owner, isShared, since, token: token && !isShared ? checkToken(token(handle)) : undefined }, advice)
     reach("success")
   }
 
   async #isHeld(): Promise<boolean> {
-    const { call, isAlone, monitor, world } = this.#context
+    const { call, isAlone, monitor, terms, world } = this.#context
     const id = this.#id
     const since = world.now
     const outcome = await call(id, "isHeld", () => this.#client.isHeld!(this.#handle))
     if (outcome.value) monitor.believes({ owner: id, isShared: this.#isShared, since })
     else {
       world.note(() => `${id}: isHeld ${described(outcome)}`)
-      if (isAlone()) world.fail("progress", `${id} is the only client, but isHeld does not return true in its lease`)
+      // A client may keep a safety margin before the end of its lease.
+      if (isAlone() && since - this.#since < terms.lease / 2) {
+        world.fail("progress", `${id} is the only client, but isHeld does not return true early in its lease`)
+      }
     }
     return Boolean(outcome.value)
   }

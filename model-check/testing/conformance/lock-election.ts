@@ -10,7 +10,7 @@ import { isThenable } from "../simulation/remote/reflection.ts"
 import { invalid } from "../simulation/simulation-error.ts"
 import type { KitScenario } from "./kit.ts"
 import type { LockTerms } from "./lock-monitor.ts"
-import { type AnyLockSubject, checkClient, type LockClient } from "./lock-subject.ts"
+import { type AnyLockSubject, createClient, type LockClient } from "./lock-subject.ts"
 import { type LockPlan, RECOVERY_LEASES } from "./lock-workloads.ts"
 import { addProbe, clientName } from "./store-clients.ts"
 import type { StoreConnector } from "./store-connector.ts"
@@ -32,7 +32,7 @@ export const electionScenario = (
 async (world, reach) => {
   const { store } = await connector.open(world, () => subject.store())
   const candidates = new Map<string, LockClient<unknown>>()
-  const campaign = (id: string): void => void candidates.set(id, checkClient(subject.client(store, id)))
+  const campaign = (id: string): void => void candidates.set(id, createClient(subject, store, id))
   let leaders: ReadonlyArray<string> = []
   /** When the current surplus of leaders began. */
   let surplusSince: number | undefined

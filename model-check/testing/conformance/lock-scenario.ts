@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import type { KitScenario } from "./kit.ts"
 import { LockCaller, type LockContext } from "./lock-caller.ts"
 import { LockMonitor, type LockTerms } from "./lock-monitor.ts"
-import { type AnyLockSubject, checkClient, type LockClient } from "./lock-subject.ts"
+import { type AnyLockSubject, createClient, type LockClient } from "./lock-subject.ts"
 import { type LockPlan, RECOVERY_LEASES, type Script } from "./lock-workloads.ts"
 import { addCallers, addProbe } from "./store-clients.ts"
 import type { StoreConnector } from "./store-connector.ts"
@@ -86,12 +86,13 @@ async (world, reach) => {
     method,
     reach,
     token: subject.token,
+    detectsLoss: subject.detectsLoss ?? false,
     monitor: new LockMonitor(world, terms),
     call: watchdog(world, timeout + maxDelay + milliseconds(work + 100 * RECOVERY_LEASES)),
     contenders: new Set(),
     isAlone: () => scripts.length === 1 && world.faults.length === 0,
   }
-  const create = (id: string): LockClient<unknown> => checkClient(subject.client(store, id))
+  const create = (id: string): LockClient<unknown> => createClient(subject, store, id)
 
   if (isAbandoned) {
     // Only a node can be crashed on demand.

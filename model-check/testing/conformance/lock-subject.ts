@@ -10,55 +10,58 @@ import type { Sharing, StoreConnector, StoreOptions } from "./store-connector.ts
 import { checkMethods } from "./validation.ts"
 
 /**
- * One client of a lock, in one of three forms:
- *
- * - `release`, with `tryAcquire` or `acquire`. If it has both, both are checked.
- * - `withLock`.
- * - Only `isHeld`: a candidate of a leader election, which campaigns in the background.
+ * One client of a lock. It needs `tryAcquire` or `acquire`; if it has both, both are checked.
  *
  * @category Locks
  */
-export interface LockClient<Handle> {
+export interface LockUnderTest<Handle> {
   /** Returns a handle, or `false`, `null` or nothing if the lock is taken. The lease counts from the call. */
   tryAcquire?(): Async<Handle | false | null | undefined>
   /** Waits for the lock. Any result is a handle. The lease counts from the return or, after a fault, from the call. */
   acquire?(): Async<Handle>
   /** Releases the lock. Its lease may have expired already. */
-  release?(handle: Handle): unknown
+  release(handle: Handle): unknown
+  /** Starts a new lease, counted from the call, and returns whether the client still has the lock. */
+  extend?(handle: Handle): Async<boolean>
+}
+
+/**
+ * One client of a lock, in the first of these forms that fits:
+ *
+ * - a {@link LockUnderTest};
+ * - `withLock`;
+ * - only `isHeld`: a candidate of a leader election, which campaigns in the background.
+ *
+ * @category Locks
+ */
+export interface LockClient<Handle> extends Partial<LockUnderTest<Handle>> {
   /**
    * Runs a critical section under the lock, or refuses by ending without running it. The lease counts as for `acquire`.
    * The argument of the section, if any, is the handle.
    */
-  withLock?(section: (handle?: Handle) => Promise<void>): unknown
-  /** Starts a new lease, counted from the call, and returns whether the client still has the lock. */
-  extend?(handle: Handle): Async<boolean>
-  /** Whether the client may still rely on the lock. That of a candidate has no handle, and must be synchronous. */
-  isHeld?(handle: Handle): Async<boolean>
-  /** The shared mode of a reader–writer lock, with the same methods for acquiring as the exclusive mode. */
+  withLock?(section: (handle?: NoInfer<Handle>) => Promise<void>): unknown
+  /**
+   * Whether the client may still rely on the lock, with `detectsLoss`. That of a candidate has no handle, and must be
+   * synchronous.
+   */
+  isHeld?(handle: NoInfer<Handle>): Async<boolean>
+  /** The client for readers, with `sharedMode`. It has the same methods as that for writers. */
   readonly shared?: LockClient<any>
-}
-
-/**
- * A {@link LockClient} with `release`, and `tryAcquire` or `acquire`.
- *
- * @category Locks
- */
-export interface LockUnderTest<Handle> extends LockClient<Handle> {
-  /** Releases the lock. Its lease may have expired already. */
-  release(handle: Handle): unknown
 }
 
 /**
  * A lock for {@link checkLock}.
  *
+ * @typeParam Created - the result of `store`, such as `Promise<Store>`.
+ * @typeParam Client - the result of `client`, such as `LockClient<Handle>`.
  * @category Locks
  */
-export interface LockSubject<Store extends object, Handle, Client = LockUnderTest<Handle>> {
+export interface LockSubject<Store extends object, Handle, Created = Store, Client = LockUnderTest<Handle>> {
   /**
    * Returns a store without data, before each execution: a new fake, each call of which is a request and a reply; or a
    * Redis client or `pg` Pool, whose data it has reset; or an array of independent servers.
    */
-  readonly store: () => Async<Store>
+  readonly store: () => Created
   /** Creates a client of the store. Each has its own `id`. */
   readonly client: (store: Store, id: string) => Client
   /** The milliseconds for which a holder may rely on the lock. Without it, no client crashes and no message is lost. */
@@ -69,14 +72,23 @@ export interface LockSubject<Store extends object, Handle, Client = LockUnderTes
   readonly token?: (handle: Handle) => number | bigint
   /** How many clients may hold a semaphore at the same time: at most 10, and by default 1. */
   readonly permits?: number
+  /** Whether a holder calls the client's `isHeld`, which must not return `true` while another client holds the lock. */
+  readonly detectsLoss?: boolean
+  /** Whether it is a reader–writer lock, whose readers use the client's `shared`. */
+  readonly sharedMode?: boolean
   /** Whether one client may serve concurrent callers, as a singleton in a server does. By default each has its own. */
   readonly sharedClient?: boolean
   /** How the store is called. */
   readonly remote?: StoreOptions
 }
 
+/** What the factory of a client may return. The further members of a `LockUnderTest` may have any type. */
+export type CreatedClient<Handle> =
+  & (LockUnderTest<Handle> | LockClient<Handle>)
+  & ThisType<LockUnderTest<Handle> & LockClient<Handle>>
+
 /** A lock in any form. */
-export type AnyLockSubject = LockSubject<any, any, LockClient<any>>
+export type AnyLockSubject = LockSubject<any, any, any, LockClient<any>>
 
 /** How a client gets the lock. With `isHeld`, it is elected. */
 export type AcquireMethod = "tryAcquire" | "acquire" | "withLock" | "isHeld"
@@ -85,7 +97,7 @@ export type AcquireMethod = "tryAcquire" | "acquire" | "withLock" | "isHeld"
 export interface LockFeatures {
   readonly methods: ReadonlyArray<AcquireMethod>
   readonly canExtend: boolean
-  readonly hasIsHeld: boolean
+  readonly detectsLoss: boolean
   readonly hasSharedMode: boolean
   readonly isLeased: boolean
   readonly renews: boolean
@@ -103,40 +115,56 @@ const methodsOf = (client: LockClient<unknown>): ReadonlyArray<AcquireMethod> =>
 export const needsRelease = ([method]: ReadonlyArray<AcquireMethod>): boolean =>
   method === "tryAcquire" || method === "acquire"
 
-const sharedModeOf = ({ shared }: LockClient<unknown>): LockClient<unknown> | undefined =>
-  methodsOf(Object(shared)).length > 0 ? shared : undefined
-
-/** @throws {@link SimulationError} if a client has none of the forms. */
-export const checkClient = <Handle>(client: LockClient<Handle>): LockClient<Handle> => {
-  const methods = methodsOf(checkMethods("client of checkLock", client, []))
-  if (methods.length === 0) {
+/**
+ * Creates a client. Classes have members named `isHeld` and `shared` with other meanings, so these count only if the
+ * subject says so.
+ *
+ * @throws {@link SimulationError} if the client has none of the forms.
+ */
+export const createClient = (subject: AnyLockSubject, store: object, id: string): LockClient<unknown> => {
+  const client = checkMethods("client of checkLock", subject.client(store, id), [])
+  const methods = methodsOf(client)
+  // An object with `release` is no candidate, but a lock whose method for acquiring has another name.
+  if (methods.length === 0 || (methods[0] === "isHeld" && client.release !== undefined)) {
     throw invalid(
-      "client of checkLock returns an object with neither tryAcquire nor acquire, withLock or isHeld; wrap your method " +
-        "in one",
+      "client of checkLock returns an object with neither tryAcquire nor acquire; wrap your method in one, or return " +
+        "{ withLock }, or { isHeld } for a leader election",
     )
   }
-  const required = needsRelease(methods) ? [...methods, "release"] : methods
-  const shared = sharedModeOf(client)
-  if (shared !== undefined) checkMethods("shared in the client of checkLock", shared, required)
-  return checkMethods("client of checkLock", client, required)
+  const required = [...methods, ...needsRelease(methods) ? ["release"] : [], ...subject.detectsLoss ? ["isHeld"] : []]
+  checkMethods("client of checkLock", client, required)
+  if (subject.sharedMode) checkMethods("shared in the client of checkLock", client.shared, required)
+  return client
 }
 
-/** Creates a client, in a simulation since it may start timers. If that fails, the first workload reports why. */
-export const featuresOf = async (subject: AnyLockSubject, connector: StoreConnector): Promise<LockFeatures> => {
-  let client: LockClient<unknown> = { acquire() {} }
+/** Creates a client in a simulation, since it may start timers. Returns nothing if that fails. */
+const sampleClient = async (subject: AnyLockSubject, connector: StoreConnector) => {
+  let client: LockClient<unknown> | undefined
   await simulate(async (world) => {
     const { store } = await connector.open(world, () => subject.store())
     world.process("a", () => {
-      client = checkClient(subject.client(store, "a"))
+      client = createClient(subject, store, "a")
       world.stop()
     })
   }, { maxExecutions: 1 }).catch((error: unknown) => error instanceof SimulationError || Promise.reject(error))
-  const { lease, permits = 1, renews = false } = subject
+  return client
+}
+
+/** If no client can be created, the first workload reports why. */
+export const featuresOf = async (subject: AnyLockSubject, connector: StoreConnector): Promise<LockFeatures> => {
+  let client = await sampleClient(subject, connector)
+  if (client === undefined) {
+    // The factory may build on the store's Effects, as in `store.campaign(id).pipe(…)`.
+    connector.usesEffects = true
+    client = await sampleClient(subject, connector)
+    connector.usesEffects = client !== undefined
+  }
+  const { detectsLoss = false, lease, permits = 1, renews = false, sharedMode = false } = subject
   return {
-    methods: methodsOf(client),
-    canExtend: typeof client.extend === "function",
-    hasIsHeld: typeof client.isHeld === "function",
-    hasSharedMode: sharedModeOf(client) !== undefined,
+    methods: client === undefined ? ["acquire"] : methodsOf(client),
+    canExtend: typeof client?.extend === "function",
+    detectsLoss,
+    hasSharedMode: sharedMode,
     isLeased: lease !== undefined,
     renews,
     permits,

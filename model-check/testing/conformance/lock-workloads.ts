@@ -46,6 +46,10 @@ export const LONG_HOLD = 6_500
 
 const NONE = [undefined]
 
+/** The longest wait of a client for other holders. Without renewal, it takes a queue of three leases. */
+export const longestWait = ({ isLeased, permits, renews }: LockFeatures): number =>
+  renews || !isLeased ? LONG_WAIT : permits > 1 ? 95 : 3 * 95
+
 /** Returns a function that makes a workload for each of some faults. */
 const workloadsOf =
   (plan: Omit<LockPlan, "scripts">, weight = 1) =>
@@ -82,7 +86,7 @@ const basicWorkloads = ({ canExtend, isLeased, renews }: LockFeatures, method: A
 }
 
 const furtherWorkloads = (features: LockFeatures, method: AcquireMethod): Workloads => {
-  const { canExtend, hasIsHeld, isLeased, renews, sharing } = features
+  const { canExtend, detectsLoss, isLeased, renews, sharing } = features
   const workloads = workloadsOf({ method })
   const long = workloadsOf({ method }, 0)
   const together = sharing && workloadsOf({ method, sharing })
@@ -99,7 +103,8 @@ const furtherWorkloads = (features: LockFeatures, method: AcquireMethod): Worklo
     isLeased && canExtend && long(NONE, [0, [70, 70, 70]], [205, [10]]),
     // A client that was refused, or whose lease has expired, must leave the holder's lock alone.
     isLeased && workloads(["lost", "late"], [0, [90]], [80, [5]], [85, [0]]),
-    isLeased && hasIsHeld && workloads(["late", "pause", "lost"], [0, [150]], [110, [45]]),
+    isLeased && detectsLoss && workloads(NONE, [0, [102]], [101, [10]]),
+    isLeased && detectsLoss && workloads(["late", "pause", "lost"], [0, [150]], [110, [45]]),
     // A release that has failed arrives when its client, or another, holds the lock again.
     isLeased && workloadsOf({ method, isFaultyOnce: true }, 3)([ZOMBIE_REQUEST], [0, [10], [90]], [150, [10]]),
     // A client that has waited for longer than a lease must still renew its own.
@@ -109,10 +114,12 @@ const furtherWorkloads = (features: LockFeatures, method: AcquireMethod): Worklo
 
 /** Adds clients that hold all permits but one when the second client arrives, so that the others contend for that. */
 const withOccupants = (workload: Workload<LockPlan>, permits: number): Workload<LockPlan> => {
-  const { plan } = workload
+  const { plan, weight } = workload
   if (plan.scripts.length === 1) return workload
   const arrival = plan.scripts[1][0]
-  const occupants = Array.from({ length: permits - 1 }, (_, index): Script => [Math.max(0, arrival - 1 - index), [85]])
+  // A long wait needs occupants that stay as long as the first client.
+  const hold = weight === 0 && arrival < 85 ? plan.scripts[0][1] : [85]
+  const occupants = Array.from({ length: permits - 1 }, (_, index): Script => [Math.max(0, arrival - 1 - index), hold])
   return { ...workload, plan: { ...plan, scripts: [...plan.scripts, ...occupants] } }
 }
 

@@ -10,8 +10,8 @@ import type { LockTerms } from "./lock-monitor.ts"
 import { lockScenario } from "./lock-scenario.ts"
 import {
   type AnyLockSubject,
+  type CreatedClient,
   featuresOf,
-  type LockClient,
   type LockFeatures,
   type LockSubject,
   needsRelease,
@@ -23,13 +23,14 @@ import {
   type LockPlan,
   LONG_HOLD,
   LONG_WAIT,
+  longestWait,
   MAX_DELAY,
   MAX_ELECTION_DELAY,
 } from "./lock-workloads.ts"
 import { type KitOptions, settingsOf } from "./options.ts"
 import { asserted, type KitResult } from "./result.ts"
-import { isLegacyReplay, runClientKit, UNSHARED_CLIENTS } from "./store-clients.ts"
-import { StoreConnector } from "./store-connector.ts"
+import { isLegacyReplay, runClientKit, sharingLimit } from "./store-clients.ts"
+import { type CreatedStore, StoreConnector } from "./store-connector.ts"
 import { checkShape } from "./validation.ts"
 
 const MAX_PERMITS = 10
@@ -42,10 +43,12 @@ const checkSubject = (subject: AnyLockSubject): void => {
     renews: "boolean?",
     token: "function?",
     permits: "integer?",
+    detectsLoss: "boolean?",
+    sharedMode: "boolean?",
     sharedClient: "boolean?",
     remote: "object?",
   })
-  const { lease, permits = 1, renews, token } = subject
+  const { lease, permits = 1, renews, sharedMode, token } = subject
   if (renews && lease === undefined) throw invalid("renews in the subject of checkLock needs a lease; add its duration")
   if (permits < 1 || permits > MAX_PERMITS) {
     throw invalid(`permits in the subject of checkLock is ${permits}; test with 1 to ${MAX_PERMITS}`)
@@ -53,28 +56,29 @@ const checkSubject = (subject: AnyLockSubject): void => {
   if (permits > 1 && token) {
     throw invalid("token in the subject of checkLock needs a single holder; remove it or permits")
   }
+  if (permits > 1 && sharedMode) throw invalid("checkLock cannot check permits and sharedMode together; remove one")
 }
 
-const checkFeatures = ({ token }: AnyLockSubject, { hasSharedMode, isLeased, methods, permits }: LockFeatures) => {
-  if (hasSharedMode && permits > 1) throw invalid("checkLock cannot check permits and a shared mode together")
-  if (methods[0] !== "isHeld") return
-  if (!isLeased) throw invalid("a client of checkLock with only isHeld is a candidate; add the duration of its lease")
-  if (token) throw invalid("token in the subject of checkLock needs a handle; add acquire and release, or remove it")
+const checkElection = (subject: AnyLockSubject): void => {
+  const candidate = "a client of checkLock with only isHeld is a candidate"
+  if (subject.lease === undefined) throw invalid(`${candidate}; add the duration of its lease`)
+  const option = (["token", "sharedMode", "sharedClient"] as const).find((key) => subject[key])
+  if (option !== undefined) throw invalid(`${candidate}; remove ${option} from the subject, or add acquire and release`)
 }
 
 const limitsOf = (features: LockFeatures, { maxDelay, milliseconds }: LockTerms): ReadonlyArray<string> => {
-  const { hasIsHeld, isLeased, methods, renews, sharing } = features
+  const { detectsLoss, isLeased, methods, sharing } = features
   const ms = (time: number): string => `${time.toLocaleString("en-US")} ms`
   const delay = `A delay or pause lasts at most ${ms(maxDelay)}`
   if (methods[0] === "isHeld") return [`${delay}, and candidates are watched for ${ms(milliseconds(LONG_WAIT))}.`]
   return [
-    `${delay}, and a client waits about ${ms(milliseconds(renews || !isLeased ? LONG_WAIT : 300))} for other holders.`,
+    `${delay}, and a client waits about ${ms(milliseconds(longestWait(features)))} for other holders.`,
     !isLeased
       ? `Without a lease, no client crashes, no message is lost, and a hold lasts at most ${
         ms(milliseconds(LONG_HOLD))
       }.`
-      : !hasIsHeld && "A holder need not notice the end of its lease; add isHeld to check that.",
-    sharing !== "client" && UNSHARED_CLIENTS,
+      : !detectsLoss && "A holder need not notice the end of its lease; check its isHeld with detectsLoss: true.",
+    sharingLimit(sharing),
     "There is one lock, and no client acquires it while holding it. Fairness and starvation are not checked.",
   ].filter((limit) => limit !== false)
 }
@@ -108,15 +112,15 @@ const referenceOf = ({ token }: AnyLockSubject, { hasSharedMode, methods, permit
  * @category Locks
  */
 export const checkLock = async <Store extends object, Handle = any>(
-  subject: LockSubject<Store, Handle, LockClient<Handle>>,
+  subject: LockSubject<Store, Handle, CreatedStore<Store>, CreatedClient<Handle>>,
   options?: KitOptions,
 ): Promise<KitResult> => {
   checkSubject(subject)
   const settings = settingsOf("checkLock", options)
   const connector = new StoreConnector(subject.remote, isLegacyReplay(settings))
   const features = await featuresOf(subject, connector)
-  checkFeatures(subject, features)
-  const { canExtend, hasIsHeld, hasSharedMode, isLeased, methods, permits, renews } = features
+  const { canExtend, detectsLoss, hasSharedMode, isLeased, methods, permits, renews } = features
+  if (methods[0] === "isHeld") checkElection(subject)
   const milliseconds = (percent: number): number => Math.max(1, Math.round(percent * (subject.lease ?? 1_000) / 100))
   const maxDelay = milliseconds(methods[0] === "isHeld" ? MAX_ELECTION_DELAY : MAX_DELAY)
   const terms: LockTerms = {
@@ -128,7 +132,7 @@ export const checkLock = async <Store extends object, Handle = any>(
     timeout: settings.timeout,
     isLegacy: isLegacyReplay(settings),
   }
-  const others = { extend: canExtend, isHeld: hasIsHeld, release: needsRelease(methods), shared: hasSharedMode }
+  const others = { extend: canExtend, isHeld: detectsLoss, release: needsRelease(methods), shared: hasSharedMode }
   return runClientKit<"contention", LockPlan>({
     name: "checkLock",
     properties: {
@@ -176,6 +180,6 @@ export const checkLock = async <Store extends object, Handle = any>(
  * @category Locks
  */
 export const assertLock = <Store extends object, Handle = any>(
-  subject: LockSubject<Store, Handle, LockClient<Handle>>,
+  subject: LockSubject<Store, Handle, CreatedStore<Store>, CreatedClient<Handle>>,
   options?: KitOptions,
 ): Promise<KitResult> => asserted(checkLock(subject, options))

@@ -22,24 +22,25 @@ import {
   describeSharing,
   isLegacyReplay,
   runClientKit,
-  UNSHARED_CLIENTS,
+  sharingLimit,
   ZOMBIE_REQUEST,
 } from "./store-clients.ts"
-import { type Sharing, StoreConnector, type StoreOptions } from "./store-connector.ts"
+import { type CreatedStore, type Sharing, StoreConnector, type StoreOptions } from "./store-connector.ts"
 import { checkMethods, checkShape } from "./validation.ts"
 import { watchdog } from "./watchdog.ts"
 
 /**
  * A record under an optimistic lock, for {@link checkOptimisticLock}.
  *
+ * @typeParam Created - the result of `store`, such as `Promise<Store>`.
  * @category Locks
  */
-export interface OptimisticLockSubject<Store extends object> {
+export interface OptimisticLockSubject<Store extends object, Created = Store> {
   /**
    * Returns a store whose record has the value 0, before each execution: a new fake, each call of which is a request and
    * a reply; or a Redis client or `pg` Pool, whose data it has reset. Values grow to 10^15, so a column needs 64 bits.
    */
-  readonly store: () => Async<Store>
+  readonly store: () => Created
   /** Creates a client of the store. Each has its own `id`. */
   readonly client: (store: Store, id: string) => {
     /** Returns the current value. */
@@ -101,7 +102,7 @@ const problemWith = (value: number, updates: ReadonlyArray<Update>): readonly [s
 }
 
 const scenarioOf = <Store extends object>(
-  subject: OptimisticLockSubject<Store>,
+  subject: OptimisticLockSubject<Store, CreatedStore<Store>>,
   connector: StoreConnector,
   timeout: number,
   plan: Plan,
@@ -238,7 +239,7 @@ async (world, reach) => {
  * @category Locks
  */
 export const checkOptimisticLock = async <Store extends object>(
-  subject: OptimisticLockSubject<Store>,
+  subject: OptimisticLockSubject<Store, CreatedStore<Store>>,
   options?: KitOptions,
 ): Promise<KitResult> => {
   const name = "checkOptimisticLock"
@@ -264,7 +265,7 @@ export const checkOptimisticLock = async <Store extends object>(
     limits: [
       `A delay lasts at most ${MAX_DELAY / 1_000} s, and a rival writes during at most ${MAX_RIVAL_UPDATES} attempts.`,
       "There is one record, which is never deleted, and whose value never repeats.",
-      ...sharing === "client" ? [] : [UNSHARED_CLIENTS],
+      sharingLimit(sharing),
     ],
     connector,
     reference: "lock/optimistic-lock",
@@ -307,6 +308,6 @@ export const checkOptimisticLock = async <Store extends object>(
  * @category Locks
  */
 export const assertOptimisticLock = <Store extends object>(
-  subject: OptimisticLockSubject<Store>,
+  subject: OptimisticLockSubject<Store, CreatedStore<Store>>,
   options?: KitOptions,
 ): Promise<KitResult> => asserted(checkOptimisticLock(subject, options))

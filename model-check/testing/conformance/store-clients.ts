@@ -58,8 +58,11 @@ const GENERATED = { total: 35_000, each: 1_000, shrinking: 40_000 }
 /** A step on a real server costs several times as much as one in memory. */
 const REAL_SERVER_EFFORT = 0.2
 
-/** The limit of a subject without `sharedClient`. */
-export const UNSHARED_CLIENTS = "Each caller has a client of its own; if callers share one, add sharedClient: true."
+/** The limit of a kit whose subject may have `sharedClient`. */
+export const sharingLimit = (sharing: Sharing | undefined): string =>
+  sharing === "client"
+    ? "Callers share a client only in executions without faults."
+    : "Each caller has a client of its own; if callers share one, add sharedClient: true."
 
 /** Whether the option `replay` is a token of 0.7.0 or earlier. */
 export const isLegacyReplay = ({ replay }: KitSettings): boolean =>

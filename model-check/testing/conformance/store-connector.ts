@@ -14,9 +14,14 @@ import { checkMethods } from "./validation.ts"
 
 const isKnownClient = (value: unknown): boolean => isPool(value) || isRedisClient(value)
 
-/** Whether a store has the form `{ redis, pool }`. */
-const isRecordOfClients = (store: object): boolean =>
-  Object.getPrototypeOf(store) === Object.prototype && Object.values(store).some(isKnownClient)
+/** Whether a store has the form `{ redis, pool }`. An object with methods is one server, whatever it contains. */
+const isRecordOfClients = (store: object): boolean => {
+  const members = Object.getPrototypeOf(store) === Object.prototype ? Object.values(store) : []
+  return members.some(isKnownClient) && members.every((member) => typeof member !== "function")
+}
+
+/** A promise of any library or realm. A fake may have a method `then`, or be a proxy that has any method. */
+const isPromise = (value: unknown): boolean => "then" in Object(value) && "catch" in Object(value)
 
 const ignore = (): void => {}
 
@@ -34,6 +39,9 @@ const ignoreConnectionErrors = (world: World, pool: Pool): void => {
  * @category Options and results
  */
 export type StoreOptions = RemoteOptions & Pick<RedisOptions, "resend">
+
+/** What the factory of a store may return. `ThisType` keeps `this` in an object literal from having the whole union. */
+export type CreatedStore<Store> = Async<Store> & ThisType<Store>
 
 /** The callers of one process share a pool, through a client each, or share one client. */
 export type Sharing = "pool" | "client"
@@ -63,7 +71,7 @@ export class StoreConnector {
   /** Calls a factory in the setup, and returns the store as clients see it. Each element of an array is a server. */
   async open<Store extends object>(world: World, create: () => Async<Store>): Promise<{ readonly store: Store }> {
     let created: unknown = create()
-    if (created instanceof Promise) created = await created
+    if (isPromise(created)) created = await created
     if (Effect.isEffect(created)) created = await Effect.runPromise(created as Effect.Effect<unknown, unknown>)
     const store = checkMethods("store", created as object, [])
     const connect = (server: object, name: string): object => this.#connect(world, name, server)

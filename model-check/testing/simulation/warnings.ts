@@ -23,9 +23,12 @@ interface Tally {
 /** URLs with generated ids can make each request a route of its own. */
 const MAX_PER_KIND = 10
 
+/** Whether an error is a `ReferenceError` of any realm. */
+export const isReferenceError = (error: unknown): boolean => isError(error) && error.name === "ReferenceError"
+
 /** Whether an error points to a mistake in the code. A `TypeError` with a cause is a network error of `fetch`. */
 export const isProgrammingError = (error: unknown): boolean =>
-  isError(error) && (error.name === "ReferenceError" || (error.name === "TypeError" && error.cause === undefined))
+  isReferenceError(error) || (isError(error) && error.name === "TypeError" && error.cause === undefined)
 
 const described = (failure: Failure): string =>
   "describe" in failure
@@ -63,7 +66,9 @@ export class Warnings {
     tally.first ??= failure
     if (!("error" in failure && isProgrammingError(failure.error))) return
     tally.mistakes++
-    tally.firstMistake ??= failure
+    // A `TypeError` may reject bad input, and must not hide a `ReferenceError`, which is always a bug.
+    const isGraver = isReferenceError(failure.error) && !isReferenceError(tally.firstMistake?.error)
+    if (tally.firstMistake === undefined || isGraver) tally.firstMistake = failure
   }
 
   /** @param isFinished - whether the search ran to its end or its limit. One that stops early has seen too few calls. */

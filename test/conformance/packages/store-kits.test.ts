@@ -67,7 +67,7 @@ const redisLock = (redis: Redis, bug?: string) => ({
       : await redis.eval(bug === "sets a TTL in seconds" ? ACQUIRE.replace("PX", "EX") : ACQUIRE, 1, "job", owner)
     return token !== null && { owner, token: Number(token) }
   },
-  release: ({ owner }: { owner: string }) =>
+  release: ({ owner }: { owner: string; token: number }) =>
     bug === "releases any owner's lock" ? redis.del("job") : redis.eval(RELEASE, 1, "job", owner),
 })
 

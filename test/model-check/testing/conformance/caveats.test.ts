@@ -2,9 +2,11 @@ import { expect, it, onTestFinished, vi } from "vitest"
 import { assertLock, checkLock } from "../../../../model-check/testing/conformance/index.ts"
 import { runKit } from "../../../../model-check/testing/conformance/kit.ts"
 import { settingsOf } from "../../../../model-check/testing/conformance/options.ts"
+import { attempt } from "../../../../model-check/testing/conformance/outcome.ts"
 import { Documents } from "./subjects/documents.ts"
 
 const QUICK = { effort: 0.02 }
+const KIT = { name: "checkSize", properties: {}, faults: [], cases: {}, limits: ["Sizes are small."], reference: "" }
 
 /** A correct lock that runs some code after a refusal. */
 const lock = (onRefusal: () => void) => ({
@@ -23,6 +25,20 @@ it("a ReferenceError violates noUncaughtError, although a method may refuse by t
   })
 })
 
+it("a ReferenceError is not hidden by an earlier TypeError", async () => {
+  const { property } = await runKit(KIT, settingsOf("checkSize"), {
+    scenario: (world) =>
+      world.process("a", async () => {
+        for (const error of [new TypeError("bad input"), new ReferenceError("logger is not defined")]) {
+          await attempt(() => Promise.reject(error))
+        }
+      }),
+    options: {},
+    workloads: "one",
+  })
+  expect(property).toBe("noUncaughtError")
+})
+
 it("a TypeError is a warning, which a passing assertion prints", async () => {
   const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {})
   onTestFinished(() => emitWarning.mockRestore())
@@ -33,8 +49,7 @@ it("a TypeError is a warning, which a passing assertion prints", async () => {
 })
 
 it("a pass has the kit's limits, and only those assumptions that its user can lift", async () => {
-  const kit = { name: "checkSize", properties: {}, faults: [], cases: {}, limits: ["Sizes are small."], reference: "" }
-  const result = await runKit(kit, settingsOf("checkSize"), {
+  const result = await runKit(KIT, settingsOf("checkSize"), {
     scenario: (world) => {
       const db = world.remote("db", new Documents())
       world.remote("unused", new Documents())
@@ -43,7 +58,7 @@ it("a pass has the kit's limits, and only those assumptions that its user can li
     options: { faults: { pause: 1 } },
     workloads: "one",
   })
-  expect(result).toMatchObject({ limits: kit.limits, assumptions: [expect.stringContaining("stay in order")] })
+  expect(result).toMatchObject({ limits: KIT.limits, assumptions: [expect.stringContaining("stay in order")] })
   expect(result.warnings).toBeUndefined()
   expect(result.report).toMatch(/limits:\n {4}Sizes are small.\n {2}assumptions:\n {4}Concurrent calls of db/)
 })

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest"
 import { checkLock } from "../../../../model-check/testing/conformance/index.ts"
 import { all } from "../../../support/replay.ts"
-import { designs } from "./subjects/designs.ts"
+import { handlerDesigns, lockDesigns, optimisticLockDesigns } from "./subjects/designs.ts"
 import { Documents } from "./subjects/documents.ts"
 
-describe.each(designs)("$name", ({ bugs, check }) => {
+describe.each([...lockDesigns, ...optimisticLockDesigns, ...handlerDesigns])("$name", ({ bugs, check }) => {
   it("passes", async () => {
     expect((await check(undefined, { effort: all ? 1 : 0.1 })).report).toMatch(/^\w+ (passed|holds)/)
   })

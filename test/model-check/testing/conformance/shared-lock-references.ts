@@ -39,7 +39,10 @@ const sharedLock = (seed: Seed, admits: Admission) => {
         send: (_, message) => remote.receive(name, message),
       })
       return {
-        acquire: () => client.input("acquire") && client.until(({ phase }) => phase === "holding"),
+        acquire() {
+          client.input("acquire")
+          return client.until(({ phase }) => phase === "holding")
+        },
         release: () => client.input("release"),
         isHeld: () => client.state().phase === "holding",
       }
@@ -53,16 +56,20 @@ const TIMELY = { without: ["lost", "pause", "late"] } as const
 
 export const semaphore: Reference = (seed, options) => {
   const { clientOf, store } = sharedLock(seed, (held) => held.length < 2)
-  return checkLock({ lease: 1_000, permits: 2, store, client: clientOf("permit") }, { ...TIMELY, ...options })
+  const subject = { lease: 1_000, permits: 2, detectsLoss: true, store, client: clientOf("permit") }
+  return checkLock(subject, { ...TIMELY, ...options })
 }
 
 export const readerWriterLock = (seed: Seed, options?: Parameters<Reference>[1], admits = admitsReadersOrWriter) => {
   const { clientOf, store } = sharedLock(seed, admits)
   const [reader, writer] = [clientOf("read"), clientOf("write")]
-  return checkLock(
-    { lease: 1_000, store, client: (remote, id) => ({ ...writer(remote, id), shared: reader(remote, id) }) },
-    { ...TIMELY, ...options },
-  )
+  return checkLock({
+    lease: 1_000,
+    detectsLoss: true,
+    sharedMode: true,
+    store,
+    client: (remote, id) => ({ ...writer(remote, id), shared: reader(remote, id) }),
+  }, { ...TIMELY, ...options })
 }
 
 /** The protocol assumes that no candidate is paused. */

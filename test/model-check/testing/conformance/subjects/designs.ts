@@ -53,27 +53,31 @@ class Leases {
 const clientOf = (leases: Leases, isShared = false) => ({
   async tryAcquire() {
     const owner = crypto.randomUUID()
-    return await leases.take(owner, isShared) && owner
+    return await leases.take(owner, isShared) !== false && owner
   },
   release: (owner: string) => leases.drop(owner),
 })
 
 const ONE_TTL = { "keeps the TTL of the first holder": "mutualExclusion", "releases all holders": "mutualExclusion" }
 
-export const designs = [
+export const lockDesigns = [
   family("a fenced lock with isHeld", {
     "draws the token in a second call": "fencing",
     "renews the TTL when it refuses": "progress",
     "uses its id as the owner, which a late release matches": "mutualExclusion",
     "counts its lease from the reply": "mutualExclusion",
     "stays busy after an error": "progress",
+    "believes in its lease 5 % too long": "mutualExclusion",
+    "never believes in its lease": "progress",
   }, (bug, options) =>
     checkLock({
       lease: LEASE,
       store: async () => new Leases(bug),
       token: ({ token }) => token,
+      detectsLoss: true,
       client: (leases, id) => {
         let isBusy = false
+        const trusted = bug === "believes in its lease 5 % too long" ? 1.05 : bug === undefined ? 0.8 : 1
         return {
           async tryAcquire() {
             const [start, owner] = [Date.now(), bug?.startsWith("uses its id") ? id : crypto.randomUUID()]
@@ -85,7 +89,7 @@ export const designs = [
             return token !== false &&
               { owner, token, since: bug === "counts its lease from the reply" ? Date.now() : start }
           },
-          isHeld: ({ since }) => Date.now() < since + LEASE,
+          isHeld: ({ since }) => bug !== "never believes in its lease" && Date.now() < since + trusted * LEASE,
           release: ({ owner }) => leases.drop(owner),
         }
       },
@@ -127,9 +131,26 @@ export const designs = [
         options,
       ),
   ),
+  family(
+    "a semaphore without a lease",
+    { "lets a waiter in after 10 s": "mutualExclusion" },
+    (bug, options) =>
+      checkLock({
+        permits: 3,
+        store: () => new Leases(bug, 3),
+        client: (leases, id) => ({
+          async acquire() {
+            const patience = Date.now() + (bug ? 10_000 : Infinity)
+            while (!await leases.take(id, false, Infinity) && Date.now() < patience) await sleep(1_000)
+          },
+          release: () => leases.drop(id),
+        }),
+      }, options),
+  ),
   family("a reader–writer lock", ONE_TTL, (bug, options) =>
     checkLock({
       lease: LEASE,
+      sharedMode: true,
       store: () => new Leases(bug),
       client: (leases) => ({ ...clientOf(leases), shared: clientOf(leases, true) }),
     }, options)),
@@ -153,6 +174,38 @@ export const designs = [
         return { isHeld: () => Date.now() < until }
       },
     }, options)),
+  family(
+    "an election in Effect",
+    { "counts its lease from the reply": "mutualExclusion" },
+    (bug, options) =>
+      checkLock({
+        lease: LEASE,
+        store: () => {
+          let leader = { id: "", until: 0 }
+          return {
+            campaign: (id: string) =>
+              Effect.sync(() => {
+                if (leader.id === id || leader.until <= Date.now()) leader = { id, until: Date.now() + LEASE }
+                return leader.id === id && leader.until
+              }),
+          }
+        },
+        client: (db, id) => {
+          let until = 0
+          db.campaign(id).pipe(
+            Effect.map((end) => until = end === false ? 0 : bug ? Date.now() + LEASE : end),
+            Effect.ignore,
+            Effect.andThen(Effect.sleep(700)),
+            Effect.forever,
+            Effect.runFork,
+          )
+          return { isHeld: () => Date.now() < until }
+        },
+      }, options),
+  ),
+]
+
+export const optimisticLockDesigns = [
   family("a store in Effect", {
     "retries the write": "noEffectOnConflict",
     "takes an unchanged version after an error for a conflict": "noEffectOnConflict",
@@ -179,6 +232,9 @@ export const designs = [
             )),
       }),
     }, options)),
+]
+
+export const handlerDesigns = [
   family("a transaction behind a map of requests", {
     "truncates the key": "sameResponse",
     "forgets a key after an hour": "atMostOnce",
@@ -199,6 +255,30 @@ export const designs = [
       handler: (transact) => {
         const running: Record<string, Promise<string>> = {}
         return (key) => running[key] ??= transact(key).finally(() => bug?.startsWith("keeps") || delete running[key])
+      },
+    }, options)),
+  family("an effect in the store", {
+    "looks for the order in a separate call": "atMostOnce",
+    "returns its own receipt for a duplicate": "sameResponse",
+  }, (bug, options) =>
+    checkIdempotency({
+      recovers: true,
+      store: () => {
+        const orders: Array<{ key: string; id: string }> = []
+        const find = (key: string) => orders.filter((order) => order.key === key).map(({ id }) => id)
+        return {
+          find,
+          insert(key: string, id: string) {
+            if (bug?.startsWith("looks") || find(key).length === 0) orders.push({ key, id })
+            return find(key)[0]
+          },
+        }
+      },
+      receipts: (db, key) => db.find(key),
+      handler: (db) => async (key) => {
+        const id = crypto.randomUUID()
+        const stored = (await db.find(key))[0] ?? await db.insert(key, id)
+        return bug?.startsWith("returns") ? id : stored
       },
     }, options)),
 ]
