@@ -25,8 +25,7 @@ afterAll(() => used.disposeAsync())
 const paying = (version: string, customers: number): Scenario => async (world) => {
   await world.postgres(shop.pool).query("delete from orders; insert into orders values (1, 500, false)")
   const charges = new Set<unknown>()
-  // All steps of a handler are dependent, so concurrent requests run in their processes, where the reduction applies.
-  const send = customers === 1 ? world.fetch(shop.app.fetch, { origin: "https://shop.example" }) : shop.app.request
+  const send = world.fetch(shop.app.fetch, { origin: "https://shop.example", stateless: customers > 1 })
   world.fetch((request: Request) => {
     charges.add(request.headers.get("idempotency-key") ?? request)
     return Response.json({})
