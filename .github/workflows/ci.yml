@@ -14,7 +14,7 @@ jobs:
     container: node:24-bookworm
     timeout-minutes: 40
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: bash .ci/run
 
   # The conformance tests of other people's servers and packages run each night.
@@ -23,8 +23,47 @@ jobs:
     container: node:24-bookworm
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: npm ci
       - run: npm run test:package
       - run: npx vitest run --project conformance conformance/whole
         if: ${{ !cancelled() }}
+
+  # The README's commands and the site on users' systems, in a folder with a space.
+  systems:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        working-directory: my projects
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          path: my projects
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - run: npm ci
+      - run: npm run -s model-check -- --quick
+      - run: npm test
+      - run: npm run docs
+
+  node-versions:
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ["22.19.0", "26"]
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm ci
+      # npm's scripts would use the Node 24 that is installed with the packages.
+      - run: node node_modules/vitest/vitest.mjs run --project quick --project quick-vite

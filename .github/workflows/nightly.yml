@@ -18,7 +18,7 @@ jobs:
       matrix:
         shard: [1, 2, 3, 4]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: apt-get -qq update && apt-get -qq install --no-install-recommends chromium
       - run: npm ci
       - run: npm run test:long -- --shard=${{ matrix.shard }}/4
@@ -29,7 +29,7 @@ jobs:
     container: node:24-bookworm
     timeout-minutes: 360
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: apt-get -qq update && apt-get -qq install --no-install-recommends chromium
       - run: npm ci
       - run: TOUCHSTONE_ALL=true npm run test:conformance
@@ -45,7 +45,7 @@ jobs:
     container: node:24-bookworm
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm ci
       - run: bash .ci/newest-effect
