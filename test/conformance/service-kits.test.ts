@@ -11,7 +11,10 @@ import {
   type OutboxSubject,
   type Publish,
 } from "../../model-check/testing/conformance/index.ts"
+import { all } from "../support/replay.ts"
 import { postgresServer } from "./servers/postgres.ts"
+
+const effort = all ? 1 : 0.2
 
 const used = new AsyncDisposableStack()
 let pool: Pool
@@ -21,6 +24,7 @@ beforeAll(async () => {
   await pool.query(`
     create table orders (id text primary key);
     create table outbox (id serial primary key, payload text, sent boolean default false);
+    create table schedule (payload text primary key, created timestamptz default now());
     create table sagas (id text primary key, step int)`)
 })
 afterAll(() => used.disposeAsync())
@@ -61,7 +65,7 @@ describe("an outbox", () => {
           await query("update outbox set sent = true where id = $1", [id])
         }
       })
-    expect((await checkOutbox({ ...outbox, relay, relays: 2 })).report).toMatch(/^checkOutbox passed/)
+    expect((await checkOutbox({ ...outbox, relay, relays: 2 }, { effort })).report).toMatch(/^checkOutbox passed/)
   })
 
   it("loses an event whose id commits late, if the relay polls above the last id", async () => {
@@ -83,12 +87,29 @@ describe("an outbox", () => {
     expect(property).toBe("noLostEvent")
     expect((await checkOutbox(subject, { replay: replay! })).property).toBe("noLostEvent")
   })
+
+  it("is incomplete if its events are stamped by the server's own clock", async () => {
+    const { report, verdict } = await checkOutbox({
+      store: () => pool.query("delete from schedule").then(() => pool),
+      service: (db) => (order) => db.query("insert into schedule (payload) values ($1)", [order]),
+      relay: (db, publish) => async () => {
+        const recent = "select payload from schedule where created between now() - interval '1 hour' and now()"
+        for (const { payload } of (await db.query(recent)).rows) {
+          await publish(payload)
+          await db.query("update schedule set created = null where payload = $1", [payload])
+        }
+      },
+      committed: async (db) => (await db.query("select payload from schedule")).rows.map(({ payload }) => payload),
+    })
+    expect(report).toMatch(/the server's clock may be the cause.*schedule/)
+    expect(verdict).toBe("incomplete")
+  })
 })
 
 describe("a saga", () => {
-  it.each([["before", undefined], ["after", "progress"]])(
-    "that logs %s each step violates %s",
-    async (when, expected) => {
+  it.each([["before", "passed", undefined], ["after", "violated", "progress"]])(
+    "that logs %s each step has the verdict %s",
+    async (when, expected, violated) => {
       const { property, verdict } = await checkSaga({
         store: () => pool.query("delete from sagas").then(() => pool),
         orchestrator: (db, steps) => {
@@ -116,8 +137,8 @@ describe("a saga", () => {
             },
           }
         },
-      })
-      expect({ property, verdict }).toEqual({ property: expected, verdict: expected ? "violated" : "passed" })
+      }, { effort })
+      expect({ property, verdict }).toEqual({ property: violated, verdict: expected })
     },
   )
 })

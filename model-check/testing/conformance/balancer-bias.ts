@@ -4,11 +4,10 @@
  *
  * @module
  */
-import { Effect } from "effect"
+import { Effect, Exit, Fiber } from "effect"
 import { setTimeout as sleep } from "node:timers/promises"
 import { type BalancerCheck, MonitoredBalancer, NAMES } from "./balancer-monitor.ts"
 import type { KitScenario, WorkloadLabel } from "./kit.ts"
-import { attempt } from "./outcome.ts"
 import { afterSteps } from "./step-limit.ts"
 
 /** Sequential picks among backends that stay healthy. */
@@ -27,12 +26,13 @@ const FALSE_ALARMS = 1e-9
 const POWER = 2.33
 
 /**
- * A total weight of 5 divides no power of two, and 3 no power of ten. The first run is long enough for a remainder of 1
- * in 256, and the second for one of 1 in 100.
+ * No total weight divides a power of two, and the second none of ten. The first run is long enough for a remainder of 1
+ * in 256, and the second for one of 1 in 100. With the total 19, nine adjacent tickets gain from a byte's remainder, so
+ * that it shows in any order of the backends.
  */
 const RUNS = [
   { uniform: [1, 1, 1, 1, 1], weighted: [1, 2, 2], picks: 2_000_000 },
-  { uniform: [1, 1, 1], weighted: [1, 2], picks: 500_000 },
+  { uniform: [1, 1, 1], weighted: [4, 5, 6, 4], picks: 500_000 },
 ]
 
 /** What a step of the simulation costs, in picks. A balancer that takes a step for each pick gets fewer picks. */
@@ -89,6 +89,13 @@ export const longRunOf = (id: string): LongRun | undefined => {
   return weights === undefined ? undefined : longRun(Array.from(weights, Number), Number(picks))
 }
 
+/** The value of an Effect, or a promise of it if it waits or fails. A promise for each pick would double the cost. */
+const started = (effect: Effect.Effect<unknown, unknown>): unknown => {
+  const fiber = Effect.runFork(effect)
+  const exit = fiber.pollUnsafe()
+  return exit !== undefined && Exit.isSuccess(exit) ? exit.value : Effect.runPromise(Fiber.join(fiber))
+}
+
 /**
  * Calls the balancer directly, since the monitor would cost more than most picks.
  *
@@ -108,14 +115,10 @@ export const longRunScenario =
         let picked: unknown
         try {
           picked = balancer.instance.pick()
+          if (Effect.isEffect(picked)) picked = started(picked as Effect.Effect<unknown, unknown>)
           if (typeof picked !== "string") picked = await picked
         } catch (error) {
           return balancer.failPick({ ok: false, error })
-        }
-        if (typeof picked !== "string" && Effect.isEffect(picked)) {
-          const outcome = await attempt(() => picked)
-          if (!outcome.ok) return balancer.failPick(outcome)
-          picked = outcome.value
         }
         const index = names.indexOf(picked)
         if (index < 0) return balancer.failPick({ ok: true, value: picked })

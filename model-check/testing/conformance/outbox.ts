@@ -12,7 +12,7 @@ import { invalid } from "../simulation/simulation-error.ts"
 import type { KitScenario } from "./kit.ts"
 import { type KitOptions, type KitSettings, settingsOf } from "./options.ts"
 import { type Async, attempt, described } from "./outcome.ts"
-import { DOWNTIME, outages, RemoteServices, type ServicePlan, servicePlans } from "./remote-services.ts"
+import { DOWNTIME, IF_SLOW, outages, RemoteServices, type ServicePlan, servicePlans } from "./remote-services.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { runServiceKit } from "./service-search.ts"
 import { clientName } from "./store-clients.ts"
@@ -64,8 +64,6 @@ interface Plan extends ServicePlan {
   readonly isSpaced?: boolean
   /** Whether the relay starts only after the orders. */
   readonly hasBacklog?: boolean
-  /** Whether the relay is watched for long even if nothing fails. That would dilute the faults of other workloads. */
-  readonly isWatched?: boolean
 }
 
 type Case = "publication" | "overlap"
@@ -74,7 +72,10 @@ type Case = "publication" | "overlap"
 const POLL_INTERVAL = 100
 
 /** The relay is watched for this many steps after its last event. */
-const WATCHED_STEPS = { long: 30, short: 5 }
+const WATCHED_STEPS = { afterFault: 30, otherwise: 5 }
+
+/** Without faults, each relay and a fast path may publish an event once. This many times means that it never ends. */
+const MAX_PUBLICATIONS = 30
 
 /** More than the usual batch of 100 rows. */
 const LARGE_BACKLOG = 105
@@ -100,6 +101,8 @@ async (world, reach) => {
   const busy = new Set(plan.orders.map((_, index) => clientName(index)))
   /** The orders whose write has succeeded. */
   const written: Array<string> = []
+  let publications = 0
+  /** The step of the last one. */
   let lastPublication = 0
   let lastError = ""
 
@@ -116,6 +119,9 @@ async (world, reach) => {
     return {
       async publish(order: string, ...metadata: Array<unknown>): Promise<void> {
         lastPublication = services.steps
+        if (++publications > MAX_PUBLICATIONS * placed.size && plan.lingers) {
+          world.fail("progress", `nothing has failed, but ${shown(order)} is still published at ${world.now} ms`)
+        }
         const outcome = await attempt(() => consume(order, ...metadata))
         if (!outcome.ok) throw outcome.error
       },
@@ -166,7 +172,10 @@ async (world, reach) => {
 
   world.invariant("progress", () => {
     if (writing.size === 0 || !services.isOverdue) return
-    world.fail("progress", `the write of ${shown([...writing.values()][0])} has not ended after ${world.now} ms`)
+    world.fail(
+      "progress",
+      `the write of ${shown([...writing.values()][0])} has not ended after ${world.now} ms${IF_SLOW}`,
+    )
   })
 
   const readCommitted = async (): Promise<ReadonlyArray<string>> => {
@@ -178,36 +187,43 @@ async (world, reach) => {
     )
   }
 
-  const watchedSteps = (): number => WATCHED_STEPS[plan.isWatched || services.isDisturbed ? "long" : "short"]
-  world.process("observer", async () => {
-    await world.until(() => busy.size === 0)
-    const isPublished = (order: string): boolean => published.has(order)
+  const isPublished = (order: string): boolean => published.has(order)
+  const watchedSteps = (): number => WATCHED_STEPS[services.isDisturbed ? "afterFault" : "otherwise"]
+
+  /** Waits until the published orders are the committed ones. */
+  const settle = async (): Promise<void> => {
     for (let expected: ReadonlyArray<string> = written;;) {
       await services.quiet(() => services.steps > lastPublication + 1 && expected.every(isPublished), watchedSteps)
       // An order that commits during the read is no excuse for an event that was published before it.
-      const [before, calledAt, isOverdue] = [[...published], services.lastCall, services.isOverdue]
+      const before = [...published]
+      const { isOverdue, lastCall } = services
       expected = await readCommitted()
       const phantom = before.find((order) => !expected.includes(order as string))
       if (phantom !== undefined) {
         return world.fail("onlyCommitted", `${shown(phantom)} is published, but its order has not committed`)
       }
       const lost = expected.find((order) => !isPublished(order))
-      if (isOverdue) {
-        const cause = lastError && `; ${lastError}`
-        if (lost !== undefined) {
-          return world.fail(
-            "noLostEvent",
-            `${shown(lost)} has committed, but is unpublished at ${world.now} ms${cause}`,
-          )
-        }
-        if (world.now - calledAt < settings.timeout / 2) {
-          return world.fail("progress", `the relay still publishes old events at ${world.now} ms${cause}`)
-        }
+      const when = `at ${world.now} ms${lastError && `; ${lastError}`}${IF_SLOW}`
+      if (isOverdue && lost !== undefined) {
+        return world.fail("noLostEvent", `${shown(lost)} has committed, but is unpublished ${when}`)
+      }
+      if (isOverdue && world.now - lastCall < settings.timeout / 2) {
+        return world.fail("progress", `the relay still publishes old events ${when}`)
       }
       if (lost !== undefined || !services.areIdle || published.size > before.length) continue
       if (expected.length > 0) reach("publication")
-      return world.stop()
+      return
     }
+  }
+
+  world.process("observer", async () => {
+    await world.until(() => busy.size === 0)
+    await settle()
+    for (let seen = 0; plan.lingers && seen < publications;) {
+      seen = publications
+      await services.linger().then(settle)
+    }
+    world.stop()
   }, { reliable: true })
 }
 
@@ -261,7 +277,7 @@ export const checkOutbox = async <Store extends object>(
     name,
     properties: {
       noLostEvent: "The event of every committed order is eventually published.",
-      onlyCommitted: "An event is published only after its order has committed.",
+      onlyCommitted: "Only the events of committed orders are published.",
       ...subject.consumer && { once: "The consumer applies each event at most once." },
       progress: "Every write ends, and the relay eventually stops publishing an event.",
     },
@@ -269,14 +285,15 @@ export const checkOutbox = async <Store extends object>(
     limits: [
       `The largest backlog has ${LARGE_BACKLOG} events.`,
       "The order of events is not checked.",
+      "An event that precedes its commit is found only if the order then fails to commit.",
       subject.consumer ? "The consumer restarts only between events." : "Without a consumer, duplicates are allowed.",
     ],
     reference: "service/transactional-outbox",
     connector,
     liveness: ["noLostEvent", "progress"],
     plain: [
-      { orders: [1], isWatched: true },
-      { orders: [3], isSpaced: true, isWatched: true },
+      { orders: [1] },
+      { orders: [3], isSpaced: true, lingers: true },
       ...[...outages(2, 1), ...outages(2)].map((outage) => ({ orders: [2], hasBacklog: true, outage })),
       ...outages(1).map((outage) => ({ orders: [1], outage })),
       { orders: [LARGE_BACKLOG], hasBacklog: true },

@@ -10,11 +10,14 @@ import type { World } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import type { KitSettings } from "./options.ts"
 import { attempt, type Outcome } from "./outcome.ts"
+import { afterSteps } from "./step-limit.ts"
 
 /** How the services of a workload fail, besides the faults of the simulation. */
 export interface ServicePlan {
-  /** Whether a call fails after `CALL_TIMEOUT`, while its request may still be in flight. */
+  /** Whether a call with a late message fails after `CALL_TIMEOUT`, while its request may still be in flight. */
   readonly timesOut?: boolean
+  /** Whether the kit lingers after the work has ended. In a workload with faults, that would dilute them. */
+  readonly lingers?: boolean
   readonly outage?: Outage | undefined
 }
 
@@ -42,15 +45,24 @@ const CALL_TIMEOUT = 1_000
 /** An outage ends at the first of these limits, so that neither backoff nor polling makes it expensive. */
 const OUTAGE = { calls: 12, milliseconds: 600_000, steps: 1_500 }
 
+/** An implementation gets this many times `timeout` to recover, unless it polls for that many steps before. */
+const PATIENCE = { timeouts: 10, steps: 30_000 }
+
+/** The most steps for which the kit lingers. */
+const LINGERING_STEPS = 2_000
+
 /** The limits that all kits with remote services have. */
 export const SERVICE_LIMITS = [
   `A message is delayed by at most ${MAX_DELAY / 1_000} s, and never in an execution in which one is lost.`,
   `An outage lasts at most ${OUTAGE.calls} calls, ${OUTAGE.milliseconds / 60_000} minutes or ${OUTAGE.steps} steps.`,
   "The store never crashes, and no process pauses.",
+  `Finished work is watched for at most ${PATIENCE.timeouts} times timeout or ${LINGERING_STEPS} steps, and only ` +
+  "briefly after a fault.",
+  "The budget counts steps, so an implementation that polls often gets fewer executions.",
 ]
 
-/** An implementation gets this many times `timeout` to recover, unless it polls for that many steps before. */
-const PATIENCE = { timeouts: 10, steps: 2_000 }
+/** The end of a message about an implementation that is overdue. */
+export const IF_SLOW = "; if it needs longer, raise timeout"
 
 /** After a long outage, the next attempt of an exponential backoff may take this many times as long. */
 const BACKOFF_FACTOR = 4
@@ -91,7 +103,7 @@ export class RemoteServices {
   lastCall = 0
   /** When a call last failed in the outage, if one has. */
   lastFailure: number | undefined
-  /** When the implementation last made progress, if the kit tracks that. */
+  /** When the implementation last made progress. */
   lastProgress = 0
   /** The steps of the execution so far. */
   steps = 0
@@ -180,8 +192,11 @@ export class RemoteServices {
   }
 
   #withTimeout(callee: string, call: Promise<unknown>): Promise<unknown> {
+    const start = this.#world.now
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
+        // The user's own participant or consumer may be slower than the timeout, and would then never succeed.
+        if (!this.#world.faults.some(({ time }) => time >= start)) return
         this.#world.note(`${callee} times out`)
         reject(Object.assign(new Error(`${callee} timed out (a simulated fault)`), { code: "ETIMEDOUT" }))
       }, CALL_TIMEOUT)
@@ -223,9 +238,7 @@ export class RemoteServices {
     let streak = 0
     const isWaiting = (): boolean => !isOver && !this.isOverdue && (this.#world.now < due() || !this.areIdle)
     const wait = async (): Promise<boolean> => {
-      while (isWaiting()) {
-        await sleep(Math.max(due() - this.#world.now, DOWNTIME))
-      }
+      while (isWaiting()) await sleep(Math.max(due() - this.#world.now, DOWNTIME))
       return true
     }
     const count = this.#world.until(() => {
@@ -235,5 +248,11 @@ export class RemoteServices {
     const hasPassed = await Promise.race([wait(), count.then(() => false)])
     isOver = true
     return hasPassed
+  }
+
+  /** Waits for a sweeper or an expiring lease to act on finished work. This time does not count as a delay. */
+  async linger(): Promise<void> {
+    await Promise.race([sleep(PATIENCE.timeouts * this.#settings.timeout), afterSteps(this.#world, LINGERING_STEPS)])
+    this.#since = { time: this.#world.now, step: this.steps }
   }
 }

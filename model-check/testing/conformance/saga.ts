@@ -11,7 +11,7 @@ import { invalid } from "../simulation/simulation-error.ts"
 import type { KitScenario } from "./kit.ts"
 import { type KitOptions, type KitSettings, settingsOf } from "./options.ts"
 import { type Async, attempt, described } from "./outcome.ts"
-import { DOWNTIME, outages, RemoteServices, type ServicePlan, servicePlans } from "./remote-services.ts"
+import { DOWNTIME, IF_SLOW, outages, RemoteServices, type ServicePlan, servicePlans } from "./remote-services.ts"
 import { asserted, type KitResult } from "./result.ts"
 import {
   idempotentParticipant,
@@ -79,6 +79,8 @@ const addSteps = (
     const ledgerOf = (id: unknown): SagaLedger | undefined => {
       const ledger = sagas.find((saga) => saga.id === id)
       if (ledger === undefined) world.fail("once", `${name} is called for ${shown(id)}, which is not the id of a saga`)
+      // This cannot go on forever: a repeated effect violates `once`.
+      services.lastProgress = world.now
       return ledger
     }
     const apply = (id: string): boolean => ledgerOf(id)?.apply(step) ?? false
@@ -116,7 +118,7 @@ async (world, reach) => {
       ...Array.from(running, (call) => `${call} does not return`),
       ...lastError ? [lastError] : [],
     ]
-    world.fail("progress", `after ${world.now} ms, ${symptoms.join("; ") || "the steps are still being called"}`)
+    world.fail("progress", `after ${world.now} ms, ${symptoms.join("; ") || "a step is still running"}${IF_SLOW}`)
   }
   world.invariant("progress", () => void (running.size > 0 && services.isOverdue && failProgress()))
 
@@ -158,17 +160,26 @@ async (world, reach) => {
       }
     }
 
+    /** Calls `recover` periodically until the sagas have ended. It must also leave finished sagas alone. */
+    const settle = async (): Promise<void> => {
+      for (let hasRecovered = true;;) {
+        const isQuiet = await services.quiet(() => sagas.every(({ hasEnded }) => hasEnded), () => WATCHED_STEPS)
+        if (!services.isOverdue) hasRecovered = !isQuiet || await recover()
+        // Work that the recovery has only started gets a moment to show.
+        await sleep(1)
+        // After a fault, a saga without effects may never start. Otherwise it is waiting for a slow worker.
+        const mayStart = !services.isDisturbed && !services.isOverdue
+        const isOpen = sagas.some(({ hasEnded, isPartial }) => isPartial || (mayStart && !hasEnded))
+        if (hasRecovered && services.areIdle && !isOpen) return
+        if (services.isOverdue) return failProgress()
+      }
+    }
+
     if (isRestart) await recover()
     while (waiting.length > 0) await Promise.all(waiting.splice(0, plan.isConcurrent ? Infinity : 1).map(run))
-    // A recovery must also leave finished sagas alone, so one runs even if nothing has failed.
-    for (;;) {
-      const isQuiet = await services.quiet(() => sagas.every(({ hasEnded }) => hasEnded), () => WATCHED_STEPS)
-      const hasRecovered = !isQuiet || await recover()
-      // Work that the recovery has only started gets a moment to show.
-      await sleep(1)
-      if (hasRecovered && services.areIdle && !sagas.some(({ isPartial }) => isPartial)) return finish()
-      if (services.isOverdue) return failProgress()
-    }
+    await settle()
+    if (plan.lingers) await services.linger().then(recover).then(settle)
+    finish()
   }, { restart: true })
 }
 
@@ -252,8 +263,8 @@ export const checkSaga = async <Store extends object, Participant extends object
     liveness: ["nonTriviality", "progress"],
     plain: [
       ...outcomes.map((rejects) => ({ sagas: [rejects] })),
-      { sagas: [last, null] },
-      { sagas: [null, last] },
+      { sagas: [last, null], lingers: true },
+      { sagas: [null, last], lingers: true },
       ...outages(steps.length).map((outage) => ({ sagas: [null], outage })),
       ...outages(2 * last + 2).map((outage) => ({ sagas: [last], outage })),
     ],

@@ -1,11 +1,12 @@
 import { randomInt } from "node:crypto"
 import { readFileSync } from "node:fs"
+import { setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it } from "vitest"
 import { checkBalancer, checkOutbox, checkSaga } from "../../../../model-check/testing/conformance/index.ts"
 import { all } from "../../../support/replay.ts"
 import { balancers } from "./subjects/balancers.ts"
 import { outboxes } from "./subjects/outboxes.ts"
-import { backward, sagas } from "./subjects/sagas.ts"
+import { backward, Log, sagas } from "./subjects/sagas.ts"
 
 describe.each([...sagas, ...outboxes])("$name", ({ bugs, check }) => {
   it("passes", async () => {
@@ -40,7 +41,50 @@ describe("the saga and outbox kits", () => {
     expect(limits).toContainEqual(expect.stringContaining("One orchestrator runs at a time"))
   })
 
+  it("wait for a worker that advances a saga every two minutes", async () => {
+    const { verdict } = await checkSaga({
+      store: () => ({}),
+      orchestrator: (_, steps) => {
+        const work = async (id: string) => {
+          for (const step of steps) {
+            await sleep(120_000)
+            if (await step.execute(id)) continue
+            for (const other of steps.toReversed()) await sleep(120_000).then(() => other.compensate(id))
+            return
+          }
+        }
+        return { run: (id) => void work(id) }
+      },
+    }, { without: ["lost", "crash", "late"], effort: 0.02 })
+    expect(verdict).toBe("passed")
+  })
+
+  it("wait for a slow consumer, and for the long lease of a relay that polls quickly", async () => {
+    const { report } = await checkOutbox({
+      store: () => new Log<number | null>(),
+      service: (db) => (order) => db.put(order, 0),
+      relay: (db, publish) => async () => {
+        for (;; await sleep(100)) {
+          for (const [order, due] of await db.all()) {
+            if (due === null || due > Date.now()) continue
+            await db.put(order, Date.now() + 120_000)
+            await publish(order)
+            await db.put(order, null)
+          }
+        }
+      },
+      committed: async (db) => (await db.all()).map(([order]) => order),
+      consumer: ({ apply, disk }) => async (order) => {
+        await sleep(1_100)
+        if (!disk.get(order)) apply(order)
+        disk.set(order, true)
+      },
+    }, { without: ["lost"], effort: 0.5 })
+    expect(report).toMatch(/^checkOutbox passed/)
+  })
+
   it.each<[string, () => Promise<unknown>]>([
+    ["a token that checkSaga printed", () => checkSaga(saga, { replay: "checkSaga/MQ/5:1" })],
     ["at least two different names", () => checkSaga({ ...saga, steps: ["a", "a"] })],
     ["is 'pay'; expected one of", () => checkSaga({ ...saga, pivot: "pay" })],
     ["true, false or nothing", () => checkSaga({ ...saga, orchestrator: () => ({ run: () => "done" as never }) })],
@@ -71,6 +115,18 @@ describe("the balancer kit", () => {
     expect(report).toContain(`is ${(100 * detectableBias!).toPrecision(2)} with the weights 1:1:1:1:1`)
     expect((await biased(detectableBias!, 0.1)).property).toBe("fairShare")
     expect((await biased(detectableBias! / 4, 0.1)).verdict).toBe("passed")
+  })
+
+  it("finds a byte's remainder that favours the heaviest backend", async () => {
+    const { property } = await checkBalancer({
+      policy: "weightedRandom",
+      create: (backends) => {
+        const tickets = backends.toSorted((a, b) => b.weight - a.weight)
+          .flatMap(({ name, weight }) => Array<string>(weight).fill(name))
+        return { pick: () => tickets[randomInt(256) % tickets.length] }
+      },
+    }, { effort: 0.3 })
+    expect(property).toBe("fairShare")
   })
 
   const stored = readFileSync("test/compatibility/0.7.0/balancer-tokens.jsonl", "utf8").trim().split("\n")

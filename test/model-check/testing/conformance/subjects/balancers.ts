@@ -131,7 +131,7 @@ export const balancers = [
   ),
   family("tickets from random bytes", {
     "reduces one byte modulo the number of tickets": "fairShare",
-    "ignores a new weight": "onlyHealthy",
+    "keeps the tickets of a degraded backend": "fairShare",
   }, (bug, options) =>
     checkBalancer({
       policy: "weightedRandom",
@@ -140,8 +140,10 @@ export const balancers = [
         let tickets = ticketsOf()
         return {
           setWeight(name, weight) {
-            backends.find((backend) => backend.name === name)!.weight = weight
-            if (bug !== "ignores a new weight") tickets = ticketsOf()
+            const backend = backends.find((other) => other.name === name)!
+            if (bug?.startsWith("keeps the tickets") && weight > 0 && backend.weight > 0) return
+            backend.weight = weight
+            tickets = ticketsOf()
           },
           pick: () => tickets[randomInt(bug?.startsWith("reduces") ? 256 : 2 ** 32) % tickets.length],
         }

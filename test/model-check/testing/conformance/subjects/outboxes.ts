@@ -17,7 +17,7 @@ interface Row {
 }
 
 /** A database whose sequence is not transactional, so that ids may commit out of order. */
-export class Database {
+class Database {
   #orders: Array<string> = []
   #outbox: Array<Row> = []
   #sequence = 0
@@ -68,7 +68,7 @@ const base = {
     }),
 }
 
-export const polling = family("a relay that marks each event", {
+const polling = family("a relay that marks each event", {
   "writes the event in a later transaction": "noLostEvent",
   "writes the event in an earlier transaction": "onlyCommitted",
   "publishes inside the transaction": "onlyCommitted",
@@ -151,6 +151,7 @@ export const outboxes = [
   family("two relays that claim rows, with backoff", {
     "never lets a claim expire": "noLostEvent",
     "gives up after ten attempts": "noLostEvent",
+    "claims an event, but never marks it": "progress",
   }, (bug, options) =>
     checkOutbox({
       ...base,
@@ -159,6 +160,7 @@ export const outboxes = [
         const lease = bug === "never lets a claim expire" ? Infinity : 300_000
         for (const { attempts = 0, id, order } of await db.claim(lease)) {
           const isSent = await publish(order).then(() => true, () => attempts === 9 && bug?.startsWith("gives up"))
+          if (bug === "claims an event, but never marks it") continue
           await db.update([id], {
             isSent: Boolean(isSent),
             attempts: attempts + 1,

@@ -39,12 +39,12 @@ export const backward = family("a saga that recovers backward", {
   "compensates in forward order": "inOrder",
   "ignores a failed compensation": "inOrder",
   "gives a compensation five attempts": "inOrder",
-  "ignores a failed write of its log": "inOrder",
+  "ignores a failed first write of its log": "progress",
   "removes the entry before it recovers": "progress",
   "leaves a completed saga in its log": "whole",
   "takes a rejection for a success": "inOrder",
   "does not wait for the compensation": "whole",
-  "keeps its position in a shared variable": "whole",
+  "keeps its position in a shared variable": "inOrder",
   "never runs the last step": "whole",
   "always aborts": "nonTriviality",
 }, (bug, options) =>
@@ -66,8 +66,9 @@ export const backward = family("a saga that recovers backward", {
         async run(id) {
           for (const [index, step] of steps.slice(0, bug === "never runs the last step" ? -1 : undefined).entries()) {
             shared = index
-            if (bug === "ignores a failed write of its log") await log.put(id, index).catch(() => {})
-            else if (bug !== "logs a step after it has run") await log.put(id, index)
+            if (bug === "ignores a failed first write of its log" && index === 0) {
+              await log.put(id, index).catch(() => {})
+            } else if (bug !== "logs a step after it has run") await log.put(id, index)
             const isDone = await step.execute(id).catch(() => undefined)
             if (bug === "logs a step after it has run") await log.put(id, index)
             if (bug === "takes a rejection for a success" ? isDone !== undefined : isDone && bug !== "always aborts") {
@@ -94,7 +95,7 @@ export const backward = family("a saga that recovers backward", {
 
 type Position = { readonly at: number; readonly isUndoing: boolean }
 
-export const forward = family("a saga that recovers forward, with its own participants", {
+const forward = family("a saga that recovers forward, with its own participants", {
   "resumes only sagas that go forward": "progress",
   "logs the next position before the step": "inOrder",
   "executes a repeated request again": "once",
@@ -246,6 +247,7 @@ export const sagas = [
     }, options)),
   family("a saga in the background, with a sweeper for stale ones", {
     "sweeps only sagas that have not started to compensate": "progress",
+    "does not record a completion": "nonTriviality",
   }, (bug, options) =>
     checkSaga({
       store: () => new Log<{ status: string; updated: number }>(),
@@ -258,7 +260,7 @@ export const sagas = [
         }
         const work = async (id: string) => {
           for (const step of steps) if (!await step.execute(id)) return abort(id)
-          await save(id, "completed")
+          if (bug !== "does not record a completion") await save(id, "completed")
         }
         return {
           async run(id) {
@@ -267,7 +269,7 @@ export const sagas = [
           },
           async recover() {
             for (const [id, { status, updated }] of await log.all()) {
-              const isOpen = status === "running" || (status === "aborting" && !bug)
+              const isOpen = status === "running" || (status === "aborting" && !bug?.startsWith("sweeps only"))
               if (isOpen && Date.now() - updated > 300_000) await abort(id)
             }
           },
