@@ -56,16 +56,32 @@ const outbox: Omit<OutboxSubject<Pool>, "relay"> = {
 }
 
 describe("an outbox", () => {
+  const relay = (_: Pool, publish: Publish) => () =>
+    transaction(async (query) => {
+      const { rows } = await query("select * from outbox where not sent order by id limit 50 for update skip locked")
+      for (const { id, payload } of rows) {
+        await publish(payload)
+        await query("update outbox set sent = true where id = $1", [id])
+      }
+    })
+
   it("passes with two relays that lock the unsent rows", async () => {
-    const relay = (_: Pool, publish: Publish) => () =>
-      transaction(async (query) => {
-        const { rows } = await query("select * from outbox where not sent order by id limit 50 for update skip locked")
-        for (const { id, payload } of rows) {
-          await publish(payload)
-          await query("update outbox set sent = true where id = $1", [id])
-        }
-      })
     expect((await checkOutbox({ ...outbox, relay, relays: 2 }, { effort })).report).toMatch(/^checkOutbox passed/)
+  })
+
+  it("is incomplete if its transaction goes through pool.query", async () => {
+    const { report, verdict } = await checkOutbox({
+      ...outbox,
+      service: (db) => async (order) => {
+        await db.query("begin")
+        await db.query("insert into orders values ($1)", [order])
+        await db.query("insert into outbox (payload) values ($1)", [order])
+        await db.query("commit")
+      },
+      relay,
+    }, { without: ["lost"], effort })
+    expect(report).toMatch(/^checkOutbox is incomplete: a transaction or lock stays on a pooled connection/)
+    expect(verdict).toBe("incomplete")
   })
 
   it("loses an event whose id commits late, if the relay polls above the last id", async () => {

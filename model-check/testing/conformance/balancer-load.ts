@@ -80,7 +80,7 @@ export const loadScenario = (
 
     world.process("client", async () => {
       const balancer = new MonitoredBalancer(world, check, weights)
-      const { backends, tracksHealth, tracksWeights } = balancer
+      const { backends, tracksHealth } = balancer
       if (!tracksHealth) reach("recovery")
       for (const [method, index, value] of operations) {
         const { name, weight } = backends[index % backends.length]
@@ -91,7 +91,9 @@ export const loadScenario = (
           if (value && !balancer.isUp(name)) reach("recovery")
           await sleep(1)
           await balancer.setHealth(name, value)
-        } else if (method === "setWeight" && tracksWeights) await balancer.setWeight(name, Math.min(value, weight))
+        } else if (method === "setWeight" && check.dynamicWeights) {
+          await balancer.setWeight(name, Math.min(value, weight))
+        }
       }
       world.stop()
     }, { reliable: true })

@@ -24,10 +24,7 @@ export interface BalancerUnderTest {
   pick(): Async<string | null | undefined>
   /** Reports the result of a health check. Like a periodic health check, the kit may repeat an unchanged status. */
   setHealth?(name: string, healthy: boolean): unknown
-  /**
-   * Lowers the weight of a degraded backend, or restores it. A backend of weight 0 counts as unhealthy. Only called for
-   * a weighted policy.
-   */
+  /** With `dynamicWeights`, lowers the weight of a degraded backend, or restores it. Weight 0 counts as unhealthy. */
   setWeight?(name: string, weight: number): unknown
   /** Reports that one request on this backend has ended. Required for least connections, and not called otherwise. */
   release?(name: string): unknown
@@ -37,8 +34,7 @@ export interface BalancerUnderTest {
 export interface BalancerCheck {
   readonly create: (backends: Array<{ name: string; weight: number }>) => BalancerUnderTest
   readonly required: ReadonlyArray<string>
-  /** Whether the kit may call `setWeight`. */
-  readonly changesWeights: boolean
+  readonly dynamicWeights: boolean
   readonly timeout: number
   readonly guard: LoopGuard
   /** Collects the methods that were found, for the report. */
@@ -57,7 +53,6 @@ export class MonitoredBalancer {
   /** The backends with their initial weights. */
   readonly backends: ReadonlyArray<WeightedBackend>
   readonly tracksHealth: boolean
-  readonly tracksWeights: boolean
   readonly instance: BalancerUnderTest
   readonly #weights: Map<string, number>
   readonly #down = new Set<string>()
@@ -73,9 +68,7 @@ export class MonitoredBalancer {
     this.instance = checkMethods("create of checkBalancer", check.create(structuredClone(backends)), check.required)
     this.backends = backends
     this.tracksHealth = this.instance.setHealth !== undefined
-    this.tracksWeights = check.changesWeights && this.instance.setWeight !== undefined
     if (this.tracksHealth) check.methods.add("setHealth")
-    if (this.tracksWeights) check.methods.add("setWeight")
     this.#weights = new Map(backends.map(({ name, weight }) => [name, weight]))
     this.#healthy = backends.map(({ name }) => name)
     this.#world = world

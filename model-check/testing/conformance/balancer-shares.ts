@@ -72,14 +72,14 @@ export const sharesScenario = (
 
     world.process("client", async () => {
       const balancer = new MonitoredBalancer(world, check, weights)
-      const { backends, tracksHealth, tracksWeights } = balancer
+      const { backends, tracksHealth } = balancer
       if (!tracksHealth) reach("recovery")
-      const applied = tracksHealth || tracksWeights ? changes : []
+      const applied = tracksHealth || check.dynamicWeights ? changes : []
       for (const [picks, index, repeats] of applied) {
         const { name, weight } = backends[index % backends.length]
         await balancer.pick(balancer.candidates.length === 0 ? Math.min(picks, 3) : picks)
         await sleep(1)
-        const newWeight = tracksWeights ? world.choose("weight", newWeights) : null
+        const newWeight = check.dynamicWeights ? world.choose("weight", newWeights) : null
         if (newWeight !== null || !tracksHealth) await balancer.setWeight(name, Math.min(newWeight ?? weight, weight))
         else {
           const wasUp = balancer.isUp(name)

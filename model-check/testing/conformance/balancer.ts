@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { invalid } from "../simulation/simulation-error.ts"
 import { detectableBias, type LongRun, longRunOf, longRuns, longRunScenario, resolutionOf } from "./balancer-bias.ts"
 import { loadScenario } from "./balancer-load.ts"
 import { type BalancerCheck, type BalancerUnderTest, NAMES } from "./balancer-monitor.ts"
@@ -11,8 +12,10 @@ import { KitRun, loadFastCheck } from "./kit.ts"
 import { LoopGuard } from "./loop-guard.ts"
 import { type KitOptions, settingsOf } from "./options.ts"
 import { asserted, type KitResult } from "./result.ts"
-import { isLegacyReplay } from "./store-clients.ts"
 import { checkOneOf, checkShape } from "./validation.ts"
+
+/** A class may have a `release` or a `setWeight` with another meaning, which the kit then does not call. */
+type CreatedBalancer = BalancerUnderTest | Pick<BalancerUnderTest, "pick" | "setHealth">
 
 /**
  * A load balancer for {@link checkBalancer}.
@@ -32,7 +35,9 @@ export interface BalancerSubject {
     | "leastConnections"
     | "weightedLeastConnections"
   /** Creates a balancer whose backends are all healthy. Their weights are 1 unless the policy is weighted. */
-  readonly create: (backends: Array<{ name: string; weight: number }>) => BalancerUnderTest
+  readonly create: (backends: Array<{ name: string; weight: number }>) => CreatedBalancer
+  /** Whether the weights of a weighted policy change through `setWeight`. */
+  readonly dynamicWeights?: boolean
 }
 
 /**
@@ -63,6 +68,9 @@ const LIMITS = {
   load: ["Ties may be broken in any way."],
 }
 
+const FIXED_WEIGHTS = "The weights never change; if the balancer has setWeight, add dynamicWeights: true."
+const ALWAYS_HEALTHY = "No backend fails a health check, because the balancer has no method setHealth."
+
 const WORKLOADS = { cycle: 100, chance: 100, load: 1_000 }
 const MAX_STEPS = 300_000
 
@@ -87,21 +95,27 @@ const MAX_STEPS = 300_000
  */
 export const checkBalancer = async (subject: BalancerSubject, options?: KitOptions): Promise<BalancerResult> => {
   const name = "checkBalancer"
-  checkShape(`the subject of ${name}`, subject, { policy: "string", create: "function" })
+  checkShape(`the subject of ${name}`, subject, { policy: "string", create: "function", dynamicWeights: "boolean?" })
   checkOneOf(`policy in the subject of ${name}`, subject.policy, Object.keys(POLICIES))
   const settings = settingsOf(name, options)
   const { effort, replay, seed, timeout } = settings
   const { maxWeight, reference, rule } = POLICIES[subject.policy]
-  const required = rule === "load" ? ["pick", "release"] : ["pick"]
+  const { dynamicWeights = false } = subject
+  const isWeighted = maxWeight > 1
+  if (dynamicWeights && !isWeighted) {
+    throw invalid(`dynamicWeights of ${name} needs a weighted policy, but the policy is "${subject.policy}"`)
+  }
+  const required = ["pick", ...rule === "load" ? ["release"] : [], ...dynamicWeights ? ["setWeight"] : []]
   const check: BalancerCheck = {
     create: (backends) => subject.create(backends),
     required,
-    changesWeights: maxWeight > 1 && !isLegacyReplay(settings),
+    dynamicWeights,
     timeout,
     guard: new LoopGuard(),
     methods: new Set(required),
   }
-  const limits = [...LIMITS[rule]]
+  // The searches add to these.
+  const limits = [...LIMITS[rule], ...isWeighted && !dynamicWeights ? [FIXED_WEIGHTS] : []]
   const run = new KitRun<"choice" | "recovery">({
     name,
     properties: {
@@ -135,12 +149,14 @@ export const checkBalancer = async (subject: BalancerSubject, options?: KitOptio
     maxTotalSteps: Math.ceil(effort * MAX_STEPS),
   })
   if (result.violation !== undefined) return run.violated(result)
-  const workloads = `1 to ${NAMES.length} backends, which fail and recover if the balancer has setHealth` +
-    (maxWeight > 1 ? ", and change their weights if it has setWeight" : "")
+  const tracksHealth = check.methods.has("setHealth")
+  if (!tracksHealth) limits.push(ALWAYS_HEALTHY)
+  const workloads = `1 to ${NAMES.length} backends${tracksHealth ? ", which fail and recover" : ""}` +
+    (dynamicWeights ? ", with changing weights" : "")
   if (rule !== "chance") return run.finish("passed", workloads)
 
   const completed: Array<Pick<LongRun, "weights" | "picks">> = []
-  for (const longRun of longRuns(maxWeight > 1, effort)) {
+  for (const longRun of longRuns(isWeighted, effort)) {
     let picks = 0
     const scenario = longRunScenario(check, longRun, (made) => picks = made)
     const result = await run.search(scenario, { search: "swarm", seed, maxExecutions: 1 }, longRun.id)

@@ -16,7 +16,7 @@ import { DOWNTIME, IF_SLOW, outages, RemoteServices, type ServicePlan, servicePl
 import { asserted, type KitResult } from "./result.ts"
 import { runServiceKit } from "./service-search.ts"
 import { clientName } from "./store-clients.ts"
-import { StoreConnector, type StoreOptions } from "./store-connector.ts"
+import { type CreatedStore, StoreConnector, type StoreOptions } from "./store-connector.ts"
 import { checkShape } from "./validation.ts"
 
 /**
@@ -34,7 +34,7 @@ export type Publish = (order: string, ...metadata: Array<any>) => Promise<void>
  */
 export interface OutboxSubject<Store extends object> {
   /** Creates or empties the store. */
-  readonly store: () => Async<Store>
+  readonly store: () => CreatedStore<Store>
   /** Creates one instance of the service, as the function that writes an order and its event. */
   readonly service: (store: Store, publish: Publish) => (order: string) => Async<unknown>
   /**

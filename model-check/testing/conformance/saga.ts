@@ -21,7 +21,7 @@ import {
   type SagaStepContext,
 } from "./saga-ledger.ts"
 import { FAULTS, runServiceKit } from "./service-search.ts"
-import { StoreConnector, type StoreOptions } from "./store-connector.ts"
+import { type CreatedStore, StoreConnector, type StoreOptions } from "./store-connector.ts"
 import { checkMethods, checkOneOf, checkShape } from "./validation.ts"
 
 /**
@@ -31,7 +31,7 @@ import { checkMethods, checkOneOf, checkShape } from "./validation.ts"
  */
 export interface SagaSubject<Store extends object, Participant extends object = SagaParticipant> {
   /** Creates or empties the store for the orchestrator's log. */
-  readonly store: () => Async<Store>
+  readonly store: () => CreatedStore<Store>
   /** Creates the service of a step, if you test that too. By default it is a correct {@link SagaParticipant}. */
   readonly participant?: (step: SagaStepContext) => Participant
   /** Creates the orchestrator, and again after each crash. It gets a client for the service of each step, in order. */

@@ -87,7 +87,7 @@ describe("a balancer whose weights change", () => {
   ])("passes as the reference %s with the policy %s", async (suite, policy, leaves) => {
     const { report } = await balancer(balancerOf(suite), policy, leaves)
     expect(report).toMatch(/^checkBalancer passed/)
-    expect(report.includes("setHealth, setWeight")).toBe(policy.startsWith("weighted"))
+    expect(report.includes("with changing weights")).toBe(policy.startsWith("weighted"))
   })
 
   it.each([

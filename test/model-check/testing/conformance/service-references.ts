@@ -139,6 +139,7 @@ export const outbox = (seed: Seed, options?: KitOptions) => {
 export const balancer = (algorithm: Balancer<any, any>, policy: BalancerSubject["policy"], leaves = false) =>
   checkBalancer({
     policy,
+    dynamicWeights: policy.startsWith("weighted"),
     create: (backends) => {
       const down = new Set<string>()
       let state = algorithm.start(backends)

@@ -129,6 +129,19 @@ describe("the balancer kit", () => {
     expect(property).toBe("fairShare")
   })
 
+  it("calls no method with another meaning, and says that no backend has changed", async () => {
+    const create = (backends: Array<{ name: string; weight: number }>) => {
+      const slots = backends.flatMap(({ name, weight }) => Array<string>(weight).fill(name))
+      let next = 0
+      const unrelated = (backend: URL) => expect.unreachable(backend.host)
+      return { pick: () => slots[next++ % slots.length], setWeight: unrelated, release: unrelated }
+    }
+    const { limits } = await checkBalancer({ policy: "weightedRoundRobin", create }, { effort: 0.1 })
+    expect(limits?.join()).toMatch(/add dynamicWeights: true.*no method setHealth/)
+    await expect(checkBalancer({ policy: "roundRobin", dynamicWeights: true, create }))
+      .rejects.toThrow("needs a weighted policy")
+  })
+
   const stored = readFileSync("test/compatibility/0.7.0/balancer-tokens.jsonl", "utf8").trim().split("\n")
     .map((line): { family: string; bug: string; replay: string; message: string } => JSON.parse(line))
   it.each(stored)("replays a token of 0.7.0: $family $bug", async ({ bug, family, message, replay }) => {

@@ -135,6 +135,7 @@ export const balancers = [
   }, (bug, options) =>
     checkBalancer({
       policy: "weightedRandom",
+      dynamicWeights: true,
       create: (backends) => {
         const ticketsOf = () => backends.flatMap(({ name, weight }) => Array<string>(weight).fill(name))
         let tickets = ticketsOf()
@@ -156,6 +157,7 @@ export const balancers = [
   }, (bug, options) =>
     checkBalancer({
       policy: "weightedLeastConnections",
+      dynamicWeights: true,
       create: (backends) => {
         const hosts = backends.map((backend) => ({ ...backend, active: 0, isUp: true }))
         const host = (name: string) => hosts.find((other) => other.name === name)!
