@@ -72,6 +72,8 @@ export class Agenda {
    * that the setup loads reads the clock in the first execution only, but the result names the limit.
    */
   mayHaveLease = false
+  /** The length of the shortest delay that has had to end. */
+  shortestDelay = Infinity
   /** The remaining fault budgets. */
   readonly budgets: { -readonly [Fault in keyof FaultBudgets]-?: number }
   readonly #delaysAnyEvent: boolean
@@ -125,9 +127,9 @@ export class Agenda {
       if (held.stage === "bounded" && this.#model.prolongsDelays) {
         held.extension = extensionOf(held, events, isClockRead)
       }
-      if (
-        held.extension === undefined && (this.mayHaveLease || events.some(({ timer }) => timer && timer.due > time))
-      ) {
+      if (held.extension !== undefined) continue
+      this.shortestDelay = Math.min(this.shortestDelay, time - held.since)
+      if (this.mayHaveLease || events.some(({ timer }) => timer && timer.due > time)) {
         shortest = Math.min(shortest, time - held.since)
       }
     }

@@ -26,9 +26,10 @@ export interface SimulationAssumption {
    * - `atomicCall`: a call of a real server is one step, although it makes several round trips;
    * - `uncalled`: a remote was never called;
    * - `randomness`: random numbers are the same in every execution;
+   * - `isolated`: processes, or the requests of a `stateless` handler, share no memory;
    * - `other`: an assumption about one kind of remote, server or node.
    */
-  readonly kind: "ordered" | "punctual" | "maxDelay" | "atomicCall" | "uncalled" | "randomness" | "other"
+  readonly kind: "ordered" | "punctual" | "maxDelay" | "atomicCall" | "uncalled" | "randomness" | "isolated" | "other"
   /** The assumption, and the way to lift it. */
   readonly message: string
 }
@@ -36,8 +37,10 @@ export interface SimulationAssumption {
 const WRAP_THE_CLIENT = "The code must use the client that world.remote returns, not the original: " +
   `const db = world.remote("db", client).`
 
-const FIXED_NUMBERS = "Math.random and randomInt give the same numbers in every execution; to explore others, use " +
-  `world.choose or { search: "swarm" }.`
+const FIXED_NUMBERS = "Random numbers, and ids of a few random bytes, are the same in every execution; to explore " +
+  `others, use world.choose or { search: "swarm" }.`
+
+const ISOLATION = "The processes share no memory with each other or with a fake, as { isolated: true } declares."
 
 const USE_A_DRIVER = "world.postgres and world.redis lift this."
 
@@ -53,6 +56,8 @@ export class Assumptions {
   /** Names of handlers: those that have made calls without `stateless`, and those that have `restart`. */
   readonly #calling = new Set<string>()
   readonly #stateful = new Set<string>()
+  /** The handlers whose option `stateless` may exclude behaviours from this search. */
+  readonly #stateless = new Set<string>()
   #hasSeveralProcesses = false
   #hasSchedulingPoints = false
   #hasNullCheck = false
@@ -62,6 +67,8 @@ export class Assumptions {
   /** The shortest delay that had to end, although a longer one might have made a difference. */
   #delayLimit = Infinity
   #hasRandomNumbers = false
+  /** Whether explored code has read the clock, and so may have a lease without a timer. */
+  #hasReadClock = false
 
   constructor(settings: Settings) {
     this.#settings = settings
@@ -127,6 +134,12 @@ export class Assumptions {
         (name) => `${name} is never called; if the code uses it, give it the client that world.remote returns.`,
       ),
       ...each("randomness", this.#hasRandomNumbers ? [FIXED_NUMBERS] : [], String),
+      ...each("isolated", this.#settings.isolated ? [ISOLATION] : [], String),
+      ...each(
+        "isolated",
+        this.#stateless.intersection(this.#called),
+        (name) => `The requests of ${name} share no memory, and a crash erases none, as { stateless: true } declares.`,
+      ),
       ...each("other", this.#sentences, String),
     ]
   }
@@ -161,11 +174,16 @@ export class Assumptions {
     for (const caveat of caveats) this.add(caveat)
     this.#hasSeveralProcesses ||= processes.length > 1
     for (const name of [...remotes.keys(), ...services.keys()]) this.#declared.add(name)
-    for (const [name, { traits }] of services) if (traits.restarts) this.#stateful.add(name)
+    const { faults: { crash }, isolated } = this.#settings
+    for (const [name, { traits }] of services) {
+      if (traits.restarts) this.#stateful.add(name)
+      if (traits.stateless && (isolated || crash > 0)) this.#stateless.add(name)
+    }
   }
 
-  /** Notes where the real servers of an execution have differed from simulated ones. */
+  /** Notes an execution's use of the clock, and where its real servers have differed from simulated ones. */
   ended({ proxied }: Population, { isClockRead, now }: Agenda, faults: ReadonlyArray<SimulatedFault>): void {
+    this.#hasReadClock ||= isClockRead
     for (const { isReal, name } of proxied) {
       if (!isReal) continue
       if (now > 0 || isClockRead) {
@@ -205,9 +223,12 @@ export class Assumptions {
 
   #timing(): ReadonlyArray<string> {
     const { faults: { late, pause }, search } = this.#settings
-    if (search === "swarm" || !(this.#hasSeveralProcesses ? this.#hasTimers : this.#hasBeatenTimer)) return []
+    const hasTimeouts = this.#hasSeveralProcesses ? this.#hasTimers : this.#hasBeatenTimer
+    if (search === "swarm" || !(hasTimeouts || (this.#hasReadClock && this.#called.size > 0))) return []
     if (this.#called.size > 0) {
-      return late > 0 ? [] : ["Messages arrive before any sleep or timeout ends; { faults: { late: 1 } } lifts this."]
+      return late > 0
+        ? []
+        : ["Messages arrive before any sleep, timeout or lease ends; { faults: { late: 1 } } lifts this."]
     }
     return pause > 0 ? [] : ["Timers fire on time, so sleeps order the processes; { faults: { pause: 1 } } lifts this."]
   }

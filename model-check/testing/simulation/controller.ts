@@ -23,6 +23,8 @@ export interface Controller extends Network {
   readonly faults: ReadonlyArray<SimulatedFault>
   /** Lets the search choose a number below `count`, in the middle of a step. */
   pick(count: number): number
+  /** Virtual time for the scenario, which may measure a lease with it, or check a deadline. */
+  readElapsed(): number
   /** Adds a fault to the log. */
   injected(kind: SimulatedFault["kind"], target: string): void
   crash(actor: Actor): void

@@ -273,6 +273,12 @@ export class Execution implements Controller {
     return this.agenda.now
   }
 
+  readElapsed(): number {
+    this.agenda.mayHaveLease = true
+    this.#session.assumptions.delayEnded(this.agenda.shortestDelay)
+    return this.agenda.now
+  }
+
   drewNumber(): void {
     if (this.sample === undefined) this.#session.assumptions.drewNumber()
   }

@@ -82,8 +82,7 @@ class Readings {
   }
 
   get now(): number {
-    this.#network.agenda.mayHaveLease = true
-    return this.#network.now
+    return this.#network.readElapsed()
   }
 
   get faults(): World["faults"] {

@@ -9,6 +9,7 @@ import { interceptHttpClients } from "../remote/http-client.ts"
 import { interceptAssertions } from "./caught-assertions.ts"
 import { interceptClocks } from "./clocks.ts"
 import { guardFiles } from "./file-io.ts"
+import { interceptFromAsync } from "./from-async.ts"
 import { Interception } from "./interception.ts"
 import { interceptLogging } from "./logging.ts"
 import { findNamedImports, syncNamedImports } from "./named-imports.ts"
@@ -32,7 +33,14 @@ const CONTAINMENT = [
   interceptFetch,
   interceptHttpClients,
 ]
-const PARTS = [interceptTimers, interceptClocks, interceptRandomness, interceptAssertions, ...CONTAINMENT]
+const PARTS = [
+  interceptTimers,
+  interceptClocks,
+  interceptRandomness,
+  interceptAssertions,
+  interceptFromAsync,
+  ...CONTAINMENT,
+]
 
 /** Concurrent tests may run simulations that overlap. */
 let simulations = 0

@@ -13,6 +13,9 @@ const fraction = (actor: Actor): number => {
   return (actor.random() * 2 ** 21 + (actor.random() >>> 11)) / 2 ** 53
 }
 
+/** Fewer random bytes than this are a number, or an id that can collide. */
+const ID_BYTES = 8
+
 /** `offset` and `size` count elements, as in `randomFillSync`. */
 const fill = <A extends ArrayBufferView | ArrayBuffer>(actor: Actor, target: A, offset = 0, size?: number): A => {
   const bytes = ArrayBuffer.isView(target)
@@ -20,6 +23,7 @@ const fill = <A extends ArrayBufferView | ArrayBuffer>(actor: Actor, target: A, 
     : new Uint8Array(target)
   const width = (target as { readonly BYTES_PER_ELEMENT?: number }).BYTES_PER_ELEMENT ?? 1
   const end = size === undefined ? bytes.length : (offset + size) * width
+  if (end - offset * width < ID_BYTES) actor.environment.drewNumber()
   for (let index = offset * width; index < end; index++) bytes[index] = actor.random()
   return target
 }

@@ -10,7 +10,16 @@ import type { Server, Socket } from "node:net"
 import { Server as TlsServer } from "node:tls"
 import { invalid } from "../simulation-error.ts"
 import { reportErrorsOf } from "./http-errors.ts"
-import { type Application, ConnectionClosed, fieldsOf, type Frame, type Head, isFinal } from "./http-message.ts"
+import {
+  type Application,
+  ConnectionClosed,
+  fieldsOf,
+  type Frame,
+  type Head,
+  type HttpRequest,
+  isFinal,
+  type Responder,
+} from "./http-message.ts"
 import { MemorySocket } from "./http-socket.ts"
 
 /** The application's own client or server enforces the real limit. */
@@ -37,23 +46,12 @@ export const writeFrame = (message: OutgoingMessage, frame: Frame): void => {
   message.end()
 }
 
-/** An exception of a listener surfaces where the server parses the request. */
-const catchListenerErrors = (socket: MemorySocket, threw: (error: unknown) => void): void => {
-  const emit = socket.emit.bind(socket)
-  socket.emit = (event: string, ...args: Array<unknown>) => {
-    if (event !== "data") return emit(event, ...args)
-    try {
-      return emit(event, ...args)
-    } catch (error) {
-      threw(error)
-      socket.destroy()
-      return true
-    }
-  }
-}
-
-/** @param ready - resolves when the server can accept a connection. */
-export const nodeApplication = (server: Server, ready?: PromiseLike<unknown>): Application => (request, responder) => {
+const serve = (
+  server: Server,
+  ready: PromiseLike<unknown> | undefined,
+  request: HttpRequest,
+  responder: Responder,
+): ReturnType<Application> => {
   const { actor, signal } = responder
   const { client, server: socket } = MemorySocket.connect(request.url)
   const unfinished = (): ServerResponse | undefined => Reflect.get(socket, "_httpMessage") ?? undefined
@@ -88,19 +86,34 @@ export const nodeApplication = (server: Server, ready?: PromiseLike<unknown>): A
     // The handler is still at work. Without a connection, `end` emits no `finish`.
     response.on("prefinish", () => (responder.send(headOf(response)), reset()))
   })
-  catchListenerErrors(socket, (error) => responder.threw(error))
   reportErrorsOf(socket, responder)
   const accept = (): unknown => server.emit(server instanceof TlsServer ? "secureConnection" : "connection", socket)
   if (ready === undefined) accept()
   else ready.then(accept, (error) => responder.threw(error))
 
-  // Node enforces this timeout in native code, with the real clock.
-  if (!isFinal(request.frames)) {
-    actor.environment.assume(
-      `The requestTimeout of ${actor.service} never expires during an upload; no option lifts this.`,
-    )
-  }
   if (request.frames.length === 0) outgoing.flushHeaders()
   for (const frame of request.frames) writeFrame(outgoing, frame)
   return (frame) => writeFrame(outgoing, frame)
+}
+
+/**
+ * The application of a server. As in Node, an exception of its listener is uncaught.
+ *
+ * @param ready - resolves when the server can accept a connection.
+ */
+export const nodeApplication = (server: Server, ready?: PromiseLike<unknown>): Application => {
+  let served = 0
+  return (request, responder) => {
+    const { environment, service } = responder.actor
+    if (served++ > 0) {
+      environment.assume(
+        `Each request to ${service} has a connection of its own, without keep-alive; no option lifts this.`,
+      )
+    }
+    // Node enforces this timeout in native code, with the real clock.
+    if (!isFinal(request.frames)) {
+      environment.assume(`The requestTimeout of ${service} never expires during an upload; no option lifts this.`)
+    }
+    return serve(server, ready, request, responder)
+  }
 }

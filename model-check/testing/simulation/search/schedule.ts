@@ -103,10 +103,13 @@ export const unrepeatable = async (
   const last = execution.trace!.steps.at(-1)
   const after = last === undefined ? "the setup" : `"${last.text}"${last.place ? ` at ${last.place}` : ""}`
   const next = execution.fresh.map((event) => `\n  ${event.describe()}${atPlace(event.stack)}`).join("")
+  // The usual cause in a handler, and one whose effects the user must know of.
+  const realIo = session.warnings.list(false).filter(({ kind }) => kind === "realIo")
   return new SimulationError({
     reason: "unrepeatable",
     message: `the same choices led to a different execution than before. It differs after ${after}` +
       `${next === "" ? "." : `, which now leads to:${next}`}\n` +
+      realIo.map(({ message }) => `${message}\n`).join("") +
       "Create all state inside the scenario, and reset real servers there. If only generated values differ, such as " +
       "ids, give the remote { volatile: true }.",
   })

@@ -1,4 +1,5 @@
 import { Effect } from "effect"
+import { randomBytes } from "node:crypto"
 import { stat } from "node:fs/promises"
 import { setImmediate as immediate, setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it, vi } from "vitest"
@@ -29,7 +30,10 @@ describe("the report", () => {
 
   it.each<[string, Scenario, SimulationOptions?]>([
     ["{ ordered: false }", calling(nothing, [twice])],
-    ["{ faults: { late: 1 } }", calling(nothing, [once, later]), { isolated: true }],
+    ["{ faults: { late: 1 } }", calling(nothing, [once, later])],
+    ["{ faults: { late: 1 } }", calling(async () => Date.now(), [once])],
+    ["as { isolated: true } declares", calling(nothing, [once, once]), { isolated: true }],
+    ["ids of a few random bytes", calling(async () => randomBytes(2), [once])],
     ["{ faults: { late: 1 } }", calling(nothing, [(call) => Promise.race([call(), sleep(5)])])],
     ["{ faults: { pause: 1 } }", sleepers],
     ["A call of db is atomic", calling(() => readDisk().then(readDisk), [once, once])],

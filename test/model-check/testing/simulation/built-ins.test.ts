@@ -110,3 +110,19 @@ describe("the virtual clock is read by", () => {
     )
   })
 })
+
+it("follows a process into the iterator and the mapper of Array.fromAsync", async () => {
+  const results = new Set<string>()
+  await simulate((world) => {
+    const double = world.remote("db", async (value: number) => 2 * value)
+    const doubled = async function*(): AsyncGenerator<number> {
+      for (const value of [1, 2]) yield await double(value)
+    }
+    world.process("a", async () => {
+      for (const items of [doubled(), [2, Promise.resolve(4)], { length: 2, 0: 2, 1: 4 }]) {
+        results.add(String(await Array.fromAsync(items as Array<number>, (item, index) => double(item + index))))
+      }
+    })
+  })
+  expect([...results]).toEqual(["4,10"])
+})

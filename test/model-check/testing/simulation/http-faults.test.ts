@@ -143,18 +143,12 @@ it("sends a response that is complete within one step as one message", async () 
     .toEqual([20, 20])
 })
 
-it("answers 500 if a listener throws, and warns with its error", async () => {
-  const error = new RangeError("oops")
-  const { verdict, warnings } = await simulate((world) => {
-    world.fetch(
-      createServer(() => {
-        throw error
-      }),
-      { origin },
-    )
-    world.process("a", async () => expect((await fetch(origin)).status).toBe(500))
+it("reports a listener that throws, which would end a real program", async () => {
+  const { violation } = await simulate((world) => {
+    world.fetch(createServer(() => JSON.parse("{")), { origin })
+    world.process("a", () => fetch(origin))
   })
-  expect([verdict, warnings]).toMatchObject(["holds", [{ kind: "alwaysFails", error }]])
+  expect(violation).toMatchObject({ kind: "error", error: { name: "SyntaxError" } })
 })
 
 it("rejects an upgrade", async () => {

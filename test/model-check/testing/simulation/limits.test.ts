@@ -140,3 +140,43 @@ it.each([true, false])("names requestTimeout if a server waits for a body: %s", 
   })
   expect(assumptions.includes("requestTimeout")).toBe(isSlow)
 })
+
+it.each([1, 2])("names the lack of keep-alive if a server receives several requests: %i", async (requests) => {
+  const assumptions = await assumptionsOf((world) => {
+    world.fetch(createServer((_, response) => response.end()), { origin })
+    world.process("a", async () => {
+      for (let sent = 0; sent < requests; sent++) await fetch(origin)
+    })
+  })
+  expect(assumptions.includes("without keep-alive")).toBe(requests > 1)
+})
+
+it.each<[SimulationOptions, boolean]>([
+  [{}, false],
+  [{ isolated: true }, true],
+  [{ faults: { crash: 1 } }, true],
+])("names the premise of a stateless handler if the search relies on it: %j", async (options, isNamed) => {
+  const assumptions = await assumptionsOf((world) => {
+    world.fetch(() => new Response(), { origin, stateless: true })
+    world.process("a", () => fetch(origin))
+  }, options)
+  expect(assumptions.includes("as { stateless: true } declares")).toBe(isNamed)
+})
+
+it("names the limit of a delay if the final check has a deadline", async () => {
+  const scenario: Scenario = (world) => {
+    world.process("a", world.remote("db", async () => {}))
+    return () => world.now < 90_000
+  }
+  expect(await assumptionsOf(scenario, { faults: { late: 1 } })).toContain("limited to 60,000 ms")
+})
+
+it("names a handler's real I/O if that makes an execution unrepeatable", async () => {
+  let isConnected = false
+  const connect = async (): Promise<unknown> =>
+    isConnected || (isConnected = true, readDisk().then(() => void sleep(1)))
+  await expect(simulate((world) => {
+    world.fetch(async () => (await connect(), new Response()), { origin, name: "shop" })
+    for (const name of "ab") world.process(name, () => fetch(origin))
+  })).rejects.toMatchObject({ reason: "unrepeatable", message: expect.stringContaining("shop does real I/O") })
+})
