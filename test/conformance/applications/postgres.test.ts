@@ -198,7 +198,7 @@ it("times queries out in virtual time, although they may take effect", async () 
 it("mentions statement atomicity in the report only if statements could overlap", async () => {
   const increment = () => add(pool, 0, 1)
   expect((await explore([increment, increment])).report).toContain("A statement of postgres is atomic")
-  expect((await explore([() => increment().then(increment)])).report).toMatch(/^holds.*$/)
+  expect((await explore([() => increment().then(increment)])).report).toMatch(/^holds(?![^]*A statement)/)
 })
 
 it("counts connections per process, and across all surviving processes in the final check", async () => {

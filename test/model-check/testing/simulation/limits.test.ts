@@ -78,7 +78,7 @@ describe("a lease that outlasts every delay", () => {
 describe("a real server behind world.remote", () => {
   const calling = (target: () => Promise<void>, delay?: number): Scenario => (world) => {
     const db = world.remote("db", target)
-    world.process("a", () => db().then(() => delay && sleep(delay), () => {}))
+    world.process("a", () => db().then(() => delay === undefined ? undefined : sleep(delay), () => {}))
   }
 
   it.each<[string, number | undefined, SimulationOptions]>([
