@@ -206,6 +206,7 @@ async (world, reach) => {
   }
 
   addProbe(world, async (id) => {
+    if (running.length === 0) connector.leaks.check()
     const keys = new Set([...servers.flat(), "new"])
     if (retriesLast) await sleep(Math.max(0, 0.95 * (subject.retention ?? timeout) - world.now))
     const send = start(id)

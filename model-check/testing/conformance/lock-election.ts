@@ -11,7 +11,8 @@ import { invalid } from "../simulation/simulation-error.ts"
 import type { KitScenario } from "./kit.ts"
 import type { LockTerms } from "./lock-monitor.ts"
 import { type AnyLockSubject, createClient, type LockClient } from "./lock-subject.ts"
-import { type LockPlan, RECOVERY_LEASES } from "./lock-workloads.ts"
+import { type LockPlan, OUTAGE, RECOVERY_LEASES } from "./lock-workloads.ts"
+import { outage } from "./outage.ts"
 import { addProbe, clientName } from "./store-clients.ts"
 import type { StoreConnector } from "./store-connector.ts"
 import { hasCrashed } from "./watchdog.ts"
@@ -27,7 +28,7 @@ export const electionScenario = (
   subject: AnyLockSubject,
   connector: StoreConnector,
   { maxDelay, milliseconds, permits }: LockTerms,
-  { isAbandoned, scripts }: LockPlan,
+  { isAbandoned, isPartitioned, scripts }: LockPlan,
 ): KitScenario<"contention" | "success"> =>
 async (world, reach) => {
   const { store } = await connector.open(world, () => subject.store())
@@ -67,6 +68,7 @@ async (world, reach) => {
     world.process(clientName(index), async () => {
       if (arrival > 0) await sleep(milliseconds(arrival))
       campaign(clientName(index))
+      if (isPartitioned && index === 0) await outage(world, milliseconds(OUTAGE.delay), milliseconds(OUTAGE.duration))
       await sleep(milliseconds(duration))
     })
   }

@@ -8,7 +8,8 @@ import type { KitScenario } from "./kit.ts"
 import { LockCaller, type LockContext } from "./lock-caller.ts"
 import { LockMonitor, type LockTerms } from "./lock-monitor.ts"
 import { type AnyLockSubject, createClient, type LockClient } from "./lock-subject.ts"
-import { type LockPlan, RECOVERY_LEASES, type Script } from "./lock-workloads.ts"
+import { type LockPlan, OUTAGE, RECOVERY_LEASES, type Script } from "./lock-workloads.ts"
+import { outage } from "./outage.ts"
 import { addCallers, addProbe } from "./store-clients.ts"
 import type { StoreConnector } from "./store-connector.ts"
 import { hasCrashed, watchdog } from "./watchdog.ts"
@@ -72,7 +73,7 @@ export const lockScenario = (
   subject: AnyLockSubject,
   connector: StoreConnector,
   terms: LockTerms,
-  { isAbandoned, isFaultyOnce, readers = [], scripts, sharing, throws }: LockPlan,
+  { isAbandoned, isFaultyOnce, isPartitioned, readers = [], scripts, sharing, throws }: LockPlan,
   method: LockContext["method"],
 ): KitScenario<"contention" | "success"> =>
 async (world, reach) => {
@@ -126,9 +127,15 @@ async (world, reach) => {
     world,
     sharing,
     create,
-    scripts.map((script, index) => (id, client) =>
-      follow(script, id, new LockCaller(context, id, client, readers.includes(index)))
-    ),
+    scripts.map((script, index) => async (id, client) => {
+      await Promise.all([
+        follow(script, id, new LockCaller(context, id, client, readers.includes(index))),
+        isPartitioned && index === 0 && outage(world, milliseconds(OUTAGE.delay), milliseconds(OUTAGE.duration)),
+      ])
+    }),
   )
-  addProbe(world, () => probe(context, create, readers.length > 0))
+  addProbe(world, () => {
+    if (sharing === undefined) connector.leaks.check()
+    return probe(context, create, readers.length > 0)
+  })
 }

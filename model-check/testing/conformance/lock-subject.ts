@@ -5,6 +5,7 @@
  */
 import { simulate, SimulationError } from "../simulation/index.ts"
 import { invalid } from "../simulation/simulation-error.ts"
+import type { KitSettings } from "./options.ts"
 import type { Async } from "./outcome.ts"
 import type { Sharing, StoreConnector, StoreOptions } from "./store-connector.ts"
 import { checkMethods } from "./validation.ts"
@@ -103,6 +104,11 @@ export interface LockFeatures {
   readonly renews: boolean
   readonly permits: number
   readonly sharing: Sharing | undefined
+  /** Whether a workload may crash a holder, or partition it from the store. */
+  readonly mayCrash: boolean
+  readonly mayPartition: boolean
+  /** The members of the client that the kit knows, and does not use. */
+  readonly unused: ReadonlyArray<"withLock" | "isHeld" | "shared">
 }
 
 /** A class with `acquire` often has a `withLock` with other parameters, so the first form that fits is taken. */
@@ -151,7 +157,11 @@ const sampleClient = async (subject: AnyLockSubject, connector: StoreConnector) 
 }
 
 /** If no client can be created, the first workload reports why. */
-export const featuresOf = async (subject: AnyLockSubject, connector: StoreConnector): Promise<LockFeatures> => {
+export const featuresOf = async (
+  subject: AnyLockSubject,
+  connector: StoreConnector,
+  { without }: KitSettings,
+): Promise<LockFeatures> => {
   let client = await sampleClient(subject, connector)
   if (client === undefined) {
     // The factory may build on the store's Effects, as in `store.campaign(id).pipe(…)`.
@@ -160,8 +170,15 @@ export const featuresOf = async (subject: AnyLockSubject, connector: StoreConnec
     connector.usesEffects = client !== undefined
   }
   const { detectsLoss = false, lease, permits = 1, renews = false, sharedMode = false } = subject
+  const methods = client === undefined ? ["acquire"] as const : methodsOf(client)
+  const isUsed = {
+    withLock: methods[0] === "withLock",
+    isHeld: detectsLoss || methods[0] === "isHeld",
+    shared: sharedMode,
+  }
+  const losesMessages = lease !== undefined && !without.includes("lost")
   return {
-    methods: client === undefined ? ["acquire"] : methodsOf(client),
+    methods,
     canExtend: typeof client?.extend === "function",
     detectsLoss,
     hasSharedMode: sharedMode,
@@ -169,5 +186,9 @@ export const featuresOf = async (subject: AnyLockSubject, connector: StoreConnec
     renews,
     permits,
     sharing: await connector.sharingOf(subject),
+    mayCrash: !without.includes("crash"),
+    // A client that resends a lost command would do so forever.
+    mayPartition: losesMessages && !without.includes("partition") && !subject.remote?.resend,
+    unused: (["withLock", "isHeld", "shared"] as const).filter((member) => member in Object(client) && !isUsed[member]),
   }
 }

@@ -22,6 +22,8 @@ export interface LockPlan {
   readonly isAbandoned?: boolean
   /** Whether the faults end with the first release, so that the search is not spent on faults in later polls. */
   readonly isFaultyOnce?: boolean
+  /** Whether the first client has an `OUTAGE`. */
+  readonly isPartitioned?: boolean
   /** The positions of the scripts that use the shared mode. */
   readonly readers?: ReadonlyArray<number>
   readonly sharing?: Sharing
@@ -44,6 +46,9 @@ export const RECOVERY_LEASES = 10
 export const LONG_WAIT = 1_200
 export const LONG_HOLD = 6_500
 
+/** A partition from the store, which starts while the first client holds the lock, and outlasts a takeover. */
+export const OUTAGE = { delay: 50, duration: 300 }
+
 const NONE = [undefined]
 
 /** The longest wait of a client for other holders. Without renewal, it takes a queue of three leases. */
@@ -63,7 +68,7 @@ const applicable = (...lists: ReadonlyArray<Workloads | false | undefined>): Wor
  * Polling takes many steps, so most of these workloads avoid it: they hold the lock only briefly, or their clients
  * arrive just before or after a lease ends. The tokens of 0.7.0 refer to their positions.
  */
-const basicWorkloads = ({ canExtend, isLeased, renews }: LockFeatures, method: AcquireMethod, mayCrash: boolean) => {
+const basicWorkloads = ({ canExtend, isLeased, mayCrash, renews }: LockFeatures, method: AcquireMethod): Workloads => {
   const workloads = workloadsOf({ method })
   return applicable(
     workloads(NONE, [0, canExtend ? [10, 10] : [10], [10]]),
@@ -86,7 +91,7 @@ const basicWorkloads = ({ canExtend, isLeased, renews }: LockFeatures, method: A
 }
 
 const furtherWorkloads = (features: LockFeatures, method: AcquireMethod): Workloads => {
-  const { canExtend, detectsLoss, isLeased, renews, sharing } = features
+  const { canExtend, detectsLoss, isLeased, mayPartition, renews, sharing } = features
   const workloads = workloadsOf({ method })
   const long = workloadsOf({ method }, 0)
   const together = sharing && workloadsOf({ method, sharing })
@@ -109,6 +114,11 @@ const furtherWorkloads = (features: LockFeatures, method: AcquireMethod): Worklo
     isLeased && workloadsOf({ method, isFaultyOnce: true }, 3)([ZOMBIE_REQUEST], [0, [10], [90]], [150, [10]]),
     // A client that has waited for longer than a lease must still renew its own.
     renews && long(NONE, [0, [200]], [10, [300]], [400, [10]]),
+    // The store may keep a lease for much longer than the subject declares.
+    isLeased && !renews && long(NONE, [0, [1_005]], [1_000, [30]], [1_010, [10]]),
+    isLeased && !renews && canExtend && long(NONE, [0, [1_005, 30]], [1_000, [90]]),
+    // A holder that cannot reach the store must not assume that it still has the lock.
+    detectsLoss && mayPartition && workloadsOf({ method, isPartitioned: true }, 0)(NONE, [0, [300]], [160, [99]]),
   )
 }
 
@@ -154,7 +164,7 @@ const readerWorkloads = ({ isLeased }: LockFeatures, method: AcquireMethod): Wor
   )
 }
 
-const electionWorkloads = (mayCrash: boolean): Workloads => {
+const electionWorkloads = ({ mayCrash, mayPartition }: LockFeatures): Workloads => {
   const workloads = workloadsOf({ method: "isHeld" })
   return applicable(
     workloads([undefined, "lost", "late"], [0, [100]]),
@@ -162,16 +172,17 @@ const electionWorkloads = (mayCrash: boolean): Workloads => {
     workloadsOf({ method: "isHeld" }, 0)(NONE, [0, [LONG_WAIT]], [10, [0]]),
     mayCrash && workloadsOf({ method: "isHeld", isAbandoned: true })(NONE, [10, [0]], [10, [0]]),
     workloads(["late", "pause", "lost", "crash", ZOMBIE_REQUEST], [0, [100]], [10, [0]]),
+    mayPartition && workloadsOf({ method: "isHeld", isPartitioned: true })(NONE, [0, [100]], [45, [0]]),
   )
 }
 
 /** The workloads that a lock's features call for. */
-export const fixedWorkloads = (features: LockFeatures, mayCrash: boolean): Workloads => {
+export const fixedWorkloads = (features: LockFeatures): Workloads => {
   const { hasSharedMode, methods, permits } = features
-  if (methods[0] === "isHeld") return electionWorkloads(mayCrash)
+  if (methods[0] === "isHeld") return electionWorkloads(features)
   return [
     ...[
-      ...methods.flatMap((method) => basicWorkloads(features, method, mayCrash)),
+      ...methods.flatMap((method) => basicWorkloads(features, method)),
       ...methods.flatMap((method) => furtherWorkloads(features, method)),
     ].map((workload) => withOccupants(workload, permits)),
     ...permits > 1 ? methods.flatMap((method) => staggeredWorkloads(method, [], permits)) : [],

@@ -26,6 +26,7 @@ import {
   longestWait,
   MAX_DELAY,
   MAX_ELECTION_DELAY,
+  OUTAGE,
 } from "./lock-workloads.ts"
 import { type KitOptions, settingsOf } from "./options.ts"
 import { asserted, type KitResult } from "./result.ts"
@@ -34,6 +35,12 @@ import { type CreatedStore, StoreConnector } from "./store-connector.ts"
 import { checkShape } from "./validation.ts"
 
 const MAX_PERMITS = 10
+
+const TO_CHECK = {
+  withLock: "test it too, with a client that has no tryAcquire or acquire",
+  isHeld: "add detectsLoss: true if it tells a holder that the lock is lost",
+  shared: "add sharedMode: true if it is the lock for readers",
+}
 
 const checkSubject = (subject: AnyLockSubject): void => {
   checkShape("the subject of checkLock", subject, {
@@ -67,17 +74,24 @@ const checkElection = (subject: AnyLockSubject): void => {
 }
 
 const limitsOf = (features: LockFeatures, { maxDelay, milliseconds }: LockTerms): ReadonlyArray<string> => {
-  const { detectsLoss, isLeased, methods, sharing } = features
+  const { detectsLoss, isLeased, mayPartition, methods, sharing, unused } = features
   const ms = (time: number): string => `${time.toLocaleString("en-US")} ms`
   const delay = `A delay or pause lasts at most ${ms(maxDelay)}`
-  if (methods[0] === "isHeld") return [`${delay}, and candidates are watched for ${ms(milliseconds(LONG_WAIT))}.`]
+  const partition = mayPartition
+    ? `One holder is partitioned from the store, for ${ms(milliseconds(OUTAGE.duration))} and without other faults.`
+    : "No holder is partitioned from the store."
+  if (methods[0] === "isHeld") {
+    return [`${delay}, and candidates are watched for ${ms(milliseconds(LONG_WAIT))}.`, partition]
+  }
   return [
+    ...unused.map((member) => `The client's ${member} is not checked; ${TO_CHECK[member]}.`),
     `${delay}, and a client waits about ${ms(milliseconds(longestWait(features)))} for other holders.`,
     !isLeased
       ? `Without a lease, no client crashes, no message is lost, and a hold lasts at most ${
         ms(milliseconds(LONG_HOLD))
       }.`
-      : !detectsLoss && "A holder need not notice the end of its lease; check its isHeld with detectsLoss: true.",
+      : `Faults are timed for a lease that the store ends after ${ms(milliseconds(100))}; a longer TTL hides races.`,
+    isLeased && (detectsLoss ? partition : "A holder need not notice the end of its lease (detectsLoss)."),
     sharingLimit(sharing),
     "There is one lock, and no client acquires it while holding it. Fairness and starvation are not checked.",
   ].filter((limit) => limit !== false)
@@ -118,7 +132,7 @@ export const checkLock = async <Store extends object, Handle = any>(
   checkSubject(subject)
   const settings = settingsOf("checkLock", options)
   const connector = new StoreConnector(subject.remote, isLegacyReplay(settings))
-  const features = await featuresOf(subject, connector)
+  const features = await featuresOf(subject, connector, settings)
   const { canExtend, detectsLoss, hasSharedMode, isLeased, methods, permits, renews } = features
   if (methods[0] === "isHeld") checkElection(subject)
   const milliseconds = (percent: number): number => Math.max(1, Math.round(percent * (subject.lease ?? 1_000) / 100))
@@ -148,7 +162,7 @@ export const checkLock = async <Store extends object, Handle = any>(
     limits: limitsOf(features, terms),
     reference: referenceOf(subject, features),
     connector,
-    fixed: fixedWorkloads(features, !settings.without.includes("crash")),
+    fixed: fixedWorkloads(features),
     generated: (fc) => generatedPlans(fc, features),
     describe: (plan) => describePlan(plan, milliseconds),
     scenario: (plan) =>

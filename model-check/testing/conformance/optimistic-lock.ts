@@ -205,6 +205,7 @@ async (world, reach) => {
   }
 
   addProbe(world, async (id) => {
+    if (plan === "rival" || callersOf(plan).sharing === undefined) connector.leaks.check()
     const { read, updateAlone } = recorded(id)
     await updateAlone()
     const outcome = await read()

@@ -7,6 +7,7 @@ import { Effect } from "effect"
 import { currentActor } from "../simulation/actor.ts"
 import type { Network } from "../simulation/remote/connection.ts"
 import { shown } from "../simulation/remote/payload.ts"
+import { isError } from "../simulation/remote/reflection.ts"
 import { atPlace } from "../simulation/source-place.ts"
 import { isProgrammingError } from "../simulation/warnings.ts"
 
@@ -24,6 +25,16 @@ export type Outcome<A> =
 
 const CALLEE = "the implementation"
 
+/** Redis has no error codes. These messages are about a failed Lua script or a malformed command. */
+const REDIS_MISTAKE = /^(ERR (.*user_script:\d|syntax error|wrong number of arguments|unknown command)|WRONGTYPE )/
+
+/** The SQLSTATEs of a syntax error, and of an undefined column, table or function. */
+const SQL_MISTAKES: ReadonlySet<unknown> = new Set(["42601", "42703", "42P01", "42883"])
+
+/** Whether a server has rejected the text of a script, command or statement. */
+const isServerSideMistake = (error: unknown): boolean =>
+  isError(error) && (REDIS_MISTAKE.test(error.message) || SQL_MISTAKES.has(Reflect.get(error, "code")))
+
 /**
  * Calls a method, and waits for its promise or runs its Effect. Fibers switch only where they wait: preempting them
  * after every operation would spend the budget on orders that no other process can observe.
@@ -38,7 +49,11 @@ export const attempt = async <A>(call: () => Async<A>): Promise<Outcome<A>> => {
   } catch (error) {
     // Any other error is a legitimate way to refuse, or the result of a fault.
     network?.answered(CALLEE, isProgrammingError(error) ? { error } : undefined)
-    return { ok: false, error }
+    const outcome = { ok: false, error } as const
+    if (isServerSideMistake(error)) {
+      network?.warn({ kind: "programmingError", target: CALLEE, message: `${CALLEE} ${described(outcome)}`, error })
+    }
+    return outcome
   }
 }
 

@@ -10,6 +10,7 @@ import { isPool, type Pool } from "../simulation/postgres/driver.ts"
 import { isRedisClient } from "../simulation/redis/client.ts"
 import { connectEffects } from "./effect-store.ts"
 import type { Async } from "./outcome.ts"
+import { PoolLeaks } from "./pool-leaks.ts"
 import { checkMethods } from "./validation.ts"
 
 const isKnownClient = (value: unknown): boolean => isPool(value) || isRedisClient(value)
@@ -58,6 +59,7 @@ export class StoreConnector {
   hasReturnedEffect = false
   /** The pool that a store was, if any. */
   pool: Pool | undefined
+  readonly leaks = new PoolLeaks()
   readonly #options: StoreOptions | undefined
   readonly #isLegacy: boolean
   readonly #seen = new WeakMap<object, World>()
@@ -111,6 +113,7 @@ export class StoreConnector {
     const { resend = false, volatile = false } = this.#options ?? {}
     if (!isPool(server)) return world.redis(server, { name, resend, volatile })
     ignoreConnectionErrors(world, this.pool = server)
+    this.leaks.watch(world, server)
     return world.postgres(server as never, { name, volatile })
   }
 }

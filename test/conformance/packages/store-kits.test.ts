@@ -58,6 +58,8 @@ const transaction = async <A>(db: Pool, body: (client: PoolClient) => Promise<A>
 
 const ACQUIRE = `return redis.call("set", KEYS[1], ARGV[1], "NX", "PX", 2000) and redis.call("incr", "token")`
 const RELEASE = `if redis.call("get", KEYS[1]) == ARGV[1] then redis.call("del", KEYS[1]) end`
+const CAMPAIGN = `return (redis.call("get", KEYS[1]) or ARGV[1]) == ARGV[1] and
+  redis.call("set", KEYS[1], ARGV[1], "PX", 2000)`
 
 const redisLock = (redis: Redis, bug?: string) => ({
   async tryAcquire() {
@@ -140,6 +142,24 @@ const families: ReadonlyArray<Family> = [
             return votes.filter(Boolean).length >= (bug ? 1 : 2) ? owner : release(owner).then(() => null)
           }
           return { tryAcquire, release }
+        },
+      }, options),
+  ),
+  family(
+    "an election in Redis",
+    { "takes a failed renewal for a success": "mutualExclusion" },
+    (bug, options) =>
+      checkLock({
+        lease: 2_000,
+        store: flushed,
+        client: (redis, id) => {
+          let until = 0
+          const campaign = async (start = Date.now()): Promise<void> => {
+            if (await redis.eval(CAMPAIGN, 1, "leader", id).catch(() => bug && start < until)) until = start + 2_000
+          }
+          void campaign()
+          setInterval(campaign, 500)
+          return { isHeld: () => Date.now() < until }
         },
       }, options),
   ),
@@ -240,6 +260,66 @@ describe.each(families)("$name", { timeout: 600_000 }, ({ bugs, check }) => {
     const { property, replay } = await check(bug)
     expect(property).toBe(expected)
     expect((await check(bug, { replay: replay! })).property).toBe(expected)
+  })
+})
+
+describe("a mistake without a consequence in the workloads", { timeout: 600_000 }, () => {
+  const options = { effort: 0.1 }
+
+  it.each([
+    ["after a refusal", ["leakedConnection"]],
+    ["never, as each client keeps one on purpose", undefined],
+  ])("is a warning if a connection leaks: %s", async (when, kinds) => {
+    const { warnings } = await checkLock({
+      store: () => pool,
+      client: (db) => {
+        let kept: PoolClient | undefined
+        return {
+          async tryAcquire() {
+            const client = when === "after a refusal" ? await db.connect() : kept ??= await db.connect()
+            return (await client.query("select pg_try_advisory_lock(1) ok")).rows[0].ok === true && client
+          },
+          async release(client: PoolClient) {
+            await client.query("select pg_advisory_unlock(1)")
+            if (client !== kept) client.release()
+          },
+        }
+      },
+    }, options)
+    expect(warnings?.map(({ kind }) => kind)).toEqual(kinds)
+  })
+
+  it("violates noLeakedSession if a transaction is sent through pool.query", async () => {
+    const { property } = await checkIdempotency({
+      store: reset("delete from request"),
+      handler: (db, charge) => async (key) => {
+        if ((await db.query("insert into request values ($1) on conflict do nothing", [key])).rowCount === 1) {
+          await db.query("update request set receipt = $2 where key = $1", [key, await charge(key)])
+        }
+        const { rows } = await db.query("select receipt from request where key = $1", [key])
+        if (key === "new") { for (const statement of ["begin", "commit"]) await db.query(statement) }
+        return rows[0].receipt
+      },
+    }, options)
+    expect(property).toBe("noLeakedSession")
+  })
+
+  it("is a warning if a script or statement is malformed", async () => {
+    const inLua = await checkLock({
+      lease: 2_000,
+      store: flushed,
+      client: (redis) => ({
+        ...redisLock(redis),
+        release: ({ owner }) => redis.eval(`${RELEASE} return null`, 1, "job", owner),
+      }),
+    }, options)
+    expect(inLua.warnings).toMatchObject([{ message: expect.stringContaining("nonexistent global variable") }])
+    const inSql = await checkLock({
+      lease: 2_000,
+      store: freeLease,
+      client: (db) => ({ ...leaseRow(db), release: (row) => leaseRow(db).release(row).then(() => db.query("selec")) }),
+    }, options)
+    expect(inSql.warnings).toContainEqual(expect.objectContaining({ target: "the implementation" }))
   })
 })
 

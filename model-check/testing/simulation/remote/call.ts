@@ -81,7 +81,7 @@ export abstract class Call implements OpenCall {
       lane,
       thread: lane,
       stack,
-      run: () => this.#arrive(),
+      run: () => caller.isPartitioned ? this.loseRequest() : this.#arrive(),
       describe: () =>
         `${caller.name} → ${this.#text}${
           this.#isBroken ? " (its call has failed)" : this.#isAbandoned ? " (aborted)" : ""

@@ -47,7 +47,7 @@ describe("the members isHeld, shared and withLock of a client with release", () 
     const { report, verdict } = await checkLock(lock, QUICK)
     expect(verdict).toBe("passed")
     expect(report).toContain("methods: tryAcquire, release\n")
-    expect(report).toContain("check its isHeld with detectsLoss: true")
+    expect(report.match(/(?<=The client's )\w+(?= is not checked)/g)).toEqual(["withLock", "isHeld", "shared"])
   })
 
   it("may have any type", async () => {

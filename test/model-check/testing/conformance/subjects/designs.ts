@@ -94,6 +94,49 @@ export const lockDesigns = [
         }
       },
     }, options)),
+  family(
+    "a lock that renews itself",
+    { "takes a failed renewal for a success": "mutualExclusion" },
+    (bug, options) =>
+      checkLock({
+        lease: LEASE,
+        renews: true,
+        detectsLoss: true,
+        store: () => new Documents<string>(),
+        client: (db) => ({
+          async tryAcquire() {
+            const lease = { owner: crypto.randomUUID(), until: Date.now() + LEASE }
+            if (!await db.put("lock", lease.owner, { at: 0, ttl: LEASE })) return false
+            const renew = async (start = Date.now()): Promise<void> => {
+              const isRenewed = await db.touch("lock", lease.owner, LEASE).catch(() => bug && start < lease.until)
+              if (isRenewed) lease.until = start + LEASE
+            }
+            return { lease, timer: setInterval(renew, LEASE / 5) }
+          },
+          isHeld: ({ lease }) => Date.now() < lease.until,
+          release({ lease, timer }) {
+            clearInterval(timer)
+            return db.delete("lock", lease.owner)
+          },
+        }),
+      }, options),
+  ),
+  family(
+    "a TTL of four declared leases",
+    { "releases any owner's lock": "mutualExclusion" },
+    (bug, options) =>
+      checkLock({
+        lease: LEASE / 4,
+        store: () => new Documents<string>(),
+        client: (db) => ({
+          async tryAcquire() {
+            const owner = crypto.randomUUID()
+            return await db.put("lock", owner, { at: 0, ttl: LEASE }) !== false && owner
+          },
+          release: (owner) => db.delete("lock", bug ? undefined : owner),
+        }),
+      }, options),
+  ),
   family("withLock", {
     "does not await the section": "mutualExclusion",
     "does not release after an error": "progress",
@@ -157,6 +200,7 @@ export const lockDesigns = [
   family("an election", {
     "stops campaigning after an error": "progress",
     "leads until a renewal is refused": "mutualExclusion",
+    "takes a failed renewal for a success": "mutualExclusion",
   }, (bug, options) =>
     checkLock({
       lease: LEASE,
@@ -165,7 +209,9 @@ export const lockDesigns = [
         let until = 0
         const campaign = async (): Promise<void> => {
           const start = Date.now()
-          const leads = await db.touch("leader", id, LEASE) || await db.put("leader", id, { at: 0, ttl: LEASE })
+          const renewal = db.touch("leader", id, LEASE)
+          const isRenewed = await (bug?.startsWith("takes") ? renewal.catch(() => start < until) : renewal)
+          const leads = isRenewed || await db.put("leader", id, { at: 0, ttl: LEASE })
           until = !leads ? 0 : bug === "leads until a renewal is refused" ? Infinity : start + LEASE
         }
         const again = (): unknown => sleep(700).then(loop)
