@@ -12,6 +12,7 @@ const BENCHMARKS = [
   "conformance",
   "dead-messages",
   "fuzzing",
+  "hit-rate",
   "kernel",
   "liveness",
   "oracle",
