@@ -5,17 +5,17 @@ const read = (path: string): string => readFileSync(new URL(path, import.meta.ur
 
 it("docs/case-studies.md names the versions that are tested", () => {
   const page = read("../../../docs/case-studies.md")
-  const tested = {
+  const tested = Object.entries<string>({
     ...JSON.parse(read("package.json")).dependencies,
     effect: JSON.parse(read("../../../package.json")).devDependencies.effect,
-  }
+  }).map(([name, version]) => version.startsWith("npm:") ? version.slice("npm:".length) : `${name}@${version}`)
   const named = Array.from(
-    page.matchAll(/npmjs\.com\/package\/(.+)\/v\/([\d.]+)\)/g),
+    page.matchAll(/npmjs\.com\/package\/(.+)\/v\/([\w.-]+)\)/g),
     ([, name, version]) => [name, version],
   )
-  expect(named).toHaveLength(10)
-  expect(tested).toMatchObject(Object.fromEntries(named))
+  expect(named).toHaveLength(13)
   for (const [name, version] of named) {
+    expect(tested).toContain(`${name}@${version}`)
     expect(page).toContain(` ${version}](https://www.npmjs.com/package/${name}/v/${version})`)
   }
 })

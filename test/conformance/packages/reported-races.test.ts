@@ -7,6 +7,7 @@
 import type { Redis } from "ioredis"
 import assert from "node:assert"
 import { once } from "node:events"
+import { readFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { promisify } from "node:util"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
@@ -138,16 +139,18 @@ const reports: ReadonlyArray<Report> = [
 ]
 
 describe.each(reports)("the reported race of $name", ({ name, options, scenario, violation }) => {
+  const row = readFileSync(new URL("../../../docs/case-studies.md", import.meta.url), "utf8").split("\n")
+    .find((line) => line.startsWith(`| \`${name}\` |`))!
+  const [untilFound, forHolds] = row.split("|").slice(-3, -1).map((cell) => Number(cell.replace(",", "")))
   const resultOf = async (version: string) =>
     simulate(scenario(await load(`${name}-${version}`)), { ...options, maxSeconds: 500, stallSeconds: 100 })
 
   it("is found in the affected version", async () => {
-    const { report, verdict } = await resultOf("affected")
-    expect([verdict, report]).toEqual(["violated", expect.stringContaining(violation)])
+    expect(await resultOf("affected"))
+      .toMatchObject({ verdict: "violated", report: expect.stringContaining(violation), executions: untilFound })
   })
 
   it("is gone in the fixed version", async () => {
-    const { report } = await resultOf("fixed")
-    expect(report).toMatch(/^holds/)
+    expect(await resultOf("fixed")).toMatchObject({ report: expect.stringMatching(/^holds/), executions: forHolds })
   })
 })
