@@ -52,6 +52,8 @@ export class Assumptions {
   readonly #declared = new Set<string>()
   readonly #called = new Set<string>()
   readonly #ordered = new Set<string>()
+  /** The remotes of `world.remote`. The calls of any other real server keep the order that its protocol guarantees. */
+  readonly #proxied = new Set<string>()
   readonly #atomic = new Set<string>()
   /** Names of handlers: those that have made calls without `stateless`, and those that have `restart`. */
   readonly #calling = new Set<string>()
@@ -170,7 +172,7 @@ export class Assumptions {
     this.#delayLimit = Math.min(this.#delayLimit, length)
   }
 
-  started({ caveats, processes, remotes, services }: Population): void {
+  started({ caveats, processes, proxied, remotes, services }: Population): void {
     for (const caveat of caveats) this.add(caveat)
     this.#hasSeveralProcesses ||= processes.length > 1
     for (const name of [...remotes.keys(), ...services.keys()]) this.#declared.add(name)
@@ -179,6 +181,7 @@ export class Assumptions {
       if (traits.restarts) this.#stateful.add(name)
       if (traits.stateless && (isolated || crash > 0)) this.#stateless.add(name)
     }
+    for (const { name } of proxied) this.#proxied.add(name)
   }
 
   /** Notes an execution's use of the clock, and where its real servers have differed from simulated ones. */
@@ -206,8 +209,9 @@ export class Assumptions {
     this.#called.add(message.remote.service ?? message.remote.name)
     if (actor.kind === "remote" && actor.service !== undefined) this.#calling.add(actor.service)
     // The lane of a handler holds the parts of one message.
-    if (lane !== undefined && lane.length > 1 && message.remote.service === undefined) {
-      this.#ordered.add(message.remote.name)
+    const { isReal, name, service } = message.remote
+    if (lane !== undefined && lane.length > 1 && service === undefined && (!isReal || this.#proxied.has(name))) {
+      this.#ordered.add(name)
     }
   }
 

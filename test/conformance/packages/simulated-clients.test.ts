@@ -48,6 +48,7 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
     let result: unknown
     const { report } = await run((world) => world.process("a", async () => result = await body(world)))
     expect(report).toMatch(/^holds/)
+    expect(report).not.toContain("real clock")
     return result
   }
 
@@ -126,6 +127,25 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
     expect(outcomes).toEqual(["held", null])
   })
 
+  it("lets a pause outlast a TTL that the setup has set", async () => {
+    const outcomes = await outcomesOf(async (world, record) => {
+      await send("SET", "key", "cached", "EX", "600")
+      world.process("a", async () => record(`${await client.exists("key")} ${await client.get("key")}`))
+    }, { faults: { pause: 1 } })
+    expect(outcomes).toEqual(["0 null", "1 cached", "1 null"])
+  })
+
+  it("says that a pipeline is atomic, and assumes nothing of a transaction or of concurrent commands", async () => {
+    const commands = [["GET", "key"], ["DEL", "key"]]
+    const assumptionsOf = async (body: () => Promise<unknown>) =>
+      (await run((world) => world.process("a", body))).assumptions ?? []
+    const atomic = expect.stringMatching(/^A pipeline of redis is atomic/)
+    expect(await assumptionsOf(() => library.pipeline(client, commands)))
+      .toEqual(library.name === "node-redis 4" ? [] : [atomic])
+    expect(await assumptionsOf(() => library.transaction(client, commands))).toEqual([])
+    expect(await assumptionsOf(() => Promise.all(commands.map((command) => send(...command))))).toEqual([])
+  })
+
   it("keeps other keys and their TTLs, and leaves only the program's keys, with the time that they had left", async () => {
     await send("SET", "foreign", "1", "EX", "1000")
     const deadline = await send("PEXPIRETIME", "foreign")
@@ -153,6 +173,14 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
     expect(await warningsOf("EVAL", "return redis.call('get', 'foreign')", "0")).toEqual(warning)
     expect(await warningsOf("DEL", "foreign")).toEqual([])
     expect(await warningsOf("SET", "foreign", "2")).toEqual([])
+  })
+
+  it("warns of a key whose real TTL ends after the start of virtual time, as after a killed test", async () => {
+    for (const command of [["GET", "foreign"], ["SET", "foreign", "2", "NX", "PX", "5"], ["PTTL", "foreign"]]) {
+      await send("SET", "foreign", "1", "PXAT", String(Date.UTC(2035, 0, 2)))
+      expect(clockWarnings(await run((world) => world.process("a", () => send(...command)))))
+        .toEqual([expect.stringContaining("the key foreign of redis expires on the real clock")])
+    }
   })
 
   it("gives TIME and stream ids the virtual time, also in Lua", async () => {
@@ -202,6 +230,8 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
       ["EXPIRE", "key", "1.5"],
       ["EVAL", "return redis.error_reply('BUSY taken')", "0"],
       ["EVAL", "\nreturn now", "0"],
+      ["EVAL", "return redis.call('set', 'key', 1, ARGV[1])", "0"],
+      ["EVAL", "return redis.call('set', 'key', 1, true, 1)", "0"],
       ["EVAL", "#!lua flags=no-writes\nreturn redis.call('incr', 'key')", "0"],
       ["EVAL", "redis.call('set', 'other', 'x', 'px', 9) redis.call('incr', 'other')", "0"],
     ]

@@ -6,13 +6,13 @@
  */
 import { type Actor, outside } from "../actor.ts"
 import { Interception } from "../control/interception.ts"
+import type { Controller } from "../controller.ts"
 import type { Network } from "../remote/connection.ts"
 import { invalid } from "../simulation-error.ts"
 import { Backend } from "./backend.ts"
 import { involvesTime, nameOf, usesRealClock } from "./commands.ts"
 import type { Command, Driver, Wire } from "./driver.ts"
 import { ioredis } from "./ioredis.ts"
-
 import { nodeRedis, nodeRedis4 } from "./node-redis.ts"
 import { ClientPort, type Target } from "./port.ts"
 import { isEval, isEvalSha, Scripts } from "./scripts.ts"
@@ -83,7 +83,7 @@ const backendOf = (
 
 /** Makes the commands of a client calls of a remote, until the execution ends. */
 export const interceptRedis = (
-  network: Network,
+  network: Controller,
   remoteNamed: (name: string) => Actor,
   value: unknown,
   { name = "redis", resend = false, shared = false, volatile = false }: RedisOptions,
@@ -122,7 +122,11 @@ export const interceptRedis = (
     isShared: shared,
     resends: resend,
     observerFor: (actor) => ({
-      usedClock: () => void network.readClock(actor),
+      usedClock: () => {
+        network.readClock(actor)
+        // Even a TTL that the setup has set must be able to end during a delay.
+        network.agenda.isClockRead = true
+      },
       usedRealClock: (command) => warn(`${command} uses the real clock of ${name}, not virtual time`),
       usedForeignKey: (key) =>
         warn(

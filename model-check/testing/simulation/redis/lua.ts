@@ -21,13 +21,13 @@ export const REAL_CLOCK = new Set(
  * - `clock`: it has used the virtual clock;
  * - `due KEY DEADLINE DB`: it has given a key a virtual deadline;
  * - `moved KEY DEADLINE DB`: it has renamed or copied a key that has a deadline;
- * - `foreign KEY`: it has used a key that has a real deadline;
+ * - `seen KEY DEADLINE`: it has used a key that already had a deadline, which may be a real one;
  * - `real COMMAND`: it has called a command of {@link REAL_CLOCK};
  * - `outdated`: it has not run, because the server is older than Redis 7.
  *
  * Keys are hexadecimal. The database is empty unless the script has named one.
  */
-export type NoteKind = "clock" | "due" | "moved" | "foreign" | "real" | "outdated"
+export type NoteKind = "clock" | "due" | "moved" | "seen" | "real" | "outdated"
 
 // On one line, so that errors keep their line numbers, and in a scope of its own, so that a script's undefined variable
 // stays an error. An argument that is not valid is left as it is, for the server to reject.
@@ -96,6 +96,9 @@ local function rewrite(name, args)
 end
 local function run(call, ...)
   local args = { ... }
+  for index = 1, select("#", ...) do
+    if type(args[index]) ~= "string" and type(args[index]) ~= "number" then return call(...) end
+  end
   local name, key = string.upper(tostring(args[1])), args[2]
   if name == "TIME" and #args == 1 then return { text(math.floor(clock() / 1000)), text(now % 1000 * 1000) } end
   if string.find(" ${
@@ -116,10 +119,11 @@ local function run(call, ...)
   local current = deadline(key)
   if current == at then
     if at > now then note("due", key, at) else real.call("del", key) end
-  elseif current >= ${EPOCH} then
-    if name == "PTTL" then return current - clock() end
-    if name == "TTL" then return math.floor((current - clock() + 500) / 1000) end
-  elseif current >= 0 then note("foreign", key, current) end
+  elseif current >= 0 then
+    note("seen", key, current)
+    if current >= ${EPOCH} and name == "PTTL" then return current - clock() end
+    if current >= ${EPOCH} and name == "TTL" then return math.floor((current - clock() + 500) / 1000) end
+  end
   return reply
 end
 redis = setmetatable({

@@ -86,6 +86,12 @@ export class ClientPort implements Port {
     this.#check(actor, command, batch?.isTransaction === true || id === undefined)
     if (name === "QUIT") this.#closed.add(actor)
     if (batch !== undefined) {
+      if (!batch.isTransaction) {
+        network.assume(
+          `A pipeline of ${this.#target.remote.name} is atomic, which Redis guarantees only for MULTI; to explore a ` +
+            "race or a crash within one, await its commands one by one.",
+        )
+      }
       batch.add({ command, result })
       this.#batch = { ...batch, isTransaction: name === "MULTI" || (batch.isTransaction && name !== "EXEC") }
       return result.promise

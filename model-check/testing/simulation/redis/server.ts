@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { EPOCH } from "../control/clocks.ts"
 import { isError } from "../remote/reflection.ts"
 import { involvesTime, keysOf, nameOf, usesRealClock } from "./commands.ts"
 import type { Command, Wire } from "./driver.ts"
@@ -30,9 +29,9 @@ export class Server {
   /** The client's own connection. */
   readonly wire: Wire
   readonly #deadlines = new Map<string, Deadline>()
-  /** The keys that were checked for a real TTL. */
+  /** The keys that were checked for a real TTL, with each command, since an unknown one may set a TTL. */
   readonly #checked = new Set<string>()
-  /** The deadlines that the execution has set through any client. A key that moves with another is not ours. */
+  /** The deadlines that the execution has set through any client. Any other is real, even one after `EPOCH`. */
   readonly #issued: Set<number>
 
   constructor(wire: Wire, issued: Set<number>) {
@@ -49,13 +48,10 @@ export class Server {
   ): Promise<Array<unknown>> {
     const sent = commands.map((command) => this.#rewritten(command, now))
     const isRewritten = (index: number): boolean => sent[index] !== commands[index]
-    const keys = commands.flatMap((command, index) => isRewritten(index) ? [] : keysOf(command))
-      .filter((key) => !this.#checked.has(String(key)) && this.#checked.add(String(key)))
+    const keys = commands.flatMap((command, index) => isRewritten(index) ? [] : this.#uncheckedKeysOf(command))
     // Afterwards, so that resetting a key that an earlier execution left is no use of its TTL.
     const replies = await wire.send([...sent, ...keys.map((key) => ({ args: ["PEXPIRETIME", key] }))])
-    for (const [index, at] of replies.splice(sent.length).entries()) {
-      if (Number(at) >= 0 && Number(at) < EPOCH) observer.usedForeignKey(String(keys[index]))
-    }
+    const deadlines = replies.splice(sent.length).map(Number)
 
     const unwrap = (reply: unknown, index: number): unknown => {
       if (!isRewritten(index) || !Array.isArray(reply)) return reply
@@ -63,7 +59,7 @@ export class Server {
       return reply[1] ?? null
     }
     let queued: Array<number> = []
-    return replies.map((reply, index) => {
+    const results = replies.map((reply, index) => {
       const name = nameOf(commands[index])
       if (usesRealClock(commands[index])) observer.usedRealClock(name)
       if (name === "MULTI" && !isError(reply)) queued = []
@@ -71,6 +67,8 @@ export class Server {
       else if (!isError(reply)) queued.push(index)
       return unwrap(reply, index)
     })
+    for (const [index, key] of keys.entries()) this.#checkDeadline(key, deadlines[index], observer)
+    return results
   }
 
   /** Deletes the keys that are due. */
@@ -95,6 +93,17 @@ export class Server {
     if (failure !== undefined) throw failure
   }
 
+  #uncheckedKeysOf(command: Command): Command["args"] {
+    return keysOf(command).filter((key) => {
+      const use = `${nameOf(command)} ${key}`
+      return !this.#checked.has(use) && this.#checked.add(use)
+    })
+  }
+
+  #checkDeadline(key: string | Buffer, at: number, observer: ClockObserver): void {
+    if (at >= 0 && !this.#issued.has(at)) observer.usedForeignKey(String(key))
+  }
+
   #rewritten(command: Command, now: number): Command {
     const { args } = command
     if (isEval(command)) return { ...command, args: [...args.with(1, inVirtualTime(String(args[1]))), String(now)] }
@@ -107,7 +116,7 @@ export class Server {
     if (kind === "clock") return observer.usedClock()
     if (kind === "real") return observer.usedRealClock(subject)
     const [key, at] = [Buffer.from(subject, "hex"), Number(deadline)]
-    if (kind === "foreign") return observer.usedForeignKey(String(key))
+    if (kind === "seen") return this.#checkDeadline(key, at, observer)
     if (kind === "due") this.#issued.add(at)
     if (this.#issued.has(at)) this.#deadlines.set(`${database} ${subject}`, { key, at, database })
   }
