@@ -20,7 +20,17 @@ const newPool = usePostgres(`
   create view overdue as select * from due;
   create function enqueue() returns void language sql begin atomic insert into stamped (id) values (1); end;
   create table bounded (at timestamptz constraint past check (at < localtimestamp));
+  create table parent (id int primary key);
+  create table child (id int references parent on update cascade, changed timestamptz);
+  create trigger touched before update on child for each row execute function touch();
+  create table split (id int, changed timestamptz) partition by list (id);
+  create table part partition of split default;
+  create trigger touched before insert on part for each row execute function touch();
+  create view ids as select id from stamped;
   create schema own;
+  create extension moddatetime schema own;
+  create table modified (at timestamptz);
+  create trigger stamp before update on modified for each row execute function own.moddatetime(at);
   create function own.now() returns timestamptz language sql as $$ select timestamptz '2001-01-01Z' $$;
   create role reader login`)
 let pool: Pool
@@ -153,6 +163,7 @@ it("needs no privilege, and works in a read-only session", async () => {
 
 it("stores definitions as they were written", async () => {
   const definitions = `
+    select (1.);
     create table defined (at timestamptz default now());
     create view clock as select now();
     create function twice() returns timestamptz language sql begin atomic select case when true then 1 end; select now(); end;
@@ -181,6 +192,14 @@ it.each<[string, Array<string>]>([
   ["select enqueue()", ["now() in the default of stamped.created"]],
   ["update audited set id = 1", ["clock_timestamp() in the function touch"]],
   ["select from audited", []],
+  ["update parent set id = 1", ["clock_timestamp() in the function touch"]],
+  ["insert into split values (1)", ["clock_timestamp() in the function touch"]],
+  ["update modified set at = null", ["moddatetime() in the trigger stamp on modified"]],
+  ["insert into ids values (1)", ["now() in the default of stamped.created"]],
+  ["select from ids, parent, split", []],
+  ["do $$ begin perform enqueue(); end $$", ["now() in the default of stamped.created"]],
+  ["create temp table snapshot as select from due", ["CURRENT_TIMESTAMP in the view due"]],
+  ["select 'NOW()'::timestamptz is null", ["'NOW()'"]],
   ["select from overdue", ["CURRENT_TIMESTAMP in the view due"]],
   ["insert into bounded values (null)", ["LOCALTIMESTAMP in the constraint past on bounded"]],
   ["select pg_sleep(0), timeofday() is null", ["pg_sleep()", "timeofday()"]],

@@ -6,7 +6,7 @@
 import assert from "node:assert"
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Pool, PoolClient } from "pg"
-import { beforeAll, describe, expect, it } from "vitest"
+import { beforeAll, describe, expect, it, vi } from "vitest"
 import {
   type PostgresOptions,
   simulate,
@@ -269,6 +269,18 @@ describe("a shared pool", () => {
     expect(outcomes).toEqual(expect.arrayContaining(["crashed,ok [b]", "ok,crashed [a]", "ok,ok [a,b]", "ok,ok [b,a]"]))
   })
 
+  it("is exhausted by callers that each need two connections, which separate pools admit that they hide", async () => {
+    const own = newPool({ max: 2 })
+    const nesting = () => connected(() => own.query("select 1"), own)
+    expect((await explore([nesting, nesting], { own, postgres })).violation?.kind).toBe("deadlock")
+    expect((await explore([nesting, nesting], { own })).report).toMatch(/^holds[^]*own connections.*\{ shared: true \}/)
+    expect((await explore([nesting], { own })).report).not.toContain("shared")
+
+    const setup = (world: World) => world.fetch(() => nesting().then(() => new Response()))
+    const send = () => fetch("https://api.example")
+    expect((await explore([send, send], { own, setup })).violation?.kind).toBe("deadlock")
+  })
+
   it("is rejected under isolated", async () => {
     await expect(explore([() => {}], { postgres, isolated: true })).rejects
       .toThrow("a shared pool depends on the order of all steps; remove { isolated: true }")
@@ -292,6 +304,42 @@ it.each<[string, () => Promise<unknown>, string | undefined]>([
   const { warnings = [] } = await explore([body])
   expect(warnings.map(({ kind, message }) => [kind, /with (.*?),/.exec(message)?.[1]]))
     .toEqual(leak === undefined ? [] : [["leakedSession", leak]])
+})
+
+it("waits for a vacuum as part of the statement, but lets others run while any other session blocks it", async () => {
+  const admin = newPool()
+  await admin.query("create table big as select generate_series(1, 200000) as id")
+  const lock = () => pool.query("begin; lock table big; commit").then(() => "ok")
+  const holds = async (mode: string) =>
+    (await admin.query("select from pg_locks where relation = 'big'::regclass and mode = $1", [mode])).rowCount
+
+  // The vacuum sleeps after each page, until a statement has waited for it for a while.
+  const vacuum = connected(async (client) => {
+    await client.query("set vacuum_cost_delay = 100; set vacuum_cost_limit = 1")
+    await client.query("vacuum big").catch(() => {})
+  }, admin)
+  await vi.waitUntil(async () => (await admin.query("select from pg_stat_progress_vacuum")).rowCount, 100_000)
+  const result = explore([lock], { maxExecutions: 1 })
+  await vi.waitUntil(() => holds("AccessExclusiveLock"), 100_000)
+  await sleep(300)
+  await admin.query("select pg_cancel_backend(pid) from pg_stat_progress_vacuum")
+  await vacuum
+  expect(await result).toMatchObject({ verdict: "holds", outcomes: ["ok []"] })
+
+  await connected(async (client) => {
+    await client.query("begin; lock table big")
+    expect((await explore([lock])).violation?.kind).toBe("deadlock")
+  }, admin)
+})
+
+it("lets the order of rows differ between executions", async () => {
+  const read = () =>
+    pool.query("select * from generate_series(1, 20) order by random()").then(({ rowCount }) => rowCount)
+  expect(await explore([read, read])).toMatchObject({ verdict: "holds", outcomes: ["20,20 []"] })
+})
+
+it.each(["/* jobs */ listen jobs", "select 1; LISTEN jobs"])("rejects %s", async (text) => {
+  await expect(explore([() => pool.query(text)])).rejects.toThrow("cannot simulate LISTEN")
 })
 
 it("warns of a statement that always fails", async () => {

@@ -11,7 +11,7 @@ import { clockUsesOf, embeddedIn } from "./clock-uses.ts"
 import { warnOfRealClock } from "./clock.ts"
 import type { Pool } from "./driver.ts"
 import type { Server } from "./server.ts"
-import { isName, listAt, statementsOf, syntaxAt, type Tokens } from "./sql.ts"
+import { isName, isTableFromQuery, listAt, outlineOf, statementsOf, syntaxAt, type Tokens } from "./sql.ts"
 
 /** SQL that the server runs when a statement names a table, view, type or function. */
 interface Definition {
@@ -23,12 +23,22 @@ interface Definition {
   readonly source: string
 }
 
-/** Printing a definition locks its table, which a session of another pool may still hold. */
+/**
+ * A write also reaches other tables: through a view, a partition or a cascading foreign key. Each such path is listed as
+ * a definition whose source writes to that table. Printing a definition locks its table, which a session of another pool
+ * may still hold.
+ */
 const DEFINITIONS = `
   set local lock_timeout = '2s';
   with tables as (
     select oid, relname, relkind from pg_class where oid >= 16384
       and relnamespace not in ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)
+  ), paths(origin, target) as (
+    select inhparent, inhrelid from pg_inherits
+    union select confrelid, conrelid from pg_constraint
+      where contype = 'f' and (confupdtype not in ('a', 'r') or confdeltype not in ('a', 'r'))
+    union select ev_class, refobjid from pg_rewrite join pg_depend on objid = pg_rewrite.oid
+      where classid = 'pg_rewrite'::regclass and refclassid = 'pg_class'::regclass and refobjid <> ev_class
   )
   select 'default' as kind, relname as owner, attname as name,
     coalesce(pg_get_expr(adbin, adrelid), typdefault) as source
@@ -44,6 +54,10 @@ const DEFINITIONS = `
   union all select case when rulename = '_RETURN' then 'view' else 'rule' end, relname, rulename,
     substring(pg_get_ruledef(pg_rewrite.oid) from ' (?:WHERE|DO) .*')
     from tables join pg_rewrite on ev_class = tables.oid
+  union all select kind, tables.relname, '', format(source, others.relname)
+    from tables join paths on origin = tables.oid join tables others on target = others.oid
+    join (values ('rule', 'update %I'), ('default', 'insert into %I')) as writes(kind, source)
+      on kind = 'rule' or tables.relkind = 'v'
   union all select 'policy', relname, polname,
     concat_ws(' ', pg_get_expr(polqual, polrelid), pg_get_expr(polwithcheck, polrelid))
     from tables join pg_policy on polrelid = tables.oid
@@ -78,6 +92,13 @@ const runs = (tokens: Tokens, { kind, name, owner }: Definition): boolean =>
     return kind === "view" || kind === "policy" || hasKeyword(tokens, (word) => WRITES.has(word))
   })
 
+/** The SQL that a statement runs. A definition runs none of the SQL that it names. */
+const executedBy = (tokens: Tokens): ReadonlyArray<Tokens> => {
+  const outline = outlineOf(tokens)
+  if (outline.startsWith("do ")) return embeddedIn(tokens)
+  return /^(?:create|alter|drop) /.test(outline) && !isTableFromQuery(outline) ? [] : [tokens]
+}
+
 const describe = ({ kind, name, owner }: Definition): string =>
   kind === "default"
     ? `the default of ${owner}.${name}`
@@ -93,7 +114,7 @@ const storedClockUses = async (pool: Pool, statements: Iterable<Tokens>): Promis
   const results = await pool.query({ text: DEFINITIONS, types: { getTypeParser: () => String } })
   const unused = new Set<Definition>([results].flat().at(-1)!.rows)
   const uses = new Set<string>()
-  const queue = [...statements].filter((tokens) => !/^(?:create|alter|drop)$/.test(syntaxAt(tokens, 0)))
+  const queue = [...statements].flatMap(executedBy)
   for (const tokens of queue) {
     for (const definition of unused) {
       if (!runs(tokens, definition)) continue

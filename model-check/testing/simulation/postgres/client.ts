@@ -10,6 +10,7 @@ import { atPlace, captureStack } from "../source-place.ts"
 import type { Callback, Pool, QueryConfig } from "./driver.ts"
 import { type Endpoint, Link } from "./link.ts"
 import { holdsAnything, type Outcome } from "./session.ts"
+import { statementsOf, syntaxAt } from "./sql.ts"
 import type { Query } from "./statement.ts"
 
 /** The operations of a simulated client for its pool. */
@@ -28,6 +29,9 @@ export const handles: WeakMap<object, Handle> = new WeakMap()
 
 const UNHANDLED = `ends the program, because pg emits "error" on a checked-out client that has no listener. ` +
   `Add pool.on("connect", (client) => client.on("error", …)). The event's error`
+
+const listens = (text: string): boolean =>
+  /listen/i.test(text) && statementsOf(text).some((tokens) => syntaxAt(tokens, 0) === "listen")
 
 /** Every method of a client takes a callback or returns a promise. */
 const withCallback = (callback: Callback | undefined, run: (callback: Callback) => void): Promise<unknown> | void =>
@@ -124,7 +128,7 @@ export const simulatedClient = ({ Client, options }: Pool, endpoint: Endpoint): 
       const given = typeof statement === "string" ? { text: statement } : statement
       // In a tagged template these fields are getters, which a spread would miss.
       const { name, text = this.#prepared.get(name!), types = this, values } = given
-      const unsupported = "submit" in given ? "a cursor, stream or COPY" : /^\s*listen\s/i.test(text ?? "") && "LISTEN"
+      const unsupported = "submit" in given ? "a cursor, stream or COPY" : listens(text ?? "") && "LISTEN"
       if (unsupported) {
         throw network.abort(invalid(
           `world.postgres cannot simulate ${unsupported}${atPlace(captureStack())}; use plain queries in the scenario`,

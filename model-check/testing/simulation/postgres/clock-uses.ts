@@ -39,9 +39,12 @@ const KEYWORDS = new Map([
 ])
 
 const OTHER_FUNCTIONS = /^(?:pg_sleep(?:_for|_until)?|timeofday|uuidv7|pg_xact_commit_timestamp)$/
+/** These are written in C, so the catalog has no source for them, and they may be in any schema. */
+const EXTENSION_FUNCTIONS = /^(?:moddatetime|uuid_generate_v(?:1|1mc|7))$/
 const ACTIVITY_COLUMNS = /^(?:(?:backend|xact|query)_start|state_change)$/
 const SESSION_TIMEOUTS = /^(?:idle_in_transaction_session|idle_session|transaction)_timeout$/
-const SPECIAL_VALUE = /^\s*(?:now|today|tomorrow|yesterday)(?:\s+[\d:]+)?\s*$/i
+/** The server ignores punctuation in a time, so even the string `'now()'` is one. */
+const SPECIAL_VALUE = /^\s*(?:now(?:\(\))?|(?:today|tomorrow|yesterday)(?:\s+\d+:.*)?)\s*$/i
 
 /** Whether the server reads its clock when it converts this value to a time. */
 export const isSpecialValue = (value: unknown): value is string =>
@@ -66,10 +69,11 @@ const useAt = (tokens: Tokens, index: number): ClockUse | undefined => {
     return { name: value.toUpperCase(), reading: { instant: "transaction", start, ...suffix } }
   }
   if (!isCall) return ACTIVITY_COLUMNS.test(value) ? { name: value } : undefined
+  const name = `${value}()`
+  if (EXTENSION_FUNCTIONS.test(value)) return { name }
   const schema = previous === "." ? tokens[index - 2] : undefined
   if (schema !== undefined && schema.value !== "pg_catalog") return undefined
   const instant = FUNCTIONS.get(value)
-  const name = `${value}()`
   if (instant !== undefined && syntaxAt(tokens, index + 2) === ")") {
     const span = { start: schema?.start ?? start, end: tokens[index + 2].end }
     return { name, reading: { instant, type: "timestamptz", unqualified: schema ? undefined : value, ...span } }

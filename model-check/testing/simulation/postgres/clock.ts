@@ -10,11 +10,10 @@ import { wallClock } from "../control/clocks.ts"
 import type { Network } from "../remote/connection.ts"
 import { clockUsesOf, embeddedIn, isSpecialValue, type Reading } from "./clock-uses.ts"
 import type { QueryConfig } from "./driver.ts"
-import { outlineOf, syntaxAt, type Tokens } from "./sql.ts"
+import { isTableFromQuery, outlineOf, syntaxAt, type Tokens } from "./sql.ts"
 
 /** Statements whose expressions are evaluated, and not stored. */
 const EVALUATED = /^(?:\(|select|insert|update|delete|merge|with|values|call|execute|explain|declare) /
-const TABLE_FROM_QUERY = /^create (?:\w+ ){0,2}table (?:\S+ )*?as /
 /** The catalog shows these definitions afterwards. */
 const DEFINITION = /^(?:create|alter|comment|drop|grant|revoke) /
 /** But not temporary ones, and these others fill existing rows immediately. */
@@ -119,7 +118,7 @@ export class SessionClock {
 
   /** The expressions that get a virtual value. */
   #readingsOf(tokens: Tokens, outline: string): ReadonlyArray<Reading> {
-    const isEvaluated = EVALUATED.test(outline) || TABLE_FROM_QUERY.test(outline)
+    const isEvaluated = EVALUATED.test(outline) || isTableFromQuery(outline)
     if (!isEvaluated && DEFINITION.test(outline) && !UNLISTED.test(outline)) return []
     const command = syntaxAt(tokens, 0)
     const uses = (command === "do" ? embeddedIn(tokens) : [tokens]).flatMap(clockUsesOf)

@@ -24,7 +24,7 @@ export interface Endpoint {
   readonly server: Server
   readonly virtualTime: boolean
   readonly shared: boolean
-  /** The faults that can affect an attempt to connect. Without any, connecting is no step of its own. */
+  /** The faults that can affect an attempt to connect. */
   readonly connectFaults: { readonly lost: boolean; readonly late: boolean }
 }
 
@@ -69,6 +69,8 @@ export class Link implements Carrier {
     const { network, remote } = this.connection
     if (network.isLegacy || this.#isShutOut(actor)) return process.nextTick(callback, null)
     const { late, lost } = this.#endpoint.connectFaults
+    // A step multiplies the schedules, so connecting is one only if it can fail, or if others use the pool meanwhile.
+    const isStep = this.#endpoint.shared || actor.kind === "remote" || (!actor.isReliable && (late || lost))
     let processID: number | undefined
     void this.session.connect().then((id) => processID = id, (error) => this.#abort(error)).then(network.holdStep())
     const establish = (): void => {
@@ -78,7 +80,7 @@ export class Link implements Carrier {
     // Unlike real connections, deferred callbacks complete in a repeatable order.
     network.defer(actor, () => {
       if (processID === undefined || this.#isClosed) return
-      if (!network.isScheduling || actor.isReliable || !(late || lost)) return establish()
+      if (!network.isScheduling || !isStep) return establish()
       const refused = (): Error =>
         Object.assign(new Error(`cannot connect to ${remote.name} (a simulated fault)`), { code: "ECONNREFUSED" })
       this.#notify(actor, "connected", establish, { lose: () => this.lose(refused()), isLocal: !late })

@@ -85,6 +85,17 @@ export const interceptPool = (
     connectFaults: { lost: lost > 0, late: late > 0 && Boolean(pool.options.connectionTimeoutMillis) },
   })
 
+  // By default each process stands for a program, with connections of its own that end when it crashes.
+  const pools = new Map<Actor | undefined, Pool>()
+  const noteSeparatePools = (): void => {
+    const users = [...pools.keys().filter((owner) => owner !== undefined && owner.kind !== "scenario")]
+    // The pool of a handler already serves all of its requests.
+    if (users.length < 2 && !(users[0]?.kind === "process" && network.agenda.events.length > 0)) return
+    network.assume(
+      `Each process has its own connections to ${name}, which open instantly, so none waits for the pool or inherits ` +
+        "another's session; { shared: true } on world.postgres lifts this.",
+    )
+  }
   const newPool = (): Pool => {
     // Unreferenced idle timers add steps only to an execution that lasts until they are due.
     const own = poolLike(pool, { Client, allowExitOnIdle: true })
@@ -94,14 +105,13 @@ export const interceptPool = (
     }
     own.emit = (event: string, ...args: Array<any>): boolean => {
       if (event === "acquire" || event === "release") handles.get(args.at(-1))!.setPooled(event === "release")
+      if (event === "connect") noteSeparatePools()
       if (event !== "error" || pool.listenerCount("error") > 0) return pool.emit(event, ...args)
       network.threw(currentActor()!, args[0], UNHANDLED)
       return false
     }
     return own
   }
-  // By default each process stands for a program, with connections of its own that end when it crashes.
-  const pools = new Map<Actor | undefined, Pool>()
   const ownerOf = (actor: Actor): Actor | undefined => shared && actor.kind !== "scenario" ? undefined : actor
   const poolOf = (actor: Actor): Pool => {
     const owner = ownerOf(actor)

@@ -8,13 +8,22 @@ import type { Pool, PoolClient, QueryConfig, QueryResult } from "./driver.ts"
 import { isName, syntaxAt, type Tokens } from "./sql.ts"
 import { type Cancellation, type Timeout, Timeouts } from "./timeouts.ts"
 
-/** Whether a backend waits for a lock, and whether it waits, through others, for itself. */
+/**
+ * Whether a backend waits for a lock, and whether it waits, through others, for itself. A vacuum or another worker of
+ * the server releases its locks at no repeatable point, so a wait for it is part of the statement. The last condition
+ * covers one that has ended before it could be recognised.
+ */
 const LOCK_WAIT = `
   with recursive blockers(pid) as (
     select unnest(pg_blocking_pids($1) || pg_safe_snapshot_blocking_pids($1))
     union select unnest(pg_blocking_pids(pid)) from blockers
   )
-  select case when bool_or(pid = $1) then 'cycle' when count(*) > 0 then 'blocked' end as wait from blockers`
+  select case when bool_or(pid = $1) then 'cycle'
+    when count(*) > 0 and pg_blocking_pids($1) || pg_safe_snapshot_blocking_pids($1) <> '{}' then 'blocked' end as wait
+  from blockers where pid not in (
+    select pid from pg_stat_get_progress_info('VACUUM')
+    union all select pid from pg_stat_get_activity(null) where usesysid is null
+  )`
 
 const ADVISORY_LOCKS = "select from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()"
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-/** A word, a quoted identifier, a string constant, or any other character. */
+/** A word, a quoted identifier, a string constant, or a symbol: a number or any other character. */
 export interface Token {
   readonly kind: "word" | "identifier" | "string" | "symbol"
   /** Without its quotes. A word is in lower case. */
@@ -23,7 +23,7 @@ const TOKEN = new RegExp(
     /(?<tag>\$(?:[A-Za-z_\x80-\uffff][\w\x80-\uffff]*)?\$)(?<body>[^]*?)\k<tag>/,
     /"(?<identifier>[^"]*(?:""[^"]*)*)"/,
     /(?<word>[A-Za-z_\x80-\uffff][\w$\x80-\uffff]*)/,
-    /(?<symbol>\S)/,
+    /(?<symbol>\d+\.?\d*|\S)/,
   ].map(({ source }) => source).join("|"),
   "g",
 )
@@ -44,7 +44,7 @@ function* tokensOf(text: string): Generator<Token> {
     if (match === null) return
     const { body, comment, escaped, identifier, plain, symbol, word } = match.groups!
     const start = match.index
-    const string = escaped ?? plain ?? body
+    const string = escaped?.replaceAll(/['\\]'/g, "'") ?? plain?.replaceAll("''", "'") ?? body
     end = comment === undefined ? TOKEN.lastIndex : endOfComment(text, start)
     if (string !== undefined) yield { kind: "string", value: string, start, end }
     else if (identifier !== undefined) {
@@ -82,7 +82,8 @@ export const statementsOf = (text: string): ReadonlyArray<Tokens> => {
     const tokens = statements.at(-1)!
     tokens.push(token)
     const [previous, syntax] = [syntaxAt(tokens, tokens.length - 2), syntaxAt(tokens, tokens.length - 1)]
-    if (previous === "." || previous === "as" && token.kind === "word") continue
+    // After these, even a reserved word names a column.
+    if (token.kind === "word" && (previous === "." || previous === "as")) continue
     if (syntax === "(" || syntax === "case" || (previous === "begin" && syntax === "atomic")) depth++
     else if (depth > 0 && (syntax === ")" || syntax === "end")) depth--
     else if (depth === 0 && syntax === ";") statements.push([])
@@ -90,6 +91,9 @@ export const statementsOf = (text: string): ReadonlyArray<Tokens> => {
   return statements.filter((tokens) => tokens.length > 0)
 }
 
-/** The keywords of a statement that are outside parentheses, with a space after each. */
+/** Whether a statement is `CREATE TABLE … AS`, which evaluates its query once, and does not store it. */
+export const isTableFromQuery = (outline: string): boolean => /^create (?:\w+ ){0,2}table (?:\S+ )*?as /.test(outline)
+
+/** The keywords of a statement that are outside parentheses, with a space after each. A `_` is any other token. */
 export const outlineOf = (tokens: Tokens): string =>
   syntaxAt(tokens, 0) === "(" ? "( " : listAt(tokens, -1).map((_, at, list) => `${syntaxAt(list, at) || "_"} `).join("")

@@ -146,7 +146,7 @@ export class Statement extends Call {
       this.#onResult(error)
       this.complete({
         isError: error !== null,
-        content: [Object(error).code, this.#comparable(results.map(({ rowCount, rows }) => [rowCount, rows]))],
+        content: [Object(error).code, this.#comparable(results.map((one) => this.#contentOf(one)))],
         describe: () => error ? shown(error) : results.map(summaryOf).join("; "),
         deliver: () => carrier.receive(outcome),
         failure: error ? { describe: () => shown(error) } : undefined,
@@ -209,6 +209,11 @@ export class Statement extends Call {
   #comparable(value: unknown): string {
     const text = comparable(value)
     return ABOUT_BACKENDS.test(this.#sql) && !this.connection.network.isLegacy ? text.replaceAll(/\d+/g, "") : text
+  }
+
+  /** Without ORDER BY, the order of rows depends on when the table was last vacuumed. */
+  #contentOf({ rowCount, rows }: QueryResult): unknown {
+    return [rowCount, this.connection.network.isLegacy ? rows : rows.map((row) => this.#comparable(row)).toSorted()]
   }
 
   #onResult(error: Error | null): void {
