@@ -69,7 +69,7 @@ describe("an outbox", () => {
     expect((await checkOutbox({ ...outbox, relay, relays: 2 }, { effort })).report).toMatch(/^checkOutbox passed/)
   })
 
-  it("is incomplete if its transaction goes through pool.query", async () => {
+  it("violates noLeakedSession if its transaction goes through pool.query", async () => {
     const { report, verdict } = await checkOutbox({
       ...outbox,
       service: (db) => async (order) => {
@@ -80,8 +80,8 @@ describe("an outbox", () => {
       },
       relay,
     }, { without: ["lost"], effort })
-    expect(report).toMatch(/^checkOutbox is incomplete: a transaction or lock stays on a pooled connection/)
-    expect(verdict).toBe("incomplete")
+    expect(report).toMatch(/^checkOutbox: noLeakedSession is violated[^]*keep one client from pool.connect/)
+    expect(verdict).toBe("violated")
   })
 
   it("loses an event whose id commits late, if the relay polls above the last id", async () => {

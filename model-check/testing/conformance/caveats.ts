@@ -4,30 +4,11 @@
  * @module
  */
 import type { SimulationAssumption, SimulationResult, SimulationWarning } from "../simulation/index.ts"
-import { isReferenceError } from "../simulation/warnings.ts"
 
 /** These are about one workload and its fault budgets. A kit checks the coverage of all its workloads together. */
 const OF_THE_WORKLOAD: ReadonlySet<SimulationWarning["kind"] | SimulationAssumption["kind"]> = new Set(
   ["noInterleaving", "nullCheck", "unusedBudget", "punctual", "maxDelay", "uncalled"] as const,
 )
-
-/** A warning that proves a bug, although no execution has shown its consequence. */
-export const mistakeIn = (
-  warnings: ReadonlyArray<SimulationWarning>,
-): { readonly property: string; readonly description: string; readonly cause: string } | undefined => {
-  // A `TypeError` may reject bad input, but no program throws a `ReferenceError` on purpose.
-  const thrown = warnings.find(({ error }) => isReferenceError(error))
-  if (thrown !== undefined) {
-    return { property: "noUncaughtError", description: "No method throws a ReferenceError.", cause: thrown.message }
-  }
-  const leak = warnings.find(({ kind }) => kind === "leakedSession")
-  return leak && {
-    property: "noLeakedSession",
-    description: "No connection returns to its pool with an open transaction or a session advisory lock.",
-    cause: `One of ${leak.target} did, and its next user inherits that. Instead of pool.query, keep one client from ` +
-      "pool.connect() until the transaction or lock has ended.",
-  }
-}
 
 /** Merges the caveats of several searches. */
 export class Caveats {

@@ -146,7 +146,8 @@ async (world, reach) => {
       const receipt = receiptOf(key)
       if (outcome.value === receipt) return
       const truth = receipt === undefined ? "has not happened" : `returned ${shown(receipt)}`
-      world.fail("sameResponse", `${text()}, but effect(${shown(key)}) ${truth}`)
+      const advice = log.length === 0 ? ". If the handler writes its effect to the store itself, add receipts" : ""
+      world.fail("sameResponse", `${text()}, but effect(${shown(key)}) ${truth}${advice}`)
     }
     return (key, clientTimeout = CLIENT_TIMEOUT) =>
       new Promise((resolve) => {

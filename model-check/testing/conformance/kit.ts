@@ -19,7 +19,8 @@ import {
 import { shown } from "../simulation/remote/payload.ts"
 import { count } from "../simulation/report.ts"
 import { invalid } from "../simulation/simulation-error.ts"
-import { Caveats, mistakeIn } from "./caveats.ts"
+import { isReferenceError } from "../simulation/warnings.ts"
+import { Caveats } from "./caveats.ts"
 import { excerptOf } from "./diagram-excerpt.ts"
 import type { KitFault, KitSettings } from "./options.ts"
 import type { KitResult } from "./result.ts"
@@ -170,11 +171,11 @@ export class KitRun<Case extends string> {
     const { seed, without } = this.#settings
     const { executions } = this
     const { assumptions, warnings } = this.#caveats
-    const mistake = mistakeIn(warnings)
-    if (mistake !== undefined) {
-      const { cause, description, property } = mistake
-      const report = legible(`${name}: ${property} is violated. ${description}\n  ${cause}`)
-      return { verdict: "violated", property, executions, report, warnings }
+    // A `TypeError` may reject bad input, but no program throws a `ReferenceError` on purpose.
+    if (warnings.some(({ error }) => isReferenceError(error))) {
+      const property = "noUncaughtError"
+      const report = [`${name}: ${property} is violated. No method throws a ReferenceError.`, ...warningLines(warnings)]
+      return { verdict: "violated", property, executions, report: legible(report.join("\n")), warnings }
     }
     const cut = this.#cut
     const gaps = [

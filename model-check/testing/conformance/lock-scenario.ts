@@ -8,8 +8,9 @@ import type { KitScenario } from "./kit.ts"
 import { LockCaller, type LockContext } from "./lock-caller.ts"
 import { LockMonitor, type LockTerms } from "./lock-monitor.ts"
 import { type AnyLockSubject, createClient, type LockClient } from "./lock-subject.ts"
-import { type LockPlan, OUTAGE, RECOVERY_LEASES, type Script } from "./lock-workloads.ts"
+import { IDLE, type LockPlan, OUTAGE, RECOVERY_LEASES, type Script } from "./lock-workloads.ts"
 import { outage } from "./outage.ts"
+import { afterSteps } from "./step-limit.ts"
 import { addCallers, addProbe } from "./store-clients.ts"
 import type { StoreConnector } from "./store-connector.ts"
 import { hasCrashed, watchdog } from "./watchdog.ts"
@@ -21,6 +22,11 @@ import { hasCrashed, watchdog } from "./watchdog.ts"
 const RETRY_DELAY = 55
 const RETRIES = 3
 const RECOVERY_RETRIES = Math.ceil(100 * RECOVERY_LEASES / RETRY_DELAY)
+
+/** One timer lasts at most 24 days. */
+const sleepDays = async (days: number): Promise<void> => {
+  for (let day = 0; day < days; day++) await sleep(86_400_000)
+}
 
 /** Returns whether the callers hold the lock simultaneously. If not, none of them holds it any more. */
 const acquireAll = async (callers: ReadonlyArray<LockCaller>): Promise<boolean> => {
@@ -73,7 +79,7 @@ export const lockScenario = (
   subject: AnyLockSubject,
   connector: StoreConnector,
   terms: LockTerms,
-  { isAbandoned, isFaultyOnce, isPartitioned, readers = [], scripts, sharing, throws }: LockPlan,
+  { isAbandoned, isFaultyOnce, isIdle, isPartitioned, readers = [], scripts, sharing, throws }: LockPlan,
   method: LockContext["method"],
 ): KitScenario<"contention" | "success"> =>
 async (world, reach) => {
@@ -134,8 +140,9 @@ async (world, reach) => {
       ])
     }),
   )
-  addProbe(world, () => {
+  addProbe(world, async () => {
     if (sharing === undefined) connector.leaks.check()
+    if (isIdle) await Promise.race([sleepDays(IDLE.days), afterSteps(world, IDLE.steps)])
     return probe(context, create, readers.length > 0)
   })
 }

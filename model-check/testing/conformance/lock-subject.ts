@@ -100,6 +100,7 @@ export interface LockFeatures {
   readonly canExtend: boolean
   readonly detectsLoss: boolean
   readonly hasSharedMode: boolean
+  readonly hasToken: boolean
   readonly isLeased: boolean
   readonly renews: boolean
   readonly permits: number
@@ -182,6 +183,7 @@ export const featuresOf = async (
     canExtend: typeof client?.extend === "function",
     detectsLoss,
     hasSharedMode: sharedMode,
+    hasToken: subject.token !== undefined,
     isLeased: lease !== undefined,
     renews,
     permits,

@@ -24,6 +24,8 @@ export interface LockPlan {
   readonly isFaultyOnce?: boolean
   /** Whether the first client has an `OUTAGE`. */
   readonly isPartitioned?: boolean
+  /** Whether the lock is unused for `IDLE` before the probe. */
+  readonly isIdle?: boolean
   /** The positions of the scripts that use the shared mode. */
   readonly readers?: ReadonlyArray<number>
   readonly sharing?: Sharing
@@ -48,6 +50,9 @@ export const LONG_HOLD = 6_500
 
 /** A partition from the store, which starts while the first client holds the lock, and outlasts a takeover. */
 export const OUTAGE = { delay: 50, duration: 300 }
+
+/** A period without holders. Background timers may end it early. */
+export const IDLE = { days: 40, steps: 500 }
 
 const NONE = [undefined]
 
@@ -91,7 +96,7 @@ const basicWorkloads = ({ canExtend, isLeased, mayCrash, renews }: LockFeatures,
 }
 
 const furtherWorkloads = (features: LockFeatures, method: AcquireMethod): Workloads => {
-  const { canExtend, detectsLoss, isLeased, mayPartition, renews, sharing } = features
+  const { canExtend, detectsLoss, hasToken, isLeased, mayPartition, renews, sharing } = features
   const workloads = workloadsOf({ method })
   const long = workloadsOf({ method }, 0)
   const together = sharing && workloadsOf({ method, sharing })
@@ -117,6 +122,8 @@ const furtherWorkloads = (features: LockFeatures, method: AcquireMethod): Worklo
     // The store may keep a lease for much longer than the subject declares.
     isLeased && !renews && long(NONE, [0, [1_005]], [1_000, [30]], [1_010, [10]]),
     isLeased && !renews && canExtend && long(NONE, [0, [1_005, 30]], [1_000, [90]]),
+    // The counter of the tokens must not expire.
+    hasToken && workloadsOf({ method, isIdle: true }, 0)(NONE, [0, [10]]),
     // A holder that cannot reach the store must not assume that it still has the lock.
     detectsLoss && mayPartition && workloadsOf({ method, isPartitioned: true }, 0)(NONE, [0, [300]], [160, [99]]),
   )
@@ -143,11 +150,13 @@ const staggeredWorkloads = (method: AcquireMethod, readers: ReadonlyArray<number
     ...workloads(NONE, [0, [70]], [60, [90]], ...late(135)),
     ...workloads(NONE, [0, [115]], [110, [30]], ...late(120)),
     ...workloads(NONE, [0, [115]], [60, [90]], ...late(135)),
+    // An attempt in between sweeps the expired holder away, whose release must then remove no other.
+    ...workloads(NONE, [0, [115]], [60, [90]], [105, [0]], ...late(120)),
     ...workloads(["lost", "late"], [0, [10]], [5, [50]], ...late(40)),
   ]
 }
 
-const readerWorkloads = ({ isLeased }: LockFeatures, method: AcquireMethod): Workloads => {
+const readerWorkloads = ({ isLeased, sharing }: LockFeatures, method: AcquireMethod): Workloads => {
   const [first, second, both] = [[0], [1], [0, 1]].map((readers) => workloadsOf({ method, readers }))
   return applicable(
     first([undefined, "crash", "lost"], [0, [10], [10]]),
@@ -161,6 +170,8 @@ const readerWorkloads = ({ isLeased }: LockFeatures, method: AcquireMethod): Wor
     both(NONE, [0, [10]], [10, [30]], [20, [10]]),
     workloadsOf({ method, readers: [1, 2] })(NONE, [0, [10]], [5, [10]], [5, [10]]),
     staggeredWorkloads(method, [0, 1], 1),
+    // Two readers of one client must not share an entry.
+    sharing && workloadsOf({ method, readers: [0, 1], sharing })(NONE, [0, [10]], [5, [50]], [40, [15]]),
   )
 }
 

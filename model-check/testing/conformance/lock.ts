@@ -20,6 +20,7 @@ import {
   describePlan,
   fixedWorkloads,
   generatedPlans,
+  IDLE,
   type LockPlan,
   LONG_HOLD,
   LONG_WAIT,
@@ -74,7 +75,7 @@ const checkElection = (subject: AnyLockSubject): void => {
 }
 
 const limitsOf = (features: LockFeatures, { maxDelay, milliseconds }: LockTerms): ReadonlyArray<string> => {
-  const { detectsLoss, isLeased, mayPartition, methods, sharing, unused } = features
+  const { detectsLoss, hasToken, isLeased, mayPartition, methods, sharing, unused } = features
   const ms = (time: number): string => `${time.toLocaleString("en-US")} ms`
   const delay = `A delay or pause lasts at most ${ms(maxDelay)}`
   const partition = mayPartition
@@ -92,15 +93,16 @@ const limitsOf = (features: LockFeatures, { maxDelay, milliseconds }: LockTerms)
       }.`
       : `Faults are timed for a lease that the store ends after ${ms(milliseconds(100))}; a longer TTL hides races.`,
     isLeased && (detectsLoss ? partition : "A holder need not notice the end of its lease (detectsLoss)."),
+    hasToken && `The lock is unused for at most ${IDLE.days} days or ${IDLE.steps} steps between two tokens.`,
     sharingLimit(sharing),
     "There is one lock, and no client acquires it while holding it. Fairness and starvation are not checked.",
   ].filter((limit) => limit !== false)
 }
 
-const referenceOf = ({ token }: AnyLockSubject, { hasSharedMode, methods, permits }: LockFeatures): string => {
+const referenceOf = ({ hasSharedMode, hasToken, methods, permits }: LockFeatures): string => {
   if (methods[0] === "isHeld") return "lock/leader-election"
   if (hasSharedMode) return "lock/reader-writer-lock"
-  return permits > 1 ? "lock/semaphore" : token ? "lock/fenced-lease" : "lock/pessimistic-lock"
+  return permits > 1 ? "lock/semaphore" : hasToken ? "lock/fenced-lease" : "lock/pessimistic-lock"
 }
 
 /**
@@ -160,7 +162,7 @@ export const checkLock = async <Store extends object, Handle = any>(
     faults: isLeased ? ["pause", "late", "crash", "lost"] : ["pause", "late"],
     cases: { contention: "two clients contend for the lock" },
     limits: limitsOf(features, terms),
-    reference: referenceOf(subject, features),
+    reference: referenceOf(features),
     connector,
     fixed: fixedWorkloads(features),
     generated: (fc) => generatedPlans(fc, features),

@@ -119,15 +119,6 @@ const searchWorkloads = async <Plan extends ServicePlan>(
   return run.finish("passed", `${fixed} fixed, and a sample of ${generated} generated`)
 }
 
-/** A caller gets back the connection that it has just released, unless the pool is saturated, which no workload is. */
-const doubtedIfLeaking = ({ connector, name }: ServiceKit<any, any>, result: KitResult): KitResult => {
-  const isLeaking = result.warnings?.some(({ kind }) => kind === "leakedSession")
-  if (result.verdict !== "passed" || !isLeaking || Object(connector.pool?.options).max === 1) return result
-  const report = `${name} is incomplete: a transaction or lock stays on a pooled connection, and under load another ` +
-    `caller inherits it. Keep one client from pool.connect() until it has ended.\nWithout load:\n${result.report}`
-  return { ...result, verdict: "incomplete", report }
-}
-
 /** Runs a kit for services. */
 export const runServiceKit = async <Case extends string, Plan extends ServicePlan>(
   kit: ServiceKit<Case, Plan>,
@@ -145,7 +136,7 @@ export const runServiceKit = async <Case extends string, Plan extends ServicePla
   const run = new KitRun<string>({ ...kit, faults: FAULTS, limits }, settings)
   const result = await searchWorkloads(kit, run, settings, isReal ? BUDGETS.real : BUDGETS.inMemory)
     .catch((error: unknown) => Promise.reject(controls.explained(error)))
-  if (result.verdict !== "violated") return doubtedIfLeaking(kit, result)
+  if (result.verdict !== "violated") return controls.blamedForLeak(result)
 
   const isAboutLiveness = kit.liveness.includes(result.property!)
   await controls.checkUnchanged(isAboutLiveness)

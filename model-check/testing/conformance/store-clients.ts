@@ -194,7 +194,7 @@ export const runClientKit = async <Case extends string, Plan>(
     ? searchWorkloads(kit, run, { ...settings, effort })
     : replayWorkload(kit, run, settings.replay))
     .catch((error: unknown) => Promise.reject(controls.explained(error)))
-  if (result.verdict !== "violated") return result
+  if (result.verdict !== "violated") return controls.blamedForLeak(result)
 
   const isAboutProgress = result.property === "progress"
   await controls.checkUnchanged(isAboutProgress)

@@ -109,6 +109,23 @@ export class StoreControls {
     return { ...rest, verdict: "incomplete", report }
   }
 
+  /**
+   * Turns a result into a violation if a transaction or lock stayed on a pooled connection. The workloads rarely show
+   * the damage, because without load a caller gets back the connection that it has just released.
+   */
+  blamedForLeak(result: KitResult): KitResult {
+    const { executions, warnings = [] } = result
+    const leak = warnings.find(({ kind }) => kind === "leakedSession")
+    // A pool of one connection may stand for a session of its own.
+    if (leak === undefined || Object(this.#connector.pool?.options).max === 1) return result
+    const property = "noLeakedSession"
+    const report =
+      `${this.#kit}: ${property} is violated. A connection to ${leak.target} returned to its pool with an ` +
+      "open transaction or a session advisory lock, which another caller inherits under load.\n" +
+      "  Instead of pool.query, keep one client from pool.connect() until the transaction or lock has ended."
+    return { verdict: "violated", property, executions, report, warnings }
+  }
+
   /** Adds a kit's remedy to the error about an unrepeatable execution. */
   explained(error: unknown): unknown {
     if (!(error instanceof SimulationError && error.reason === "unrepeatable")) return error

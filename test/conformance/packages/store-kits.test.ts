@@ -304,6 +304,16 @@ describe("a mistake without a consequence in the workloads", { timeout: 600_000 
     expect(property).toBe("noLeakedSession")
   })
 
+  it("is only a warning if an advisory lock is taken through a pool of one connection", async () => {
+    const single = used.adopt(new Pool({ ...pool.options, max: 1, idleTimeoutMillis: 0 }), (open) => open.end())
+    const client = (db: Pool) => ({
+      acquire: () => db.query("select pg_advisory_lock(1)"),
+      release: () => db.query("select pg_advisory_unlock(1)"),
+    })
+    expect(await checkLock({ store: () => single, client }, options))
+      .toMatchObject({ verdict: "passed", warnings: [{ kind: "leakedSession" }] })
+  })
+
   it("is a warning if a script or statement is malformed", async () => {
     const inLua = await checkLock({
       lease: 2_000,

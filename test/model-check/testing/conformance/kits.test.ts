@@ -137,6 +137,11 @@ describe("the report of a violation", () => {
     expect(property).toBe("noUncaughtError")
   })
 
+  it("suggests receipts for a handler that never calls the kit's effect", async () => {
+    const { report } = await checkIdempotency({ store, handler: (db) => (key) => db.put(key, "").then(String) })
+    expect(report).toContain("If the handler writes its effect to the store itself, add receipts")
+  })
+
   it("suggests tryAcquire for an acquire that returns false", async () => {
     const { report } = await withClient((db) => {
       const { release, tryAcquire } = lock.client(db, "a")

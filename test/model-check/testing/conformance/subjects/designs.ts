@@ -14,11 +14,13 @@ import { Documents } from "./documents.ts"
 import { family } from "./family.ts"
 
 const LEASE = 2_000
+const DAY = 86_400_000
 
 /** Each method is one script of a server. */
 class Leases {
   #holders: Array<{ owner: string; until: number; isShared: boolean }> = []
   #token = 0
+  #lastGrant = Date.now()
   readonly #bug: string | undefined
   readonly #permits: number
 
@@ -28,34 +30,39 @@ class Leases {
   }
 
   async take(owner: string, isShared = false, until = Date.now() + LEASE): Promise<number | false> {
-    const holders = this.#holders = this.#holders.filter((holder) => holder.until > Date.now())
+    const holders = this.#holders.filter((holder) => holder.until > Date.now())
+    // As with a sorted set of readers, only an exclusive attempt removes expired entries.
+    if (!isShared) this.#holders = [...holders]
     if (holders.filter((holder) => !(isShared && holder.isShared)).length >= this.#permits) {
       if (this.#bug === "renews the TTL when it refuses") holders[0]!.until = until
       return false
     }
     const first = this.#bug === "keeps the TTL of the first holder" ? holders[0] : undefined
-    holders.push({ owner, isShared, until: first?.until ?? until })
+    this.#holders.push({ owner, isShared, until: first?.until ?? until })
     return this.increment()
   }
 
   async increment(): Promise<number> {
-    return ++this.#token
+    const isExpired = this.#bug === "lets its counter expire after 30 days" && Date.now() - this.#lastGrant > 30 * DAY
+    this.#lastGrant = Date.now()
+    return this.#token = isExpired ? 1 : this.#token + 1
   }
 
-  async drop(owner: string): Promise<void> {
+  async drop(owner: string, isShared = false): Promise<void> {
     if (this.#bug === "releases all holders" && this.#holders.some((holder) => holder.owner === owner)) {
       this.#holders = []
     }
-    this.#holders = this.#holders.filter((holder) => holder.owner !== owner)
+    if (this.#bug === "releases the oldest reader" && this.#holders[0]?.isShared && isShared) this.#holders.shift()
+    else this.#holders = this.#holders.filter((holder) => holder.owner !== owner)
   }
 }
 
-const clientOf = (leases: Leases, isShared = false) => ({
+const clientOf = (leases: Leases, isShared = false, name = "") => ({
   async tryAcquire() {
-    const owner = crypto.randomUUID()
+    const owner = name || crypto.randomUUID()
     return await leases.take(owner, isShared) !== false && owner
   },
-  release: (owner: string) => leases.drop(owner),
+  release: (owner: string) => leases.drop(owner, isShared),
 })
 
 const ONE_TTL = { "keeps the TTL of the first holder": "mutualExclusion", "releases all holders": "mutualExclusion" }
@@ -63,6 +70,7 @@ const ONE_TTL = { "keeps the TTL of the first holder": "mutualExclusion", "relea
 export const lockDesigns = [
   family("a fenced lock with isHeld", {
     "draws the token in a second call": "fencing",
+    "lets its counter expire after 30 days": "fencing",
     "renews the TTL when it refuses": "progress",
     "uses its id as the owner, which a late release matches": "mutualExclusion",
     "counts its lease from the reply": "mutualExclusion",
@@ -190,12 +198,20 @@ export const lockDesigns = [
         }),
       }, options),
   ),
-  family("a reader–writer lock", ONE_TTL, (bug, options) =>
+  family("a reader–writer lock", {
+    ...ONE_TTL,
+    "releases the oldest reader": "mutualExclusion",
+    "names the readers of a client alike": "mutualExclusion",
+  }, (bug, options) =>
     checkLock({
       lease: LEASE,
       sharedMode: true,
+      sharedClient: true,
       store: () => new Leases(bug),
-      client: (leases) => ({ ...clientOf(leases), shared: clientOf(leases, true) }),
+      client: (leases, id) => ({
+        ...clientOf(leases),
+        shared: clientOf(leases, true, bug?.startsWith("names") ? id : ""),
+      }),
     }, options)),
   family("an election", {
     "stops campaigning after an error": "progress",
@@ -288,12 +304,12 @@ export const handlerDesigns = [
   }, (bug, options) =>
     checkIdempotency({
       recovers: true,
-      retention: 86_400_000,
+      retention: DAY,
       store: (ship) => {
         const saved = new Map<string, { receipt: string; until: number }>()
         return async (key: string) => {
           const id = bug === "truncates the key" ? key.slice(0, 32) : key
-          const until = Date.now() + (bug === "forgets a key after an hour" ? 3_600_000 : 86_400_000)
+          const until = Date.now() + (bug === "forgets a key after an hour" ? 3_600_000 : DAY)
           if ((saved.get(id)?.until ?? 0) <= Date.now()) saved.set(id, { receipt: ship(key), until })
           return saved.get(id)!.receipt
         }
