@@ -106,6 +106,8 @@ export interface Environment {
   permitIo(actor: Actor, what: string, advice?: string): SimulationError | undefined
   /** Notes the address that a handler's real I/O has reached. */
   reached(service: string, address: string): void
+  /** Runs a cleanup after the execution, however it ends, and before those of the scenario. */
+  teardown(cleanup: () => unknown): void
   /** Ends the simulation with an error, even if user code catches it. */
   abort(error: SimulationError): SimulationError
 }

@@ -78,8 +78,6 @@ export interface Network extends Environment {
   expose(connection: OpenConnection): () => void
   /** Schedules a reply, which a real server may produce at any time. */
   reply(event: PendingEvent): void
-  /** Runs a cleanup after the execution, however it ends, and before those of the scenario. */
-  teardown(cleanup: () => unknown): void
   /** Ends a wait for a real server, whose state has changed. */
   wake(): void
 }

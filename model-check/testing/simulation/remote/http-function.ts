@@ -4,6 +4,7 @@
  * @module
  */
 import { addAbortListener } from "node:events"
+import type { Environment } from "../actor.ts"
 import { invalid } from "../simulation-error.ts"
 import { reportErrorsOf } from "./http-errors.ts"
 import {
@@ -19,8 +20,19 @@ import {
 } from "./http-message.ts"
 import { shown } from "./payload.ts"
 
-/** The signal of a `Request` stops working once that is garbage collected. */
-const requests = new WeakMap<AbortSignal, Request>()
+const requests = new WeakMap<Environment, Array<Request>>()
+
+/**
+ * Keeps a `Request` alive until its execution ends, since its signal stops working once it is garbage collected. It must
+ * be released then: Node holds the original signal, and with it the whole execution, for as long as the request lives.
+ */
+const retain = (environment: Environment, request: Request): void => {
+  if (!requests.has(environment)) {
+    requests.set(environment, [])
+    environment.teardown(() => requests.delete(environment))
+  }
+  requests.get(environment)!.push(request)
+}
 
 /** The body of a request that is still being sent. */
 const upload = (signal: AbortSignal): { readonly body: ReadableStream; readonly receive: (frame: Frame) => void } => {
@@ -90,7 +102,7 @@ export const functionApplication = (handle: (request: Request) => unknown): Appl
     error instanceof ConnectionClosed ? responder.send({ type: "reset", error }) : responder.threw(error)
   try {
     const received = new Request(url.href.replace(/#.*/, ""), { method, headers, body, signal, duplex: "half" })
-    requests.set(signal, received)
+    retain(responder.actor.environment, received)
     reportErrorsOf(received, responder)
     respond(handle, received, responder).catch(failed)
   } catch (error) {

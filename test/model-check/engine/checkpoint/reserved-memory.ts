@@ -4,15 +4,11 @@
  *
  * @module
  */
-import { setFlagsFromString } from "node:v8"
-import { runInNewContext } from "node:vm"
+import { collectGarbage } from "../../../support/garbage.ts"
 
 /** Returns the address space of finished checks. */
 export const releaseReservedMemory = (): void => {
-  setFlagsFromString("--expose-gc")
-  const collect = runInNewContext("gc") as () => void
-  setFlagsFromString("--no-expose-gc")
   // Buffers are freed in the background, and the second collection waits for that.
-  collect()
-  collect()
+  collectGarbage()
+  collectGarbage()
 }
