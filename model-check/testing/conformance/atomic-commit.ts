@@ -8,14 +8,14 @@
 import type * as FastCheck from "fast-check"
 import type { Disk, NodeContext, Peer, SimulatedNode } from "../simulation/index.ts"
 import { invalid } from "../simulation/simulation-error.ts"
-import { type Kit, type KitScenario, loadFastCheck, runKit } from "./kit.ts"
+import { type Kit, type KitScenario, loadFastCheck } from "./kit.ts"
 import {
-  duplicateLimit,
+  excludedFaults,
   type NodeKitOptions,
   type NodeSettings,
   nodeSettingsOf,
+  runNodeKit,
   sleep,
-  swarm,
   tolerated,
   within,
 } from "./nodes.ts"
@@ -244,13 +244,16 @@ export const checkAtomicCommit = async <Participant = any, Coordinator = any>(
     cases: { commit: "the transaction commit", veto: "a participant vote no" },
     limits: [
       "A delay or downtime lasts for at most 30 s, and a partition for at most an hour or 1,500 steps.",
-      ...duplicateLimit(settings),
+      ...recovers
+        ? []
+        : ["No node crashes, and progress is required only without faults; { recovers: true } lifts this."],
+      ...excludedFaults(settings),
     ],
     reference: "commit/two-phase-commit",
   }
-  return runKit(kit, settings, {
+  return runNodeKit(kit, settings, {
     scenario: scenarioOf(subject, settings, workloadsOf(await loadFastCheck(name), nodes)),
-    options: swarm(STEPS, settings),
+    steps: STEPS,
     workloads: `one transaction of ${nodes ?? "2 or 3"} participants${
       recovers ? "" : "; crashes need { recovers: true }"
     }`,

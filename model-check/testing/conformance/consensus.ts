@@ -8,11 +8,11 @@
 import type * as FastCheck from "fast-check"
 import { faultProfiles, type NodeContext, type SimulatedNode } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
-import { type KitScenario, loadFastCheck, runKit } from "./kit.ts"
+import { type KitScenario, loadFastCheck } from "./kit.ts"
 import {
   clusterSize,
   connected,
-  duplicateLimit,
+  excludedFaults,
   type NodeKitOptions,
   type NodeSettings,
   nodeSettingsOf,
@@ -20,9 +20,9 @@ import {
   recoveries,
   type Recovery,
   REPLICA_FAULTS,
+  runNodeKit,
   sleep,
   split,
-  swarm,
   tolerated,
   turnsIn,
   within,
@@ -206,14 +206,14 @@ export const checkConsensus = async <Node = any>(
       ...!settings.without.includes("crash") && { failover: "the majority decide while a minority was down" },
     },
     limits: [
-      "The faults last for at most 10 s, so a longer timeout does not expire during them.",
-      ...duplicateLimit(settings),
+      "The faults last for at most 10 s and 200 steps per node, so a longer timeout does not expire during them.",
+      ...excludedFaults(settings),
     ],
     reference: "consensus/single-decree-paxos",
   }
-  return runKit<Case>(kit, settings, {
+  return runNodeKit<Case>(kit, settings, {
     scenario: scenarioOf(subject, settings, workloadsOf(await loadFastCheck(name), size, settings)),
-    options: swarm(STEPS, settings),
+    steps: STEPS,
     workloads: `competing proposals at ${size} nodes`,
   })
 }

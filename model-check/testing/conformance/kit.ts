@@ -221,18 +221,25 @@ export class KitRun<Case extends string> {
  *
  * @param options - the simulation's options, with the seed and the budget.
  * @param workloads - a description of the generated workloads.
+ * @param ordinarySteps - longer executions run to their end only in a second search, if the first finds no violation.
+ *   Otherwise one storm of messages could use up the budget.
  */
 export const runKit = async <Case extends string>(
   kit: Kit<Case>,
   settings: KitSettings,
-  { options, scenario, workloads }: {
+  { options, ordinarySteps = SEARCH_LIMITS.maxSteps, scenario, workloads }: {
     readonly scenario: KitScenario<Case>
     readonly options: SimulationOptions
+    readonly ordinarySteps?: number
     readonly workloads: string
   },
 ): Promise<KitResult> => {
-  const run = new KitRun(kit, settings)
+  let run = new KitRun(kit, settings)
   if (settings.replay !== undefined) return run.replay(settings.replay, () => ({ scenario }), options)
-  const result = await run.search(scenario, options)
+  let result = await run.search(scenario, { maxSteps: ordinarySteps, ...options })
+  if (result.violation === undefined && result.cut > 0 && ordinarySteps < SEARCH_LIMITS.maxSteps) {
+    run = new KitRun(kit, settings)
+    result = await run.search(scenario, options)
+  }
   return result.violation === undefined ? run.finish("passed", workloads) : run.violated(result)
 }

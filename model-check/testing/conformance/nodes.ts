@@ -8,7 +8,9 @@ import { takeTurns } from "../simulation/cluster/cluster.ts"
 import type { FaultProfile, SimulatedNode, SimulationOptions, World } from "../simulation/index.ts"
 import { isLegacyToken } from "../simulation/search/replay-token.ts"
 import { invalid } from "../simulation/simulation-error.ts"
+import { type Kit, type KitScenario, runKit } from "./kit.ts"
 import { type KitFault, type KitOptions, type KitSettings, settingsOf } from "./options.ts"
+import type { KitResult } from "./result.ts"
 
 /**
  * How a kit for nodes searches.
@@ -84,17 +86,34 @@ export const turnsIn = (
   return takeTurns(nodes[0])
 }
 
-/** The limit of a search without duplicates. */
-export const duplicateLimit = ({ duplicates }: NodeSettings): Array<string> =>
-  duplicates ? [] : ["No request arrives twice; { duplicates: true } lifts this."]
+/** The limits that name the faults which a kit leaves out, although `without` does not list them. */
+export const excludedFaults = ({ duplicates, without }: NodeSettings): Array<string> => [
+  ...without.includes("pause") ? [] : ["No node pauses, although its messages can be late."],
+  ...duplicates ? [] : ["No request arrives twice; { duplicates: true } lifts this."],
+]
 
-/** A swarm search with this step budget at the default effort. Executions have no faults until the kit sets some. */
-export const swarm = (steps: number, { effort, seed }: KitSettings): SimulationOptions => ({
-  search: "swarm",
-  seed,
-  profiles: [{}],
-  maxTotalSteps: Math.ceil(steps * effort),
-})
+/** Few executions are longer than this, unless the nodes make no progress. */
+const ORDINARY_STEPS = 20_000
+
+/**
+ * Runs a swarm search. Executions have no faults until the scenario sets some.
+ *
+ * @param steps - the budget at the default effort.
+ * @param workloads - a description of the generated workloads.
+ */
+export const runNodeKit = <Case extends string>(
+  kit: Kit<Case>,
+  settings: KitSettings,
+  { scenario, steps, workloads }: {
+    readonly scenario: KitScenario<Case>
+    readonly steps: number
+    readonly workloads: string
+  },
+): Promise<KitResult> => {
+  const { effort, seed } = settings
+  const options: SimulationOptions = { search: "swarm", seed, profiles: [{}], maxTotalSteps: Math.ceil(steps * effort) }
+  return runKit(kit, settings, { scenario, options, ordinarySteps: ORDINARY_STEPS, workloads })
+}
 
 /** Rotates the nodes to start at `first`, and splits them into the largest minority and the rest. */
 export const split = <Node>(

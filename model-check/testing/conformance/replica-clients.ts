@@ -21,6 +21,12 @@ export type Key = "x" | "y"
 /** A read or a write. */
 export type Method = keyof Replica
 
+/** Two round trips, in milliseconds. */
+export const MIN_ELECTION = 20
+
+/** The longest wait for a failover that is not required, in milliseconds. */
+export const MAX_FAILOVER = 5_000
+
 /** Calls the nodes, and checks their results. */
 export class Clients {
   /** The node that completed the last write. */
@@ -81,6 +87,13 @@ export class Clients {
       await sleep(Math.min(40 * round, 1_000))
     }
     return false
+  }
+
+  /** Calls nodes that need not respond, but must not respond wrongly. */
+  async probe(nodes: ReadonlyArray<SimulatedNode<Replica>>): Promise<void> {
+    if (!await this.retry(nodes, "read", "x", MAX_FAILOVER)) return
+    await this.retry(nodes, "write", "x", MIN_ELECTION)
+    for (const node of nodes) await within(MIN_ELECTION, this.call(node, "read", "x"))
   }
 
   check(key: Key): void {

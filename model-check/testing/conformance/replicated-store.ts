@@ -9,25 +9,26 @@
 import type * as FastCheck from "fast-check"
 import { makeReliable } from "../simulation/cluster/cluster.ts"
 import type { FaultProfile, NodeContext, SimulatedNode } from "../simulation/index.ts"
-import { type KitScenario, loadFastCheck, runKit } from "./kit.ts"
+import { type KitScenario, loadFastCheck } from "./kit.ts"
 import {
   clusterSize,
   connected,
-  duplicateLimit,
+  excludedFaults,
   type NodeKitOptions,
   type NodeSettings,
   nodeSettingsOf,
   recover,
   REPLICA_FAULTS,
+  runNodeKit,
   sleep,
   split,
-  swarm,
   tolerated,
   turnsIn,
   within,
 } from "./nodes.ts"
 import { described } from "./outcome.ts"
-import { Clients, type Key, type Method, type Replica } from "./replica-clients.ts"
+import { Clients, type Key, MAX_FAILOVER, type Method, MIN_ELECTION, type Replica } from "./replica-clients.ts"
+import { runFailovers } from "./replica-failover.ts"
 import { type Phase, type Session, type Workload, workloadsOf } from "./replica-workloads.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { afterSteps } from "./step-limit.ts"
@@ -57,12 +58,14 @@ type Case = "contention" | "failover"
 
 const STEPS = 400_000
 
-/** In milliseconds: two round trips, and the longest wait for a failover during the faults. */
-const MIN_ELECTION = 20
-const MAX_FAILOVER = 5_000
-
 /** The steps per node after which turns end. */
 const TURN_STEPS = 150
+
+const HORIZONS = [
+  "A delay or downtime is at most three times as long as the first write took, and a partition awaits a failover for " +
+  "at most 5 s.",
+  "The faults last for a few changes of the leader, so a bug in a node's second term as leader can need a higher effort.",
+]
 
 const PROFILES: ReadonlyArray<FaultProfile> = [
   { late: [0, 0.1] },
@@ -90,10 +93,13 @@ const scenarioOf = (
   const clients = new Clients(world)
   const nodeOf = (node: number | "leader"): SimulatedNode<Replica> => node === "leader" ? clients.leader! : nodes[node]!
   let election = 0
+  /** When the faults of the network ended. */
+  let faultyTime = 0
 
   const requireProgress = async (live: typeof nodes, method: Method, key: Key): Promise<void> => {
-    // Late messages may arrive for three more elections.
-    if (await clients.retry(live, method, key, settings.timeout + 3 * election)) return
+    // Late messages may arrive for three more elections, and an exponential backoff may have outgrown the faults.
+    const grace = 3 * election + (settings.isLegacy ? 0 : 2 * faultyTime)
+    if (await clients.retry(live, method, key, settings.timeout + grace)) return
     const reason = clients.lastFailure
       ? `the last call that ended ${described(clients.lastFailure)}`
       : "no call has ended"
@@ -189,53 +195,15 @@ const scenarioOf = (
     await requireProgress(live.toReversed(), "read", "x")
   }
 
-  /** Calls nodes that need not respond, but must not respond wrongly. */
-  const probe = async (live: typeof nodes): Promise<void> => {
-    if (!await clients.retry(live, "read", "x", MAX_FAILOVER)) return
-    await clients.retry(live, "write", "x", MIN_ELECTION)
-    for (const node of live) await within(MIN_ELECTION, clients.call(node, "read", "x"))
-  }
-
-  /** Fails nodes sequentially, in the middle of calls and with no other fault. The others must continue. */
-  const runFailovers = async ({ failures, of }: Required<Tolerance>): Promise<void> => {
-    const failed: typeof nodes = []
-    const down: typeof nodes = []
-    const kinds = [
-      ...settings.without.includes("crash") ? [] : ["crash", "crash", "restart"],
-      ...settings.without.includes("partition") ? [] : ["isolation"],
-    ]
-    for (let failure = 0; failure < failures && kinds.length > 0; failure++) {
-      // A new backup needs time to join, and to receive the state.
-      await sleep(MAX_FAILOVER)
-      const candidates = of.map((id) => nodes[id]).filter((node) => !failed.includes(node))
-      const victim = world.choose("victim", [...candidates, ...candidates.filter((node) => node === clients.leader)])
-      const kind = world.choose("failure", kinds)
-      for (const session of phases[failure]?.sessions ?? []) void runSession(session, MIN_ELECTION)
-      void clients.call(clients.leader!, "write", "x").then(() => clients.call(clients.leader!, "read", "x"))
-      await sleep(world.choose("failure time", [0, 1, 3, 5, 8, 12, MIN_ELECTION]))
-      if (kind !== "isolation") victim.crash()
-      if (kind === "restart") victim.restart()
-      else failed.push(victim)
-      if (kind === "crash") down.push(victim)
-      if (kind === "isolation") world.partition(failed)
-      if (kind !== "restart") reach("failover")
-      await requireService(nodes.filter((node) => !failed.includes(node)))
-      // A deposed primary that still serves calls reads the old value now.
-      if (kind === "isolation") await within(MIN_ELECTION, clients.call(victim, "read", "x"))
-    }
-    world.endFaults()
-    for (const node of down) node.restart()
-    await probe(nodes)
-  }
-
   /** Beyond its tolerance, a design may have lost its only current copy. So progress needs all nodes, at best. */
   const runBeyond = async ({ beyond, of }: Required<Tolerance>): Promise<void> => {
     await runFaults()
+    faultyTime = world.now
     const first = of[recovery.first % of.length] ?? 0
     const lost = recovery.losesMinority ? [nodes[first]] : []
     recover(world, nodes, { ...recovery, losesMinority: false })
     for (const node of lost) node.crash()
-    if (lost.length > 0 || beyond === "blocks") await probe(nodes)
+    if (lost.length > 0 || beyond === "blocks") await clients.probe(nodes)
     for (const node of lost) node.restart()
     if (beyond === "recovers") await requireService(nodes)
   }
@@ -245,11 +213,16 @@ const scenarioOf = (
     election = Math.max(MIN_ELECTION, world.now)
     if (tolerance === undefined) {
       await runFaults()
+      faultyTime = world.now
       const live = recover(world, nodes, recovery)
       if (!live.includes(clients.leader!)) reach("failover")
       await requireService(live)
     } else if (tolerance.beyond === "unsafe" || world.choose("tolerated", [true, false, false])) {
-      await runFailovers(tolerance)
+      const startSessions = (phase: number): void =>
+        phases.at(phase)?.sessions.forEach((session) => void runSession(session, MIN_ELECTION))
+      if (await runFailovers({ world, nodes, clients, startSessions, requireService }, tolerance, settings.without)) {
+        reach("failover")
+      }
     } else await runBeyond(tolerance)
     clients.check("x")
     clients.check("y")
@@ -283,6 +256,8 @@ export const checkReplicatedStore = async <Node = any>(
   const size = clusterSize(name, subject.nodes, subject.tolerates ? 2 : 3)
   const tolerance = subject.tolerates && toleranceOf(name, subject.tolerates, size)
   const settings = nodeSettingsOf(name, options)
+  const isUnsafe = tolerance?.beyond === "unsafe"
+  const failoverFaults = tolerance?.failures === 0 ? [] : ["crash", "partition"] as const
   const kit = {
     name,
     properties: {
@@ -291,23 +266,21 @@ export const checkReplicatedStore = async <Node = any>(
         ? "Writes and reads complete at the start, and after the failures that the design tolerates."
         : "Before the faults and after them, a connected majority completes writes and reads.",
     },
-    faults: tolerance?.beyond === "unsafe" ? ["crash", "partition"] as const : REPLICA_FAULTS,
+    faults: isUnsafe ? failoverFaults : REPLICA_FAULTS,
     cases: {
       contention: "two successful calls overlap",
       ...!settings.without.includes("crash") && tolerance?.failures !== 0 &&
         { failover: tolerance ? "a node fail for good" : "the node that wrote last stay down" },
     },
     limits: [
-      "A delay or downtime is at most three times as long as the first write took, and a partition awaits a failover " +
-      "for at most 5 s.",
-      ...duplicateLimit(settings),
+      ...isUnsafe ? [] : [...HORIZONS, ...excludedFaults(settings)],
       ...tolerance ? limitsOf(tolerance) : [],
     ],
     reference: tolerance ? "replication/primary-backup" : "replication/raft-cluster",
   }
-  return runKit<Case>(kit, settings, {
+  return runNodeKit<Case>(kit, settings, {
     scenario: scenarioOf(subject, size, tolerance, settings, workloadsOf(await loadFastCheck(name), size, settings)),
-    options: swarm(STEPS, settings),
+    steps: STEPS,
     workloads: `concurrent reads and writes of two keys at ${size} nodes`,
   })
 }

@@ -19,6 +19,8 @@ export interface Tolerance {
   readonly of?: ReadonlyArray<number>
   /** The ids of nodes that never crash, such as a view service. Their messages can still be lost or late. */
   readonly reliable?: ReadonlyArray<number>
+  /** Whether a node that has been back for 5 s no longer counts as failed. The default is `false`. */
+  readonly rejoins?: boolean
   /**
    * What the design guarantees under any other faults:
    *
@@ -36,9 +38,15 @@ export interface Tolerance {
  */
 export const toleranceOf = (kit: string, given: Tolerance, size: number): Required<Tolerance> => {
   const what = `tolerates of ${kit}`
-  checkShape(what, given, { failures: "integer", of: "list?", reliable: "list?", beyond: "string?" })
+  checkShape(what, given, {
+    failures: "integer",
+    of: "list?",
+    reliable: "list?",
+    rejoins: "boolean?",
+    beyond: "string?",
+  })
   const ids = Array.from({ length: size }, (_, id) => id)
-  const { beyond = "recovers", failures, reliable = [] } = given
+  const { beyond = "recovers", failures, rejoins = false, reliable = [] } = given
   const fallible = ids.filter((id) => !reliable.includes(id))
   const of = [...new Set(given.of ?? fallible)]
   checkOneOf(`beyond in ${what}`, beyond, ["recovers", "blocks", "unsafe"])
@@ -48,11 +56,11 @@ export const toleranceOf = (kit: string, given: Tolerance, size: number): Requir
   if (failures < 0 || failures > most) {
     throw invalid(`failures in ${what} is ${shown(failures)}; it must be from 0 to ${most}`)
   }
-  return { beyond, failures, of, reliable }
+  return { beyond, failures, of, rejoins, reliable }
 }
 
 /** What a pass under a tolerance leaves out. */
-export const limitsOf = ({ beyond, failures, of, reliable }: Required<Tolerance>): Array<string> => {
+export const limitsOf = ({ beyond, failures, of, rejoins, reliable }: Required<Tolerance>): Array<string> => {
   const listed = (ids: ReadonlyArray<number>): string => ids.map((id) => `n${id}`).join(", ")
   const tolerated = `at most ${failures} of ${listed(of) || "the nodes"} fail, 5 s apart and with no other fault`
   return [
@@ -61,6 +69,9 @@ export const limitsOf = ({ beyond, failures, of, reliable }: Required<Tolerance>
       blocks: `Progress is required only if ${tolerated}.`,
       unsafe: `Safety and progress are checked only if ${tolerated}.`,
     }[beyond],
+    ...rejoins || failures === 0
+      ? []
+      : ["A node that has failed need not be able to take over again; { rejoins: true } in tolerates lifts this."],
     ...reliable.length > 0 ? [`No crash hits ${listed(reliable)}.`] : [],
   ]
 }

@@ -30,6 +30,9 @@ export interface SamplePlan {
   readonly shrinks: ReadonlyMap<number, ReadonlyArray<number>>
 }
 
+/** Whether a fault of some probability may happen, after a number of earlier ones. */
+export type Admits = (fault: number, rate: number, earlier: number) => boolean
+
 /** The assumption of a swarm search that runs Effects. */
 export const COOPERATIVE = "A swarm search switches fibers only where they wait."
 
@@ -63,10 +66,13 @@ export class Sample {
   readonly generated = new Map<number, ArbitraryLike<unknown>>()
   rates = NO_FAULTS
   readonly #generate: Generate
+  readonly #admits: Admits
   readonly #streams = new Map<string, RandomStream>()
 
-  constructor(plan: SamplePlan, generate: Generate) {
+  /** @param admits - suppresses further faults. The plan does not record it, but `faults` can replace it in a replay. */
+  constructor(plan: SamplePlan, generate: Generate, admits: Admits = () => true) {
     this.plan = plan
+    this.#admits = admits
     this.#generate = generate
   }
 
@@ -96,6 +102,7 @@ export class Sample {
   strikes(stream: RandomStream, rate: number): boolean {
     const drawn = stream.next()
     if (drawn >= rate * 2 ** 32 || this.plan.faults?.includes(drawn) === false) return false
+    if (!this.#admits(drawn, rate, this.faults.length)) return false
     this.faults.push(drawn)
     return true
   }

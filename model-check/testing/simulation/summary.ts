@@ -43,14 +43,17 @@ const joinReplies = (lines: ReadonlyArray<Line>): Array<Line> => {
   })
 }
 
-const joinRestarts = (lines: ReadonlyArray<Line>): Array<Line> =>
-  lines.filter(({ choice: { action, actor }, time }, index) => {
-    const crash = lines[index - 1]
-    const follows = crash?.choice.action === "crash" && crash.choice.actor.name === actor?.name && crash.time === time
-    if (action !== "restart" || !follows) return true
+const joinRestarts = (lines: ReadonlyArray<Line>): Array<Line> => {
+  const crashes = new Map<string, Line>()
+  return lines.filter((line) => {
+    const { action, actor } = line.choice
+    if (action === "crash") crashes.set(actor.name, line)
+    const crash = action === "restart" ? crashes.get(actor!.name) : undefined
+    if (crash === undefined || line.time > crash.time + 1) return true
     crash.text += " and restarts"
     return false
   })
+}
 
 /** Folds each group of more than `least` lines with the same key into its first. */
 const fold =

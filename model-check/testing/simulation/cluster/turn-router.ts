@@ -6,10 +6,11 @@
 import type { Actor, PendingEvent } from "../actor.ts"
 import type { Controller } from "../controller.ts"
 import type { RandomStream, Sample } from "../sample.ts"
+import type { TracedStep } from "../trace.ts"
 import type { Host } from "./host.ts"
 import { messageType } from "./message-type.ts"
 import type { Packet } from "./transport.ts"
-import { type Message, Turns } from "./turns.ts"
+import { type Message, type Tear, Turns } from "./turns.ts"
 
 interface Routed extends Message {
   readonly packet: Packet
@@ -23,7 +24,7 @@ interface Carrier {
   later(actor: Actor, delay: number, run: () => void): void
 }
 
-const WIDTH = 50
+const WIDTH = 70
 
 const abridged = (text: string): string => text.length > WIDTH ? `${text.slice(0, WIDTH - 1)}…` : text
 
@@ -42,6 +43,8 @@ export class TurnRouter {
   readonly #timedOut: Array<Packet> = []
   /** The calls of withheld replies stay open, so that a reply can arrive in a later round. */
   readonly #openCalls = new Set<Packet>()
+  /** The line of the last turn that started without a tear. */
+  #lastLine: TracedStep | undefined
 
   constructor(controller: Controller, sample: Sample, transport: Carrier, hosts: ReadonlyArray<Host>) {
     this.#controller = controller
@@ -54,19 +57,7 @@ export class TurnRouter {
       withhold: ({ packet }) => this.#withhold(packet),
       restart: (node) => sample.rates.crash > 0 && transport.crashAfterStep(hosts[node], 0),
       writes: (node) => hosts[node].writes,
-      started: (quorum, torn) => {
-        const isBare = quorum.length < hosts.length
-        if (isBare) controller.injected("partition", this.#listed(quorum))
-        if (controller.trace === undefined) return
-        const tear = torn &&
-          `${this.#names[torn.message.from]}'s broadcast of ${
-            abridged(torn.message.packet.payload ?? "replies")
-          } reaches ${torn.reached.length === 0 ? "no node" : `only ${this.#listed(torn.reached)}`}${
-            torn.message.isMuted ? ", and the responses are withheld" : ""
-          }; then `
-        const text = `${tear ?? ""}${isBare ? `the quorum is ${this.#listed(quorum)}` : "all nodes are connected"}`
-        controller.trace.note(undefined, isBare || torn ? `FAULT ${text}` : text, isBare || torn ? "partition" : "note")
-      },
+      started: (quorum, tear) => this.#started(quorum, tear),
     })
   }
 
@@ -120,6 +111,24 @@ export class TurnRouter {
     else if (this.#timedOut.push(packet) === 1) {
       this.#transport.later(this.#controller.scenario, 1, () => this.#timedOut.splice(0).forEach(({ fail }) => fail()))
     }
+  }
+
+  #started(quorum: ReadonlyArray<number>, tear: Tear<Routed> | undefined): void {
+    const { trace } = this.#controller
+    const isBare = quorum.length < this.#names.length
+    if (isBare) this.#controller.injected("partition", this.#listed(quorum))
+    if (trace === undefined) return
+    // A turn in which nothing has happened needs no line.
+    if (this.#lastLine !== undefined && trace.steps.at(-1) === this.#lastLine) trace.steps.pop()
+    const text = isBare ? `the quorum is ${this.#listed(quorum)}` : "all nodes are connected"
+    if (tear !== undefined) trace.note(undefined, `FAULT ${this.#described(tear)}; then ${text}`, "partition")
+    else this.#lastLine = isBare ? trace.note(undefined, `FAULT ${text}`, "partition") : trace.note(undefined, text)
+  }
+
+  #described({ message: { from, isMuted, packet }, reached }: Tear<Routed>): string {
+    const receivers = reached.length === 0 ? "no node" : `only ${this.#listed(reached)}`
+    return `${this.#names[from]}'s broadcast of ${abridged(packet.payload ?? "replies")} reaches ${receivers}` +
+      (isMuted ? ", and the responses are withheld" : "")
   }
 
   #listed(nodes: ReadonlyArray<number>): string {

@@ -26,6 +26,12 @@ export interface Message {
   due?: number
 }
 
+/** A torn broadcast: its first message, and the nodes that it reaches. */
+export interface Tear<M> {
+  readonly message: M
+  readonly reached: ReadonlyArray<number>
+}
+
 /** The effects of a schedule. */
 export interface Wires<M> {
   deliver(message: M): void
@@ -34,7 +40,7 @@ export interface Wires<M> {
   /** The number of writes to the disk of a node. */
   writes(node: number): number
   /** A turn starts, perhaps after a torn broadcast. */
-  started(quorum: ReadonlyArray<number>, torn?: { readonly message: M; readonly reached: ReadonlyArray<number> }): void
+  started(quorum: ReadonlyArray<number>, tear?: Tear<M>): void
 }
 
 /** Probabilities, which each execution draws anew. */
@@ -88,6 +94,8 @@ interface Node<M> {
   /** The type of its last broadcast, and the number of its disk writes by then. */
   type: string
   writes: number
+  /** Its latest requests of one type to different nodes, each in a step of its own, and the nodes that they reach. */
+  series?: { readonly messages: Array<M>; readonly reached: ReadonlyArray<number> | undefined }
 }
 
 /** Decides the fate of the messages of one execution. */
@@ -105,6 +113,10 @@ export class Turns<M extends Message> {
   /** The broadcasts of other nodes since the quorum's last. Beyond `#patience`, the quorum loses its turn. */
   #silence = 0
   #patience: number
+  /** The types that have been sent as a series, and whether their senders included themselves. */
+  readonly #serialTypes = new Map<string, boolean>()
+  /** The series since the quorum's last broadcast in one step. */
+  #series = Infinity
 
   constructor(size: number, sample: Sample, wires: Wires<M>) {
     const random = this.#random = sample.stream("turns")
@@ -144,7 +156,11 @@ export class Turns<M extends Message> {
     const [{ from, to }] = messages
     const isBroadcast = messages.some((message) => message.to !== to)
     const isResponse = !isBroadcast && cause?.from === to && cause.respondsTo === undefined
-    const reached = isBroadcast ? this.#broadcast(messages, cause !== undefined) : this.#sideOf(from)
+    const isReaction = cause !== undefined
+    if (isBroadcast && this.#quorum.includes(from)) this.#series = 0
+    const reached = isBroadcast
+      ? this.#broadcast(messages, isReaction, messages.some((message) => message.to === from))
+      : (isResponse ? undefined : this.#staggered(messages[0], isReaction)) ?? this.#sideOf(from)
     for (const message of messages) {
       if (isResponse) message.respondsTo = cause.type
       if (isResponse ? !cause.isMuted : reached.includes(message.to)) this.#wires.deliver(message)
@@ -152,8 +168,34 @@ export class Turns<M extends Message> {
     }
   }
 
+  /**
+   * A node that calls its peers sequentially, or has a loop for each, spreads a broadcast over several steps. Unless
+   * such a series counts as a broadcast, a turn would never end.
+   *
+   * @returns the nodes that the series of a request reaches, if it counts.
+   */
+  #staggered(message: M, isReaction: boolean): ReadonlyArray<number> | undefined {
+    const { from, to, type } = message
+    const node = this.#nodes[from]
+    const { messages = [], reached } = node.series ?? {}
+    if (messages[0]?.type === type && !messages.some((earlier) => earlier.to === to)) {
+      messages.push(message)
+      this.#serialTypes.set(type, this.#serialTypes.get(type) || messages.some((one) => one.to === from))
+      message.isFresh = messages[0].isFresh === true
+      message.isMuted = messages[0].isMuted === true
+      return reached
+    }
+    const includesSender = this.#serialTypes.get(type)
+    const counts = includesSender !== undefined && this.#series++ >= 1
+    node.series = {
+      messages: [message],
+      reached: counts ? this.#broadcast([message], isReaction, includesSender) : undefined,
+    }
+    return node.series.reached
+  }
+
   /** Returns the nodes that a broadcast reaches. */
-  #broadcast(messages: ReadonlyArray<M>, isReaction: boolean): ReadonlyArray<number> {
+  #broadcast(messages: ReadonlyArray<M>, isReaction: boolean, includesSender: boolean): ReadonlyArray<number> {
     const { mute, opening, reaction, sender, shift, total } = this.#odds
     const [{ from, type }] = messages
     const size = this.#nodes.length
@@ -176,26 +218,21 @@ export class Turns<M extends Message> {
     if (!this.#strikes(isReaction ? reaction : isFresh ? opening : REPETITION)) return this.#quorum
 
     // A node that sends nothing to itself has acted on its own broadcast.
-    const isImplicit = !messages.some(({ to }) => to === from)
-    const minority = this.#fill(this.#strikes(total) ? 0 : (size - 1) >> 1, isImplicit ? [from] : [], this.#quorum)
+    const minority = this.#fill(this.#strikes(total) ? 0 : (size - 1) >> 1, includesSender ? [] : [from], this.#quorum)
     const isMuted = !releaseResponses(1) && this.#strikes(mute)
     for (const message of messages) message.isMuted = isMuted
     if (this.#strikes(sender)) this.#wires.restart(from)
-    const reached = isMuted && isImplicit ? this.#fill(minority.length + 1, minority, this.#except([])) : minority
+    const reached = isMuted && !includesSender ? this.#fill(minority.length + 1, minority, this.#except([])) : minority
     this.#startTurn([], minority, { message: messages[0], reached })
     return reached
   }
 
-  #startTurn(
-    members: ReadonlyArray<number>,
-    excluded: ReadonlyArray<number> = [],
-    torn?: Parameters<Wires<M>["started"]>[1],
-  ): void {
+  #startTurn(members: ReadonlyArray<number>, excluded: ReadonlyArray<number> = [], tear?: Tear<M>): void {
     this.#random = this.#sample.stream(`turn ${++this.#turn}`)
     const quorum = this.#fill((this.#nodes.length >> 1) + 1, members, this.#except(excluded))
     // As a fault, the partition of a turn can be shrunk away.
     this.#quorum = this.#strikes(1) ? quorum : this.#except([])
-    this.#wires.started(this.#quorum, torn)
+    this.#wires.started(this.#quorum, tear)
   }
 
   /** Keeps one message per sender, receiver and type. The others are lost. */

@@ -7,7 +7,7 @@
  */
 import type { Session, Strategy } from "../execution.ts"
 import { mix } from "../hash.ts"
-import { COOPERATIVE, type Generate, Sample, type SamplePlan } from "../sample.ts"
+import { type Admits, COOPERATIVE, type Generate, Sample, type SamplePlan } from "../sample.ts"
 import { generatorOf, loadFastCheck } from "./fast-check.ts"
 import type { Progress, SearchEnd } from "./progress.ts"
 import { execute, type Run } from "./schedule.ts"
@@ -16,6 +16,9 @@ import { execute, type Run } from "./schedule.ts"
 const FAULT_FREE_EXECUTIONS = 5
 const SHRINKING_RUNS = 600
 const SHRINKING_STEPS = 150_000
+
+/** A violation with more faults than this is hard to read, so shrinking also looks for other faults that cause it. */
+const FEW_FAULTS = 12
 
 const ONLY_NODES =
   "A swarm search injects faults only into nodes and their calls, and none into processes or remotes; " +
@@ -45,14 +48,18 @@ const shrink = async (progress: Progress, generate: Generate, found: Run): Promi
   let runs = 0
   let steps = 0
   const hasBudget = (): boolean => runs < SHRINKING_RUNS && steps < SHRINKING_STEPS && !progress.isLate
-  const improves = async (change: Partial<SamplePlan>): Promise<boolean> => {
+  const violating = async (change: Partial<SamplePlan>, admits?: Admits): Promise<Run | undefined> => {
     const { faults, plan } = best.sample!
-    const sample = new Sample({ ...plan, faults, ...change }, generate)
+    const sample = new Sample({ ...plan, faults, ...change }, generate, admits)
     const { run } = await execute(progress.session, shuffled, false, sample)
     runs++
     steps += run.widths.length
-    if (propertyOf(run) === propertyOf(found)) best = run
-    return best === run
+    return propertyOf(run) === propertyOf(found) ? run : undefined
+  }
+  const improves = async (change: Partial<SamplePlan>): Promise<boolean> => {
+    const run = await violating(change)
+    best = run ?? best
+    return run !== undefined
   }
   const removeFaults = async (): Promise<void> => {
     for (let size = best.sample!.faults.length; size > 0; size >>= 1) {
@@ -65,6 +72,11 @@ const shrink = async (progress: Progress, generate: Generate, found: Run): Promi
       }
     }
   }
+  const dropLastFaults = async (): Promise<void> => {
+    for (let size = best.sample!.faults.length >> 1; size > 0; size >>= 1) {
+      await improves({ faults: best.sample!.faults.slice(0, -size) })
+    }
+  }
   const shrinkValues = async (): Promise<void> => {
     for (const [seed, arbitrary] of best.sample!.generated) {
       for (let child = 0; hasBudget();) {
@@ -75,11 +87,33 @@ const shrink = async (progress: Progress, generate: Generate, found: Run): Promi
       }
     }
   }
-  for (let before: Run | undefined; before !== best;) {
-    before = best
-    await removeFaults()
-    await shrinkValues()
+  const minimise = async (): Promise<void> => {
+    for (let before: Run | undefined; before !== best;) {
+      before = best
+      await removeFaults()
+      await shrinkValues()
+    }
   }
+  /**
+   * Removing an early fault changes the timing of all later ones, so delta debugging keeps many that merely pass time.
+   * The same workload and profile, with a random part of their faults, often lead to the violation more directly.
+   */
+  const resampleFaults = async (): Promise<void> => {
+    for (let salt = 0; hasBudget() && best.sample!.faults.length > FEW_FAULTS; salt++) {
+      const most = best.sample!.faults.length - 1
+      const admits: Admits = (fault, rate, earlier) => earlier < most && (rate === 1 || mix(salt, fault) % 4 !== 0)
+      const run = await violating({ faults: undefined }, admits)
+      if (run !== undefined && await improves({ faults: run.sample!.faults })) await dropLastFaults()
+    }
+  }
+  await minimise()
+  if (best.sample!.faults.length <= FEW_FAULTS) return best
+  const stuck = best
+  runs = steps = 0
+  await resampleFaults()
+  runs = Math.min(runs, SHRINKING_RUNS / 2)
+  steps = Math.min(steps, SHRINKING_STEPS / 2)
+  if (best !== stuck) await minimise()
   return best
 }
 

@@ -5,7 +5,9 @@ import {
   checkConsensus,
   checkReplicatedStore,
   type ConsensusSubject,
+  type Tolerance,
 } from "../../../../model-check/testing/conformance/index.ts"
+import { slow } from "../../../support/slow.ts"
 import { presumedAbort } from "./subjects/commits.ts"
 
 interface Follower {
@@ -55,6 +57,61 @@ describe("the kits for nodes", () => {
       }, { effort: 0.01, timeout: 100 })
     expect((await check(0)).report).toMatch(/ passed[^]*\d crash[^]*once all nodes are back/)
     expect((await check(1)).property).toBe("progress")
+  })
+
+  it("inject only the tolerated failures into a store that is unsafe beyond them", async () => {
+    // Node 0 serves from memory, so any restart of it loses the data.
+    const check = (tolerates: Tolerance) =>
+      checkReplicatedStore<any>({
+        tolerates,
+        node: ({ peers }) => {
+          const data = new Map()
+          const set = (key: string, value: string) => void data.set(key, value)
+          return { get: (key: string) => data.get(key), set, read: peers[0].get, write: peers[0].set }
+        },
+      }, { effort: 0.01, timeout: 100 })
+    const { limits, report } = await check({ failures: 1, of: [1, 2], beyond: "unsafe" })
+    expect(report).toMatch(/ passed[^]*faults: \d+ (crash|partition), \d+ (crash|partition)\n/)
+    expect(limits).toContainEqual(
+      expect.stringContaining("Safety and progress are checked only if at most 1 of n1, n2"),
+    )
+    expect((await check({ failures: 0, beyond: "unsafe" })).report).toMatch(/ passed[^]*faults: none/)
+    expect((await check({ failures: 1, of: [0], beyond: "unsafe" })).verdict).toBe("violated")
+    expect((await check({ failures: 1, of: [1, 2], beyond: "blocks" })).property).toBe("linearizability")
+  })
+
+  it("demand that a node takes over again after its failure only if it rejoins", async () => {
+    // Node 0 has the data. Only the others serve clients, and none of them after a restart.
+    const check = (rejoins: boolean) =>
+      checkReplicatedStore<any>({
+        tolerates: { failures: 1, reliable: [0], rejoins, beyond: "unsafe" },
+        node: ({ disk, id, peers }) => {
+          const serves = id > 0 && !disk.get("has run")
+          const refuse = () => Promise.reject(new Error("out of service"))
+          disk.set("has run", true)
+          return {
+            get: disk.get,
+            set: disk.set,
+            read: serves ? peers[0].get : refuse,
+            write: serves ? peers[0].set : refuse,
+          }
+        },
+      }, { effort: 0.01, timeout: 100 })
+    expect((await check(false)).report).toMatch(/ passed[^]*\{ rejoins: true \}/)
+    expect((await check(true)).property).toBe("progress")
+  })
+
+  slow("let a long execution run to its end", async () => {
+    const { report } = await checkConsensus({
+      node: () => ({
+        async propose() {
+          for (let tick = 0; tick < 8_000; tick++) await new Promise((resolve) => setTimeout(resolve, 1))
+          return "v1"
+        },
+      }),
+    }, { effort: 1e-6 })
+    expect(report).toMatch(/in 1 execution \([23]\d,\d*[1-9]\d* steps/)
+    expect(report).not.toContain("rerun it")
   })
 
   it("are incomplete if the nodes never call each other", async () => {

@@ -62,6 +62,7 @@ describe.each<[string, references.Reference, Bugs]>([
     ],
     progress: ["retry-forgotten", "reply-lost", "given-up"],
   }],
+  // Its other bugs are of clients and sessions, or need a second failure while a server joins.
   ["replication/primary-backup", references.primaryBackup, {
     linearizability: [
       "answers-early-stopped",

@@ -155,7 +155,7 @@ export const primaryBackup: Reference = (seed, options, nodes = 3) => {
   ]
   return checkReplicatedStore({
     nodes,
-    tolerates: { failures: nodes - 2, reliable: [0], beyond: "blocks" },
+    tolerates: { failures: nodes - 2, reliable: [0], rejoins: true, beyond: "blocks" },
     node: ({ disk, id, peers }) => {
       const name = names[id]
       const waiting = new Map<string, (response: any) => void>()

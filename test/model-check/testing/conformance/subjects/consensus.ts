@@ -1,5 +1,5 @@
 /**
- * The synod protocol over one-way messages, driven by a timer.
+ * The synod protocol: over one-way messages, driven by a timer; and over sequential calls.
  *
  * @module
  */
@@ -82,8 +82,45 @@ const synod = (bug?: keyof typeof BUGS, quorum?: number) => ({ disk, id, peers }
   }
 }
 
+interface Caller {
+  /** Promises a ballot, and votes if there is a value. Returns the last vote. */
+  ask(ballot: number, value?: string): Vote | null
+  propose(value: string): Promise<string>
+}
+
+/** It has no broadcast within one step. */
+const sequentialSynod = (hasBug: boolean) => ({ disk, id, peers }: NodeContext<Caller>): Caller => {
+  const askAll = async (ballot: number, value?: string): Promise<Array<Vote | null>> => {
+    const votes: Array<Vote | null> = []
+    for (const peer of peers) await peer.ask(ballot, value).then((vote) => votes.push(vote), () => {})
+    if (votes.length <= peers.length / 2) throw new Error("no majority")
+    return votes
+  }
+  return {
+    ask(ballot, value) {
+      if (ballot < (disk.get("promise") ?? 0)) throw new Error("preempted")
+      disk.set("promise", ballot)
+      if (value !== undefined) disk.set("vote", [ballot, value])
+      return disk.get("vote") ?? null
+    },
+    async propose(own) {
+      const ballot = (disk.get("ballot") ?? id) + peers.length
+      disk.set("ballot", ballot)
+      const votes = (await askAll(ballot)).filter((vote) => vote !== null)
+      const value = votes.toSorted(([one], [other]) => other - one).at(0)?.[1] ?? own
+      if (!hasBug || votes.filter((vote) => vote[1] === value).length <= peers.length / 2) await askAll(ballot, value)
+      return value
+    },
+  }
+}
+
 export const consensus: ReadonlyArray<Family> = [
   family("synod over one-way messages", BUGS, (bug, options) => checkConsensus({ node: synod(bug) }, options)),
+  family(
+    "synod over sequential calls",
+    { "takes votes of different ballots for a decision": "agreement" },
+    (bug, options) => checkConsensus({ node: sequentialSynod(bug !== undefined) }, options),
+  ),
   family(
     "synod of five",
     { "keeps the quorum of three nodes": "agreement" },

@@ -17,7 +17,7 @@ type Body =
 type Message = Body & { readonly term: number; readonly from: number }
 
 const BUGS = {
-  "forgets its vote": "linearizability",
+  "forgets whom it voted for": "linearizability",
   "forgets its term": "linearizability",
   "sends its vote before it stores it": "linearizability",
   "acknowledges entries before it stores them": "linearizability",
@@ -34,11 +34,22 @@ const BUGS = {
   "reads locally": "linearizability",
 }
 
+/**
+ * The default effort misses these. They need a server that leads twice, and is overwritten in between. With three
+ * servers they need still more terms, since an entry that one follower has acknowledged is at a majority.
+ */
+const KNOWN_MISSES = {
+  "counts an acknowledgement of an earlier term": "linearizability",
+  "keeps its match indices": "linearizability",
+}
+
+type Bug = keyof typeof BUGS | keyof typeof KNOWN_MISSES
+
 const BATCH = 2
 
 class Server {
   readonly #context: NodeContext<Server>
-  readonly #bug: keyof typeof BUGS | undefined
+  readonly #bug: Bug | undefined
   readonly #waiting = new Map<number, { readonly entry: Entry; readonly done: PromiseWithResolvers<void> }>()
   readonly #log: Array<Entry>
   #term: number
@@ -50,13 +61,13 @@ class Server {
   #commit = 0
   #timer: NodeJS.Timeout | undefined
 
-  constructor(context: NodeContext<Server>, bug?: keyof typeof BUGS) {
+  constructor(context: NodeContext<Server>, bug?: Bug) {
     const { log = [], term = 0, vote } = context.disk.get("state") ?? {}
     this.#context = context
     this.#bug = bug
     this.#log = log
     this.#term = bug === "forgets its term" ? this.#termAt(log.length) : term
-    this.#vote = bug === "forgets its vote" ? undefined : vote
+    this.#vote = bug === "forgets whom it voted for" ? undefined : vote
     this.#resetTimer()
   }
 
@@ -86,7 +97,7 @@ class Server {
     else if (message.type === "Vote") {
       const counts = message.isGranted && (isCurrent || this.#bug === "counts a vote of an earlier term")
       if (counts && this.#role === "candidate" && this.#isMajority(this.#votes.add(from).size)) this.#lead()
-    } else if (this.#role === "leader" && isCurrent) {
+    } else if (this.#role === "leader" && (isCurrent || this.#bug === "counts an acknowledgement of an earlier term")) {
       this.#acknowledged(from, message.match)
     }
   }
@@ -119,7 +130,7 @@ class Server {
   #lead(): void {
     this.#role = "leader"
     this.#next = this.#context.peers.map(() => this.#log.length)
-    this.#match = []
+    if (this.#bug !== "keeps its match indices") this.#match = []
     this.#heartbeat()
   }
 
@@ -219,3 +230,9 @@ export const rafts: ReadonlyArray<Family> = [
     (bug, options) => checkReplicatedStore<Server>({ node: (context) => new Server(context, bug) }, options),
   ),
 ]
+
+export const missedRafts: Family = family(
+  "Raft of five",
+  KNOWN_MISSES,
+  (bug, options) => checkReplicatedStore<Server>({ nodes: 5, node: (context) => new Server(context, bug) }, options),
+)
