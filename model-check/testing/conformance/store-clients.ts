@@ -55,8 +55,8 @@ const MAX_SHARES = 16
 /** The steps for all generated workloads, for each of them, and for shrinking one. */
 const GENERATED = { total: 35_000, each: 1_000, shrinking: 40_000 }
 
-/** A step on a real server costs several times as much as one in memory. */
-const REAL_SERVER_EFFORT = 0.2
+/** The share of the budget on a real server, where a step costs several times as much as in memory. */
+const REAL_SERVER_EFFORT = { redis: 0.2, postgres: 0.125 }
 
 /** The limit of a kit whose subject may have `sharedClient`. */
 export const sharingLimit = (sharing: Sharing | undefined): string =>
@@ -181,15 +181,16 @@ export const runClientKit = async <Case extends string, Plan>(
   const { expiry, name } = kit
   const controls = new StoreControls(name, kit.connector, kit.scenario(kit.fixed[0].plan))
   await controls.prepare()
-  const { hasKnownClient } = kit.connector
+  const { hasKnownClient, pool } = kit.connector
+  const share = hasKnownClient ? REAL_SERVER_EFFORT[pool ? "postgres" : "redis"] : 1
   const limits = [
     ...kit.limits ?? [],
     "An execution has at most one fault, or a late message and a lost one. The store never crashes, and clocks never drift.",
-    ...hasKnownClient ? [`On a real server, the budget is ${100 * REAL_SERVER_EFFORT} % of that in memory.`] : [],
+    ...hasKnownClient ? [`On this server, the budget is ${100 * share} % of that in memory.`] : [],
     ...controls.limits,
   ]
   const run = new KitRun<string>({ ...kit, limits }, settings)
-  const effort = settings.effort * (hasKnownClient ? REAL_SERVER_EFFORT : 1)
+  const effort = settings.effort * share
   const result = await (settings.replay === undefined
     ? searchWorkloads(kit, run, { ...settings, effort })
     : replayWorkload(kit, run, settings.replay))
