@@ -20,6 +20,7 @@ const OTHER_NAMES = new Set(
     effect: "HashMap isMaxLength ManagedRuntime Match Option Queue Schema Semaphore tags",
     vitest: "beforeAll expect globalSetup setupFiles",
     databases: "connectionPool max_prepared_transactions mod_revision multi pg pg_terminate_backend Pool",
+    servers: "deadlock_timeout ioredis pg_sleep",
     tools: "cc Enter return_exceptions spin TypeOK",
     computed: "asksNoMore iAndCrash iAndStop",
     folders: "dist memo spec src",

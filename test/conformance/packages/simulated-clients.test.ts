@@ -334,6 +334,17 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
     expect(outcomes).toEqual(["ECONNRESET 2", "ECONNRESET null", "none 2"])
   })
 
+  it("loses the commands that follow a lost one on its connection, but none that is sent after the error", async () => {
+    const outcomes = await outcomesOf((world, record) => {
+      world.process("a", async () => {
+        await Promise.allSettled(["1", "2"].map((digit) => send("APPEND", "key", digit)))
+        await send("APPEND", "key", "3").catch(() => {})
+      })
+      return async () => record(await client.get("key"))
+    }, { faults: { lost: 1 } })
+    expect(outcomes).toEqual(["12", "123", "13", "3"])
+  })
+
   it("blocks in virtual time, until a push or the timeout, and holds back later commands", async () => {
     const outcomes = await outcomesOf((world, record) => {
       const delay = world.choose("delay", [1_999, 2_001])
@@ -415,6 +426,14 @@ describe.each(libraries.filter(({ isIoredis }) => isIoredis))("world.redis with 
     const faults = { lost: 1 }
     expect((await outcomesOf(increment, { faults })).report).toContain("{ resend: true }")
     expect((await outcomesOf(increment, { faults, redis: { resend: true } })).outcomes).toEqual([1, 2])
+  })
+
+  it("keeps the order of commands that it resends after a lost request", async () => {
+    const append = (client: any) =>
+      Promise.all([client.append("key", "1"), client.append("key", "2")]).then(() => client.get("key"))
+    const { outcomes } = await outcomesOf(append, { faults: { lost: 1 }, redis: { resend: true } })
+    expect(outcomes).toContain("12")
+    expect(outcomes).not.toContain("21")
   })
 
   it("applies commandTimeout in virtual time, and calls callbacks", async () => {

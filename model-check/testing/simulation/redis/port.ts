@@ -160,7 +160,7 @@ export class ClientPort implements Port {
     if (!this.#channels.has(owner)) {
       const session = new Session(server, spares, observerFor(actor))
       backend.sessions.push(session)
-      this.#channels.set(owner, { session, backlog: [] })
+      this.#channels.set(owner, { session, backlog: [], socket: { isBroken: false } })
     }
     return this.#channels.get(owner)!
   }

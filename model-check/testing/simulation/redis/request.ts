@@ -20,11 +20,18 @@ export interface Pending {
   readonly result: PromiseWithResolvers<unknown>
 }
 
+/** As in TCP, no request arrives after an earlier one on the same socket was lost. */
+interface Socket {
+  isBroken: boolean
+}
+
 /** The connection on which a request is sent. */
 export interface Channel {
   readonly session: Session
   /** The requests that have arrived. The first is running or blocked, and the others wait for it. */
   readonly backlog: Array<Request>
+  /** It is replaced when the client learns of a loss. */
+  socket: Socket
 }
 
 /** Their replies describe the real server or connection, and so differ between executions. */
@@ -50,6 +57,7 @@ export class Request extends Call implements Waiter {
   protected readonly name: string
   readonly #backend: Backend
   readonly #channel: Channel
+  readonly #socket: Socket
   readonly #onLoss: (batch: ReadonlyArray<Pending>, error: Error) => void
   readonly #batch: Array<Pending> = []
   #blocked: Command | undefined
@@ -67,6 +75,7 @@ export class Request extends Call implements Waiter {
     this.name = connection.remote.name
     this.#backend = backend
     this.#channel = channel
+    this.#socket = channel.socket
     this.#onLoss = onLoss
   }
 
@@ -110,11 +119,20 @@ export class Request extends Call implements Waiter {
   }
 
   protected perform(): void {
-    if (this.#channel.backlog.push(this) === 1) this.#start()
+    if (this.#socket.isBroken) {
+      this.connection.network.openCalls.delete(this)
+      this.loseRequest()
+    } else if (this.#channel.backlog.push(this) === 1) this.#start()
     else this.nested = 1
   }
 
+  protected override loseRequest(): void {
+    this.#socket.isBroken = true
+    super.loseRequest()
+  }
+
   protected reject(reason: unknown): void {
+    if (this.#channel.socket === this.#socket) this.#channel.socket = { isBroken: false }
     this.#onLoss(this.#batch, reason as Error)
   }
 
