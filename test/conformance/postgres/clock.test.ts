@@ -246,3 +246,19 @@ it.each([["select now()", 3_600_001], ["begin; select 1; commit", 60_000]])(
     expect(Math.max(...ends)).toBe(longest)
   },
 )
+
+it("says that the queries before world.postgres use the real clock", async () => {
+  const assumptionsOf = async (isEarly: boolean, query: string) => {
+    const own = newPool()
+    const { assumptions = [] } = await simulate(async (world) => {
+      if (!isEarly) world.postgres(own)
+      await own.query("delete from lease; insert into lease values (now() + interval '1 hour')")
+      world.postgres(own)
+      world.process("a", () => own.query(query))
+    }, LIMITS)
+    return assumptions.filter((assumption) => assumption.startsWith("Queries before world.postgres"))
+  }
+  expect(await assumptionsOf(true, "select from lease where until < now()")).toHaveLength(1)
+  expect(await assumptionsOf(true, "select from lease")).toEqual([])
+  expect(await assumptionsOf(false, "select from lease where until < now()")).toEqual([])
+})

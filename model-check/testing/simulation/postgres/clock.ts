@@ -68,11 +68,14 @@ export class SessionClock {
   readonly #network: Network
   readonly #remote: Actor
   readonly #isVirtual: boolean
+  readonly #onReading: () => void
   #transaction: Instant | undefined
   /** The value that the running query has for `clock_timestamp()`, if it calls that. */
   #evaluation: Instant | undefined
 
-  constructor(network: Network, remote: Actor, isVirtual: boolean) {
+  /** @param onReading - is called for each query that gets the virtual time. */
+  constructor(network: Network, remote: Actor, isVirtual: boolean, onReading: () => void) {
+    this.#onReading = onReading
     this.#network = network
     this.#remote = remote
     this.#isVirtual = isVirtual
@@ -101,7 +104,9 @@ export class SessionClock {
         if (instant === "evaluation") this.#evaluation = now()
       }
     }
-    return copied === 0 ? config : { ...config, text: rewritten + text.slice(copied) }
+    if (copied === 0) return config
+    this.#onReading()
+    return { ...config, text: rewritten + text.slice(copied) }
   }
 
   /** A constant cannot follow the clock while its query waits for a lock. */

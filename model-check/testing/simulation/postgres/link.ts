@@ -23,6 +23,8 @@ export interface Endpoint {
   readonly connection: Connection
   readonly server: Server
   readonly virtualTime: boolean
+  /** Is called for each query that gets the virtual time. */
+  readonly onClockReading: () => void
   readonly shared: boolean
   /** The faults that can affect an attempt to connect. */
   readonly connectFaults: { readonly lost: boolean; readonly late: boolean }
@@ -56,12 +58,12 @@ export class Link implements Carrier {
   #closesAfterStatement = false
 
   constructor(endpoint: Endpoint, receiver: Receiver) {
-    const { connection, server, virtualTime } = endpoint
+    const { connection, onClockReading, server, virtualTime } = endpoint
     this.connection = connection
     this.session = server.open()
     this.#endpoint = endpoint
     this.#receiver = receiver
-    this.#clock = new SessionClock(connection.network, connection.remote, virtualTime)
+    this.#clock = new SessionClock(connection.network, connection.remote, virtualTime, onClockReading)
   }
 
   /** Calls back with the id of the backend, unless the attempt is lost. */
