@@ -15,8 +15,8 @@ export interface Replica {
   write(key: string, value: string): unknown
 }
 
-/** The keys of the workloads. */
-export type Key = "x" | "y"
+/** The workloads contend for `x` and `y`. Each other key is written once. */
+export type Key = "x" | "y" | `k${number}`
 
 /** A read or a write. */
 export type Method = keyof Replica
@@ -35,7 +35,7 @@ export class Clients {
   /** Whether two successful calls have overlapped. */
   hadContention = false
   readonly #world: World
-  readonly #histories = { x: new RegisterHistory(), y: new RegisterHistory() }
+  readonly #histories = new Map<Key, RegisterHistory>([["x", new RegisterHistory()], ["y", new RegisterHistory()]])
   #calls = 0
   #successes = 0
 
@@ -46,7 +46,8 @@ export class Clients {
   /** Returns whether the call succeeds. */
   async call(node: SimulatedNode<Replica>, method: Method, key: Key): Promise<boolean> {
     const { local, name } = node
-    const history = this.#histories[key]
+    const history = this.#histories.get(key) ?? new RegisterHistory()
+    this.#histories.set(key, history)
     const serial = ++this.#calls
     const successes = this.#successes
     const written = method === "write" ? `v${serial}` : null
@@ -67,7 +68,7 @@ export class Clients {
     succeed(value)
     if (written !== null) this.leader = node
     // The final check would find the same violation, but with a longer schedule.
-    else if (isSurprising) this.check(key)
+    else if (isSurprising) this.#check(key)
     return true
   }
 
@@ -96,8 +97,12 @@ export class Clients {
     for (const node of nodes) await within(MIN_ELECTION, this.call(node, "read", "x"))
   }
 
-  check(key: Key): void {
-    const problem = this.#histories[key].problem()
+  checkAll(): void {
+    for (const key of this.#histories.keys()) this.#check(key)
+  }
+
+  #check(key: Key): void {
+    const problem = this.#histories.get(key)!.problem()
     if (problem !== undefined) this.#world.fail("linearizability", `key ${key}: ${problem}`)
   }
 }

@@ -95,6 +95,8 @@ const scenarioOf = (
   let election = 0
   /** When the faults of the network ended. */
   let faultyTime = 0
+  /** The keys that were written once, and successfully. */
+  const ownKeys: Array<Key> = []
 
   const requireProgress = async (live: typeof nodes, method: Method, key: Key): Promise<void> => {
     // Late messages may arrive for three more elections, and an exponential backoff may have outgrown the faults.
@@ -157,18 +159,25 @@ const scenarioOf = (
   const callBroadcasters = async (broadcasts: (id: number) => number, isOver: () => boolean): Promise<void> => {
     const gaps = world.choose<ReadonlyArray<number>>("gaps", [[1, 2, 3, 6], [1, 3, 7, 12]])
     const due = nodes.map(({ name }) => world.choose(name, gaps))
+    // A later write of the same key would hide that a replica has lost one, or holds another in its place.
+    const hasOwnKeys = world.choose("own keys", [false, true])
+    let writes = 0
     const nextDue = (): number => due.findIndex((count, id) => broadcasts(id) >= count)
     while (!isOver()) {
       let isWaiting = true
       await within(2 * election, world.until(() => !isWaiting || nextDue() >= 0))
       isWaiting = false
       const id = nextDue() >= 0 ? nextDue() : world.choose("node", [...nodes.keys()])
-      const method = world.choose("method", ["read", "write"])
+      const method = world.choose<Method>(
+        "method",
+        hasOwnKeys ? ["read", "write", "write", "write"] : ["read", "write"],
+      )
       due[id] = broadcasts(id) + world.choose(nodes[id].name, gaps)
-      void clients.call(nodes[id], method, "x").then((isDone) => {
-        if (isDone && method === "write") {
-          for (const other of nodes.toSpliced(id, 1)) void clients.call(other, "read", "x")
-        }
+      const key: Key = hasOwnKeys && method === "write" ? `k${++writes}` : ownKeys.at(-1) ?? "x"
+      void clients.call(nodes[id], method, key).then((isDone) => {
+        if (!isDone || method === "read") return
+        if (hasOwnKeys) ownKeys.push(key)
+        for (const other of nodes.toSpliced(id, 1)) void clients.call(other, "read", key)
       })
     }
   }
@@ -190,7 +199,7 @@ const scenarioOf = (
   /** The reads come first, since a write would hide that an earlier one was lost. */
   const requireService = async (live: typeof nodes): Promise<void> => {
     await requireProgress(live, "read", "x")
-    await requireProgress(live, "read", "y")
+    for (const key of ["y" as const, ...ownKeys]) await requireProgress(live, "read", key)
     await requireProgress(live, "write", "x")
     await requireProgress(live.toReversed(), "read", "x")
   }
@@ -217,6 +226,12 @@ const scenarioOf = (
       const live = recover(world, nodes, recovery)
       if (!live.includes(clients.leader!)) reach("failover")
       await requireService(live)
+      // Only a new leader shows whether a follower's copy has diverged.
+      if (ownKeys.length > 0 && live.length === size && !settings.without.includes("crash")) {
+        const leader = clients.leader!
+        leader.crash()
+        await requireService(live.filter((node) => node !== leader))
+      }
     } else if (tolerance.beyond === "unsafe" || world.choose("tolerated", [true, false, false])) {
       const startSessions = (phase: number): void =>
         phases.at(phase)?.sessions.forEach((session) => void runSession(session, MIN_ELECTION))
@@ -224,8 +239,7 @@ const scenarioOf = (
         reach("failover")
       }
     } else await runBeyond(tolerance)
-    clients.check("x")
-    clients.check("y")
+    clients.checkAll()
     if (clients.hadContention) reach("contention")
     world.stop()
   }, { reliable: true })
@@ -281,7 +295,7 @@ export const checkReplicatedStore = async <Node = any>(
   return runNodeKit<Case>(kit, settings, {
     scenario: scenarioOf(subject, size, tolerance, settings, workloadsOf(await loadFastCheck(name), size, settings)),
     steps: STEPS,
-    workloads: `concurrent reads and writes of two keys at ${size} nodes`,
+    workloads: `concurrent reads and writes at ${size} nodes`,
   })
 }
 

@@ -122,6 +122,10 @@ describe("Raft", () => {
     },
   )
 
+  long("with a forgotten vote fails without PreVote, which makes two candidates of one term rare", async () => {
+    expect((await references.raft(seeded("s", bugs.voteForgotten), {}, 3, false)).property).toBe("linearizability")
+  })
+
   it("with votes for any log fails without PreVote, whose own comparison of logs hides the bug", async () => {
     expect((await references.raft(seeded("s", bugs.anyLogWins), {}, 3, false)).verdict).toBe("violated")
   })
