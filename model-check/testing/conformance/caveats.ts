@@ -1,5 +1,5 @@
 /**
- * The warnings and assumptions of a kit's searches, as far as they concern the kit's user.
+ * The warnings, assumptions and limits of a kit's searches, as far as they concern the kit's user.
  *
  * @module
  */
@@ -14,6 +14,7 @@ const OF_THE_WORKLOAD: ReadonlySet<SimulationWarning["kind"] | SimulationAssumpt
 export class Caveats {
   readonly #warnings = new Map<string, { warning: SimulationWarning; searches: number }>()
   readonly #assumptions = new Set<string>()
+  readonly #limits = new Set<string>()
   #searches = 0
 
   /** One workload may be built to make a method fail, so `alwaysFails` needs a majority of the searches. */
@@ -27,8 +28,13 @@ export class Caveats {
     return [...this.#assumptions]
   }
 
-  add({ assumed = [], warnings = [] }: SimulationResult): void {
+  get limits(): ReadonlyArray<string> {
+    return [...this.#limits]
+  }
+
+  add({ assumed = [], limits = [], warnings = [] }: SimulationResult): void {
     this.#searches++
+    for (const limit of limits) this.#limits.add(limit)
     for (const { kind, message } of assumed) if (!OF_THE_WORKLOAD.has(kind)) this.#assumptions.add(message)
     for (const warning of warnings) {
       if (OF_THE_WORKLOAD.has(warning.kind)) continue

@@ -167,10 +167,11 @@ export class KitRun<Case extends string> {
    * @param workloads - a description of the workloads searched.
    */
   finish(success: "holds" | "passed", workloads: string): KitResult {
-    const { cases, faults, limits = [], methods, name, properties } = this.#kit
+    const { cases, faults, methods, name, properties } = this.#kit
     const { seed, without } = this.#settings
     const { executions } = this
     const { assumptions, warnings } = this.#caveats
+    const limits = [...this.#kit.limits ?? [], ...this.#caveats.limits]
     // A `TypeError` may reject bad input, but no program throws a `ReferenceError` on purpose.
     if (warnings.some(({ error }) => isReferenceError(error))) {
       const property = "noUncaughtError"

@@ -42,6 +42,9 @@ const FIXED_NUMBERS = "Random numbers, and ids of a few random bytes, are the sa
 
 const ISOLATION = "The processes share no memory with each other or with a fake, as { isolated: true } declares."
 
+const OUTSIDE_VIRTUAL_TIME = "Virtual time does not reach a Date.now that a module saved when it was loaded, or a " +
+  "promise from outside the simulation that races a timer."
+
 const USE_A_DRIVER = "world.postgres and world.redis lift this."
 
 /** Watches all executions of a simulation. */
@@ -71,6 +74,7 @@ export class Assumptions {
   #hasRandomNumbers = false
   /** Whether explored code has read the clock, and so may have a lease without a timer. */
   #hasReadClock = false
+  #hasTimePassed = false
 
   constructor(settings: Settings) {
     this.#settings = settings
@@ -100,6 +104,11 @@ export class Assumptions {
     return this.#hasNullCheck
       ? { kind: "nullCheck", message: "the final check returns null, which passes. To fail, return false or throw." }
       : undefined
+  }
+
+  /** The gaps that the simulation cannot detect, as far as they could matter to this search. */
+  get limits(): ReadonlyArray<string> {
+    return this.#hasTimePassed ? [OUTSIDE_VIRTUAL_TIME] : []
   }
 
   get list(): ReadonlyArray<SimulationAssumption> {
@@ -187,6 +196,7 @@ export class Assumptions {
   /** Notes an execution's use of the clock, and where its real servers have differed from simulated ones. */
   ended({ proxied }: Population, { isClockRead, now }: Agenda, faults: ReadonlyArray<SimulatedFault>): void {
     this.#hasReadClock ||= isClockRead
+    this.#hasTimePassed ||= now > 0
     for (const { isReal, name } of proxied) {
       if (!isReal) continue
       if (now > 0 || isClockRead) {

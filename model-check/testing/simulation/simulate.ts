@@ -64,6 +64,8 @@ export interface SimulationResult {
   readonly assumed?: ReadonlyArray<SimulationAssumption>
   /** The messages of `assumed`. */
   readonly assumptions?: ReadonlyArray<string>
+  /** The gaps that could hide a bug from this search, and that the simulation cannot detect. Absent if there are none. */
+  readonly limits?: ReadonlyArray<string>
   /** The signs that the search has tested less than its scenario suggests. Absent if there are none. */
   readonly warnings?: ReadonlyArray<SimulationWarning>
   /** The message of a warning of the kind `noInterleaving`, or else `nullCheck`. */
@@ -212,7 +214,7 @@ const searched = async (session: Session, signal: AbortSignal | undefined): Prom
   if (progress.hasHistory && !progress.hasResults && limit === undefined && cut === undefined) {
     throw invalid("no operation in the recorded history ever had a result; call the function that world.record returns")
   }
-  const { isDisconnected, list: assumed } = assumptions
+  const { isDisconnected, limits, list: assumed } = assumptions
   const sentences = assumed.map(({ message }) => message)
   const vacuity = passed > 0 && (isDisconnected || !progress.hasFibers) ? assumptions.warning : undefined
   const general = [vacuity, assumptions.checkWarning].filter((warning) => warning !== undefined)
@@ -226,6 +228,7 @@ const searched = async (session: Session, signal: AbortSignal | undefined): Prom
     ...reason === undefined || reason === warning ? [] : coverageLines(progress),
     ...warningLines(warnings.filter(({ message }) => message !== reason)),
     ...sentences.length === 0 ? [] : ["Assumptions:", ...sentences.map((sentence) => `  ${sentence}`)],
+    ...limits.map((sentence) => `Limit: ${sentence}`),
     ...replay === undefined ? [] : [`To rerun that execution: { replay: "${replay}" }`],
   ].join("\n")
   const result: SimulationResult = {
@@ -234,6 +237,7 @@ const searched = async (session: Session, signal: AbortSignal | undefined): Prom
     ...coverageOf(progress, warnings),
     ...replay !== undefined && { replay },
     ...sentences.length > 0 && { assumed, assumptions: sentences },
+    ...limits.length > 0 && { limits },
     ...warning !== undefined && { warning },
     report,
   }

@@ -58,7 +58,10 @@ it("a pass has the kit's limits, and only those assumptions that its user can li
     options: { faults: { pause: 1 } },
     workloads: "one",
   })
-  expect(result).toMatchObject({ limits: KIT.limits, assumptions: [expect.stringContaining("stay in order")] })
+  expect(result).toMatchObject({
+    limits: [...KIT.limits!, expect.stringContaining("Virtual time does not reach")],
+    assumptions: [expect.stringContaining("stay in order")],
+  })
   expect(result.warnings).toBeUndefined()
-  expect(result.report).toMatch(/limits:\n {4}Sizes are small.\n {2}assumptions:\n {4}Concurrent calls of db/)
+  expect(result.report).toMatch(/limits:\n {4}Sizes are small.\n.*\n {2}assumptions:\n {4}Concurrent calls of db/)
 })

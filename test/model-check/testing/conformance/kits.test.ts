@@ -61,6 +61,7 @@ describe("the verdict of a kit", () => {
       "    Each caller has a client of its own; if callers share one, add sharedClient: true.",
       expect.stringContaining("Fairness and starvation are not checked."),
       expect.stringContaining("The store never crashes"),
+      expect.stringContaining("a Date.now that a module saved"),
     ])
   })
 

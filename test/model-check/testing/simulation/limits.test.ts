@@ -180,3 +180,15 @@ it("names a handler's real I/O if that makes an execution unrepeatable", async (
     for (const name of "ab") world.process(name, () => fetch(origin))
   })).rejects.toMatchObject({ reason: "unrepeatable", message: expect.stringContaining("shop does real I/O") })
 })
+
+it("names the clocks that it cannot see, if virtual time has passed", async () => {
+  const { now } = Date
+  const waiting = (milliseconds: number): Scenario => (world) => {
+    const leaseEnd = now() + 3_600_000
+    world.process("a", async () => void (milliseconds > 0 && await sleep(milliseconds)))
+    return () => now() < leaseEnd
+  }
+  const naming = expect.stringContaining("a Date.now that a module saved")
+  expect(await simulate(waiting(7_200_000))).toMatchObject({ verdict: "holds", limits: [naming], report: naming })
+  expect(await simulate(waiting(0))).not.toHaveProperty("limits")
+})
