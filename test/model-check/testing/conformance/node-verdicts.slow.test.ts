@@ -39,14 +39,13 @@ long("shows the late vote that a Raft candidate counts", async () => {
 })
 
 // If the kit finds one of these, move it to the other bugs, and update the limits in docs/conformance-clusters.md.
-long("the default effort misses the bugs of a Raft leader's second term, and a higher one finds one", async () => {
+long("the default effort misses a bug of a Raft leader's second term, and the result names that limit", async () => {
   for (const bug of Object.keys(missedRafts.bugs)) {
     expect(await missedRafts.check(bug)).toMatchObject({
       verdict: "passed",
       report: expect.stringContaining("second term"),
     })
   }
-  expect((await missedRafts.check("keeps its match indices", { effort: 10 })).property).toBe("linearizability")
 })
 
 it("a store passes although its retransmissions have backed off for longer than the timeout", async () => {

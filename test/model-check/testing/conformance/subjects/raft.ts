@@ -4,7 +4,7 @@
  * @module
  */
 import crypto from "node:crypto"
-import { checkReplicatedStore } from "../../../../../model-check/testing/conformance/index.ts"
+import { checkReplicatedStore, type KitOptions } from "../../../../../model-check/testing/conformance/index.ts"
 import type { NodeContext } from "../../../../../model-check/testing/simulation/index.ts"
 import { type Family, family } from "./family.ts"
 
@@ -35,15 +35,13 @@ const BUGS = {
 }
 
 /**
- * The default effort misses these. They need a server that leads twice, and is overwritten in between. With three
- * servers they need still more terms, since an entry that one follower has acknowledged is at a majority.
+ * These need a server that leads twice, and is overwritten in between. With three servers they need still more terms,
+ * since an entry that one follower has acknowledged is at a majority.
  */
-const KNOWN_MISSES = {
-  "counts an acknowledgement of an earlier term": "linearizability",
-  "keeps its match indices": "linearizability",
-}
+const BUGS_OF_FIVE = { "counts an acknowledgement of an earlier term": "linearizability" }
+const KNOWN_MISSES = { "keeps its match indices": "linearizability" }
 
-type Bug = keyof typeof BUGS | keyof typeof KNOWN_MISSES
+type Bug = keyof typeof BUGS | keyof typeof BUGS_OF_FIVE | keyof typeof KNOWN_MISSES
 
 const BATCH = 2
 
@@ -223,16 +221,13 @@ class Server {
   }
 }
 
+const checkOf = (nodes: number) => (bug: Bug | undefined, options?: KitOptions) =>
+  checkReplicatedStore<Server>({ nodes, node: (context) => new Server(context, bug) }, options)
+
 export const rafts: ReadonlyArray<Family> = [
-  family(
-    "Raft over one-way messages",
-    BUGS,
-    (bug, options) => checkReplicatedStore<Server>({ node: (context) => new Server(context, bug) }, options),
-  ),
+  family("Raft over one-way messages", BUGS, checkOf(3)),
+  family("Raft of five", BUGS_OF_FIVE, checkOf(5)),
 ]
 
-export const missedRafts: Family = family(
-  "Raft of five",
-  KNOWN_MISSES,
-  (bug, options) => checkReplicatedStore<Server>({ nodes: 5, node: (context) => new Server(context, bug) }, options),
-)
+/** The default effort misses these bugs. */
+export const missedRafts: Family = family("Raft of five", KNOWN_MISSES, checkOf(5))
