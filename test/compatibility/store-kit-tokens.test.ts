@@ -11,9 +11,10 @@ interface Stored {
   readonly times: ReadonlyArray<number>
 }
 
-const subjects: Record<string, (given: typeof kits, options: kits.KitOptions) => Promise<kits.KitResult>> = await import(
-  new URL("0.7.0/store-kits.mjs", import.meta.url).href
-)
+const subjects: Record<string, (given: typeof kits, options: kits.KitOptions) => Promise<kits.KitResult>> =
+  await import(
+    new URL("0.7.0/store-kits.mjs", import.meta.url).href
+  )
 const stored = readFileSync(new URL("0.7.0/store-kit-tokens.jsonl", import.meta.url), "utf8").trim().split("\n")
   .map((line): Stored => JSON.parse(line))
 
