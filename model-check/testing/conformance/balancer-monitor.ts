@@ -93,6 +93,14 @@ export class MonitoredBalancer {
     return this.#update(text, () => this.instance.setHealth!(backend, healthy))
   }
 
+  /** Repeats the status of every backend, without a line in the report. */
+  async repeatHealth(): Promise<void> {
+    for (const { name } of this.backends) {
+      const healthy = this.isUp(name)
+      await this.#update(`setHealth('${name}', ${healthy})`, () => this.instance.setHealth!(name, healthy))
+    }
+  }
+
   setWeight(backend: string, weight: number): Promise<void> {
     const text = `setWeight('${backend}', ${weight})`
     this.#world.note(text)

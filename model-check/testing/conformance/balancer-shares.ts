@@ -7,7 +7,7 @@ import type * as FastCheck from "fast-check"
 import { setTimeout as sleep } from "node:timers/promises"
 import { isPlausible, totalWeight } from "./balancer-bias.ts"
 import { type BalancerCheck, MonitoredBalancer, NAMES } from "./balancer-monitor.ts"
-import type { KitScenario } from "./kit.ts"
+import type { KitScenario, WorkloadLabel } from "./kit.ts"
 
 interface Plan {
   readonly weights: ReadonlyArray<number>
@@ -32,6 +32,37 @@ const plansOf = (fc: typeof FastCheck, maxWeight: number): FastCheck.Arbitrary<P
     concurrent: fc.boolean(),
   })
 }
+
+/** The workload of `lowTrafficScenario`. */
+export const LOW_TRAFFIC: WorkloadLabel = {
+  id: "low-traffic",
+  title: "all backends pass a health check before each pick",
+}
+
+const LOW_TRAFFIC_PICKS = 400
+
+/**
+ * A balancer that restarts its cycle on each health check starves the backends at the end of the cycle. The test is
+ * statistical for every policy, because a restart at a random position is fair.
+ */
+export const lowTrafficScenario = (check: BalancerCheck, isWeighted: boolean): KitScenario<never> => (world) =>
+  world.process("client", async () => {
+    const weights = isWeighted ? [1, 2, 3] : [1, 1, 1]
+    const balancer = new MonitoredBalancer(world, check, weights)
+    const picked: Array<unknown> = []
+    while (picked.length < LOW_TRAFFIC_PICKS) {
+      await balancer.repeatHealth()
+      picked.push(...await balancer.pick(1, { isShown: false }))
+      await sleep(1)
+    }
+    for (const { name, weight } of balancer.backends) {
+      const [hits, probability] = [picked.filter((one) => one === name).length, weight / totalWeight(weights)]
+      if (isPlausible(hits, picked.length, probability)) continue
+      const share = Math.round(picked.length * probability)
+      return world.fail("fairShare", `${name} gets ${hits} of ${picked.length} picks, but its share is ${share}`)
+    }
+    world.stop()
+  }, { reliable: true })
 
 /** The scenario, which draws its own workload. */
 export const sharesScenario = (

@@ -7,7 +7,7 @@ import { invalid } from "../simulation/simulation-error.ts"
 import { detectableBias, type LongRun, longRunOf, longRuns, longRunScenario, resolutionOf } from "./balancer-bias.ts"
 import { loadScenario } from "./balancer-load.ts"
 import { type BalancerCheck, type BalancerUnderTest, NAMES } from "./balancer-monitor.ts"
-import { RANDOM_PICKS, sharesScenario } from "./balancer-shares.ts"
+import { LOW_TRAFFIC, lowTrafficScenario, RANDOM_PICKS, sharesScenario } from "./balancer-shares.ts"
 import { KitRun, loadFastCheck } from "./kit.ts"
 import { LoopGuard } from "./loop-guard.ts"
 import { type KitOptions, settingsOf } from "./options.ts"
@@ -135,8 +135,10 @@ export const checkBalancer = async (subject: BalancerSubject, options?: KitOptio
   const scenario = rule === "load"
     ? loadScenario(fc, check, maxWeight)
     : sharesScenario(fc, check, maxWeight, rule === "chance")
+  const lowTraffic = lowTrafficScenario(check, isWeighted)
   if (replay !== undefined) {
     return run.replay(replay, (id) => {
+      if (id === LOW_TRAFFIC.id) return { scenario: lowTraffic, label: LOW_TRAFFIC }
       const longRun = longRunOf(id)
       return id === "" ? { scenario } : longRun && { scenario: longRunScenario(check, longRun), label: longRun }
     }, { search: "swarm" })
@@ -151,6 +153,10 @@ export const checkBalancer = async (subject: BalancerSubject, options?: KitOptio
   if (result.violation !== undefined) return run.violated(result)
   const tracksHealth = check.methods.has("setHealth")
   if (!tracksHealth) limits.push(ALWAYS_HEALTHY)
+  else if (rule !== "load") {
+    const result = await run.search(lowTraffic, { search: "swarm", seed, maxExecutions: 1 }, LOW_TRAFFIC.id)
+    if (result.violation !== undefined) return run.violated(result, LOW_TRAFFIC)
+  }
   const workloads = `1 to ${NAMES.length} backends${tracksHealth ? ", which fail and recover" : ""}` +
     (dynamicWeights ? ", with changing weights" : "")
   if (rule !== "chance") return run.finish("passed", workloads)

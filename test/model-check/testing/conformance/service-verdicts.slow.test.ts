@@ -142,6 +142,14 @@ describe("the balancer kit", () => {
       .rejects.toThrow("needs a weighted policy")
   })
 
+  it("finds starvation by frequent health checks, and replays it", async () => {
+    const { check } = balancers.find(({ name }) => name === "earliest deadline first")!
+    const bug = "postpones a backend on each health check"
+    const { replay, report } = await check(bug, { effort: 0.05 })
+    expect(report).toMatch(/fairShare is violated.*\nWorkload: all backends pass a health check/)
+    expect((await check(bug, { replay: replay! })).report).toBe(report)
+  })
+
   const stored = readFileSync("test/compatibility/0.7.0/balancer-tokens.jsonl", "utf8").trim().split("\n")
     .map((line): { family: string; bug: string; replay: string; message: string } => JSON.parse(line))
   it.each(stored)("replays a token of 0.7.0: $family $bug", async ({ bug, family, message, replay }) => {

@@ -66,6 +66,7 @@ export const balancers = [
   family("earliest deadline first", {
     "floods a backend that has recovered": "fairShare",
     "inverts the weights": "fairShare",
+    "postpones a backend on each health check": "fairShare",
   }, (bug, options) =>
     checkBalancer({
       policy: "weightedRoundRobin",
@@ -78,6 +79,7 @@ export const balancers = [
         return {
           setHealth(name, healthy) {
             const entry = entries.find((other) => other.name === name)!
+            if (entry.healthy === healthy && bug === undefined) return
             entry.healthy = healthy
             if (bug !== "floods a backend that has recovered") entry.deadline = now + entry.stride
           },
