@@ -41,6 +41,7 @@ const roundRobin = family("smooth round robin", {
 }, (bug, options) =>
   checkBalancer({
     policy: "weightedRoundRobin",
+    dynamicWeights: true,
     create(given) {
       const { backends, setHealth, setWeight } = poolOf(given)
       return {
@@ -71,6 +72,7 @@ const leastConnections = family("least connections", {
 }, (bug, options) =>
   checkBalancer({
     policy: "weightedLeastConnections",
+    dynamicWeights: true,
     create(given) {
       const { backends, named, setHealth, setWeight } = poolOf(given)
       const load = ({ count, weight }: Backend) =>
@@ -101,6 +103,7 @@ const random = family("weighted random", {
 }, (bug, options) =>
   checkBalancer({
     policy: "weightedRandom",
+    dynamicWeights: true,
     create(given) {
       const { backends, setHealth, setWeight } = poolOf(given)
       let total = totalWeight(backends)
