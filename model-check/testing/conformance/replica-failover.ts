@@ -5,13 +5,19 @@
  * @module
  */
 import type { SimulatedNode, World } from "../simulation/index.ts"
+import { shown } from "../simulation/remote/payload.ts"
+import { invalid } from "../simulation/simulation-error.ts"
 import { sleep, within } from "./nodes.ts"
 import type { KitFault } from "./options.ts"
 import { type Clients, MAX_FAILOVER, MIN_ELECTION, type Replica } from "./replica-clients.ts"
+import { afterSteps } from "./step-limit.ts"
 import type { Tolerance } from "./tolerance.ts"
 
 type Nodes = Array<SimulatedNode<Replica>>
 type Failure = "crash" | "restart" | "isolation"
+
+/** The length of a rejoin is unknown. In steps, it does not depend on the timeouts of the design. */
+const RELAPSE_STEPS = Array.from({ length: 48 }, (_, steps) => steps)
 
 /** A store in one execution. */
 export interface RunningStore {
@@ -22,6 +28,12 @@ export interface RunningStore {
   readonly startSessions: (phase: number) => void
   /** Violates `progress` unless these nodes complete reads and writes. */
   readonly requireService: (live: Nodes) => Promise<void>
+}
+
+const isReady = ({ instance, name }: SimulatedNode<Replica>, probe: Tolerance["rejoins"]): boolean => {
+  const result: unknown = typeof probe === "function" && instance !== undefined && probe(instance)
+  if (typeof result === "boolean") return result
+  throw invalid(`rejoins in tolerates returns ${shown(result)} for ${name}; return true or false, synchronously`)
 }
 
 /** Fails nodes, and then brings them back. Returns whether any stayed down or isolated until then. */
@@ -38,8 +50,6 @@ export const runFailovers = async (
   let phase = 0
 
   const failOne = async (): Promise<void> => {
-    // A new backup needs time to join, and to receive the state.
-    await sleep(MAX_FAILOVER)
     const candidates = of.map((id) => nodes[id]).filter((node) => !failed.has(node))
     const victim = world.choose("victim", [...candidates, ...candidates.filter((node) => node === clients.leader)])
     const kind = world.choose("failure", kinds)
@@ -61,13 +71,36 @@ export const runFailovers = async (
     failed.clear()
   }
 
+  /** A node that crashes again while it rejoins is still the only one that has failed. */
+  const rejoin = async (): Promise<void> => {
+    const [[node, failure] = []] = failed
+    repair()
+    // The state transfer must not miss these writes.
+    startSessions(phase++)
+    // A node that was isolated may not know that it is behind.
+    if (node === undefined || failure !== "crash") return sleep(MAX_FAILOVER)
+    if (world.choose("relapse", [false, true])) {
+      await within(MAX_FAILOVER, afterSteps(world, world.choose("relapse step", RELAPSE_STEPS)))
+      node.crash()
+      node.restart()
+    }
+    let isWaiting = true
+    await within(MAX_FAILOVER, world.until(() => !isWaiting || isReady(node, rejoins)))
+    isWaiting = false
+  }
+
   startSessions(-1)
+  // The first backups need time to join, and to receive the state.
+  await sleep(MAX_FAILOVER)
   const count = kinds.length === 0 ? 0 : failures
   for (let rejoined = rejoins && count > 0 ? world.choose("rejoins", [0, 1, 2]) : 0; rejoined > 0; rejoined--) {
     await failOne()
-    repair()
+    await rejoin()
   }
-  for (let failure = 0; failure < count; failure++) await failOne()
+  for (let failure = 0; failure < count; failure++) {
+    if (failure > 0) await sleep(MAX_FAILOVER)
+    await failOne()
+  }
   const hasFailedOver = failed.size > 0
   world.endFaults()
   repair()

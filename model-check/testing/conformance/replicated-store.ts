@@ -51,7 +51,7 @@ export interface ReplicatedStoreSubject<Node = any> {
   /** The default is 3. */
   readonly nodes?: number
   /** For a design that is not based on majorities, such as primary-backup. By default, any minority may stay down. */
-  readonly tolerates?: Tolerance
+  readonly tolerates?: Tolerance<NoInfer<Node>>
 }
 
 type Case = "contention" | "failover"

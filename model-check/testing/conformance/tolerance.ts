@@ -10,17 +10,23 @@ import { checkOneOf, checkShape } from "./validation.ts"
 /**
  * The failures that a design such as primary-backup tolerates. A node fails by crashing, restarting or being isolated.
  *
+ * @typeParam Node - the type of a node.
+ *
  * @category Nodes
  */
-export interface Tolerance {
+export interface Tolerance<Node = any> {
   /** The number of nodes that may fail, 5 s apart and with no other fault, while the others continue to serve. */
   readonly failures: number
   /** The ids of the nodes that may be among them. The default is all that are not `reliable`. */
   readonly of?: ReadonlyArray<number>
   /** The ids of nodes that never crash, such as a view service. Their messages can still be lost or late. */
   readonly reliable?: ReadonlyArray<number>
-  /** Whether a node that has been back for 5 s no longer counts as failed. The default is `false`. */
-  readonly rejoins?: boolean
+  /**
+   * Whether a node that has been back for 5 s no longer counts as failed. It may crash again while it rejoins. The
+   * default is `false`. A function is a readiness probe: a restarted node has rejoined as soon as it returns `true`, and
+   * the next node may fail immediately, as in a rolling restart.
+   */
+  readonly rejoins?: boolean | ((node: Node) => boolean)
   /**
    * What the design guarantees under any other faults:
    *
@@ -42,7 +48,7 @@ export const toleranceOf = (kit: string, given: Tolerance, size: number): Requir
     failures: "integer",
     of: "list?",
     reliable: "list?",
-    rejoins: "boolean?",
+    rejoins: typeof given.rejoins === "function" ? "function" : "boolean?",
     beyond: "string?",
   })
   const ids = Array.from({ length: size }, (_, id) => id)
@@ -69,9 +75,11 @@ export const limitsOf = ({ beyond, failures, of, rejoins, reliable }: Required<T
       blocks: `Progress is required only if ${tolerated}.`,
       unsafe: `Safety and progress are checked only if ${tolerated}.`,
     }[beyond],
-    ...rejoins || failures === 0
-      ? []
-      : ["A node that has failed need not be able to take over again; { rejoins: true } in tolerates lifts this."],
+    ...failures === 0 || typeof rejoins === "function" ? [] : [
+      rejoins
+        ? "No other node fails just as one has rejoined; a readiness probe as rejoins in tolerates lifts this."
+        : "A node that has failed need not be able to take over again; { rejoins: true } in tolerates lifts this.",
+    ],
     ...reliable.length > 0 ? [`No crash hits ${listed(reliable)}.`] : [],
   ]
 }

@@ -101,6 +101,45 @@ describe("the kits for nodes", () => {
     expect((await check(true)).property).toBe("progress")
   })
 
+  slow("crash a node again while it rejoins", async () => {
+    // Node 0 has the data. The others serve clients once they have loaded it, which takes a moment after each start.
+    const check = (resumesLoading: boolean) =>
+      checkReplicatedStore<any>({
+        tolerates: { failures: 1, reliable: [0], rejoins: true, beyond: "unsafe" },
+        node: ({ disk, id, peers }) => {
+          if (resumesLoading || !disk.get("loading")) setTimeout(() => disk.delete("loading"), 200)
+          disk.set("loading", true)
+          const call = (method: string) => (...args: Array<string>) =>
+            id > 0 && !disk.get("loading") ? peers[0][method](...args) : Promise.reject(new Error("out of service"))
+          return { get: disk.get, set: disk.set, read: call("get"), write: call("set") }
+        },
+      }, { effort: 0.02, timeout: 400 })
+    expect((await check(true)).report).toMatch(/ passed[^]*a readiness probe/)
+    expect((await check(false)).property).toBe("progress")
+  })
+
+  it("fail the next node as soon as a restarted one is ready", async () => {
+    // Each node has a copy in memory. A restarted one fetches its copy from the other, but only after a second.
+    const check = (rejoins: NonNullable<Tolerance["rejoins"]>) =>
+      checkReplicatedStore<any>({
+        tolerates: { failures: 1, reliable: [0], rejoins, beyond: "unsafe" },
+        node: ({ disk, id, peers }) => {
+          let hasCopy = id > 0 && !disk.get("has run")
+          disk.set("has run", true)
+          const fetchCopy = () => hasCopy || peers[3 - id].hasCopy().then((has: boolean) => hasCopy ||= has, () => {})
+          if (id > 0) setInterval(fetchCopy, 1_000)
+          const call = (method: string) => (...args: Array<string>) =>
+            hasCopy ? peers[0][method](...args) : Promise.reject(new Error("no copy"))
+          return { get: disk.get, set: disk.set, hasCopy: () => hasCopy, read: call("get"), write: call("set") }
+        },
+      }, { effort: 0.01, timeout: 100 })
+    expect((await check(true)).verdict).toBe("passed")
+    const { report, verdict } = await check((node) => node.hasCopy())
+    expect([verdict, report]).toEqual(["passed", expect.not.stringContaining("readiness probe")])
+    expect((await check(() => true)).property).toBe("progress")
+    await expect(check((async () => false) as never)).rejects.toThrow("return true or false, synchronously")
+  })
+
   slow("let a long execution run to its end", async () => {
     const { report } = await checkConsensus({
       node: () => ({

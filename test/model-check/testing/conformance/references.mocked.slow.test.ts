@@ -9,6 +9,7 @@ import { keyValueStore } from "../../../../model-check/oracle/index.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 import { raftSabotage } from "../../../../model-check/suites/replication/raft-cluster/sabotage.ts"
 import { raftReadsSabotage } from "../../../../model-check/suites/replication/raft-reads/sabotage.ts"
+import type { Workload } from "../../../../model-check/suites/replication/workload.ts"
 import { type Change, changed, sabotage } from "../../../../model-check/suites/sabotage.ts"
 import type { BalancerSubject } from "../../../../model-check/testing/conformance/index.ts"
 import { loadBalancing } from "../../../../spec/balance/load-balancing.ts"
@@ -62,16 +63,6 @@ describe.each<[string, references.Reference, Bugs]>([
     ],
     progress: ["retry-forgotten", "reply-lost", "given-up"],
   }],
-  // Its other bugs are of clients and sessions, or need a second failure while a server joins.
-  ["replication/primary-backup", references.primaryBackup, {
-    linearizability: [
-      "answers-early-stopped",
-      "reads-alone-slow",
-      "gap-taken",
-      "not-fenced",
-      "promoted-without-state",
-    ],
-  }],
   ["lock/fenced-lease", references.fencedLease, { mutualExclusion: ["released-by-anybody"], progress: ["no-lease"] }],
   ["lock/redlock", references.redlock, {
     mutualExclusion: ["deletes-anothers", "sets-anothers"],
@@ -94,11 +85,79 @@ describe.each<[string, references.Reference, Bugs]>([
   })
 })
 
-it("a primary that waits for only one of two backups violates linearizability", async () => {
-  build("replication/primary-backup", "one-backup-is-enough")
-  const { change, who } = vi.mocked(sabotage).mock.lastCall![1]
-  expect((await references.primaryBackup(unchanged, { effort }, 4)).report).toMatch(/^\w+ passed/)
-  expect((await references.primaryBackup(seeded(who!, change as Change), {}, 4)).property).toBe("linearizability")
+describe("replication/primary-backup", () => {
+  type Setup = readonly [nodes?: number, workload?: Workload]
+  const threeServers: Setup = [4]
+  const inChunks: Setup = [3, { chunkLength: 100 }]
+  const oneSession: Setup = [3, { maxSessions: 1 }]
+
+  const found: Record<string, readonly [property: string, setup?: Setup]> = {
+    "answers-early-stopped": ["linearizability"],
+    "answers-early-slow": ["linearizability"],
+    "reads-alone-stopped": ["linearizability"],
+    "reads-alone-slow": ["linearizability"],
+    "gap-taken": ["linearizability"],
+    "not-fenced": ["linearizability"],
+    "promoted-without-state": ["linearizability"],
+    "one-backup-is-enough": ["linearizability", threeServers],
+    "no-deduplication": ["linearizability"],
+    "numbers-reused": ["linearizability"],
+    "expired-executed-again": ["linearizability", oneSession],
+    "asks-once": ["progress"],
+    "join-dropped": ["progress"],
+    "complete-lost": ["progress"],
+    "chunks-volatile": ["progress", inChunks],
+  }
+  /** Their schedules take seconds to shrink. */
+  const heavy = ["gap-taken", "numbers-reused", "expired-executed-again", "chunks-volatile"]
+
+  /** No client of this store can observe these. */
+  const unobservable = [
+    // Each client shares a node with a server, whose restart leads to the announcement of a new view.
+    "view-forgotten",
+    // No read or write throws.
+    "exception-uncaught",
+    // A call is rejected needlessly, as any call may be, and the next one succeeds.
+    "live-sessions-ignored",
+  ]
+
+  /**
+   * The stale confirmations cover only requests that the backup did confirm, so no result is wrong, and with two servers
+   * nothing else changes. With three, the view service may take an empty server for a copy, and block the service.
+   * That takes overlapping failures, after which the tolerance does not require progress.
+   */
+  const missed = ["confirmations-kept"]
+
+  const check = (bug: string, setup: Setup = []) => {
+    build("replication/primary-backup", bug)
+    const { change, who } = vi.mocked(sabotage).mock.lastCall![1]
+    return references.primaryBackup(seeded(who!, change as Change), {}, ...setup)
+  }
+
+  it("has no other seeded bug", () => {
+    const { configurations } = suites.find(({ name }) => name === "replication/primary-backup")!
+    const bugs = configurations.flatMap(({ name }) => name.match(/(?<=^sabotage-).*/) ?? [])
+    expect([...Object.keys(found), ...unobservable, ...missed].toSorted()).toEqual(bugs.toSorted())
+  })
+
+  it.each(Object.entries({ twoServers: [] as Setup, threeServers, inChunks, oneSession }))(
+    "passes its kit: %s",
+    async (_, setup) => {
+      expect((await references.primaryBackup(unchanged, { effort }, ...setup)).report).toMatch(/^\w+ passed/)
+    },
+  )
+
+  it.each(Object.entries(found).filter(([bug]) => all || !heavy.includes(bug)))(
+    "is violated with the bug %s",
+    async (bug, [property, setup]) => expect((await check(bug, setup)).property).toBe(property),
+  )
+
+  long("passes with each bug that is listed as unobservable or missed", async () => {
+    for (const bug of [...unobservable, ...missed]) {
+      const setup = { "live-sessions-ignored": oneSession, "confirmations-kept": threeServers }[bug]
+      expect((await check(bug, setup)).verdict, bug).toBe("passed")
+    }
+  })
 })
 
 describe("Raft", () => {

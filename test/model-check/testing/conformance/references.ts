@@ -5,6 +5,7 @@
  */
 import { randomInt } from "node:crypto"
 import { keyValueStore } from "../../../../model-check/oracle/index.ts"
+import type { Workload } from "../../../../model-check/suites/replication/workload.ts"
 import { changed } from "../../../../model-check/suites/sabotage.ts"
 import {
   type BalancerSubject,
@@ -31,7 +32,14 @@ import {
   redlockClient,
   redlockNode,
 } from "../../../../src/lock/index.ts"
-import { firstView, primaryBackupServer, raftServer, viewService } from "../../../../src/replication/index.ts"
+import { withChunkedTransfer } from "../../../../src/replication/chunked-transfer.ts"
+import {
+  firstView,
+  primaryBackupServer,
+  raftServer,
+  serviceClient,
+  viewService,
+} from "../../../../src/replication/index.ts"
 import { keyedClient, keyedService } from "../../../../src/service/index.ts"
 import { untyped } from "../../../../src/system/process/machine.ts"
 import type { AnyProcess } from "../../../../src/system/process/process.ts"
@@ -136,49 +144,73 @@ const table = {
   ...keyValueStore(),
   initial: {},
   apply: (state: object, { _tag, key, value }: any) =>
-    _tag === "Read" ? [state, { _tag: "ReadOk", value: state }] as const : [{ ...state, [key]: value }, null] as const,
+    _tag === "Read"
+      ? [state, { _tag: "ReadOk", value: state }] as const
+      : [{ ...state, [key]: value }, { _tag: "WriteOk" }] as const,
 }
 
-/** Node 0 is the view service. The adapter supplies what the protocol assumes: retransmission, and a failure detector. */
-export const primaryBackup: Reference = (seed, options, nodes = 3) => {
-  const names = Array.from({ length: nodes }, (_, id) => id === 0 ? "views" : `s${id}`)
-  const servers = names.slice(1)
+/**
+ * Node 0 is the view service. Each other node has a server, and a pool of the reference's clients. The adapter supplies
+ * what the protocol assumes: retransmission, and a failure detector.
+ */
+export const primaryBackup = (
+  seed: Seed,
+  options?: KitOptions,
+  nodes = 3,
+  { chunkLength, maxSessions }: Workload = {},
+) => {
+  const servers = Array.from({ length: nodes - 1 }, (_, index) => `s${index + 1}`)
+  const poolOf = (server: string) => ["a", "b", "c"].map((client) => server + client)
+  const nodeOf = (name: string) => name === "views" ? 0 : Number(name[1])
   const view = firstView(servers, servers)
   const alive = new Set<string>()
   const unlessAlive = (name: string) => (usual: () => any, state: unknown) =>
     alive.delete(name) ? untyped.next(state, untyped.setTimer(name)) : usual()
+  const serverOf = (self: string): AnyProcess => {
+    const server: AnyProcess = primaryBackupServer({ self, views: "views", view, object: table, maxSessions })
+    return chunkLength ? withChunkedTransfer(server.wrapped!.roles!["unchunked"], ["State"], chunkLength) : server
+  }
   const processes = [
-    changed(seed("views", viewService({ servers, view, notifies: "first", subscribers: [] })), {
+    changed(seed("views", viewService({ servers, view, notifies: "first", subscribers: servers.flatMap(poolOf) })), {
       timers: Object.fromEntries(servers.map((name) => [name, unlessAlive(name)])),
     }),
-    ...servers.map((self) => seed("s", primaryBackupServer({ self, views: "views", view, object: table }))),
+    ...servers.map((self) => seed("s", serverOf(self))),
   ]
+  const client: AnyProcess = seed(
+    "c",
+    serviceClient({ view, operations: [null], requests: "unbounded", maxSessions, serverFor: ([primary]) => primary }),
+  )
   return checkReplicatedStore({
     nodes,
-    tolerates: { failures: nodes - 2, reliable: [0], rejoins: true, beyond: "blocks" },
+    tolerates: { failures: nodes - 2, reliable: [0], rejoins: (node) => node.hasState(), beyond: "blocks" },
     node: ({ disk, id, peers }) => {
-      const name = names[id]
-      const waiting = new Map<string, (response: any) => void>()
-      const send = async (to: string, message: unknown): Promise<void> => {
-        if (!names.includes(to)) return waiting.get(to)?.(message)
-        const deliver = () => peers[names.indexOf(to)].receive(name, message).then(() => true, () => false)
+      const send = async (from: string, to: string, message: unknown): Promise<void> => {
+        const deliver = () => peers[nodeOf(to)].receive(from, to, message).then(() => true, () => false)
         for (let delay = 50; !await deliver(); delay *= 2) await sleep(delay)
       }
-      const process = hostProcess(processes[id], { name, disk, tick: 600, send })
+      const host = (name: string, process: AnyProcess): HostedProcess<any, any, any> =>
+        hostProcess(process, { name, disk, tick: 600, send: (to, message) => send(name, to, message) })
+      const name = servers[id - 1] ?? "views"
+      const main = host(name, processes[id])
+      const pool = new Map(id === 0 ? [] : poolOf(name).map((name) => [name, host(name, client)]))
       if (id === 0) alive.clear()
       else setInterval(() => peers[0].heartbeat(name).catch(() => {}), 500)
-      const request = (operation: object) =>
-        new Promise<any>((resolve) => {
-          const { sessions, view } = process.state()
-          if (!sessions || view.members[0] !== name) throw new Error("not the primary")
-          const client = crypto.randomUUID()
-          waiting.set(client, resolve)
-          process.receive(client, { _tag: "Request", view: view.number, sequence: 1, operation }).forEach(resolve)
-        })
+      const request = async (operation: object) => {
+        const idle = pool.values().find((one) => one.input("ask", { operation }))
+        if (idle === undefined) throw new Error("no idle client")
+        const result = await idle.reply()
+        if (result._tag === "SessionExpired") throw new Error("the session has expired")
+        return result
+      }
       return {
+        hasState: () => main.state().sessions !== null,
         heartbeat: (from: string) => void alive.add(from),
-        receive: (from: string, message: any) => process.receive(from, message).forEach((one) => void send(from, one)),
-        read: async (key: string) => (await request({ _tag: "Read" })).result.value[key],
+        receive(from: string, to: string, message: any) {
+          // A restart would lose a deferred message, so its sender keeps it.
+          if (message._tag === "Copy" && message.view > main.state().view.number) throw new Error("too early")
+          for (const response of (pool.get(to) ?? main).receive(from, message)) void send(to, from, response)
+        },
+        read: async (key: string) => (await request({ _tag: "Read" })).value[key],
         write: (key: string, value: string) => request({ _tag: "Write", key, value }),
       }
     },
