@@ -109,7 +109,7 @@ describe("replication/primary-backup", () => {
     "chunks-volatile": ["progress", inChunks],
   }
   /** Their schedules take seconds to shrink. */
-  const heavy = ["gap-taken", "numbers-reused", "expired-executed-again", "chunks-volatile"]
+  const heavy = new Set(["gap-taken", "numbers-reused", "expired-executed-again", "chunks-volatile"])
 
   /** No client of this store can observe these. */
   const unobservable = [
@@ -147,7 +147,7 @@ describe("replication/primary-backup", () => {
     },
   )
 
-  it.each(Object.entries(found).filter(([bug]) => all || !heavy.includes(bug)))(
+  it.each(Object.entries(found).filter(([bug]) => all || !heavy.has(bug)))(
     "is violated with the bug %s",
     async (bug, [property, setup]) => expect((await check(bug, setup)).property).toBe(property),
   )
@@ -155,7 +155,7 @@ describe("replication/primary-backup", () => {
   long("passes with each bug that is listed as unobservable or missed", async () => {
     for (const bug of [...unobservable, ...missed]) {
       const setup = { "live-sessions-ignored": oneSession, "confirmations-kept": threeServers }[bug]
-      expect((await check(bug, setup)).verdict, bug).toBe("passed")
+      expect([bug, (await check(bug, setup)).verdict]).toEqual([bug, "passed"])
     }
   })
 })
