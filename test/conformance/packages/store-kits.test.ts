@@ -270,7 +270,7 @@ describe("a mistake without a consequence in the workloads", { timeout: 600_000 
     ["after a refusal", ["leakedConnection"]],
     ["never, as each client keeps one on purpose", undefined],
   ])("is a warning if a connection leaks: %s", async (when, kinds) => {
-    const { warnings } = await checkLock({
+    const { verdict, warnings } = await checkLock({
       store: () => pool,
       client: (db) => {
         let kept: PoolClient | undefined
@@ -286,7 +286,7 @@ describe("a mistake without a consequence in the workloads", { timeout: 600_000 
         }
       },
     }, options)
-    expect(warnings?.map(({ kind }) => kind)).toEqual(kinds)
+    expect([verdict, warnings?.map(({ kind }) => kind)]).toEqual(["passed", kinds])
   })
 
   it("violates noLeakedSession if a transaction is sent through pool.query", async () => {

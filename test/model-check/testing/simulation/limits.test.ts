@@ -65,7 +65,7 @@ describe("a lease that outlasts every delay", () => {
     expect((await simulate(scenario, { faults: { late: 1, maxDelay: LEASE } })).verdict).toBe("violated")
   })
 
-  it("is not suggested by a note, which only a reported execution evaluates", async () => {
+  it("is not assumed for a note that reads the clock, so the reported execution is repeatable", async () => {
     const { verdict } = await simulate((world) => {
       const ping = world.remote("db", async () => {})
       world.process("a", () => (world.note(() => new Date().toISOString()), ping()))
