@@ -16,15 +16,15 @@ const GUIDES = globSync("docs/*.md", { cwd: root }).toSorted()
 const OTHER_NAMES = new Set(
   Object.values({
     javascript: "abs AsyncLocalStorage enum EventEmitter hasOwn if import isDeepStrictEqual null ServerResponse switch",
-    standard: "groupBy",
+    standard: "groupBy requestTimeout",
     effect: "HashMap isMaxLength ManagedRuntime Match Option Queue Schema Semaphore tags",
-    vitest: "beforeAll expect globalSetup setupFiles",
+    vitest: "beforeAll expect globalSetup onTestFinished setupFiles",
     databases: "connectionPool max_prepared_transactions mod_revision multi pg pg_terminate_backend Pool",
-    servers: "deadlock_timeout ioredis pg_sleep",
+    servers: "deadlock_timeout ioredis pg_sleep Redis setval",
     tools: "cc Enter return_exceptions spin TypeOK",
     computed: "asksNoMore iAndCrash iAndStop",
     folders: "dist memo spec src",
-    placeholders: "hit mine miss oracle pn users wins Working X",
+    placeholders: "hit mine miss oracle placeOrder pn relayOnce section startElector users wins Working X",
   }).flatMap((names) => names.split(" ")),
 )
 /** Code spans that are no names of ours: files, keywords of TLA+ and SQL, and members of other libraries. */
