@@ -240,6 +240,10 @@ export class Execution implements Controller {
     if (this.isScheduling) this.#session.assumptions.add(sentence)
   }
 
+  assumeIfClockIsRead(sentence: string): void {
+    this.#session.assumptions.addIfClockIsRead(sentence)
+  }
+
   warn(warning: SimulationWarning): void {
     this.#session.warnings.add(warning)
   }

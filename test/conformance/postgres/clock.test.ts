@@ -254,11 +254,12 @@ it("says that the queries before world.postgres use the real clock", async () =>
       if (!isEarly) world.postgres(own)
       await own.query("delete from lease; insert into lease values (now() + interval '1 hour')")
       world.postgres(own)
-      world.process("a", () => own.query(query))
+      world.process("a", async () => (await own.query(query)).rows.some(({ until }) => until && until < Date.now()))
     }, LIMITS)
     return assumptions.filter((assumption) => assumption.startsWith("Queries before world.postgres"))
   }
   expect(await assumptionsOf(true, "select from lease where until < now()")).toHaveLength(1)
+  expect(await assumptionsOf(true, "select until from lease")).toHaveLength(1)
   expect(await assumptionsOf(true, "select from lease")).toEqual([])
   expect(await assumptionsOf(false, "select from lease where until < now()")).toEqual([])
 })

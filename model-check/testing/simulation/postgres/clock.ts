@@ -68,14 +68,11 @@ export class SessionClock {
   readonly #network: Network
   readonly #remote: Actor
   readonly #isVirtual: boolean
-  readonly #onReading: () => void
   #transaction: Instant | undefined
   /** The value that the running query has for `clock_timestamp()`, if it calls that. */
   #evaluation: Instant | undefined
 
-  /** @param onReading - is called for each query that gets the virtual time. */
-  constructor(network: Network, remote: Actor, isVirtual: boolean, onReading: () => void) {
-    this.#onReading = onReading
+  constructor(network: Network, remote: Actor, isVirtual: boolean) {
     this.#network = network
     this.#remote = remote
     this.#isVirtual = isVirtual
@@ -104,9 +101,7 @@ export class SessionClock {
         if (instant === "evaluation") this.#evaluation = now()
       }
     }
-    if (copied === 0) return config
-    this.#onReading()
-    return { ...config, text: rewritten + text.slice(copied) }
+    return copied === 0 ? config : { ...config, text: rewritten + text.slice(copied) }
   }
 
   /** A constant cannot follow the clock while its query waits for a lock. */

@@ -23,8 +23,6 @@ export interface Endpoint {
   readonly connection: Connection
   readonly server: Server
   readonly virtualTime: boolean
-  /** Is called for each query that gets the virtual time. */
-  readonly onClockReading: () => void
   readonly shared: boolean
   /** The faults that can affect an attempt to connect. */
   readonly connectFaults: { readonly lost: boolean; readonly late: boolean }
@@ -58,12 +56,12 @@ export class Link implements Carrier {
   #closesAfterStatement = false
 
   constructor(endpoint: Endpoint, receiver: Receiver) {
-    const { connection, onClockReading, server, virtualTime } = endpoint
+    const { connection, server, virtualTime } = endpoint
     this.connection = connection
     this.session = server.open()
     this.#endpoint = endpoint
     this.#receiver = receiver
-    this.#clock = new SessionClock(connection.network, connection.remote, virtualTime, onClockReading)
+    this.#clock = new SessionClock(connection.network, connection.remote, virtualTime)
   }
 
   /** Calls back with the id of the backend, unless the attempt is lost. */

@@ -77,16 +77,13 @@ export const interceptPool = (
   const connection: Connection = { network, remote, options, lanesOf: () => undefined }
   // The budgets of the setup are the totals. What remains later depends on the order of independent steps.
   const { late, lost } = network.agenda.budgets
-  const wasUsed = pool.totalCount > 0
-  const onClockReading = (): void => {
-    if (!wasUsed) return
-    network.assume(
+  if (pool.totalCount > 0) {
+    network.assumeIfClockIsRead(
       `Queries before world.postgres, such as those of a kit's store, use the real clock of ${name}, so a time that they ` +
         "write with now() lies years in the past; pass them a Date instead.",
     )
   }
   const Client = simulatedClient(pool, {
-    onClockReading,
     connection,
     server,
     shared,
