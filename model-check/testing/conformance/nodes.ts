@@ -72,18 +72,20 @@ export const tolerated = (profile: FaultProfile, { duplicates, without }: NodeSe
  * Schedules some executions by turns, and returns the number of broadcasts of each node if it does so for this one.
  *
  * @param odds - the draws: `true` for turns.
+ * @param isOneShot - whether the first round can decide the whole execution.
  */
 export const turnsIn = (
   world: World,
   nodes: ReadonlyArray<SimulatedNode<unknown>>,
   settings: NodeSettings,
   odds: ReadonlyArray<boolean>,
+  isOneShot = false,
 ): ((id: number) => number) | undefined => {
   const isExcluded = settings.without.some((fault) => fault === "lost" || fault === "late" || fault === "partition")
   if (settings.isLegacy || isExcluded || !world.choose("turns", odds)) return undefined
   // Turns restart nodes at rates of their own. This one is for a write after a send.
   world.setFaults(tolerated({ crash: [0.1, 0.3, 0.6], maxDelay: 1 }, settings))
-  return takeTurns(nodes[0])
+  return takeTurns(nodes[0], isOneShot)
 }
 
 /** The limits that name the faults which a kit leaves out, although `without` does not list them. */

@@ -35,10 +35,12 @@ export const makeReliable = (node: SimulatedNode<unknown>): void => void (intern
 /**
  * For the kits, in a swarm search: schedules the network of a node by turns, until the faults end.
  *
+ * @param isOneShot - whether the first round can decide the whole execution.
  * @returns the number of broadcasts of each node so far, by its position among all nodes.
  */
-export const takeTurns = (node: SimulatedNode<unknown>): (position: number) => number => {
+export const takeTurns = (node: SimulatedNode<unknown>, isOneShot: boolean): (position: number) => number => {
   const { turns } = (internals.get(node)!.transport as SampledTransport).takeTurns()
+  turns.isOneShot = isOneShot
   return (position) => turns.broadcasts(position)
 }
 

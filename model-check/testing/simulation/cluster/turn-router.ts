@@ -67,7 +67,7 @@ export class TurnRouter {
     const ends = [this.#names.indexOf(caller.name), this.#names.indexOf(callee.name)]
     if (ends[0] < 0) return false
     const [from, to] = kind === "request" ? ends : ends.toReversed()
-    if (kind === "request") this.#outbox.push({ from, to, type: messageType(method, data as Array<unknown>), packet })
+    if (kind === "request") this.#outbox.push({ from, to, type: this.#typeOf(packet), packet })
     else if (data !== undefined) this.#outbox.push({ from, to, type: `${method} reply`, packet })
     // Most empty replies are to one-way messages. As steps of their own, they would take half of the budget.
     else packet.deliver()
@@ -90,6 +90,13 @@ export class TurnRouter {
   end(): void {
     this.stepped()
     for (const { fail } of this.#openCalls) this.#transport.later(this.#controller.scenario, 1, fail)
+  }
+
+  #typeOf({ data, method }: Packet): string {
+    const args = data as Array<unknown>
+    // An optional argument may be all that tells two phases apart, as in `ask(ballot, value?)`.
+    const length = this.turns.isOneShot ? args.findLastIndex((argument) => argument !== undefined) + 1 : args.length
+    return messageType(method, args.slice(0, length))
   }
 
   #deliver(message: Routed): void {

@@ -100,6 +100,11 @@ interface Node<M> {
 
 /** Decides the fate of the messages of one execution. */
 export class Turns<M extends Message> {
+  /**
+   * Whether the first round can decide the whole execution, as in consensus. Then there is no time to learn that a type
+   * is sent as a series, and a new type is assumed to be sent like the preceding one.
+   */
+  isOneShot = false
   readonly #wires: Wires<M>
   readonly #sample: Sample
   readonly #odds: Odds<number>
@@ -185,11 +190,15 @@ export class Turns<M extends Message> {
       message.isMuted = messages[0].isMuted === true
       return reached
     }
-    const includesSender = this.#serialTypes.get(type)
+    const preceding = this.isOneShot ? this.#serialTypes.get(messages[0]?.type) : undefined
+    const includesSender = this.#serialTypes.get(type) ?? preceding
     const counts = includesSender !== undefined && this.#series++ >= 1
+    // A later phase reacts to the preceding one, even if that has ended with a failed call instead of a reply.
+    const [openingType] = this.#serialTypes.keys()
+    const isLaterPhase = preceding !== undefined && type !== openingType && type !== messages[0].type
     node.series = {
       messages: [message],
-      reached: counts ? this.#broadcast([message], isReaction, includesSender) : undefined,
+      reached: counts ? this.#broadcast([message], isReaction || isLaterPhase, includesSender) : undefined,
     }
     return node.series.reached
   }

@@ -88,8 +88,13 @@ interface Caller {
   propose(value: string): Promise<string>
 }
 
+const SEQUENTIAL_BUGS = {
+  "takes votes of different ballots for a decision": "agreement",
+  "votes without raising its promise": "agreement",
+}
+
 /** It has no broadcast within one step. */
-const sequentialSynod = (hasBug: boolean) => ({ disk, id, peers }: NodeContext<Caller>): Caller => {
+const sequentialSynod = (bug?: keyof typeof SEQUENTIAL_BUGS) => ({ disk, id, peers }: NodeContext<Caller>): Caller => {
   const askAll = async (ballot: number, value?: string): Promise<Array<Vote | null>> => {
     const votes: Array<Vote | null> = []
     for (const peer of peers) await peer.ask(ballot, value).then((vote) => votes.push(vote), () => {})
@@ -99,7 +104,7 @@ const sequentialSynod = (hasBug: boolean) => ({ disk, id, peers }: NodeContext<C
   return {
     ask(ballot, value) {
       if (ballot < (disk.get("promise") ?? 0)) throw new Error("preempted")
-      disk.set("promise", ballot)
+      if (value === undefined || bug !== "votes without raising its promise") disk.set("promise", ballot)
       if (value !== undefined) disk.set("vote", [ballot, value])
       return disk.get("vote") ?? null
     },
@@ -108,7 +113,8 @@ const sequentialSynod = (hasBug: boolean) => ({ disk, id, peers }: NodeContext<C
       disk.set("ballot", ballot)
       const votes = (await askAll(ballot)).filter((vote) => vote !== null)
       const value = votes.toSorted(([one], [other]) => other - one).at(0)?.[1] ?? own
-      if (!hasBug || votes.filter((vote) => vote[1] === value).length <= peers.length / 2) await askAll(ballot, value)
+      const hasMajority = votes.filter((vote) => vote[1] === value).length > peers.length / 2
+      if (!hasMajority || bug !== "takes votes of different ballots for a decision") await askAll(ballot, value)
       return value
     },
   }
@@ -118,8 +124,8 @@ export const consensus: ReadonlyArray<Family> = [
   family("synod over one-way messages", BUGS, (bug, options) => checkConsensus({ node: synod(bug) }, options)),
   family(
     "synod over sequential calls",
-    { "takes votes of different ballots for a decision": "agreement" },
-    (bug, options) => checkConsensus({ node: sequentialSynod(bug !== undefined) }, options),
+    SEQUENTIAL_BUGS,
+    (bug, options) => checkConsensus({ node: sequentialSynod(bug) }, options),
   ),
   family(
     "synod of five",
