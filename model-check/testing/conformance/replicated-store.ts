@@ -67,6 +67,10 @@ const HORIZONS = [
   "The faults last for a few changes of the leader, so a bug in a node's second term as leader can need a higher effort.",
 ]
 
+const PRE_VOTE =
+  "A pre-vote makes two candidates of one term so rare that a vote which is not stored can pass; if your design has " +
+  "one, also check it with the pre-vote off."
+
 const PROFILES: ReadonlyArray<FaultProfile> = [
   { late: [0, 0.1] },
   { late: [0.1, 0.3, 0.5], lost: [0, 0.05, 0.2] },
@@ -288,7 +292,7 @@ export const checkReplicatedStore = async <Node = any>(
     },
     limits: [
       ...isUnsafe ? [] : [...HORIZONS, ...excludedFaults(settings)],
-      ...tolerance ? limitsOf(tolerance) : [],
+      ...tolerance ? limitsOf(tolerance) : [PRE_VOTE],
     ],
     reference: tolerance ? "replication/primary-backup" : "replication/raft-cluster",
   }

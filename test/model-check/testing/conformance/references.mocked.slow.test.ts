@@ -185,6 +185,12 @@ describe("Raft", () => {
     expect((await references.raft(seeded("s", bugs.voteForgotten), {}, 3, false)).property).toBe("linearizability")
   })
 
+  // If the kit finds it, update the limits in the result and in docs/conformance-clusters.md.
+  long("with a forgotten vote passes with PreVote, and the result names that limit", async () => {
+    const { limits, verdict } = await references.raft(seeded("s", bugs.voteForgotten))
+    expect([verdict, limits]).toEqual(["passed", expect.arrayContaining([expect.stringContaining("pre-vote")])])
+  })
+
   it("with votes for any log fails without PreVote, whose own comparison of logs hides the bug", async () => {
     expect((await references.raft(seeded("s", bugs.anyLogWins), {}, 3, false)).verdict).toBe("violated")
   })
