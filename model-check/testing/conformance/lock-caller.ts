@@ -72,16 +72,20 @@ export class LockCaller {
     return isGranted
   }
 
-  /** Holds the lock for a percentage of the lease. Returns `false` as soon as `isHeld` does. */
+  /** Holds the lock for a percentage of the lease, and returns `false` if `isHeld` has done so. */
   async work(percent: number): Promise<boolean> {
-    const { detectsLoss, terms: { milliseconds } } = this.#context
+    const { detectsLoss, monitor, terms: { milliseconds } } = this.#context
     if (!detectsLoss) return sleep(milliseconds(percent), true)
     const checks = Math.min(MAX_CHECKS, Math.ceil(percent / CHECK_INTERVAL) || 1)
-    for (let done = 0; await this.#isHeld(); done++) {
-      if (done === checks) return true
-      await sleep(milliseconds(percent / checks))
+    let isLost = false
+    // A program that checks less often may never see the first `false`, so the later results must be right too.
+    for (let done = 0; done <= checks; done++) {
+      if (done > 0) await sleep(milliseconds(percent / checks))
+      if (await this.#isHeld() || isLost) continue
+      isLost = true
+      monitor.release(this.#id)
     }
-    return false
+    return !isLost
   }
 
   /** Returns whether the caller may go on. A shared mode without `extend` just lets its lease run out. */

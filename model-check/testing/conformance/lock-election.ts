@@ -6,6 +6,8 @@
  */
 import { Effect } from "effect"
 import { setTimeout as sleep } from "node:timers/promises"
+import { currentActor } from "../simulation/actor.ts"
+import type { Execution } from "../simulation/execution.ts"
 import { isThenable } from "../simulation/remote/reflection.ts"
 import { invalid } from "../simulation/simulation-error.ts"
 import type { KitScenario } from "./kit.ts"
@@ -28,10 +30,11 @@ export const electionScenario = (
   subject: AnyLockSubject,
   connector: StoreConnector,
   { maxDelay, milliseconds, permits }: LockTerms,
-  { isAbandoned, isPartitioned, scripts }: LockPlan,
+  { isAbandoned, isPartitioned, resumesAtTakeover, scripts }: LockPlan,
 ): KitScenario<"contention" | "success"> =>
 async (world, reach) => {
   const { store } = await connector.open(world, () => subject.store())
+  const { agenda } = currentActor()!.environment as Execution
   const candidates = new Map<string, LockClient<unknown>>()
   const campaign = (id: string): void => void candidates.set(id, createClient(subject, store, id))
   let leaders: ReadonlyArray<string> = []
@@ -40,9 +43,10 @@ async (world, reach) => {
 
   world.invariant("mutualExclusion", () => {
     const live = [...candidates].filter(([id]) => !hasCrashed(world, id))
-    const before = leaders.join(", ")
+    const before = leaders
     leaders = live.filter(([, candidate]) => leads(candidate)).map(([id]) => id)
-    if (leaders.join(", ") !== before) world.note(`leader: ${leaders.join(", ") || "none"}`)
+    if (leaders.join() !== before.join()) world.note(`leader: ${leaders.join(", ") || "none"}`)
+    if (resumesAtTakeover && leaders.some((id) => !before.includes(id))) agenda.endDelays()
     if (leaders.length > 0) reach("success")
     if (live.length > 1) reach("contention")
     surplusSince = leaders.length > permits ? surplusSince ?? world.now : undefined

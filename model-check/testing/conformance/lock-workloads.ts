@@ -24,6 +24,8 @@ export interface LockPlan {
   readonly isFaultyOnce?: boolean
   /** Whether the first client has an `OUTAGE`. */
   readonly isPartitioned?: boolean
+  /** Whether a delay or pause ends as soon as another candidate takes over, which is when a stale call does most harm. */
+  readonly resumesAtTakeover?: boolean
   /** Whether the lock is unused for `IDLE` before the probe. */
   readonly isIdle?: boolean
   /** The positions of the scripts that use the shared mode. */
@@ -50,6 +52,12 @@ export const LONG_HOLD = 6_500
 
 /** A partition from the store, which starts while the first client holds the lock, and outlasts a takeover. */
 export const OUTAGE = { delay: 50, duration: 300 }
+
+/**
+ * Just after the lease of a holder in an `OUTAGE` has expired, for renewals at a whole, a quarter, a third, a fifth or
+ * half of the lease.
+ */
+const EXPIRIES = [101, 126, 134, 141, 151]
 
 /** A period without holders. Background timers may end it early. */
 export const IDLE = { days: 40, steps: 500 }
@@ -99,6 +107,7 @@ const furtherWorkloads = (features: LockFeatures, method: AcquireMethod): Worklo
   const { canExtend, detectsLoss, hasToken, isLeased, mayPartition, renews, sharing } = features
   const workloads = workloadsOf({ method })
   const long = workloadsOf({ method }, 0)
+  const partitioned = workloadsOf({ method, isPartitioned: true }, 0)
   const together = sharing && workloadsOf({ method, sharing })
   return applicable(
     together?.(NONE, [0, [10]], [5, [10]]),
@@ -125,7 +134,10 @@ const furtherWorkloads = (features: LockFeatures, method: AcquireMethod): Worklo
     // The counter of the tokens must not expire.
     hasToken && workloadsOf({ method, isIdle: true }, 0)(NONE, [0, [10]]),
     // A holder that cannot reach the store must not assume that it still has the lock.
-    detectsLoss && mayPartition && workloadsOf({ method, isPartitioned: true }, 0)(NONE, [0, [300]], [160, [99]]),
+    detectsLoss && mayPartition && partitioned(NONE, [0, [300]], [160, [99]]),
+    detectsLoss && mayPartition && renews && EXPIRIES.flatMap((end) => partitioned(NONE, [0, [end + 1]], [end, [10]])),
+    // A renewal that is refused must not revive the holder's belief.
+    detectsLoss && renews && workloads(["pause"], [0, [100]], [110, [150]]),
   )
 }
 
@@ -184,6 +196,12 @@ const electionWorkloads = ({ mayCrash, mayPartition }: LockFeatures): Workloads 
     mayCrash && workloadsOf({ method: "isHeld", isAbandoned: true })(NONE, [10, [0]], [10, [0]]),
     workloads(["late", "pause", "lost", "crash", ZOMBIE_REQUEST], [0, [100]], [10, [0]]),
     mayPartition && workloadsOf({ method: "isHeld", isPartitioned: true })(NONE, [0, [100]], [45, [0]]),
+    mayPartition && workloadsOf({ method: "isHeld", isPartitioned: true }, 0)(
+      NONE,
+      [0, [100]],
+      ...EXPIRIES.map((end): Script => [end, [0]]),
+    ),
+    workloadsOf({ method: "isHeld", resumesAtTakeover: true }, 2)(["pause", "late"], [0, [60]], [1, [0]]),
   )
 }
 

@@ -37,6 +37,8 @@ import { checkShape } from "./validation.ts"
 
 const MAX_PERMITS = 10
 
+const OVERSTAY = "Rivals arrive at a few fixed times, so an isHeld that outlasts its lease by a few per cent can pass."
+
 const TO_CHECK = {
   withLock: "test it too, with a client that has no tryAcquire or acquire",
   isHeld: "add detectsLoss: true if it tells a holder that the lock is lost",
@@ -82,7 +84,7 @@ const limitsOf = (features: LockFeatures, { maxDelay, milliseconds }: LockTerms)
     ? `One holder is partitioned from the store, for ${ms(milliseconds(OUTAGE.duration))} and without other faults.`
     : "No holder is partitioned from the store."
   if (methods[0] === "isHeld") {
-    return [`${delay}, and candidates are watched for ${ms(milliseconds(LONG_WAIT))}.`, partition]
+    return [`${delay}, and candidates are watched for ${ms(milliseconds(LONG_WAIT))}.`, partition, OVERSTAY]
   }
   return [
     ...unused.map((member) => `The client's ${member} is not checked; ${TO_CHECK[member]}.`),
@@ -93,6 +95,7 @@ const limitsOf = (features: LockFeatures, { maxDelay, milliseconds }: LockTerms)
       }.`
       : `Faults are timed for a lease that the store ends after ${ms(milliseconds(100))}; a longer TTL hides races.`,
     isLeased && (detectsLoss ? partition : "A holder need not notice the end of its lease (detectsLoss)."),
+    isLeased && detectsLoss && OVERSTAY,
     hasToken && `The lock is unused for at most ${IDLE.days} days or ${IDLE.steps} steps between two tokens.`,
     sharingLimit(sharing),
     "There is one lock, and no client acquires it while holding it. Fairness and starvation are not checked.",

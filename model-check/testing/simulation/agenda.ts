@@ -136,6 +136,13 @@ export class Agenda {
     return shortest
   }
 
+  /** Ends the delays and pauses that started before this instant. */
+  endDelays(): void {
+    for (const { held } of this.events) {
+      if (held?.stage !== undefined && held.since < this.now) held.until = Math.min(held.until, this.now)
+    }
+  }
+
   /** Prolongs the delay of an event. */
   prolong(event: PendingEvent): void {
     const { extension, since } = event.held!

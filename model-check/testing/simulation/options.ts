@@ -136,6 +136,8 @@ export const settingsOf = (options: SimulationOptions): Settings => {
   checkKeys("faults", faults, [...FAULTS, "maxDelay"])
   check("search", search, Object.hasOwn(WITHOUT_EFFECT, search), `"exhaustive", "random" or "swarm"`)
   for (const name of WITHOUT_EFFECT[search]) {
+    // The token of a swarm search implies that search, and needs its profiles.
+    if (name === "profiles" && options.replay !== undefined) continue
     if (options[name] !== undefined) throw invalid(`${name} has no effect on the ${search} search; remove it`)
   }
   const isEndless = search !== "exhaustive" && options.maxTotalSteps === undefined

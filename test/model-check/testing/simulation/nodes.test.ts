@@ -214,3 +214,15 @@ describe("a cluster", () => {
     })).rejects.toThrow(message)
   })
 })
+
+it("replays the token of a swarm search with only its profiles", async () => {
+  const scenario: Scenario = (world) => {
+    let calls = 0
+    const [sender] = world.cluster<any>("n", 2, ({ peers }) => ({ send: () => peers[1].add(), add: () => calls++ }))
+    world.process("client", () => sender.local.send(), { reliable: true })
+    return () => calls === 1
+  }
+  const profiles = [{ duplicate: 0.5 }]
+  const { replay, schedule } = await simulate(scenario, { search: "swarm", profiles })
+  expect(await simulate(scenario, { replay: replay!, profiles })).toMatchObject({ verdict: "violated", schedule })
+})

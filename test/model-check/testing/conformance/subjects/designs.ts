@@ -104,7 +104,11 @@ export const lockDesigns = [
     }, options)),
   family(
     "a lock that renews itself",
-    { "takes a failed renewal for a success": "mutualExclusion" },
+    {
+      "takes a failed renewal for a success": "mutualExclusion",
+      "ignores a refused renewal": "mutualExclusion",
+      "trusts a renewal 3 % too long": "mutualExclusion",
+    },
     (bug, options) =>
       checkLock({
         lease: LEASE,
@@ -116,8 +120,10 @@ export const lockDesigns = [
             const lease = { owner: crypto.randomUUID(), until: Date.now() + LEASE }
             if (!await db.put("lock", lease.owner, { at: 0, ttl: LEASE })) return false
             const renew = async (start = Date.now()): Promise<void> => {
-              const isRenewed = await db.touch("lock", lease.owner, LEASE).catch(() => bug && start < lease.until)
-              if (isRenewed) lease.until = start + LEASE
+              const isRenewed = await db.touch("lock", lease.owner, LEASE)
+                .then((isOwner) => isOwner || bug === "ignores a refused renewal")
+                .catch(() => bug?.startsWith("takes") && start < lease.until)
+              if (isRenewed) lease.until = start + (bug?.startsWith("trusts") ? 1.03 : 1) * LEASE
             }
             return { lease, timer: setInterval(renew, LEASE / 5) }
           },
@@ -217,18 +223,25 @@ export const lockDesigns = [
     "stops campaigning after an error": "progress",
     "leads until a renewal is refused": "mutualExclusion",
     "takes a failed renewal for a success": "mutualExclusion",
+    "renews with a read and a write": "mutualExclusion",
+    "trusts its lease 3 % too long": "mutualExclusion",
   }, (bug, options) =>
     checkLock({
       lease: LEASE,
       store: () => new Documents<string>(),
       client: (db, id) => {
         let until = 0
+        const renew = async (): Promise<unknown> =>
+          bug === "renews with a read and a write"
+            ? (await db.get("leader"))?.value === id && db.put("leader", id, { ttl: LEASE })
+            : db.touch("leader", id, LEASE)
         const campaign = async (): Promise<void> => {
           const start = Date.now()
-          const renewal = db.touch("leader", id, LEASE)
+          const renewal = renew()
           const isRenewed = await (bug?.startsWith("takes") ? renewal.catch(() => start < until) : renewal)
           const leads = isRenewed || await db.put("leader", id, { at: 0, ttl: LEASE })
-          until = !leads ? 0 : bug === "leads until a renewal is refused" ? Infinity : start + LEASE
+          const trusted = bug === "leads until a renewal is refused" ? Infinity : bug?.startsWith("trusts") ? 1.03 : 1
+          until = leads ? start + trusted * LEASE : 0
         }
         const again = (): unknown => sleep(700).then(loop)
         const loop = (): unknown => campaign().then(again, () => bug === "stops campaigning after an error" || again())
