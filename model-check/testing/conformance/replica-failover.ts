@@ -1,6 +1,6 @@
 /**
- * The failures that a replicated store says it tolerates. They happen sequentially, in the middle of calls and with no
- * other fault, and the other nodes must continue to serve.
+ * The failures that a replicated store says it tolerates. They happen sequentially, in the middle of calls. If there is
+ * no other fault, the other nodes must continue to serve.
  *
  * @module
  */
@@ -9,7 +9,7 @@ import { shown } from "../simulation/remote/payload.ts"
 import { invalid } from "../simulation/simulation-error.ts"
 import { sleep, within } from "./nodes.ts"
 import type { KitFault } from "./options.ts"
-import { type Clients, MAX_FAILOVER, MIN_ELECTION, type Replica } from "./replica-clients.ts"
+import { type Clients, type Key, MAX_FAILOVER, MIN_ELECTION, type Replica } from "./replica-clients.ts"
 import { afterSteps } from "./step-limit.ts"
 import type { Tolerance } from "./tolerance.ts"
 
@@ -19,6 +19,12 @@ type Failure = "crash" | "restart" | "isolation"
 /** The length of a rejoin is unknown. In steps, it does not depend on the timeouts of the design. */
 const RELAPSE_STEPS = Array.from({ length: 48 }, (_, steps) => steps)
 
+/**
+ * The keys of concurrent writes that complete just before a failure. If their messages are reordered or duplicated, one
+ * write can undo another at a backup, which only a failover exposes.
+ */
+const BURSTS: ReadonlyArray<ReadonlyArray<Key>> = [[], ["x"], ["k1", "k2", "k3"]]
+
 /** A store in one execution. */
 export interface RunningStore {
   readonly world: World
@@ -26,8 +32,8 @@ export interface RunningStore {
   readonly clients: Clients
   /** Starts the concurrent sessions of a phase of the workload, if there is such a phase. */
   readonly startSessions: (phase: number) => void
-  /** Violates `progress` unless these nodes complete reads and writes. */
-  readonly requireService: (live: Nodes) => Promise<void>
+  /** Calls the nodes that are left after a failure, and requires progress if the design guarantees it. */
+  readonly callLive: (live: Nodes) => Promise<void>
 }
 
 const isReady = ({ instance, name }: SimulatedNode<Replica>, probe: Tolerance["rejoins"]): boolean => {
@@ -38,7 +44,7 @@ const isReady = ({ instance, name }: SimulatedNode<Replica>, probe: Tolerance["r
 
 /** Fails nodes, and then brings them back. Returns whether any stayed down or isolated until then. */
 export const runFailovers = async (
-  { clients, nodes, requireService, startSessions, world }: RunningStore,
+  { callLive, clients, nodes, startSessions, world }: RunningStore,
   { failures, of, rejoins }: Required<Tolerance>,
   without: ReadonlyArray<KitFault>,
 ): Promise<boolean> => {
@@ -53,14 +59,21 @@ export const runFailovers = async (
     const candidates = of.map((id) => nodes[id]).filter((node) => !failed.has(node))
     const victim = world.choose("victim", [...candidates, ...candidates.filter((node) => node === clients.leader)])
     const kind = world.choose("failure", kinds)
-    startSessions(phase++)
-    void clients.call(clients.leader!, "write", "x").then(() => clients.call(clients.leader!, "read", "x"))
+    const keys = world.choose("burst", BURSTS)
+    await within(MAX_FAILOVER, Promise.all(keys.map((key) => clients.call(clients.leader!, "write", key))))
+    // Further calls can repair what the burst has done to a backup.
+    if (keys.length < 2) {
+      startSessions(phase++)
+      void clients.call(clients.leader!, "write", "x").then(() => clients.call(clients.leader!, "read", "x"))
+    }
     await sleep(world.choose("failure time", [0, 1, 3, 5, 8, 12, MIN_ELECTION]))
     if (kind !== "isolation") victim.crash()
     if (kind === "restart") victim.restart()
     else failed.set(victim, kind)
     if (kind === "isolation") world.partition([...failed.keys()])
-    await requireService(nodes.filter((node) => !failed.has(node)))
+    const live = nodes.filter((node) => !failed.has(node))
+    for (const key of keys) if (!await clients.retry(live, "read", key, MAX_FAILOVER)) break
+    await callLive(live)
     // A deposed primary that still serves calls reads the old value now.
     if (kind === "isolation") await within(MIN_ELECTION, clients.call(victim, "read", "x"))
   }

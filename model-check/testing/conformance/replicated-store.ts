@@ -28,7 +28,7 @@ import {
 } from "./nodes.ts"
 import { described } from "./outcome.ts"
 import { Clients, type Key, MAX_FAILOVER, type Method, MIN_ELECTION, type Replica } from "./replica-clients.ts"
-import { runFailovers } from "./replica-failover.ts"
+import { runFailovers, type RunningStore } from "./replica-failover.ts"
 import { type Phase, type Session, type Workload, workloadsOf } from "./replica-workloads.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { afterSteps } from "./step-limit.ts"
@@ -78,6 +78,9 @@ const PROFILES: ReadonlyArray<FaultProfile> = [
   { crash: [0.01, 0.05, 0.15], late: [0, 0.2], lost: [0, 0.1], singleVictim: 0.5 },
   { crashInBroadcast: [0.05, 0.2], partialBroadcast: [0.2, 0.8], late: 0.1 },
 ]
+
+/** Too brief for a failure detector, so a backup that they have corrupted stays in place until it takes over. */
+const MILD_FAULTS: FaultProfile = { late: [0.2, 0.5], lost: [0, 0, 0.05], maxDelay: MIN_ELECTION }
 
 const scenarioOf = (
   subject: ReplicatedStoreSubject,
@@ -208,9 +211,19 @@ const scenarioOf = (
     await requireProgress(live.toReversed(), "read", "x")
   }
 
+  const startSessions = (phase: number): void =>
+    phases.at(phase)?.sessions.forEach((session) => void runSession(session, MIN_ELECTION))
+
+  const failOver = (tolerance: Required<Tolerance>, callLive: RunningStore["callLive"]): Promise<boolean> =>
+    runFailovers({ world, nodes, clients, startSessions, callLive }, tolerance, settings.without)
+
   /** Beyond its tolerance, a design may have lost its only current copy. So progress needs all nodes, at best. */
-  const runBeyond = async ({ beyond, of }: Required<Tolerance>): Promise<void> => {
-    await runFaults()
+  const runBeyond = async (tolerance: Required<Tolerance>): Promise<void> => {
+    const { beyond, of } = tolerance
+    if (world.choose("mild faults", [false, false, true])) {
+      world.setFaults(tolerated(MILD_FAULTS, settings))
+      await failOver({ ...tolerance, rejoins: false }, (live) => clients.probe(live))
+    } else await runFaults()
     faultyTime = world.now
     const first = of[recovery.first % of.length] ?? 0
     const lost = recovery.losesMinority ? [nodes[first]] : []
@@ -237,11 +250,9 @@ const scenarioOf = (
         await requireService(live.filter((node) => node !== leader))
       }
     } else if (tolerance.beyond === "unsafe" || world.choose("tolerated", [true, false, false])) {
-      const startSessions = (phase: number): void =>
-        phases.at(phase)?.sessions.forEach((session) => void runSession(session, MIN_ELECTION))
-      if (await runFailovers({ world, nodes, clients, startSessions, requireService }, tolerance, settings.without)) {
-        reach("failover")
-      }
+      // A store that tolerates duplicates must do so during a failover too.
+      world.setFaults(tolerated({ maxDelay: MIN_ELECTION }, settings))
+      if (await failOver(tolerance, requireService)) reach("failover")
     } else await runBeyond(tolerance)
     clients.checkAll()
     if (clients.hadContention) reach("contention")

@@ -9,7 +9,7 @@ import { stores } from "./subjects/stores.ts"
 
 /** These bugs need several faults in the right order, and take seconds to find, so only the nightly run tries them. */
 const RARE =
-  /reuses a ballot|forgets its promise|older state|own state|in the background|its term|twice|longer log|last terms|earlier term|deposed leader|previous term|every append|index alone|beyond the|reads locally|whom|its vote before|without raising/
+  /reuses a ballot|forgets its promise|older state|own state|in the background|its term|twice|longer log|last terms|earlier term|deposed leader|previous term|every append|index alone|beyond the|reads locally|whom|its vote before|without raising|late table/
 
 describe.each([...commits, ...consensus, ...stores, ...rafts])("$name", ({ bugs, check }) => {
   it("passes", async () => {

@@ -109,7 +109,13 @@ describe("replication/primary-backup", () => {
     "chunks-volatile": ["progress", inChunks],
   }
   /** Their schedules take seconds to shrink. */
-  const heavy = new Set(["gap-taken", "numbers-reused", "expired-executed-again", "chunks-volatile"])
+  const heavy = new Set([
+    "gap-taken",
+    "one-backup-is-enough",
+    "numbers-reused",
+    "expired-executed-again",
+    "chunks-volatile",
+  ])
 
   /** No client of this store can observe these. */
   const unobservable = [

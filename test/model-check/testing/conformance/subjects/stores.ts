@@ -1,10 +1,10 @@
 /**
- * Replicated stores: a primary that ships its whole state, and a leaderless register written with Effect.
+ * Replicated stores: a primary that ships its whole state, two mirrors, and a leaderless register written with Effect.
  *
  * @module
  */
 import { Effect } from "effect"
-import { checkReplicatedStore } from "../../../../../model-check/testing/conformance/index.ts"
+import { checkReplicatedStore, type NodeKitOptions } from "../../../../../model-check/testing/conformance/index.ts"
 import type { Disk, NodeContext, Peer } from "../../../../../model-check/testing/simulation/index.ts"
 import { type Family, family } from "./family.ts"
 
@@ -143,11 +143,69 @@ const leaderless = (disk: Disk, peers: Array<Peer<Cells>>, bug?: keyof typeof RE
   }
 }
 
+interface Mirror {
+  get(key: string): string | undefined
+  install(serial: number, table: Table["data"]): void
+  read(key: string): Promise<string | undefined>
+  write(key: string, value: string): Promise<unknown>
+}
+
+/** Node 0 ships its table to two mirrors, and reads from the first. It drops a mirror for good when a call fails. */
+const mirrored = (hasBug: boolean) => ({ disk, id, peers }: NodeContext<Mirror>): Mirror => {
+  const mirrors = new Set(id === 0 ? peers.slice(1) : [])
+  const table: Table["data"] = {}
+  const writes: Array<Promise<unknown>> = []
+  let queue: Promise<unknown> = Promise.resolve()
+  let serial = 0
+  const callAll = async <A>(call: (mirror: Peer<Mirror>) => Promise<A>): Promise<A> => {
+    const calls = Array.from(mirrors, (one) => call(one).then((reply) => [reply], () => (mirrors.delete(one), [])))
+    const replies = (await Promise.all(calls)).flat() as Array<A>
+    if (replies.length === 0) throw new Error("no mirror")
+    return replies[0]
+  }
+  return {
+    get: (key) => disk.get("table")?.[key],
+    install(serial, table) {
+      if (serial <= disk.get("serial") && !(hasBug && id === 2)) return
+      disk.set("serial", serial)
+      disk.set("table", table)
+    },
+    read(key) {
+      const result = Promise.allSettled([queue, ...writes]).then(() => callAll((mirror) => mirror.get(key)))
+      queue = result.catch(() => {})
+      return result
+    },
+    write(key, value) {
+      // Writes overlap, but are so far apart that only a fault reorders them.
+      queue = queue.then(() => new Promise((resolve) => setTimeout(resolve, 6)))
+      writes.push(queue.then(() => {
+        table[key] = value
+        serial++
+        return callAll((mirror) => mirror.install(serial, table))
+      }))
+      return writes.at(-1)!
+    },
+  }
+}
+
+const checkMirrors = (beyond: "blocks" | "unsafe", hasBug: boolean, options?: NodeKitOptions) =>
+  checkReplicatedStore<Mirror>({ node: mirrored(hasBug), tolerates: { failures: 1, reliable: [0], beyond } }, options)
+
 export const stores: ReadonlyArray<Family> = [
   family(
     "primary with views",
     PRIMARY_BUGS,
     (bug, options) => checkReplicatedStore<Primary>({ node: (context) => new Primary(context, bug) }, options),
+  ),
+  family(
+    "mirrors with late messages",
+    { "installs a late table at the backup": "linearizability" },
+    (bug, options) => checkMirrors("blocks", bug !== undefined, options),
+  ),
+  family(
+    "mirrors with duplicates",
+    { "installs a duplicate table at the backup": "linearizability" },
+    (bug, options) => checkMirrors("unsafe", bug !== undefined, { ...options, duplicates: true }),
   ),
   family(
     "five leaderless replicas in Effect",
