@@ -35,7 +35,15 @@ export interface LockUnderTest<Handle> {
  *
  * @category Locks
  */
-export interface LockClient<Handle> extends Partial<LockUnderTest<Handle>> {
+export interface LockClient<Handle> {
+  /** As {@link LockUnderTest.tryAcquire}. */
+  tryAcquire?(): Async<Handle | false | null | undefined>
+  /** As {@link LockUnderTest.acquire}. */
+  acquire?(): Async<Handle>
+  /** As {@link LockUnderTest.release}. */
+  release?(handle: Handle): unknown
+  /** As {@link LockUnderTest.extend}. */
+  extend?(handle: Handle): Async<boolean>
   /**
    * Runs a critical section under the lock, or refuses by ending without running it. The lease counts as for `acquire`.
    * The argument of the section, if any, is the handle.
