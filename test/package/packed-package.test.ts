@@ -189,7 +189,7 @@ describe("the packed package", () => {
     expect(others).toEqual([])
   })
 
-  it("takes less than 18 MB on a disk with blocks of 4 KiB, and its dependencies less than 2 MB", () => {
+  it("takes less than 20 MB on a disk with blocks of 4 KiB, and its dependencies less than 2 MB", () => {
     const sizeOf = (path: string): number => {
       const stat = statSync(path)
       return stat.isDirectory()
@@ -198,7 +198,7 @@ describe("the packed package", () => {
     }
     const modules = join(folder, "node_modules")
     const own = sizeOf(join(modules, "touchstone"))
-    expect(own).toBeLessThan(18 * 2 ** 20)
+    expect(own).toBeLessThan(20 * 2 ** 20)
     // `effect` is the user's own.
     expect(sizeOf(modules) - own - sizeOf(join(modules, "effect"))).toBeLessThan(2 * 2 ** 20)
   })

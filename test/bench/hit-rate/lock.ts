@@ -63,6 +63,7 @@ const lease = family("fenced lease", {
 }, (bug, options) =>
   checkLock({
     lease: LEASE,
+    detectsLoss: true,
     sharedClient: true,
     token: (grant: Grant) => grant.token,
     store: () => new LeaseStore(),
