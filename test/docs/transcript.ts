@@ -32,12 +32,15 @@ const exchanges = (transcript: string): ReadonlyArray<Exchange> =>
     return { command, output }
   })
 
+/** Node 22 has no `RegExp.escape`. */
+const escaped = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, "\\$&")
+
 /** Compiles a documented output to a pattern. */
 const pattern = (shown: ReadonlyArray<string>): RegExp =>
   new RegExp(
     `^${
       shown.map((line) =>
-        line.trim() === ANYTHING ? "(?:.*\n)*" : `${RegExp.escape(line.replaceAll(MEASURED, "#").trimEnd())}\n`
+        line.trim() === ANYTHING ? "(?:.*\n)*" : `${escaped(line.replaceAll(MEASURED, "#").trimEnd())}\n`
       ).join("")
     }$`,
   )

@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs"
-import { fileURLToPath } from "node:url"
+import { join } from "node:path"
+import { fileURLToPath, pathToFileURL } from "node:url"
 import { expect, it } from "vitest"
 import { partFor, partOf } from "../../../../model-check/cli/load/partial-index.ts"
+import { scratchFolder } from "../../../support/scratch-folder.ts"
 
 const INDEX = import.meta.resolve("effect")
 const indexFor = (text: string, url: string): string => partFor("effect", url, () => text)
@@ -10,7 +12,8 @@ const indexFor = (text: string, url: string): string => partFor("effect", url, (
 const exportsFor = async (text: string): Promise<object> => {
   const part = partOf(readFileSync(fileURLToPath(INDEX), "utf8"), indexFor(text, INDEX))
   const source = part.replaceAll(`"./`, `"${new URL(".", INDEX)}`)
-  return await import(`data:text/javascript,${encodeURIComponent(source)}`) as object
+  // Node 22.19 cannot import these modules from a `data:` URL.
+  return await import(pathToFileURL(join(scratchFolder({ "part.mjs": source }), "part.mjs")).href) as object
 }
 
 it.each([
