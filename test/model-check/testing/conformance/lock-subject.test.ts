@@ -68,7 +68,7 @@ describe("a store", () => {
     const promised = (): PromiseLike<Documents<string>> => {
       // The subject's type says that its own store is synchronous.
       const promise = Promise.resolve<Documents<string>>(lock.store() satisfies Documents<string>)
-      // oxlint-disable-next-line unicorn/no-thenable
+      // oxlint-disable-next-line unicorn/no-thenable -- a thenable that is no native promise is the case under test
       return Object.assign({ then: promise.then.bind(promise) }, { catch: promise.catch.bind(promise) })
     }
     expect((await checkLock({ ...lock, store: promised }, QUICK)).verdict).toBe("passed")
