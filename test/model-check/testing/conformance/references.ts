@@ -309,15 +309,29 @@ export const idempotencyKey: Reference = (seed, options) => {
   }, options)
 }
 
-/** A balancer is a pure function, not a process, so it needs no host. */
-export const balancer = (algorithm: Balancer<any, any>, policy: BalancerSubject["policy"], options?: KitOptions) =>
+/**
+ * A balancer is a pure function, not a process, so it needs no host. An unhealthy backend is no candidate. With
+ * `leaves`, it is not a member either.
+ */
+export const balancer = (
+  algorithm: Balancer<any, any>,
+  policy: BalancerSubject["policy"],
+  options?: KitOptions,
+  { dynamicWeights = false, leaves = false } = {},
+) =>
   checkBalancer({
     policy,
+    dynamicWeights,
     create: (backends) => {
       const down = new Set<string>()
       let state = algorithm.start(backends)
       return {
-        setHealth: (name, healthy) => healthy ? down.delete(name) : down.add(name),
+        setHealth(name, healthy) {
+          if (leaves && healthy === down.has(name)) state = algorithm[healthy ? "join" : "leave"](state, name)
+          return healthy ? down.delete(name) : down.add(name)
+        },
+        setWeight: (name, weight) => backends.find((backend) => backend.name === name)!.weight = weight,
+        release: (name) => state = algorithm.release(state, name),
         pick() {
           const request = { key: "", candidates: backends.filter(({ name }) => !down.has(name)) }
           const chances = algorithm.chances(state, request)

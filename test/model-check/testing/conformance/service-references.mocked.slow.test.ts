@@ -11,7 +11,8 @@ import type { BalancerSubject } from "../../../../model-check/testing/conformanc
 import { loadBalancing } from "../../../../spec/balance/load-balancing.ts"
 import { all } from "../../../support/replay.ts"
 import type { Seed } from "./references.ts"
-import { balancer, outbox, saga } from "./service-references.ts"
+import * as references from "./references.ts"
+import { outbox, saga } from "./service-references.ts"
 
 // A configuration exposes only its model. The spies see the bug or the balancer from which it builds that.
 vi.hoisted(() => vi.resetModules())
@@ -77,6 +78,9 @@ const balancerOf = (suite: string, bug?: string) => {
   build(`balance/${suite}`, bug)
   return vi.mocked(loadBalancing).mock.lastCall![0].balancer
 }
+
+const balancer = (algorithm: ReturnType<typeof balancerOf>, policy: BalancerSubject["policy"], leaves = false) =>
+  references.balancer(algorithm, policy, { effort: 0.3 }, { dynamicWeights: policy.startsWith("weighted"), leaves })
 
 describe("a balancer whose weights change", () => {
   it.each<[string, BalancerSubject["policy"], boolean]>([

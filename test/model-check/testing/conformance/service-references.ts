@@ -1,19 +1,15 @@
 /**
- * The reference saga, outbox and balancers as subjects of their kits.
+ * The reference saga and outbox as subjects of their kits.
  *
  * @module
  */
-import { randomInt } from "node:crypto"
 import { keyValueStore } from "../../../../model-check/oracle/index.ts"
 import {
-  type BalancerSubject,
-  checkBalancer,
   checkOutbox,
   checkSaga,
   hostProcess,
   type KitOptions,
 } from "../../../../model-check/testing/conformance/index.ts"
-import { type Balancer, sampleChoice } from "../../../../src/balance/index.ts"
 import { range, react } from "../../../../src/index.ts"
 import { keyedService, outboxService, sagaOrchestrator, sagaParticipant } from "../../../../src/service/index.ts"
 import type { Seed } from "./references.ts"
@@ -134,30 +130,3 @@ export const outbox = (seed: Seed, options?: KitOptions) => {
     },
   }, options)
 }
-
-/** An unhealthy backend is no candidate. With `leaves`, it is not a member either. */
-export const balancer = (algorithm: Balancer<any, any>, policy: BalancerSubject["policy"], leaves = false) =>
-  checkBalancer({
-    policy,
-    dynamicWeights: policy.startsWith("weighted"),
-    create: (backends) => {
-      const down = new Set<string>()
-      let state = algorithm.start(backends)
-      return {
-        setHealth(name, healthy) {
-          if (leaves && healthy === down.has(name)) state = algorithm[healthy ? "join" : "leave"](state, name)
-          return healthy ? down.delete(name) : down.add(name)
-        },
-        setWeight: (name, weight) => backends.find((backend) => backend.name === name)!.weight = weight,
-        release: (name) => state = algorithm.release(state, name),
-        pick() {
-          const request = { key: "", candidates: backends.filter(({ name }) => !down.has(name)) }
-          const chances = algorithm.chances(state, request)
-          if (chances.length === 0) return null
-          const chosen = algorithm.choose(state, request, sampleChoice(chances, randomInt(2 ** 32) / 2 ** 32))
-          state = chosen.state
-          return chosen.backend
-        },
-      }
-    },
-  }, { effort: 0.3 })
