@@ -48,6 +48,8 @@ export class LockCaller {
   readonly #client: LockClient<unknown>
   readonly #isShared: boolean
   #handle: unknown
+  /** Whether `isHeld` has responded immediately, so that it can also be called within another client's step. */
+  #isSynchronous = false
   /** When the lease of its last grant began. */
   #since = 0
   /** The running critical section of `withLock`, and the outcome of that call. */
@@ -97,8 +99,9 @@ export class LockCaller {
     const outcome = await call(id, "extend", () => this.#client.extend!(this.#handle))
     world.note(() => `${id}: extend ${described(outcome)}`)
     this.isInDoubt ||= !outcome.ok
-    if (outcome.value) monitor.grant({ owner: id, isShared: this.#isShared, since })
-    else if (isAlone()) world.fail("progress", `${id} holds the lock, but extend does not return true`)
+    if (outcome.value) {
+      monitor.grant({ owner: id, isShared: this.#isShared, since, hasSteppedDown: this.#hasSteppedDown })
+    } else if (isAlone()) world.fail("progress", `${id} holds the lock, but extend does not return true`)
     return Boolean(outcome.value)
   }
 
@@ -181,15 +184,22 @@ export class LockCaller {
     const owner = this.#id
     const isShared = this.#isShared
     const since = this.#since = method === "tryAcquire" || monitor.wasDisturbed(owner, called) ? called : world.now
-    monitor.grant({ owner, isShared, since, token: token && !isShared ? checkToken(token(handle)) : undefined }, advice)
+    const issued = token && !isShared ? checkToken(token(handle)) : undefined
+    monitor.grant({ owner, isShared, since, token: issued, hasSteppedDown: this.#hasSteppedDown }, advice)
     reach("success")
   }
+
+  readonly #hasSteppedDown = (): boolean => this.#isSynchronous && this.#client.isHeld!(this.#handle) === false
 
   async #isHeld(): Promise<boolean> {
     const { call, isAlone, monitor, terms, world } = this.#context
     const id = this.#id
     const since = world.now
-    const outcome = await call(id, "isHeld", () => this.#client.isHeld!(this.#handle))
+    const outcome = await call(id, "isHeld", () => {
+      const result = this.#client.isHeld!(this.#handle)
+      this.#isSynchronous = typeof result === "boolean"
+      return result
+    })
     if (outcome.value) monitor.believes({ owner: id, isShared: this.#isShared, since })
     else {
       world.note(() => `${id}: isHeld ${described(outcome)}`)

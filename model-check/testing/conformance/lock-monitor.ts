@@ -30,6 +30,8 @@ export interface Grant {
   /** When its lease began. */
   readonly since: number
   readonly token?: number | bigint | undefined
+  /** Whether the owner's `isHeld` returns `false` now. */
+  readonly hasSteppedDown?: () => boolean
 }
 
 interface Holder extends Grant {
@@ -109,6 +111,8 @@ export class LockMonitor {
   #rivalsOf({ isShared, owner }: Grant): Array<Holder> {
     return [...this.#holders.values()]
       .filter((holder) => holder.owner !== owner && !(isShared && holder.isShared) && this.#isValid(holder))
+      // After a fault, a holder may give the lock up between two of the kit's calls of `isHeld`.
+      .filter((holder) => !(this.wasDisturbed(holder.owner, holder.since) && holder.hasSteppedDown?.()))
   }
 
   #described(holders: ReadonlyArray<Holder>): string {

@@ -16,6 +16,12 @@ describe.each([...lockDesigns, ...optimisticLockDesigns, ...handlerDesigns])("$n
   })
 })
 
+// A rival arrives between the step down and the next call of `isHeld` only with the full budget.
+it("does not blame a holder that has stepped down after a fault", async () => {
+  const { check } = lockDesigns.find(({ name }) => name === "a lock that steps down after a failed renewal")!
+  expect((await check(undefined)).verdict).toBe("passed")
+})
+
 describe("a store that keeps its data between executions", () => {
   it.each(["tryAcquire", "acquire"])("is named as the cause, with %s", async (method) => {
     const kept = new Documents<string>()

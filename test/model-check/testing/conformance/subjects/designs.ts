@@ -136,6 +136,40 @@ export const lockDesigns = [
       }, options),
   ),
   family(
+    "a lock that steps down after a failed renewal",
+    { "deletes its key, and still believes in it": "mutualExclusion" },
+    (bug, options) =>
+      checkLock({
+        lease: LEASE,
+        renews: true,
+        detectsLoss: true,
+        store: () => new Documents<string>(),
+        client: (db) => ({
+          async tryAcquire() {
+            const lease = { owner: crypto.randomUUID(), until: Date.now() + LEASE }
+            if (!await db.put("lock", lease.owner, { at: 0, ttl: LEASE })) return false
+            let hasSteppedDown = false
+            const timer = setInterval(async (start = Date.now()) => {
+              if (await db.touch("lock", lease.owner, LEASE).catch(() => false)) {
+                if (!hasSteppedDown) lease.until = start + LEASE
+                return
+              }
+              hasSteppedDown = true
+              clearInterval(timer)
+              if (!bug) lease.until = 0
+              await db.delete("lock", lease.owner).catch(() => {})
+            }, LEASE / 5)
+            return { lease, timer }
+          },
+          isHeld: ({ lease }) => Date.now() < lease.until,
+          release({ lease, timer }) {
+            clearInterval(timer)
+            return db.delete("lock", lease.owner)
+          },
+        }),
+      }, options),
+  ),
+  family(
     "a TTL of four declared leases",
     { "releases any owner's lock": "mutualExclusion" },
     (bug, options) =>
