@@ -89,7 +89,7 @@ export class Cluster implements AsyncDisposable {
       bundled(join(import.meta.dirname, "process.ts"), folder),
       freePorts(names.length),
     ])
-    const portOf = (name: string) => ports[names.indexOf(name)] as number
+    const portOf = (name: string) => ports[names.indexOf(name)]
     // Clients need no links to each other.
     const pairs = names.flatMap((from) =>
       names.filter((to) => to !== from && !(clients.includes(from) && clients.includes(to)))

@@ -55,8 +55,8 @@ export const injectFaults = async (
     // Favour servers, whose faults matter more.
     const among = below(4) === 0 ? clients : servers
     const fault: Fault = {
-      what: kinds[below(kinds.length)] as Fault["what"],
-      who: among[below(among.length)] as string,
+      what: kinds[below(kinds.length)],
+      who: among[below(among.length)],
       milliseconds: 50 + below(1_500),
     }
     const { milliseconds, what, who } = fault

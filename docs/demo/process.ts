@@ -10,7 +10,7 @@ import { run, type RunningNode } from "../../src/runtime/index.ts"
 import { deploymentOf, type Settings } from "./settings.ts"
 
 const { acceptDataLoss, chosen, directory, history: path, life, name, peers, seed } = JSON.parse(
-  process.argv[2] as string,
+  process.argv[2],
 ) as Settings
 const deployment = deploymentOf(chosen)
 

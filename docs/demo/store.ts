@@ -63,7 +63,7 @@ export const store = (
       milliseconds: isServer(name) ? { heartbeat: 75, election: [400, 800], lease: 300 } : 300,
     }),
     turn: async ({ call, client, node, random }) => {
-      const key = ["x", "y", "z"][Math.floor(3 * random())] as string
+      const key = ["x", "y", "z"][Math.floor(3 * random())]
       const value = `${client}:${Math.floor(1e6 * random())} `
       const choice = random()
       const operation = choice < 0.5

@@ -39,7 +39,7 @@ rule, the start rule then runs again.`
 /** A role with more rules has a heading for each of its files. */
 const MAX_UNGROUPED = 12
 
-const rankOf = ({ events }: Rule): number => Object.keys(EVENTS).indexOf(events[0]!.key)
+const rankOf = ({ events }: Rule): number => Object.keys(EVENTS).indexOf(events[0].key)
 
 const code = (text: string): string => `<code>${escaped(text)}</code>`
 

@@ -155,7 +155,7 @@ export const readApi = async (
   const currentExports = (module: DeclarationReflection): ReadonlyArray<DeclarationReflection> => {
     const { children = [] } = module
     const former = new Set(
-      checker.getExportsOfModule(checker.getSymbolAtLocation(declarations.get(module)![0]!)!)
+      checker.getExportsOfModule(checker.getSymbolAtLocation(declarations.get(module)![0])!)
         .filter((symbol) =>
           symbol.declarations?.every((node) => node.getSourceFile().fileName.endsWith("deprecated.ts"))
         )

@@ -47,7 +47,7 @@ const entriesOf = ({ exports, name: module }: ApiModule): ReadonlyArray<Entry> =
     const category = declarations.find(({ category }) => category !== undefined)?.category ?? "Other"
     const own = { name, anchor: name, module, category, declarations }
     if (module !== "touchstone" || !Object.hasOwn(CONSTRUCTORS, name)) return [own]
-    const [from, usual] = CONSTRUCTORS[name]!
+    const [from, usual] = CONSTRUCTORS[name]
     const members = declarations.flatMap(({ members }) => members).map((member): Entry => ({
       name: member.name,
       anchor: `${from}.${member.name}`,
@@ -90,7 +90,7 @@ const categorised = ({ categories }: ApiModule, entries: ReadonlyArray<Entry>) =
 
 /** The first sentence of a doc comment. */
 const summaryOf = (markdown: string): string =>
-  markdown.replace(/^# .*\n+/, "").split("\n\n")[0]!.replaceAll("\n", " ").split(/(?<=[^.\s]{2}\.)\s+(?=[A-Z`])/)[0]!
+  markdown.replace(/^# .*\n+/, "").split("\n\n")[0].replaceAll("\n", " ").split(/(?<=[^.\s]{2}\.)\s+(?=[A-Z`])/)[0]
 
 /** The pages of the reference, its part of the sidebar, and the URL of each exported name. */
 export interface ApiReference {
@@ -122,7 +122,7 @@ export const apiReference = (modules: ReadonlyArray<ApiModule>): ApiReference =>
       (_, text: string, id: string) => urlsById.has(Number(id)) ? `[${text}](../${urlsById.get(Number(id))})` : text,
     )
   const prose = (markdown: string): string => proseMarkup(resolved(markdown))
-  const summary = ({ declarations }: Entry): string => inline(resolved(summaryOf(declarations[0]!.markdown)))
+  const summary = ({ declarations }: Entry): string => inline(resolved(summaryOf(declarations[0].markdown)))
 
   /** Only capitalised names are linked: any other may be a parameter. An ambiguous name means the module's own. */
   const signature = ({ name, signature }: ApiMember, module: string): string =>
@@ -136,7 +136,7 @@ export const apiReference = (modules: ReadonlyArray<ApiModule>): ApiReference =>
     const { anchor, declarations, from, module, name } = entry
     const origin = from === undefined
       ? ""
-      : `<p><code>const { ${name} } = <a href="../${urlOf(byName.get(from)![0]!)}">${from}</a>(…)</code></p>`
+      : `<p><code>const { ${name} } = <a href="../${urlOf(byName.get(from)![0])}">${from}</a>(…)</code></p>`
     const parts = declarations.map((declaration) => {
       const members = declaration.members.map((member) => {
         const own = byId.get(member.id)
@@ -240,11 +240,11 @@ export const apiReference = (modules: ReadonlyArray<ApiModule>): ApiReference =>
   const children = pages.map(([{ path, title }, ...categories]) => ({
     title,
     path,
-    children: categories.map(({ path, title }) => ({ title: title.split(" · ")[0]!, path })),
+    children: categories.map(({ path, title }) => ({ title: title.split(" · ")[0], path })),
   }))
   return {
     pages: [index, ...pages.flat()],
     link: { title: index.title, path: index.path, children },
-    urls: new Map(Array.from(byName, ([name, [entry]]) => [name, urlOf(entry!)])),
+    urls: new Map(Array.from(byName, ([name, [entry]]) => [name, urlOf(entry)])),
   }
 }

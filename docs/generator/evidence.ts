@@ -21,7 +21,7 @@ export interface Evidence extends Scope {
 
 /** The item whose rank is lexicographically greatest, if there is any. */
 const greatest = <A>(items: ReadonlyArray<A>, rank: (item: A) => ReadonlyArray<number>): ReadonlyArray<A> =>
-  items.toSorted((one, other) => rank(other).map((part, at) => part - rank(one)[at]!).find((by) => by !== 0) ?? 0)
+  items.toSorted((one, other) => rank(other).map((part, at) => part - rank(one)[at]).find((by) => by !== 0) ?? 0)
     .slice(0, 1)
 
 const byNodes = ({ faults, nodes, states }: Evidence) => [...nodes, states, faults]

@@ -91,7 +91,7 @@ const translate = (expression: ts.Expression, scope: Scope): Term => {
     ]
   }
   if (ts.isBinaryExpression(node) && Object.hasOwn(OPERATORS, node.operatorToken.getText())) {
-    const [symbol, precedence] = OPERATORS[node.operatorToken.getText()]!
+    const [symbol, precedence] = OPERATORS[node.operatorToken.getText()]
     const left = bare(node.left)
     if (symbol === "∨" && isNegation(left)) {
       return [`${within(term(left.operand), DISJUNCTION)} ⇒ ${within(term(node.right), DISJUNCTION)}`, IMPLICATION]

@@ -52,14 +52,14 @@ export const guidePage = ({ file, keywords, label }: Guide, markdown: string, pa
         context: "Guide",
         url: path,
         keywords: [title, ...keywords],
-        text: texts[index]!,
+        text: texts[index],
       }
       : {
         kind: MINOR.has(file) ? "detail" : "section",
         title,
         context: label,
         url: `${path}#${id}`,
-        text: texts[index]!,
+        text: texts[index],
       }
   )
   return {

@@ -35,7 +35,7 @@ const quoted = (readme: string): ReadonlyArray<string> => {
     return index
   }
   return [find("sh"), find("ts"), find("console", find("ts"))]
-    .map((index) => codeMarkup(blocks[index]!.text, blocks[index]!.lang?.split(" ")[0]))
+    .map((index) => codeMarkup(blocks[index].text, blocks[index].lang?.split(" ")[0]))
 }
 
 const FEATURES = [

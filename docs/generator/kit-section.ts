@@ -38,7 +38,7 @@ export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = 
 
 /** Empty if no kit checks the subject's problem. */
 export const kitSection = ({ name }: Pick<Subject, "name">): string => {
-  const heading = Object.keys(KIT_PAGES).find((heading) => KIT_PAGES[heading]!.includes(name))
+  const heading = Object.keys(KIT_PAGES).find((heading) => KIT_PAGES[heading].includes(name))
   if (heading === undefined) return ""
   const guide = GUIDES.find((path) => readFileSync(path, "utf8").includes(`\n## ${heading}\n`)) ?? GUIDES[0]
   const section = readFileSync(guide, "utf8").split(/^## /m).find((text) => text.startsWith(`${heading}\n`))

@@ -116,7 +116,7 @@ export const textOf = (html: string): string =>
     /<[^>]+>/g,
     "",
   )
-    .replaceAll(/&(amp|lt|gt|quot|#39);/g, (_, entity: string) => ENTITIES[entity]!).replaceAll(/\s+/g, " ").trim()
+    .replaceAll(/&(amp|lt|gt|quot|#39);/g, (_, entity: string) => ENTITIES[entity]).replaceAll(/\s+/g, " ").trim()
 
 /** `1,576,277`. */
 export const count = (number: number): string => number.toLocaleString("en-US")

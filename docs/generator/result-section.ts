@@ -94,7 +94,7 @@ const assumptions = ({ suite }: Subject): ReadonlyArray<string> => {
     assumptionsOf(modelOf(configuration)).map((assumption) => ({ ...assumption, name: configuration.name }))
   )
   const rows = [...Map.groupBy(all, ({ description, kind }) => `${kind} ${description}`).values()]
-    .map((same) => ({ ...same[0]!, names: [...new Set(same.map(({ name }) => name))] }))
+    .map((same) => ({ ...same[0], names: [...new Set(same.map(({ name }) => name))] }))
     .toSorted((one, other) => ASSUMPTION_KINDS.indexOf(one.kind) - ASSUMPTION_KINDS.indexOf(other.kind))
     .map(({ description, kind, names }) => [
       escaped(description),

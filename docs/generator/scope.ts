@@ -91,7 +91,7 @@ const otherOptionsOf = ({ options = {}, shipped }: Model<any>): ReadonlyArray<re
 /** The bounds that a report prints, with the budgets spelled out. */
 const boundWords = (bound: string): string =>
   bound.replaceAll(BUDGET, (_, kind: string, limit: string | undefined) => {
-    const [one, many] = FAULTS[kind]!
+    const [one, many] = FAULTS[kind]
     return limit === undefined ? `any number of ${many}` : limit === "1" ? `1 ${one}` : `${limit} ${many}`
   }).replace("fifo", "FIFO").replace("failStop", "fail-stop").replace("eventuallyPerfect", "eventually perfect")
     .replace(", ignored messages kept", "").replace(" with ignored messages kept", "")

@@ -88,7 +88,7 @@ const symptomMarkup = ({ heading, id, stories }: ReturnType<typeof symptomsOf>[n
     // One story per protocol is enough: the others are on the same page.
     const links = [...Map.groupBy(stories.filter((story) => story.kind === kind), ({ subject }) => subject)]
       .map(([subject, [first]]) =>
-        `<a href="${pageOf(subject)}.html#${first!.story.id}">${escaped(titleOf(subject))}</a>`
+        `<a href="${pageOf(subject)}.html#${first.story.id}">${escaped(titleOf(subject))}</a>`
       )
     return links.length === 0 ? [] : [`<p>${kindBadge(kind)} ${links.join(", ")}</p>`]
   })
@@ -99,7 +99,7 @@ const lineOf = ({ files, name, suite }: Subject): string => {
   const written = suite?.page?.purpose ?? PROBLEMS[name] ?? suite?.description.concat(".")
   if (written !== undefined) return textOf(inline(written))
   const [paragraph = ""] = files[0]?.prose.replaceAll(/\{@link (?:[\w/]+!)?(\w+)[^}]*\}/g, "$1").split("\n\n") ?? []
-  return textOf(inline(paragraph)).split(/(?<=\.)\s/)[0]!
+  return textOf(inline(paragraph)).split(/(?<=\.)\s/)[0]
 }
 
 /** The index. */

@@ -46,7 +46,7 @@ export const withObligations = Effect.fnUntraced(function*(
   const failures = new Map<Model<any>, string | undefined>()
   const resolved = Effect.fnUntraced(function*(remark: Remark): Effect.fn.Return<Remark> {
     if (remark.kind !== "obligation") return remark
-    const obligation = obligations[remark.index]!
+    const obligation = obligations[remark.index]
     if (!failures.has(obligation.model)) failures.set(obligation.model, yield* failureOf(obligation, explore))
     const failure = failures.get(obligation.model)
     return { ...remark, text: failure === undefined ? obligation.checked : `${obligation.assumed}; ${failure}` }

@@ -27,7 +27,7 @@ export const mergedReport = (
     const other = safety.properties.find(({ name }) => name === result.name)
     if (other === undefined || result.verdict !== "incomplete") return result
     // The safety phase has checked only one half of a refinement with liveness.
-    return other.verdict === "holds" && isLiveness(model.properties[result.name]!) ? result : other
+    return other.verdict === "holds" && isLiveness(model.properties[result.name]) ? result : other
   })
   return {
     // Coverage qualifies the safety verdicts, even if the full phase does not finish.

@@ -166,7 +166,7 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
   const [inbox, identity] = [new Inbox(), { incarnation: randomUUID(), runners: names, finished: "" }]
   const { deliver, identify } = yield* openMailbox(
     addresses,
-    addresses[self] as Address,
+    addresses[self],
     transport,
     () => ({ ...identity }),
     (message) => inbox.receive(message),
@@ -223,7 +223,7 @@ const joined = Effect.fnUntraced(function*(options: ClusterOptions) {
   const runExchange = Effect.fnUntraced(function*<A>(messages: ReadonlyArray<A>) {
     const { exchange, view } = yield* nextExchange
     const swap = Effect.fnUntraced(function*(name: string, runner: number) {
-      if (runner === self) return messages[runner] as A
+      if (runner === self) return messages[runner]
       const sent = serialize(messages[runner])
       if (sent.length > MAX_MESSAGE_BYTES / 2) {
         return yield* Effect.fail(new ClusterFailed(`the states of this model are too large to send to ${name}`))

@@ -7,7 +7,7 @@
  */
 import type { StartingPoint } from "./explorer.ts"
 import type { SendRequest } from "./request.ts"
-import type { Chosen, ModelChoice, WorkerRequest, WorkerResponse } from "./worker.ts"
+import type { Chosen, ModelChoice, WorkerResponse } from "./worker.ts"
 
 const { Blob, document, location, URL, Worker } = globalThis as any
 
@@ -29,7 +29,7 @@ const connectWorker = (text: string) => {
         if (error === undefined) resolve(answer)
         else reject(new Error(error))
       })
-      worker.postMessage({ ...request, number: mine } as WorkerRequest)
+      worker.postMessage({ ...request, number: mine })
     })
 }
 

@@ -68,7 +68,7 @@ export const orderedInRounds = (model: Model<any>, trace: Trace, keepsLast: bool
     if (taken === undefined) throw new Error(`${model.name} cannot take step ${index + 1} of its own trace`)
     state = taken.state
     const urgency = taken.isFault === true ? 2 : eventOf(step) === "timeout" ? 1 : 0
-    return { step, text, when: [urgency, ...places[index + 1] as Place] }
+    return { step, text, when: [urgency, ...places[index + 1]] }
   })
   const end = encode(compiled.plain(state))
   const wanted = pending.toSorted(({ when: one }, { when: other }) =>

@@ -90,7 +90,7 @@ export const proveAll = Effect.fnUntraced(function*(
         worker.on("exit", (status) => fail(`the prover ended with status ${status} before it had a verdict`))
         worker.on("message", (report: Report) => {
           if ("failure" in report) return fail(report.failure)
-          if (report.behaviour !== undefined && report.behaviour !== behaviourOf(proofs[results.length]!)) {
+          if (report.behaviour !== undefined && report.behaviour !== behaviourOf(proofs[results.length])) {
             return fail(
               "the proof behaves differently when its module is loaded again; it must not depend on mocks, arguments " +
                 "of the process, or variables and files that have changed since",
@@ -127,4 +127,4 @@ export const prove = (
   proof: Proof,
   options: ProveOptions = {},
 ): Effect.Effect<ProofResult, SolverMissing | ProofFailed> =>
-  Effect.map(proveAll([proof], options), ([result]) => result!)
+  Effect.map(proveAll([proof], options), ([result]) => result)

@@ -120,8 +120,8 @@ const judge = async (
   }
   const comparison: Comparison = { steps: 0, states: 0, handlers: new Set() }
   const instances = COMPARED_SIZES.map((size) => instantiate(proof.define, size))
-  const unbounded = instantiate(proof.define, COMPARED_SIZES[0]!, "unbounded")
-  if (!isSameValue(unbounded.values, instances[0]!.values)) instances.unshift(unbounded)
+  const unbounded = instantiate(proof.define, COMPARED_SIZES[0], "unbounded")
+  if (!isSameValue(unbounded.values, instances[0].values)) instances.unshift(unbounded)
   for (const instance of instances) compareWithEngine(translation, instance, comparison)
   walkWithAllFaults(translation, instantiate(proof.define, LARGE_SIZE))
   rejectTautologies(translation)
@@ -155,6 +155,6 @@ export const decide = async (proof: Proof, solver: Solver, options: Required<Pro
     }
     const [first, ...more] = (error instanceof Refusals ? error.all : [error])
       .map((one) => refusalOf(one, placeOf(rewritten.define) ?? { file: fileURLToPath(proof.module), line: 1 }))
-    return { ...about, verdict: "refused", ...first!, ...more.length > 0 && { more } }
+    return { ...about, verdict: "refused", ...first, ...more.length > 0 && { more } }
   }
 }

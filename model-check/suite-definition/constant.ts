@@ -197,7 +197,7 @@ export const constantOf = (schema: ConstantSchema, of: string): Constant => {
     const items = itemsOf(text)
     if (items === undefined) return { refused: "a value in brackets must be a JSON array without nested arrays" }
     const found = decoded(schema.ast, decode, items)
-    return "refused" in found && isList ? itemError(list as SchemaAST.Arrays, items) ?? found : found
+    return "refused" in found && isList ? itemError(list, items) ?? found : found
   }
   return { description, read }
 }

@@ -99,7 +99,7 @@ export const withoutProperties = (model: Model<any>, names: ReadonlyArray<string
 
 /** The names of the witnesses of combinations that a model has. */
 export const witnessesOf = ({ properties }: Model<any>): ReadonlyArray<string> =>
-  Object.keys(properties).filter((name) => properties[name]!.kind === "reachable" && namesIn(name).length > 1)
+  Object.keys(properties).filter((name) => properties[name].kind === "reachable" && namesIn(name).length > 1)
 
 /**
  * Adds a witness for each combination to a model, as a property with the combination's name.

@@ -26,7 +26,7 @@ export const acceptingDataLoss = (
   client: Pick<AnyProcess, "afterDataLoss">,
   isClient = (name: string): boolean => name.startsWith("c"),
 ): Model<any> => {
-  const usual = model.actions["replace"]!
+  const usual = model.actions["replace"]
   const run = (s: AnyState, args: AnyState) => {
     const update = usual.run(s, args) as Update | false
     if (!update || !isClient(args.process) || client.afterDataLoss === undefined) return update

@@ -72,7 +72,7 @@ const handlers = (
   all: { readonly [name: string]: Handler },
   change: HandlerOverride | { readonly [name: string]: HandlerOverride } = {},
 ): { readonly [name: string]: Handler } => {
-  const of = typeof change === "function" ? () => change : (name: string) => change[name] as HandlerOverride
+  const of = typeof change === "function" ? () => change : (name: string) => change[name]
   const changed = known(all, Object.keys(typeof change === "function" ? all : change))
   return { ...all, ...Object.fromEntries(changed.map(([name, own]) => [name, overridden(own, of(name))])) }
 }
@@ -95,7 +95,7 @@ export const changed = (
     receive: handlers(receivers, receive),
     timers: handlers(process.timers, timers),
     inputs: Object.fromEntries(
-      Object.entries(handlers(chosen, inputs)).map(([name, on]) => [name, { ...process.inputs[name]!, on }]),
+      Object.entries(handlers(chosen, inputs)).map(([name, on]) => [name, { ...process.inputs[name], on }]),
     ),
     restart: restart === undefined ? process.restart : overridden(process.restart, restart),
     closed: closed === undefined ? process.closed : overridden(process.closed ?? (() => ignore), closed),
@@ -215,7 +215,7 @@ export const afterEachStep = (then: (state: any) => Reaction<any>) => (process: 
 /** A process that may hold its lock forever. */
 export const neverReleasing = (process: AnyProcess): AnyProcess => ({
   ...process,
-  inputs: { ...process.inputs, release: { ...process.inputs["release"]!, isDue: false } },
+  inputs: { ...process.inputs, release: { ...process.inputs["release"], isDue: false } },
 })
 
 /**

@@ -17,7 +17,7 @@ import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import { withKnownKeys } from "../../src/model/validation/definition.ts"
 import { shrinkTrials } from "../../src/model/values/shrink.ts"
-import type { Plain, Variable, Variables } from "../../src/model/variables/variable.ts"
+import type { Plain, Variables } from "../../src/model/variables/variable.ts"
 import { attempt, emptyReport } from "../check/check.ts"
 import { GuidedWalker, numbersOf } from "../engine/walk/guided-walk.ts"
 import { validateWalks } from "../engine/walk/walk-search.ts"
@@ -315,7 +315,7 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
       )
       const difference = yield* drive(model, options, trace, (seen) => {
         for (const [name, value] of Object.entries(seen)) {
-          observed.set(name, observed.get(name) === true || hasObservations(model.variables[name] as Variable, value))
+          observed.set(name, observed.get(name) === true || hasObservations(model.variables[name], value))
         }
       })
       if (difference !== undefined) {

@@ -54,7 +54,7 @@ const partsOf = (variable: Variable): Variables | undefined => {
 export const hasObservations = (variable: Variable, seen: unknown): boolean => {
   const parts = partsOf(variable)
   return parts === undefined ||
-    Object.entries(seen as Values).some(([key, value]) => hasObservations(parts[key] as Variable, value))
+    Object.entries(seen as Values).some(([key, value]) => hasObservations(parts[key], value))
 }
 
 /** The members of a bag or, deduplicated, of a set. A string does not count as a collection. */

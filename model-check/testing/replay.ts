@@ -186,7 +186,7 @@ const replayExactly = (model: Model<any>, trace: Trace | TraceJson | string): Re
     }
     reached = [...new Map(next.map((one) => [encode([one.state, one.violation?.property]), one])).values()]
   }
-  const end = (reached.find(({ violation }) => violation !== undefined) ?? reached[0]) as Candidate
+  const end = reached.find(({ violation }) => violation !== undefined) ?? reached[0]
   const { trace: followed } = walker.follow(courseOf(end))
   const { loop } = given.success
   if (loop === undefined || difference !== undefined || end.violation !== undefined) {

@@ -30,7 +30,7 @@ const hasLess = (
   load: State<LoadBalancingVariables>["load"],
   one: BalancedSystem["backends"][number],
   other: BalancedSystem["backends"][number],
-): boolean => (load[one.name] as number) * other.weight < (load[other.name] as number) * one.weight
+): boolean => load[one.name] * other.weight < load[other.name] * one.weight
 
 /**
  * The selected backend had the lowest load per unit of weight among the healthy backends.
@@ -41,7 +41,7 @@ export const leastLoaded = ({ backends, step }: BalancedSystem): Step =>
   step(
     { chosen: backends },
     implies(
-      (before, after, { chosen: { name } }) => (after.load[name] as number) > (before.load[name] as number),
+      (before, after, { chosen: { name } }) => after.load[name] > before.load[name],
       (before, _, { chosen }) =>
         !backends.some((other) =>
           before.status[other.name] === "healthy" && other.weight > 0 && hasLess(before.load, other, chosen)

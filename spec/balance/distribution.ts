@@ -82,7 +82,7 @@ export const samplingMatchesDistribution = ({ always, outcomes }: BalancedSystem
  */
 export const fullestAvoided = ({ always, backends, outcomes }: BalancedSystem, maxLoad: number): Always => {
   const hasLoadAtLeast = (s: Observed, backend: string | null, x: number): boolean =>
-    backend !== null && (s.load[backend] as number) >= x
+    backend !== null && s.load[backend] >= x
   return always((s) => {
     const possible = outcomes(s)
     const healthy = backends.filter(({ name, weight }) => s.status[name] === "healthy" && weight > 0)

@@ -117,7 +117,7 @@ export const failingFast = <S extends Membership, C>(
         },
         actions: {
           request: action({ outcome: range(0, maxOutcomes - 1) }, (s, { outcome }) => {
-            if (names.reduce((sum, name) => sum + (s.load[name] as number), 0) >= inFlight) return false
+            if (names.reduce((sum, name) => sum + s.load[name], 0) >= inFlight) return false
             const candidates = backends.filter(({ name }) => !s.ejections.ejected.includes(name))
             const chosen = outcomes(balancer, s.balancer, { key, candidates })[outcome]
             if (chosen === undefined || chosen.backend === null) return false
@@ -128,12 +128,12 @@ export const failingFast = <S extends Membership, C>(
                 ejections: ejection?.answered(s.ejections, backend, false) ?? s.ejections,
                 failed: Math.min(mayFail + 1, s.failed + 1),
               }
-              : { balancer: state, load: { [backend]: s.load[backend] as number + 1 }, failed: 0 }
+              : { balancer: state, load: { [backend]: s.load[backend] + 1 }, failed: 0 }
           }),
           release: action({ backend: names }, (s, { backend }) =>
-            s.load[backend] as number > 0 && {
+            s.load[backend] > 0 && {
               balancer: balancer.release(s.balancer, backend),
-              load: { [backend]: s.load[backend] as number - 1 },
+              load: { [backend]: s.load[backend] - 1 },
             }),
         },
         properties,

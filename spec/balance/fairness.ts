@@ -32,7 +32,7 @@ export const balancerProperties = (balanced: BalancedSystem): Properties => {
     onlyHealthy: step(
       { backend: backends.map(({ name }) => name) },
       implies(
-        (before, after, { backend }) => (after.load[backend] as number) > (before.load[backend] as number),
+        (before, after, { backend }) => after.load[backend] > before.load[backend],
         (before, _, { backend }) => isHealthy(before, backend),
       ),
     ),
@@ -41,7 +41,7 @@ export const balancerProperties = (balanced: BalancedSystem): Properties => {
     ...Object.fromEntries(
       backends.filter(({ weight }) => weight > 0).map(({ name }) => [
         `mayServe ${name}`,
-        reachable((s) => (s.load[name] as number) > 0),
+        reachable((s) => s.load[name] > 0),
       ]),
     ),
   }
@@ -69,7 +69,7 @@ export const balancerProperties = (balanced: BalancedSystem): Properties => {
 export const noBackendStarves = ({ backends, infinitelyOften }: BalancedSystem): Liveness =>
   infinitelyOften(
     { backend: backends.filter(({ weight }) => weight > 0).map(({ name }) => name) },
-    (s, { backend }) => !isHealthy(s, backend) || (s.load[backend] as number) > 0,
+    (s, { backend }) => !isHealthy(s, backend) || s.load[backend] > 0,
   )
 
 /**

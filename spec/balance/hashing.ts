@@ -163,7 +163,7 @@ export const slotsClaimedInTurn = ({ always }: BalancedSystem): Always =>
   })
 
 const requestsOf = (s: Observed, backends: BalancedSystem["backends"]): ReadonlyArray<number> =>
-  backends.filter(({ name }) => isHealthy(s, name)).map(({ name }) => s.load[name] as number)
+  backends.filter(({ name }) => isHealthy(s, name)).map(({ name }) => s.load[name])
 
 /**
  * After receiving a request, a backend has at most ⌈`percent`/100 · `m`/`n`⌉, where the `n` healthy backends have `m`
@@ -175,11 +175,11 @@ export const assignedWithinBound = ({ backends, step }: BalancedSystem, percent:
   step(
     { backend: backends.map(({ name }) => name) },
     implies(
-      (before, after, { backend }) => (after.load[backend] as number) > (before.load[backend] as number),
+      (before, after, { backend }) => after.load[backend] > before.load[backend],
       (_, after, { backend }) => {
         const loads = requestsOf(after, backends)
         const requests = loads.reduce((sum, load) => sum + load, 0)
-        return (after.load[backend] as number) <= capacity(percent, requests, loads.length)
+        return after.load[backend] <= capacity(percent, requests, loads.length)
       },
     ),
   )

@@ -94,7 +94,7 @@ export const oldView = (
   })
   const { action, always, model } = language
   const loads = (load: { readonly [backend: string]: number }): CountingState["connections"] =>
-    Object.fromEntries(names.map((name) => [name, load[name] as number]))
+    Object.fromEntries(names.map((name) => [name, load[name]]))
   return {
     ...language,
     noHerd: (maxImbalance) =>
@@ -107,13 +107,13 @@ export const oldView = (
         initial: { load: () => 0, view: () => () => 0 },
         actions: {
           request: action({ balancer: balancers, outcome: range(0, names.length - 1) }, (s, { balancer, outcome }) => {
-            if (names.reduce((sum, name) => sum + (s.load[name] as number), 0) >= requests) return false
-            const connections = loads(view === "fresh" ? s.load : s.view[balancer] as { [backend: string]: number })
+            if (names.reduce((sum, name) => sum + s.load[name], 0) >= requests) return false
+            const connections = loads(view === "fresh" ? s.load : s.view[balancer])
             const backend = outcomes(leastConnections, { members: names, connections }, request)[outcome]?.backend
             if (backend === undefined || backend === null) return false
             return {
-              load: { [backend]: s.load[backend] as number + 1 },
-              ...(view === "own" && { view: { [balancer]: { [backend]: (connections[backend] as number) + 1 } } }),
+              load: { [backend]: s.load[backend] + 1 },
+              ...(view === "own" && { view: { [balancer]: { [backend]: connections[backend] + 1 } } }),
             }
           }),
           ...(view === "reported" && {

@@ -116,9 +116,9 @@ const counted = (served: Counts, backends: ReadonlyArray<Backend>, chosen: strin
   const next = Object.fromEntries(
     watched.map(({ name }) => [name, served[name] as number + (name === chosen ? 1 : 0)]),
   )
-  const isRound = watched.every(({ name, weight }) => next[name] as number >= weight)
+  const isRound = watched.every(({ name, weight }) => next[name] >= weight)
   return isRound
-    ? Object.fromEntries(watched.map(({ name, weight }) => [name, next[name] as number - weight]))
+    ? Object.fromEntries(watched.map(({ name, weight }) => [name, next[name] - weight]))
     : next
 }
 
@@ -172,8 +172,7 @@ export const loadBalancing = <S extends Membership, C>(
   const milestones: {} = { [MILESTONES]: remarks }
   const maxOutcomes = outcomes(balancer, withAllBackends, { key: "k", candidates: backends }).length
 
-  const total = (load: { readonly [name: string]: number }): number =>
-    names.reduce((sum, name) => sum + (load[name] as number), 0)
+  const total = (load: { readonly [name: string]: number }): number => names.reduce((sum, name) => sum + load[name], 0)
   const candidatesOf = (s: State<LoadBalancingVariables>): ReadonlyArray<Backend> =>
     backends.filter(({ name }) => s.status[name] === "healthy")
   /** Changes the status of a backend, which ends its counting window. */
@@ -194,7 +193,7 @@ export const loadBalancing = <S extends Membership, C>(
         const { backend, state } = balancer.choose(s.balancer, request, chance?.choice)
         return backend === null ? { refused: true } : {
           balancer: state,
-          load: { [backend]: s.load[backend] as number + 1 },
+          load: { [backend]: s.load[backend] + 1 },
           refused: false,
           served: counted(s.served, backends, backend),
           ...milestones,
@@ -205,9 +204,9 @@ export const loadBalancing = <S extends Membership, C>(
     ),
     release: fair(
       action({ backend: names }, (s, { backend }) =>
-        s.load[backend] as number > 0 && {
+        s.load[backend] > 0 && {
           balancer: balancer.release(s.balancer, backend),
-          load: { [backend]: s.load[backend] as number - 1 },
+          load: { [backend]: s.load[backend] - 1 },
         }),
       "weak",
     ),
@@ -219,7 +218,7 @@ export const loadBalancing = <S extends Membership, C>(
     }),
     ...(events.includes("die") && {
       die: action({ backend: names }, (s, { backend }) => {
-        const load = s.load[backend] as number
+        const load = s.load[backend]
         if (s.status[backend] !== "healthy" && load === 0) return false
         return {
           ...becomes(backend, s.status[backend] === "absent" ? "absent" : "unhealthy"),
@@ -258,7 +257,7 @@ export const loadBalancing = <S extends Membership, C>(
     ...language,
     backends,
     keys,
-    outcomes: (s, key = keys[0] as string) => outcomes(balancer, s.balancer, { key, candidates: candidatesOf(s) }),
+    outcomes: (s, key = keys[0]) => outcomes(balancer, s.balancer, { key, candidates: candidatesOf(s) }),
     model: (properties) =>
       language.model({
         name: balancer.name,

@@ -82,8 +82,8 @@ export const retrying = (
   const language: Language<RetryingVariables> = variables({ atWork: record(clients, Schema.Int) })
   const { action, always, model, step } = language
   type Work = { readonly [client: string]: number }
-  const requests = (atWork: Work): number => clients.reduce((sum, client) => sum + (atWork[client] as number), 0)
-  const waiting = (atWork: Work): number => clients.filter((client) => atWork[client] as number > 0).length
+  const requests = (atWork: Work): number => clients.reduce((sum, client) => sum + atWork[client], 0)
+  const waiting = (atWork: Work): number => clients.filter((client) => atWork[client] > 0).length
   return {
     ...language,
     noStorm: (more) => always((s) => requests(s.atWork) <= waiting(s.atWork) + more),
@@ -100,13 +100,13 @@ export const retrying = (
         actions: {
           ask: action({ client: clients }, (s, { client }) => s.atWork[client] === 0 && { atWork: { [client]: 1 } }),
           retry: action({ client: clients }, (s, { client }) => {
-            const atWork = s.atWork[client] as number
+            const atWork = s.atWork[client]
             const all = requests(s.atWork)
             return atWork > 0 && atWork <= retries && mayRetry({ requests: all, retries: all - waiting(s.atWork) }) &&
               { atWork: { [client]: cancels ? atWork : atWork + 1 } }
           }),
           answer: action({ client: clients }, (s, { client }) => {
-            const atWork = s.atWork[client] as number
+            const atWork = s.atWork[client]
             return atWork > 0 && { atWork: { [client]: atWork - 1 } }
           }),
         },

@@ -99,7 +99,7 @@ const next = ({ succeeded, times }: typeof Streak.Type, result: boolean, cap: nu
 
 /** Whether a backend is marked healthy and is not ejected. */
 const isAvailable = (s: Observed, backend: string): boolean =>
-  (s.health[backend] as Health).healthy && !s.ejections.ejected.includes(backend)
+  s.health[backend].healthy && !s.ejections.ejected.includes(backend)
 
 /**
  * Models a balancer whose backends are probed, ejected and readmitted.
@@ -182,32 +182,32 @@ export const withHealthChecks = <S extends Membership, C>(definition: HealthChec
         },
         actions: {
           probe: action({ backend: names, succeeded: results }, (s, { backend, succeeded }) => {
-            const before = s.health[backend] as Health
+            const before = s.health[backend]
             const health = check(before, succeeded)
             return {
               health: { [backend]: health },
-              probed: { [backend]: next(s.probed[backend] as typeof fresh, succeeded, Math.max(fall, rise)) },
+              probed: { [backend]: next(s.probed[backend], succeeded, Math.max(fall, rise)) },
               refused: false,
             }
           }),
           request: action({ outcome: range(0, maxOutcomes - 1) }, (s, { outcome }) => {
-            if (names.reduce((sum, name) => sum + (s.load[name] as number), 0) >= inFlight) return false
+            if (names.reduce((sum, name) => sum + s.load[name], 0) >= inFlight) return false
             const available = names.filter((name) => isAvailable(s, name))
             const chosen = outcomes(balancer, s.balancer, { key, candidates: candidates(backends, available) })[outcome]
             if (chosen === undefined) return false
             const { backend, state } = chosen
             return backend === null
               ? { refused: true }
-              : { balancer: state, load: { [backend]: s.load[backend] as number + 1 }, refused: false }
+              : { balancer: state, load: { [backend]: s.load[backend] + 1 }, refused: false }
           }),
           answer: action({ backend: names, succeeded: results }, (s, { backend, succeeded }) => {
-            const load = s.load[backend] as number
+            const load = s.load[backend]
             if (load === 0) return false
             return {
               balancer: balancer.release(s.balancer, backend),
               load: { [backend]: load - 1 },
               ejections: ejection.answered(s.ejections, backend, succeeded),
-              answered: { [backend]: next(s.answered[backend] as typeof fresh, succeeded, failures) },
+              answered: { [backend]: next(s.answered[backend], succeeded, failures) },
               refused: false,
             }
           }),
@@ -243,28 +243,28 @@ export const healthy = ({ always, definition, reachable, step }: HealthCheckedSy
   const { backends, failures, fall, panic, percent, rise } = definition
   const names = backends.map(({ name }) => name)
   const maxEjected = Math.max(Math.min(1, names.length - 1), Math.floor((names.length * percent) / 100))
-  const healthOf = (s: Observed, backend: string): Health => s.health[backend] as Health
+  const healthOf = (s: Observed, backend: string): Health => s.health[backend]
   const serving = backends.filter(({ weight }) => weight > 0).map(({ name }) => name)
   const availableCount = (s: Observed): number => serving.filter((name) => isAvailable(s, name)).length
   const panics = (s: Observed): boolean => availableCount(s) * 100 < panic * serving.length
   const isRoutedTo = (before: Observed, after: Observed, backend: string): boolean =>
-    (after.load[backend] as number) > (before.load[backend] as number)
+    after.load[backend] > before.load[backend]
   const isAnswered = (before: Observed, after: Observed, backend: string): boolean =>
-    (after.load[backend] as number) < (before.load[backend] as number)
+    after.load[backend] < before.load[backend]
   return {
     patient: step(
       { backend: names },
       implies(
         (before, after, { backend }) => healthOf(before, backend).healthy !== healthOf(after, backend).healthy,
         (_, after, { backend }) => {
-          const { succeeded, times } = after.probed[backend] as typeof Streak.Type
+          const { succeeded, times } = after.probed[backend]
           const { healthy } = healthOf(after, backend)
           return succeeded === healthy && times >= (healthy ? rise : fall)
         },
       ),
     ),
     prompt: always({ backend: names }, (s, { backend }) => {
-      const { succeeded, times } = s.probed[backend] as typeof Streak.Type
+      const { succeeded, times } = s.probed[backend]
       const { healthy } = healthOf(s, backend)
       return succeeded === healthy || times < (healthy ? fall : rise)
     }),
@@ -275,7 +275,7 @@ export const healthy = ({ always, definition, reachable, step }: HealthCheckedSy
         (before, after, { backend }) =>
           after.ejections.ejected.includes(backend) && !before.ejections.ejected.includes(backend),
         (_, after, { backend }) => {
-          const { succeeded, times } = after.answered[backend] as typeof Streak.Type
+          const { succeeded, times } = after.answered[backend]
           return !succeeded && times >= failures
         },
       ),
@@ -284,7 +284,7 @@ export const healthy = ({ always, definition, reachable, step }: HealthCheckedSy
       { backend: names },
       implies(
         (before, after, { backend }) => {
-          const { succeeded, times } = after.answered[backend] as typeof Streak.Type
+          const { succeeded, times } = after.answered[backend]
           return isAnswered(before, after, backend) && !succeeded && times >= failures &&
             before.ejections.ejected.length < maxEjected
         },
@@ -300,14 +300,12 @@ export const healthy = ({ always, definition, reachable, step }: HealthCheckedSy
     ),
     ...(panic > 0 && {
       neverRefused: always((s) => !s.refused),
-      mayPanic: reachable((s) =>
-        names.some((name) => !isAvailable(s, name) && (s.load[name] as number) > 0) && panics(s)
-      ),
+      mayPanic: reachable((s) => names.some((name) => !isAvailable(s, name) && s.load[name] > 0) && panics(s)),
     }),
     mayEject: reachable((s) => s.ejections.ejected.length > 0),
     mayRecover: reachable((s) =>
       names.some((name) => {
-        const { succeeded, times } = s.probed[name] as typeof Streak.Type
+        const { succeeded, times } = s.probed[name]
         return healthOf(s, name).healthy && succeeded && times >= rise && s.load[name] === 1
       })
     ),

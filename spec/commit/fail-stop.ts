@@ -70,7 +70,7 @@ export const isInFlight = (
 export const failStop = (model: Model<any>): Model<any> => {
   // A timer that is not named after a process watches none, so it never fires.
   const isDown = (s: State<FailStopVariables>, process: string): boolean =>
-    process in s.status && ["down", "stopped", "wiped"].includes(s.status[process] as string)
+    process in s.status && ["down", "stopped", "wiped"].includes(s.status[process])
   const isPartitioned = (s: State<FailStopVariables>, one: string, other: string): boolean =>
     s.cut !== null && s.cut.includes(one) !== s.cut.includes(other)
   return variant(model, `${model.name}, fail-stop`, () => ({

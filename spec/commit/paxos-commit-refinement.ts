@@ -170,9 +170,9 @@ const toSpecMessages = (
       return [Phase1b.make({ ins, acc: from, mbal: message.ballot, bal, val })]
     }
     case "Phase2a":
-      return [Phase2a.make({ ins, bal: message.ballot, val: message.values[participant] as Value })]
+      return [Phase2a.make({ ins, bal: message.ballot, val: message.values[participant] })]
     case "Phase2b":
-      return [Phase2b.make({ ins, acc: from, bal: message.ballot, val: message.values[participant] as Value })]
+      return [Phase2b.make({ ins, acc: from, bal: message.ballot, val: message.values[participant] })]
     case "Commit":
       return [Commit.make({})]
     case "Abort":

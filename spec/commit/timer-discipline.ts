@@ -94,7 +94,7 @@ export const threePhaseCommitTimers = (
     participantsWait: waits(system, Participant, (local: StateOf<ReturnType<typeof threePhaseParticipant>>, name) => {
       if (local.decision !== "none") return []
       if (local.recovering) return asks(local)
-      const leader = line[local.leader] as string
+      const leader = line[local.leader]
       if (leader === name) return local.awaited
       return local.vote === "yes" || !local.asked ? [leader] : []
     }),

@@ -57,7 +57,7 @@ export const ballotLemmas = <A, L>(
 ): Properties => {
   const handlers = new Map(definition.processes.map(({ name, process }) => [name, process.receive]))
   const receiver = <S>(name: string, state: S, from: string): Receive<S> => (message) =>
-    handlers.get(name)![message._tag]!(state, message, { now: 0, from })
+    handlers.get(name)![message._tag](state, message, { now: 0, from })
   return {
     acceptsProposals: always({ acceptor: acceptors }, (s, { acceptor }) => {
       const state = s.state[acceptor] as A

@@ -122,7 +122,7 @@ export const boundedServerState = (
 ): Properties => ({
   oneVoteKept: always({ s: servers }, ({ state }, { s }) => {
     const { votes } = state[s] as Server
-    return votes.every(({ slot }, index) => index === 0 || votes[index - 1]!.slot < slot)
+    return votes.every(({ slot }, index) => index === 0 || votes[index - 1].slot < slot)
   }),
   keptAhead: always({ s: servers }, ({ state }, { s }) => {
     const { ahead, log } = state[s] as Server
@@ -227,7 +227,7 @@ export const electsLeader = (
       const { begun, role } = s.state[name] as Server
       return role._tag === "Follower"
         ? begun === rounds[servers.indexOf(name)]
-        : up.some((other) => s.promised[other]! > role.ballot)
+        : up.some((other) => s.promised[other] > role.ballot)
     })
   })
 

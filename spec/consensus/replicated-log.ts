@@ -104,7 +104,7 @@ export const replicatedLog = (
       log[s]?.every((entry) => {
         if (entry._tag === "Noop") return true
         const { client, operation, sequence } = entry
-        const invoked = Object.hasOwn(history, client) ? invokedBy(client, history[client]!) : []
+        const invoked = Object.hasOwn(history, client) ? invokedBy(client, history[client]) : []
         return sequence <= invoked.length && encode(invoked[sequence - 1]) === encode(operation)
       }) === true,
   ),

@@ -139,9 +139,9 @@ export const slotVotes = (
     ...Object.fromEntries(slots.map((slot) => [
       `votes in slot ${slot}`,
       refines(abstract, {
-        maxBal: ({ promised }) => (a) => promised[server.get(a)!]!,
+        maxBal: ({ promised }) => (a) => promised[server.get(a)!],
         votes: ({ cast }) => (a) =>
-          cast[server.get(a)!]!
+          cast[server.get(a)!]
             .filter((vote) => vote.slot === slot)
             .map(({ ballot, entry }) => ({ bal: ballot, val: value.get(encode(entry))! })),
       }),

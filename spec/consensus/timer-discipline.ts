@@ -34,7 +34,7 @@ export const logWaits = (
     language,
     Object.keys(rounds),
     ({ begun, role }: StateOf<ReturnType<typeof multiPaxosServer>>, name) => [
-      ...role._tag !== "Leader" && isBelow(begun, rounds[name]!) ? ["election"] : [],
+      ...role._tag !== "Leader" && isBelow(begun, rounds[name]) ? ["election"] : [],
       ...role._tag !== "Follower" ? ["heartbeat"] : [],
     ],
   ),
@@ -57,5 +57,5 @@ export const proposersWait = (language: TimerLanguage, rounds: { readonly [propo
     language,
     Object.keys(rounds),
     ({ begun, decided }: StateOf<ReturnType<typeof paxosProposer>>, name) =>
-      decided === null && isBelow(begun, rounds[name]!) ? ["retry"] : [],
+      decided === null && isBelow(begun, rounds[name]) ? ["retry"] : [],
   )

@@ -26,24 +26,24 @@ export const voteLemmas = (
 ): Properties => {
   type Observed = State<SlotVoteVariables>
   const votesIn = ({ cast }: Observed, slot: number) =>
-    servers.flatMap((name) => cast[name]!.filter((vote) => vote.slot === slot))
+    servers.flatMap((name) => cast[name].filter((vote) => vote.slot === slot))
   const hasCast = ({ cast }: Observed, name: string, { ballot, slot }: SlotVote): boolean =>
-    cast[name]!.some((vote) => vote.slot === slot && vote.ballot === ballot)
+    cast[name].some((vote) => vote.slot === slot && vote.ballot === ballot)
   const newVotes = (before: Observed, after: Observed, name: string) =>
-    after.cast[name]!.filter((vote) => !hasCast(before, name, vote))
+    after.cast[name].filter((vote) => !hasCast(before, name, vote))
   const isQuorum = (isIn: (name: string) => boolean): boolean => phase2.some((quorum) => quorum.every(isIn))
   return {
     logIsChosen: always(
       { server: servers },
       (s, { server }) =>
-        s.log[server]!.every((entry, slot) =>
+        s.log[server].every((entry, slot) =>
           votesIn(s, slot).some((vote) => isSameValue(vote.entry, entry) && isQuorum((name) => hasCast(s, name, vote)))
         ),
     ),
     promisesAreKept: step(
       { server: servers },
       (before, after, { server }) =>
-        after.promised[server]! >= before.promised[server]! &&
+        after.promised[server] >= before.promised[server] &&
         newVotes(before, after, server).every(({ ballot }) => ballot === after.promised[server]),
     ),
     votesAreSafe: step(
@@ -53,7 +53,7 @@ export const voteLemmas = (
           votesIn(after, slot).every((rival) =>
             rival.ballot > ballot || isSameValue(rival.entry, entry) ||
             (rival.ballot < ballot &&
-              !isQuorum((name) => hasCast(after, name, rival) || after.promised[name]! <= rival.ballot))
+              !isQuorum((name) => hasCast(after, name, rival) || after.promised[name] <= rival.ballot))
           )
         ),
     ),

@@ -36,11 +36,11 @@ export const fencingTokens = (
 ): Properties => ({
   tokensIncrease: system.step({ server: lockServersOf(system) }, (before, after, { server }) => {
     const [oldOwner, newOwner] = [before.owner[server], after.owner[server]]
-    return newOwner === null || newOwner === oldOwner || after.token[server]! > before.token[server]!
+    return newOwner === null || newOwner === oldOwner || after.token[server] > before.token[server]
   }),
   tokensAreRemembered: system.step(
     { resource: resourcesOf(system) },
-    (before, after, { resource }) => after.token[resource]! >= before.token[resource]!,
+    (before, after, { resource }) => after.token[resource] >= before.token[resource],
   ),
 })
 

@@ -31,7 +31,7 @@ type QueueVariables = {
 
 const believes = (s: Pick<Observed, "phase" | "status">, client: string): boolean => {
   const { phase, status } = s as { readonly [of: string]: { readonly [client: string]: string } }
-  return phase![client] === "holding" && (status![client] === "up" || status![client] === "paused")
+  return phase[client] === "holding" && (status[client] === "up" || status[client] === "paused")
 }
 
 /**

@@ -34,7 +34,7 @@ export const failoverProperties = (
   servers: ReadonlyArray<string>,
 ): Properties => ({
   isSuccessor: always({ server: servers }, (s, { server }) => {
-    const leading = lastView(s).members[0]!
+    const leading = lastView(s).members[0]
     const { view } = s.state[server] as Server
     return !leads(s, server) || view.number <= (s.state[leading] as Server).view.number ||
       view.members.includes(leading)
@@ -125,4 +125,4 @@ export const monitorsOwnView = (
 export const mayChangePrimary = (
   { reachable }: Pick<Language<PrimaryBackupVariables>, "reachable">,
   times: number,
-): Reachable => reachable((s) => lastView(s).number === 1 + times && leads(s, lastView(s).members[0]!))
+): Reachable => reachable((s) => lastView(s).number === 1 + times && leads(s, lastView(s).members[0]))

@@ -133,6 +133,6 @@ export const viewsChange = (
   fewViews: always(({ state }) => (state[views] as Views).view.number <= 1 + changes),
   leadsComplete: always(({ state }) => {
     const { complete, members } = (state[views] as Views).view
-    return complete.includes(members[0]!)
+    return complete.includes(members[0])
   }),
 })

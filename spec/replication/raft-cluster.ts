@@ -153,7 +153,7 @@ export const raftClusterProperties = (
           timers.where({ _tag: "Timer", process: name }).some(({ timer }) => timer === "lease")
         return ["heartbeat", ...(role.active ?? role.learner) ? ["election"] : [], ...hasLeaseTimer ? ["lease"] : []]
       }
-      const last = terms[name]!
+      const last = terms[name]
       return last === "unbounded" || currentTerm < last || isLoyal ? ["election"] : []
     }),
   }

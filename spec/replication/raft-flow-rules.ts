@@ -77,7 +77,7 @@ export const flowRules = (
     if (earlier._tag !== "Leader" || later._tag !== "Leader") return true
     const limit = state.snapshot.lastIncludedIndex - retention * snapshotEntries
     return [...membersOf(state), ...learnersOf(state)].filter((name) => earlier.behind?.includes(name))
-      .every((name) => firstKept(state) <= Math.max(later.nextIndex[name]! - 1, firstKept(before), limit))
+      .every((name) => firstKept(state) <= Math.max(later.nextIndex[name] - 1, firstKept(before), limit))
   },
 })
 

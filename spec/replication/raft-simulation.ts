@@ -60,11 +60,11 @@ export const simulatedRaft = ([first, ...others]: readonly [string, ...ReadonlyA
 
 /** The abstract effect of one step of a server. */
 const simulate = (known: Simulated, all: Servers, name: string, after: Server): Simulated => {
-  const before = all[name]!
+  const before = all[name]
   const { leaders, terms } = known
   const servers = Object.keys(terms)
   const isMajority = (some: ReadonlyArray<string>) => 2 * some.length > servers.length
-  const stateOf = (server: string): Server => server === name ? after : all[server]!
+  const stateOf = (server: string): Server => server === name ? after : all[server]
 
   // The vote that completes a majority is the abstract election, provided that the candidate is still in that term.
   const { currentTerm: term, votedFor: candidate } = after
@@ -113,10 +113,10 @@ export const simulatingRaft = (model: Model<any>): Model<any> =>
           // A disabled action must not read the ghost, or it would be called again for each of the ghost's values.
           if (server === undefined || after === undefined) return update
           const [first] = Object.keys(s.simulated)
-          const known: Simulated = s.simulated[first!]
+          const known: Simulated = s.simulated[first]
           if (!Object.hasOwn(known.terms, server)) return update
           const next = simulate(known, s.state, server, after)
-          return next === known ? update : { ...update, simulated: { [first!]: next } }
+          return next === known ? update : { ...update, simulated: { [first]: next } }
         },
       }]),
     ),
@@ -165,15 +165,15 @@ export const refinesRaft = (
     log.map(({ term }) => ({ term: 1 + leaders.findIndex((leader) => leader.term === term), members: null }))
   return {
     refinesRaft: refines(abstract, {
-      term: ({ simulated }) => (server) => simulated[first!]!.terms[server]!,
-      log: ({ simulated, state }) => (server) => abstractEntries(simulated[first!]!, (state[server] as Server).log),
+      term: ({ simulated }) => (server) => simulated[first].terms[server],
+      log: ({ simulated, state }) => (server) => abstractEntries(simulated[first], (state[server] as Server).log),
       leaders: ({ simulated }) =>
-        simulated[first!]!.leaders.map(({ server }, index) => ({ term: index + 1, server: server as `s${number}` })),
-      committed: ({ simulated }) => abstractEntries(simulated[first!]!, simulated[first!]!.committed),
+        simulated[first].leaders.map(({ server }, index) => ({ term: index + 1, server: server as `s${number}` })),
+      committed: ({ simulated }) => abstractEntries(simulated[first], simulated[first].committed),
     }),
     committedThere: always({ server: servers }, ({ simulated, state }, { server }) => {
       const { commitIndex, log } = state[server] as Server
-      return isPrefixOfLog(log.slice(0, commitIndex), simulated[first!]!.committed)
+      return isPrefixOfLog(log.slice(0, commitIndex), simulated[first].committed)
     }),
   }
 }

@@ -221,7 +221,7 @@ export const Raft = (
       logMatching: always(
         { pair: subsets(Server, 2), index: range(0, entries - 1) },
         ({ log }, { index, pair: [one, other] }) => {
-          const [mine, others] = [log[one!], log[other!]]
+          const [mine, others] = [log[one], log[other]]
           return mine[index] === undefined || mine[index].term !== others[index]?.term ||
             isPrefix(mine.slice(0, index + 1), others)
         },

@@ -23,7 +23,7 @@ export const ruleViolations = <S>(of: ReadonlyArray<string>, rules: Rules<S>) =>
     initial: [],
     next: (broken, step: GhostStep<S>) => {
       if (Object.values(rules).every((holds) => holds(step))) return broken
-      const after = Object.keys(rules).filter((rule) => broken.includes(rule) || !rules[rule]!(step))
+      const after = Object.keys(rules).filter((rule) => broken.includes(rule) || !rules[rule](step))
       return after.length === broken.length ? broken : after
     },
   })

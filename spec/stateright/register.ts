@@ -40,7 +40,7 @@ export const registerClient = (
   servers: ReadonlyArray<string>,
   messages: Schema.Schema<any>,
 ) => {
-  const at = (operation: number) => servers[(position + operation) % servers.length] as string
+  const at = (operation: number) => servers[(position + operation) % servers.length]
   const put = `${self}.put`
   const get = `${self}.get`
   const { next, process, send } = machine({

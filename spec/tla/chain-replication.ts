@@ -147,7 +147,7 @@ export const CR = (constants: CRConstants): Model<CR> => {
   return model({
     name: "CR",
     initial: { srvVals: () => "v1", srvReqs: () => [], srvReplied: () => [], resps: [], reqs: [] },
-    constraint: (s) => SERVERS.every((server) => s.srvReqs[server]!.length <= LIMIT),
+    constraint: (s) => SERVERS.every((server) => s.srvReqs[server].length <= LIMIT),
     actions: {
       IssueRead: action({ rid: RID }, (_, { rid: id }) => ({ reqs: add({ id }), srvReqs: { [TAIL]: append({ id }) } })),
       IssueWrite: action({ wid: WID, v: VALS }, (_, { v, wid: id }) => ({
@@ -156,17 +156,17 @@ export const CR = (constants: CRConstants): Model<CR> => {
       })),
       Drop: action({ s: SERVERS }, (state, { s }) => {
         const op = first(state, s)
-        return op !== undefined && state.srvReplied[s]!.has(op.id) && { srvReqs: { [s]: tail } }
+        return op !== undefined && state.srvReplied[s].has(op.id) && { srvReqs: { [s]: tail } }
       }),
       /** The request stays in the queue, and is dropped in the next step. */
       ServerReads: action({ s: SERVERS }, (state, { s }) => {
         const op = first(state, s)
-        return op !== undefined && !isWrite(op) && !state.srvReplied[s]!.has(op.id) &&
-          { srvReplied: { [s]: add(op.id) }, resps: append({ id: op.id, v: state.srvVals[s]! }) }
+        return op !== undefined && !isWrite(op) && !state.srvReplied[s].has(op.id) &&
+          { srvReplied: { [s]: add(op.id) }, resps: append({ id: op.id, v: state.srvVals[s] }) }
       }),
       ServerWrites: action({ s: SERVERS }, (state, { s }) => {
         const op = first(state, s)
-        return op !== undefined && isWrite(op) && !state.srvReplied[s]!.has(op.id) && {
+        return op !== undefined && isWrite(op) && !state.srvReplied[s].has(op.id) && {
           srvReplied: { [s]: add(op.id) },
           srvVals: { [s]: op.v },
           ...s === TAIL ? { resps: append({ id: op.id }) } : { srvReqs: { [s + 1]: append(op) } },
@@ -176,8 +176,8 @@ export const CR = (constants: CRConstants): Model<CR> => {
     properties: {
       oneServer: refines(SS({ reads, values, writes }), {
         reqs: (s) => s.reqs,
-        val: (s) => s.srvVals[TAIL]!,
-        accepted: (s) => s.srvReplied[TAIL]!,
+        val: (s) => s.srvVals[TAIL],
+        accepted: (s) => s.srvReplied[TAIL],
         resps: (s) => s.resps,
       }),
     },

@@ -86,7 +86,7 @@ export const DistributedReplicatedLog = (
     const differs = first.findIndex((entry, index) => others.some((log) => log[index] !== entry))
     const common = differs < 0 ? first.length : differs
     return {
-      cLogs: Object.fromEntries(Servers.map((server, index) => [server, (logs[index] as Log).slice(common)])),
+      cLogs: Object.fromEntries(Servers.map((server, index) => [server, logs[index].slice(common)])),
       turn: { [i]: !s.turn[i] },
     }
   }

@@ -212,7 +212,7 @@ export const PaxosCommit = (constants: {
       /** Every instance has chosen *prepared*. */
       decideCommit: action({ decided: commitWitnesses }, (s, { decided }) =>
         RM.every((rm) => {
-          const { bal, majority } = decided[rm] as (typeof witnesses)[number]
+          const { bal, majority } = decided[rm]
           return majority.every((acc) => s.messages.has(Phase2b.make({ ins: rm, acc, bal, val: "prepared" })))
         }) && { messages: add(Commit.make({})) }),
 

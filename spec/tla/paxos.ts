@@ -165,7 +165,7 @@ export const Paxos = (
     maxBal: s.maxBal,
     votes: Object.fromEntries(Acceptor.map((acc) => [acc, {
       has: ({ bal, val }) => s.messages.has(Paxos2b.make({ acc, bal, val })),
-    } as Pick<State<Voting>["votes"][`a${number}`], "has">])) as State<Voting>["votes"],
+    }])) as State<Voting>["votes"],
   })
 
   return model({

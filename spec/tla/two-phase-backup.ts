@@ -83,7 +83,7 @@ export const TwoPCwithBTM = (constants: TwoPCwithBTMConstants): Model<TwoPCwithB
   )
   const canCommit = (rmState: RmStates, witness: (typeof commitWitnesses)[number]) =>
     witness.every((reason, index) =>
-      reason === "prepared" ? rmState[RM[index] as `rm${number}`] === "prepared" : rmState[reason] === "committed"
+      reason === "prepared" ? rmState[RM[index]] === "prepared" : rmState[reason] === "committed"
     )
   const canAbort = (rmState: RmStates, witness: `rm${number}`) =>
     (rmState[witness] === "aborted" || rmState[witness] === "failed") &&

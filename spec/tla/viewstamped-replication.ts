@@ -144,13 +144,13 @@ export const VR_INC_RESEND = (
   type S = State<VR_INC_RESEND>
 
   const primary = (view: number): number => 1 + (view - 1) % replicas
-  const isPrimary = (s: S, r: number): boolean => primary(s.rep_view_number[r]!) === r
+  const isPrimary = (s: S, r: number): boolean => primary(s.rep_view_number[r]) === r
   const isNormal = (s: S, r: number): boolean => s.rep_status[r] === "Normal"
   const others = (r: number): ReadonlyArray<number> => Replicas.filter((other) => other !== r)
 
   /** A replica advances by one view, and announces it. */
   const nextView = (s: S, r: number) => {
-    const view_number = s.rep_view_number[r]! + 1
+    const view_number = s.rep_view_number[r] + 1
     return {
       update: {
         rep_view_number: { [r]: view_number },
@@ -168,13 +168,13 @@ export const VR_INC_RESEND = (
    * earlier views.
    */
   const storeDvc = (s: S, r: number, message: DoViewChange, view: number) => {
-    const dropped = [...s.rep_recv_dvc[r]!].filter(({ source, view_number }) =>
+    const dropped = [...s.rep_recv_dvc[r]].filter(({ source, view_number }) =>
       view_number < view || source === message.source
     )
     return { rep_recv_dvc: { [r]: { ...remove(...dropped), ...add(message) } } }
   }
 
-  const hasOp = (s: S, r: number, v: Value): boolean => s.rep_log[r]!.some(({ operation }) => operation === v)
+  const hasOp = (s: S, r: number, v: Value): boolean => s.rep_log[r].some(({ operation }) => operation === v)
 
   /** Makes the actions weakly fair. */
   const weaklyFair = <A extends object>(actions: A): A =>
@@ -202,10 +202,10 @@ export const VR_INC_RESEND = (
     actions: weaklyFair({
       ReceiveClientRequest: action({ r: Replicas, v: Values }, (s, { r, v }) => {
         if (!isPrimary(s, r) || !isNormal(s, r) || s.aux_client_asked.has(v)) return false
-        const view_number = s.rep_view_number[r]!
+        const view_number = s.rep_view_number[r]
         const message = { view_number, operation: v }
-        const log = [...s.rep_log[r]!, message]
-        const commit_number = s.rep_commit_number[r]!
+        const log = [...s.rep_log[r], message]
+        const commit_number = s.rep_commit_number[r]
         return {
           rep_log: { [r]: log },
           aux_client_asked: add(v),
@@ -225,7 +225,7 @@ export const VR_INC_RESEND = (
       }),
       ReceivePrepareMsg: action({ m: each("messages", { _tag: "Prepare" }) }, (s, { m }) => {
         const { commit_number, dest: r, message, op_number, source, view_number } = m
-        const log = s.rep_log[r]!
+        const log = s.rep_log[r]
         return isNormal(s, r) && view_number === s.rep_view_number[r] && op_number === log.length + 1 && {
           rep_log: { [r]: [...log, message] },
           rep_commit_number: { [r]: commit_number },
@@ -235,14 +235,14 @@ export const VR_INC_RESEND = (
       ReceivePrepareOkMsg: action({ m: each("messages", { _tag: "PrepareOk" }) }, (s, { m }) => {
         const { dest: r, op_number, source, view_number } = m
         return isPrimary(s, r) && isNormal(s, r) && view_number === s.rep_view_number[r] &&
-          op_number === s.rep_peer_op_number[r]![source]! + 1 &&
+          op_number === s.rep_peer_op_number[r][source] + 1 &&
           { rep_peer_op_number: { [r]: { [source]: op_number } }, ...receiving(m) }
       }),
       ExecuteOp: action({ r: Replicas }, (s, { r }) => {
-        const op_number = s.rep_commit_number[r]! + 1
-        const entry = s.rep_log[r]![op_number - 1]
+        const op_number = s.rep_commit_number[r] + 1
+        const entry = s.rep_log[r][op_number - 1]
         return isPrimary(s, r) && isNormal(s, r) && entry !== undefined &&
-          Replicas.filter((peer) => s.rep_peer_op_number[r]![peer]! >= op_number).length >= minority &&
+          Replicas.filter((peer) => s.rep_peer_op_number[r][peer] >= op_number).length >= minority &&
           { rep_commit_number: { [r]: op_number }, aux_client_acked: add(entry.operation) }
       }),
       /**
@@ -255,7 +255,7 @@ export const VR_INC_RESEND = (
         return { ...update, aux_svc: s.aux_svc + 1, ...sending(...said) }
       }),
       ReceiveHigherSVC: action({ m: each("messages", { _tag: "StartViewChange" }) }, (s, { m }) => {
-        if (m.view_number <= s.rep_view_number[m.dest]!) return false
+        if (m.view_number <= s.rep_view_number[m.dest]) return false
         const { said, update } = nextView(s, m.dest)
         return { ...update, ...receiving(m, ...said) }
       }),
@@ -265,7 +265,7 @@ export const VR_INC_RESEND = (
       ),
       /** The peer has received the message, and has not sent its own. */
       ResendSVC: action({ r: Replicas, peer: Replicas }, (s, { peer, r }) => {
-        const view_number = s.rep_view_number[r]!
+        const view_number = s.rep_view_number[r]
         const own = Message.cases.StartViewChange.make({ source: r, dest: peer, view_number })
         return r !== peer && s.rep_sent_svc[r] === true && !s.messages.has(own) &&
           !s.sent.has(Message.cases.StartViewChange.make({ source: peer, dest: r, view_number })) && sending(own)
@@ -274,7 +274,7 @@ export const VR_INC_RESEND = (
        * Enough replicas have left the previous view, so this one sends its log to the new primary, which may be itself.
        */
       SendDVC: action({ r: Replicas }, (s, { r }) => {
-        const view_number = s.rep_view_number[r]!
+        const view_number = s.rep_view_number[r]
         if (isNormal(s, r) || s.rep_sent_dvc[r] === true) return false
         const received = others(r).map((source) => Message.cases.StartViewChange.make({ source, dest: r, view_number }))
           .filter((message) => s.sent.has(message) && !s.messages.has(message))
@@ -283,9 +283,9 @@ export const VR_INC_RESEND = (
           source: r,
           dest: primary(view_number),
           view_number,
-          log: s.rep_log[r]!,
-          last_normal_vn: s.rep_last_normal_view[r]!,
-          commit_number: s.rep_commit_number[r]!,
+          log: s.rep_log[r],
+          last_normal_vn: s.rep_last_normal_view[r],
+          commit_number: s.rep_commit_number[r],
         })
         return {
           rep_sent_dvc: { [r]: true },
@@ -294,9 +294,9 @@ export const VR_INC_RESEND = (
       }),
       ReceiveHigherDVC: action({ m: each("messages", { _tag: "DoViewChange" }) }, (s, { m }) => {
         const { dest: r, view_number } = m
-        if (view_number <= s.rep_view_number[r]!) return false
+        if (view_number <= s.rep_view_number[r]) return false
         const { said, update } = nextView(s, r)
-        return { ...update, ...storeDvc(s, r, m, s.rep_view_number[r]! + 1), ...receiving(m, ...said) }
+        return { ...update, ...storeDvc(s, r, m, s.rep_view_number[r] + 1), ...receiving(m, ...said) }
       }),
       ReceiveMatchingDVC: action(
         { m: each("messages", { _tag: "DoViewChange" }) },
@@ -307,7 +307,7 @@ export const VR_INC_RESEND = (
       /** The new primary adopts the longest log of the latest view, and sends it to the others. */
       SendSV: action({ r: Replicas }, (s, { r }) => {
         if (isNormal(s, r) || s.rep_sent_sv[r] === true) return false
-        const valid = [...s.rep_recv_dvc[r]!].filter(({ view_number }) => view_number >= s.rep_view_number[r]!)
+        const valid = [...s.rep_recv_dvc[r]].filter(({ view_number }) => view_number >= s.rep_view_number[r])
         if (valid.length <= minority) return false
         const view_number = Math.max(...valid.map((message) => message.view_number))
         const commit_number = Math.max(...valid.map((message) => message.commit_number))
@@ -322,7 +322,7 @@ export const VR_INC_RESEND = (
           rep_commit_number: { [r]: commit_number },
           rep_sent_sv: { [r]: true },
           rep_last_normal_view: { [r]: view_number },
-          rep_recv_dvc: { [r]: remove(...s.rep_recv_dvc[r]!) },
+          rep_recv_dvc: { [r]: remove(...s.rep_recv_dvc[r]) },
           ...sending(
             ...others(r).map((dest) =>
               Message.cases.StartView.make({ source: r, dest, view_number, log, commit_number })
@@ -338,24 +338,24 @@ export const VR_INC_RESEND = (
           view_number,
           op_number: log.length,
         })
-        return view_number >= s.rep_view_number[r]! && {
+        return view_number >= s.rep_view_number[r] && {
           rep_status: { [r]: "Normal" },
           rep_view_number: { [r]: view_number },
           rep_log: { [r]: log },
           rep_commit_number: { [r]: commit_number },
           rep_last_normal_view: { [r]: view_number },
-          rep_recv_dvc: { [r]: remove(...s.rep_recv_dvc[r]!) },
+          rep_recv_dvc: { [r]: remove(...s.rep_recv_dvc[r]) },
           rep_sent_svc: { [r]: false },
           rep_sent_dvc: { [r]: false },
           rep_sent_sv: { [r]: false },
-          ...s.rep_commit_number[r]! < log.length ? receiving(m, confirmed) : receiving(m),
+          ...s.rep_commit_number[r] < log.length ? receiving(m, confirmed) : receiving(m),
         }
       }),
     }),
     properties: {
       NoLogDivergence: always({ r: Replicas, other: Replicas, n: range(1, values) }, (s, { n, other, r }) => {
-        const [one, two] = [s.rep_log[r]![n - 1], s.rep_log[other]![n - 1]]
-        return n > s.rep_commit_number[r]! || n > s.rep_commit_number[other]! || one === undefined ||
+        const [one, two] = [s.rep_log[r][n - 1], s.rep_log[other][n - 1]]
+        return n > s.rep_commit_number[r] || n > s.rep_commit_number[other] || one === undefined ||
           two === undefined || one.operation === two.operation && one.view_number === two.view_number
       }),
       AcknowledgedWritesExistOnMajority: always(
@@ -365,7 +365,7 @@ export const VR_INC_RESEND = (
       NoReplicaMoreThanOneViewAheadOfMajority: always(
         { r: Replicas },
         (s, { r }) =>
-          others(r).filter((other) => s.rep_view_number[other]! < s.rep_view_number[r]! - 1).length <= minority,
+          others(r).filter((other) => s.rep_view_number[other] < s.rep_view_number[r] - 1).length <= minority,
       ),
       ConvergenceToView: infinitelyOften((s) =>
         Replicas.every((r) => isNormal(s, r) && s.rep_view_number[r] === s.rep_view_number[1])

@@ -63,7 +63,7 @@ export const countLeave = ({ connections, members }: CountingState, backend: str
 /** Counts a new request on a backend. */
 export const countRequest = ({ connections, members }: CountingState, backend: string): CountingState => ({
   members,
-  connections: { ...connections, [backend]: (connections[backend] as number) + 1 },
+  connections: { ...connections, [backend]: connections[backend] + 1 },
 })
 
 /**

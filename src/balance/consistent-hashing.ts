@@ -132,7 +132,7 @@ export const consistentHashing = (
      */
     choose: (state, { candidates, key }) => {
       const { circle, connections } = state
-      const load = (backend: string): number => connections[backend] as number
+      const load = (backend: string): number => connections[backend]
       const requests = candidates.reduce((sum, { name }) => sum + load(name), 1)
       const maxLoad = percent === undefined ? Infinity : capacity(percent, requests, candidates.length)
       const hasRoom = new Set(candidates.map(({ name }) => name).filter((name) => load(name) < maxLoad))

@@ -68,8 +68,7 @@ const totalOf = (candidates: ReadonlyArray<Backend>): number => candidates.reduc
  */
 const dueAt = (state: State, { candidates }: RoutedRequest, { name }: Backend, at: number): State => {
   if (at >= Math.min(state.length, state.scale * totalOf(candidates))) return { ...state, over: [...state.over, name] }
-  const left = (of: string): number =>
-    (candidates.find(({ name }) => name === of) as Backend).weight - (state.rest[of] as number)
+  const left = (of: string): number => (candidates.find(({ name }) => name === of) as Backend).weight - state.rest[of]
   const predecessor = state.due.findLastIndex((other) =>
     other.at < at || (other.at === at && left(other.name) >= left(name))
   )
@@ -165,8 +164,8 @@ export const haproxyRounds = (scale: number): Balancer<State, null> =>
       const { due: [first, ...due], now, rest, waiting: [heaviest, ...waiting] } = state
       const isDue = first !== undefined && (first.at <= now || heaviest === undefined)
       const turn = isDue
-        ? { ...first, rest: rest[first.name] as number }
-        : { name: heaviest as string, at: now, rest: 0 }
+        ? { ...first, rest: rest[first.name] }
+        : { name: heaviest, at: now, rest: 0 }
       const backend = request.candidates.find(({ name }) => name === turn.name) as Backend
       const parts = totalOf(request.candidates) + turn.rest
       const next = {

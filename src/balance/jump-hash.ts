@@ -93,7 +93,7 @@ export const jumpHashing = builtInBalancer<Membership>({
     const isCandidate = (member: string): boolean => candidates.some(({ name }) => name === member)
     // Each attempt rehashes the key with a new seed, so one eventually reaches a candidate.
     for (let attempt = 0;; attempt++) {
-      const bucket = state.members[jumpHash(BigInt(hashOf(key, attempt)), state.members.length)] as string
+      const bucket = state.members[jumpHash(BigInt(hashOf(key, attempt)), state.members.length)]
       if (isCandidate(bucket)) return { state, backend: bucket }
     }
   },

@@ -55,7 +55,7 @@ export const leastConnections = builtInBalancer<CountingState, string>({
   release: countRelease,
   /** Draw uniformly from the candidates with the fewest `connections` per unit of weight. */
   chances: ({ connections }, { candidates }) => {
-    const of = ({ name }: Backend): number => connections[name] as number
+    const of = ({ name }: Backend): number => connections[name]
     /** Whether `one` has fewer requests per unit of weight. Cross-multiplied to avoid division. */
     const hasFewer = (one: Backend, other: Backend): boolean => of(one) * other.weight < of(other) * one.weight
     const least = candidates.filter((one) => !candidates.some((other) => hasFewer(other, one)))

@@ -207,7 +207,7 @@ export const maglev = (size = 65_537): Balancer<State, null> => {
       const table = isSame ? state.table : maglevTable(candidates, size)
       return {
         state: { members: state.members, candidates, table },
-        backend: table[hashOf(request.key) % size] as string,
+        backend: table[hashOf(request.key) % size],
       }
     },
   })

@@ -60,7 +60,7 @@ export const powerOfTwoChoices = builtInBalancer<CountingState, readonly [string
     equallyLikely(candidates.flatMap(({ name: one }) => candidates.map(({ name: other }) => [one, other] as const))),
   /** Take the one with fewer `connections`, or the first on a tie, and increment its count. */
   choose: (state, _, [one, other]) => {
-    const backend = (state.connections[other] as number) < (state.connections[one] as number) ? other : one
+    const backend = state.connections[other] < state.connections[one] ? other : one
     return { state: countRequest(state, backend), backend }
   },
 })

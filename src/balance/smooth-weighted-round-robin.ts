@@ -85,7 +85,7 @@ export const smoothWeightedRoundRobin = builtInBalancer<State>({
    * candidates' total weight from it.
    */
   choose: ({ current, members }, { candidates }) => {
-    const raised = candidates.map(({ name, weight }) => ({ name, owed: (current[name] as number) + weight }))
+    const raised = candidates.map(({ name, weight }) => ({ name, owed: current[name] + weight }))
     // Ties go to the first backend.
     const greatest = raised.reduce((best, one) => one.owed > best.owed ? one : best)
     const total = candidates.reduce((sum, { weight }) => sum + weight, 0)

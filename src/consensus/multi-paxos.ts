@@ -182,10 +182,10 @@ export const multiPaxos = <R extends Recording | undefined = undefined>(
     name: "Multi-Paxos",
     processes: [
       ...servers.map((self, index) =>
-        named(self, multiPaxosServer({ ...options, self, quorums, object, rounds: rounds[index]! }))
+        named(self, multiPaxosServer({ ...options, self, quorums, object, rounds: rounds[index] }))
       ),
       ...names("c", requests.length).map((name, index) =>
-        named(name, multiPaxosClient({ servers: contacts?.[index] ?? servers, operations, requests: requests[index]! }))
+        named(name, multiPaxosClient({ servers: contacts?.[index] ?? servers, operations, requests: requests[index] }))
       ),
     ],
     network,

@@ -400,7 +400,7 @@ export const singleDecreePaxos = (
     name: "single-decree Paxos",
     processes: singleDecreePaxosProcesses(
       names("p", proposals.length),
-      (_, index) => proposals[index]!,
+      (_, index) => proposals[index],
       quorums,
       sendsNacks,
     ),

@@ -185,7 +185,7 @@ export const tutorialConsensus = (definition: {
     options: definition,
     name: "consensus in one round",
     processes: [
-      ...names("p", values.length).map((name, index) => named(name, tutorialProposer(values[index]!, quorums))),
+      ...names("p", values.length).map((name, index) => named(name, tutorialProposer(values[index], quorums))),
       ...quorums.members.map((name) => named(name, tutorialVoter({ changes }))),
     ],
     network,

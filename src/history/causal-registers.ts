@@ -38,8 +38,8 @@ const lastReceived = (writes: ReadonlyArray<Write>, reached: Int32Array): Write 
   let [low, high] = [0, writes.length]
   while (low < high) {
     const middle = (low + high) >> 1
-    const { process, rank } = writes[middle] as Write
-    if (rank < (reached[process] as number)) low = middle + 1
+    const { process, rank } = writes[middle]
+    if (rank < reached[process]) low = middle + 1
     else high = middle
   }
   return writes[low - 1]
@@ -85,7 +85,7 @@ const saturateReplica = (
     for (const { others, seen, write } of steps) {
       if (write !== undefined) {
         for (const [of, writes_] of writes.entries()) {
-          const last = writes_[(reached[of] as number) - 1]
+          const last = writes_[reached[of] - 1]
           if (last !== undefined) addEdge(write, last)
         }
         add(reached, write)
@@ -106,13 +106,13 @@ const saturateReplica = (
       // Ranks approximate the causal order, so one pass carries a change along a whole chain of writes.
       for (let rank = 0, ranks = reached.reduce((most, count) => Math.max(most, count), 0); rank < ranks; rank++) {
         for (let process = 0; process < reached.length; process++) {
-          if (rank >= reached[process]!) continue
-          const write = writes[process]?.[rank] as Write
+          if (rank >= reached[process]) continue
+          const write = writes[process]?.[rank]
           for (let of = 0; of < writes.length; of++) {
-            const last = writes[of]?.[(before(write)[of] as number) - 1]
+            const last = writes[of]?.[before(write)[of] - 1]
             if (last !== undefined && (earlier.has(last) || changed.has(last))) addEdge(write, last)
           }
-          if ((before(write)[process] as number) > rank) return undefined
+          if (before(write)[process] > rank) return undefined
         }
       }
     }
@@ -125,17 +125,17 @@ const causalOrder = (steps: ReadonlyArray<ReadonlyArray<Step>>): ReadonlyArray<n
   const order: Array<number> = []
   const next = steps.map(() => 0)
   const made = new Int32Array(steps.length)
-  const has = ({ process, rank }: Write): boolean => rank < (made[process] as number)
+  const has = ({ process, rank }: Write): boolean => rank < made[process]
   for (let length = -1; length < order.length;) {
     length = order.length
     for (const [process, own] of steps.entries()) {
-      for (let step = own[next[process] as number]; step !== undefined; step = own[next[process] as number]) {
+      for (let step = own[next[process]]; step !== undefined; step = own[next[process]]) {
         const { entry, seen, write } = step
         if (seen !== undefined && !has(seen)) break
-        if (write?.before.some((count, of) => count > (made[of] as number)) === true) break
-        if (write !== undefined) (made[process] as number)++
+        if (write?.before.some((count, of) => count > made[of]) === true) break
+        if (write !== undefined) made[process]++
         order.push(entry)
-        ;(next[process] as number)++
+        next[process]++
       }
     }
   }
@@ -175,7 +175,7 @@ export const checkCausalRegisters = (
       const number = entry++
       // A pending write that no read observed can be omitted.
       if (sources.has(number) || (recorded.answer === undefined && !seen.has(number))) continue
-      const own = writes[process] as Array<Write>
+      const own = writes[process]
       const write = { process, rank: own.length, before: new Int32Array(threads.length) }
       write.before[process] = own.length
       own.push(write)

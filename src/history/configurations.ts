@@ -56,9 +56,9 @@ export class Configurations {
   /** Marks an operation as linearized, or undoes that. */
   flip(bit: number): void {
     const word = bit >>> 5
-    ;(this.#bits[word] as number) ^= 1 << (bit & 31)
+    this.#bits[word] ^= 1 << (bit & 31)
     if (word >= this.#completedWords) return
-    this.#hash ^= this.#zobristKeys[bit] as number
+    this.#hash ^= this.#zobristKeys[bit]
     if (word >= this.high) this.high = word + 1
     while (this.low < this.#completedWords && this.#bits[this.low] === -1) this.low++
   }
@@ -72,12 +72,12 @@ export class Configurations {
     const hash = Math.imul(state + 1, 0x85ebca6b) ^ this.#hash
     const mask = this.#table.length - 1
     let slot = (hash ^ hash >>> 15) & mask
-    let last = this.#table[slot] as number
-    for (; last !== 0; last = this.#table[slot] as number) {
+    let last = this.#table[slot]
+    for (; last !== 0; last = this.#table[slot]) {
       if (this.#isSame(last, hash, state)) break
       slot = slot + 1 & mask
     }
-    for (let at = last; at !== 0; at = this.#records[at + 4] as number) if (this.#isSubsumedBy(at)) return false
+    for (let at = last; at !== 0; at = this.#records[at + 4]) if (this.#isSubsumedBy(at)) return false
     const at = this.#length
     const answered = high - low
     this.#length += 5 + answered + this.#bits.length - this.#completedWords
@@ -93,8 +93,8 @@ export class Configurations {
     records[at + 3] = high
     records[at + 4] = last
     let to = at + 5
-    for (let word = low; word < high; word++) records[to++] = this.#bits[word] as number
-    for (let word = this.#completedWords; word < this.#bits.length; word++) records[to++] = this.#bits[word] as number
+    for (let word = low; word < high; word++) records[to++] = this.#bits[word]
+    for (let word = this.#completedWords; word < this.#bits.length; word++) records[to++] = this.#bits[word]
     this.#table[slot] = at
     if (last === 0 && 2 * ++this.#count > this.#table.length) this.#grow()
     return true
@@ -112,7 +112,7 @@ export class Configurations {
 
   #isSubsumedBy(at: number): boolean {
     for (let word = this.#completedWords, of = at + 5 + this.high - this.low; word < this.#bits.length; word++) {
-      if (((this.#records[of++] as number) & ~(this.#bits[word] as number)) !== 0) return false
+      if ((this.#records[of++] & ~this.#bits[word]) !== 0) return false
     }
     return true
   }
@@ -123,7 +123,7 @@ export class Configurations {
     const mask = table.length - 1
     for (const last of old) {
       if (last === 0) continue
-      const hash = this.#records[last] as number
+      const hash = this.#records[last]
       let slot = (hash ^ hash >>> 15) & mask
       while (table[slot] !== 0) slot = slot + 1 & mask
       table[slot] = last

@@ -70,7 +70,7 @@ export type History = { readonly [client: string]: ClientHistory }
 export const emptyHistory: History = {}
 
 const clientOf = (history: History, client: string): ClientHistory =>
-  Object.hasOwn(history, client) ? history[client] as ClientHistory : { completed: [], pending: null }
+  Object.hasOwn(history, client) ? history[client] : { completed: [], pending: null }
 
 /**
  * Adds an invocation to a history. If the client already has a pending operation, that one is abandoned and stays
@@ -156,13 +156,13 @@ const responseTimes = (history: History): ReadonlyMap<string, ReadonlyArray<numb
       const before = invokedAt(operation, client) - 1
       for (const [other, answers] of Object.entries({ ...operation[0].after, [client]: operation[1] })) {
         const times = latest.get(other) ?? []
-        if (answers > 0) times[answers - 1] = Math.min(times[answers - 1] as number, before)
+        if (answers > 0) times[answers - 1] = Math.min(times[answers - 1], before)
       }
     }
   }
   for (const times of latest.values()) {
     for (let index = times.length - 2; index >= 0; index--) {
-      times[index] = Math.min(times[index] as number, times[index + 1] as number)
+      times[index] = Math.min(times[index], times[index + 1])
     }
   }
   return latest

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Answer, NondeterministicObject } from "./sequential-object.ts"
+import type { NondeterministicObject } from "./sequential-object.ts"
 import { ANY_RESULT } from "./transitions.ts"
 import type { Entry } from "./witness.ts"
 import { type Block, orderBlocks, type ZoneVerdict } from "./zones.ts"
@@ -23,7 +23,7 @@ export const checkLockHistory = (
   const owners = new Map<string, Array<number>>()
   const changes: Array<ReturnType<typeof locked>> = []
   for (const [index, { answer, operation }] of entries.entries()) {
-    const change = answer === ANY_RESULT ? undefined : locked(operation, answer as Answer<unknown>)
+    const change = answer === ANY_RESULT ? undefined : locked(operation, answer)
     if (change === undefined) return undefined
     changes.push(change)
     const own = owners.get(change.owner)
@@ -34,19 +34,19 @@ export const checkLockHistory = (
   /** Whether an acquire was denied, or a non-holder released. Such operations change nothing and belong to no block. */
   let hasNoOps = false
   for (const own of owners.values()) {
-    own.sort((one, other) => (entries[one] as Entry).invoked - (entries[other] as Entry).invoked)
+    own.sort((one, other) => entries[one].invoked - entries[other].invoked)
     let held: Block | undefined
     for (const [at, index] of own.entries()) {
-      const { invoked, returned } = entries[index] as Entry
+      const { invoked, returned } = entries[index]
       const next = own[at + 1]
-      if (next !== undefined && returned >= (entries[next] as Entry).invoked) return undefined
+      if (next !== undefined && returned >= entries[next].invoked) return undefined
       const { _tag: tag } = changes[index] as { readonly _tag: string }
       if (tag === "Taken" || (["NotHeld", "Left"].includes(tag) && held === undefined)) hasNoOps = true
       else if (tag === "Locked") {
         if (held !== undefined) return { wrong: own }
-        const { answer, operation } = entries[index] as Entry
+        const { answer, operation } = entries[index]
         // Leave an invalid result to the general search.
-        if (step(initial, operation, answer as Answer<unknown>).length === 0) return undefined
+        if (step(initial, operation, answer).length === 0) return undefined
         held = { write: index, reads: [], answered: returned, first: index, invoked, last: index }
         blocks.push(held)
       } else if (tag === "NotHeld" || (tag === "Unlocked" && held === undefined)) return { wrong: own }

@@ -52,7 +52,7 @@ const missingField = (value: object, fields: Schema.Struct.Fields): string | und
 /** An error message if a value has an unknown tag or lacks a required field. Extra fields are ignored. */
 const shapeError = (what: string, value: unknown, cases: Cases): string | undefined => {
   const tag = tagOf(value)
-  const fields = tag !== undefined && Object.hasOwn(cases, tag) ? (cases[tag] as Cases[string]).fields : undefined
+  const fields = tag !== undefined && Object.hasOwn(cases, tag) ? cases[tag].fields : undefined
   const missing = fields && missingField(value as object, fields)
   return fields !== undefined && missing === undefined ? undefined : shapeErrorMessage(what, value, cases, missing)
 }
@@ -81,7 +81,7 @@ export const unknownOperation = (schemas: OperationSchemas, operation: unknown):
 /** An error message if a field violates its Schema. A numeric field accepts any number or bigint. */
 const fieldError = (value: object, cases: Cases): string | undefined => {
   const tag = tagOf(value) as string
-  const fields = Object.entries((cases[tag] as Cases[string]).fields)
+  const fields = Object.entries(cases[tag].fields)
   const wrong = fields.find(([name, schema]) => {
     if (!(name in value)) return false
     const field = (value as { readonly [name: string]: unknown })[name]

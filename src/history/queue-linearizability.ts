@@ -8,7 +8,7 @@
  *
  * @module
  */
-import type { Answer, SequentialObject } from "./sequential-object.ts"
+import type { SequentialObject } from "./sequential-object.ts"
 import { ANY_RESULT } from "./transitions.ts"
 import { ValueInterner } from "./value-interner.ts"
 import type { Entry } from "./witness.ts"
@@ -50,9 +50,9 @@ const queueOrder = (items: ReadonlyArray<Item>): ReadonlyArray<Item> | undefined
     const byEnd = items.toSorted((one, other) => until(one) - until(other))
     let [next, first] = [0, 0]
     return (isEmitted: (item: Item) => boolean, pass: (item: Item) => void): void => {
-      while (first < byEnd.length && isEmitted(byEnd[first] as Item)) first++
-      const limit = first === byEnd.length ? Infinity : until(byEnd[first] as Item)
-      for (; next < waiting.length && from(waiting[next] as Item) <= limit; next++) pass(waiting[next] as Item)
+      while (first < byEnd.length && isEmitted(byEnd[first])) first++
+      const limit = first === byEnd.length ? Infinity : until(byEnd[first])
+      for (; next < waiting.length && from(waiting[next]) <= limit; next++) pass(waiting[next])
     }
   }
   const gates = [
@@ -97,9 +97,9 @@ const operationsOn = (items: ReadonlyArray<Item>): ReadonlyArray<number> => {
   const order: Array<number> = []
   let put = 0
   items.forEach((item, index) => {
-    const { takenAt } = times[index] as typeof times[number]
-    for (; put < items.length && (put <= index || (times[put] as typeof times[number]).putAt <= takenAt); put++) {
-      order.push((items[put] as Item).put)
+    const { takenAt } = times[index]
+    for (; put < items.length && (put <= index || times[put].putAt <= takenAt); put++) {
+      order.push(items[put].put)
     }
     if (item.taken !== undefined) order.push(item.taken)
   })
@@ -127,10 +127,10 @@ const placeEmptyDequeues = (
   const found: Array<EmptyDequeue> = []
   let next = 0
   for (
-    const look of empty.toSorted((one, other) => (entries[one] as Entry).invoked - (entries[other] as Entry).invoked)
+    const look of empty.toSorted((one, other) => entries[one].invoked - entries[other].invoked)
   ) {
-    const { invoked, returned } = entries[look] as Entry
-    while (next < nonEmpty.length && (nonEmpty[next]?.end as number) <= invoked) next++
+    const { invoked, returned } = entries[look]
+    while (next < nonEmpty.length && (nonEmpty[next]?.end) <= invoked) next++
     const { end = invoked, items = [], start = invoked } = nonEmpty[next] ?? {}
     const at = start < invoked ? end : invoked
     if (at > returned) return { wrong: items, look }
@@ -166,7 +166,7 @@ export const unmatchedDequeues = (
   for (const [thread, own] of threads.entries()) {
     for (const { answer, invoked, operation, returned } of own) {
       entry++
-      const effect = queued(operation, answer === ANY_RESULT ? undefined : answer as Answer<unknown>)
+      const effect = queued(operation, answer === ANY_RESULT ? undefined : answer)
       if (effect?._tag !== "Put" && effect?._tag !== "Taken") continue
       const value = interner.of(part === undefined ? effect.value : [part(operation), effect.value])
       if (effect._tag === "Put") add(put, value, invoked)
@@ -203,7 +203,7 @@ export const checkQueueHistory = (
   const empty: Array<number> = []
   let isAnyUnknown = false
   for (const [index, { answer, operation }] of entries.entries()) {
-    const effect = answer === ANY_RESULT ? undefined : queued(operation, answer as Answer<unknown>)
+    const effect = answer === ANY_RESULT ? undefined : queued(operation, answer)
     if (effect === undefined) return undefined
     if (effect._tag === "Put") {
       const value = interner.of(effect.value)
@@ -216,22 +216,22 @@ export const checkQueueHistory = (
   }
   /** Whether a result is valid for its operation. Invalid results are left to the general search. */
   const isValidResult = (index: number, state: unknown): boolean => {
-    const { answer, operation } = entries[index] as Entry
+    const { answer, operation } = entries[index]
     return answer === undefined || interner.of(apply(state, operation)[1]) === interner.of(answer.result)
   }
   const areValidResults = empty.every((index) => isValidResult(index, initial)) &&
     Array.from(put).every(([value, index]) => {
       const out = taken.get(value)
-      const { operation } = entries[index] as Entry
+      const { operation } = entries[index]
       return isValidResult(index, initial) && (out === undefined || isValidResult(out, apply(initial, operation)[0]))
     })
   if (!areValidResults) return undefined
   const items = Array.from(put).flatMap(([value, index]): ReadonlyArray<Item> => {
-    const { answer, invoked, returned } = entries[index] as Entry
+    const { answer, invoked, returned } = entries[index]
     const out = taken.get(value)
     // A pending enqueue whose value was never dequeued can be omitted.
     if (out === undefined && answer === undefined) return []
-    const other = out === undefined ? { invoked: Infinity, returned: Infinity } : entries[out] as Entry
+    const other = out === undefined ? { invoked: Infinity, returned: Infinity } : entries[out]
     return [{
       put: index,
       taken: out,
@@ -257,7 +257,7 @@ export const checkQueueHistory = (
     let [low, high] = [0, emptyDequeues.length]
     while (low < high) {
       const middle = (low + high) >> 1
-      if ((emptyDequeues[middle] as EmptyDequeue).at <= time) low = middle + 1
+      if (emptyDequeues[middle].at <= time) low = middle + 1
       else high = middle
     }
     const [start, end] = [emptyDequeues[low - 1]?.at ?? -Infinity, emptyDequeues[low]?.at ?? Infinity]

@@ -78,7 +78,7 @@ export const readsFrom = (
   }
   const sources = new Map<number, number>()
   for (const index of queries) {
-    const { answer, operation } = entries[index] as Entry
+    const { answer, operation } = entries[index]
     const { answers, states, writes } = partOf(operation)
     const query = interner.of(operation)
     let from = answers.get(query)
@@ -88,7 +88,7 @@ export const readsFrom = (
         const [after, answer] = object.apply(state, operation)
         if (interner.of(after) !== interner.of(state)) throw new QueryChangesState({ operation })
         const result = interner.of(answer)
-        found.set(result, found.has(result) ? AMBIGUOUS : writes[at] as number)
+        found.set(result, found.has(result) ? AMBIGUOUS : writes[at])
       }
       from = found
       answers.set(query, from)

@@ -102,7 +102,7 @@ export class Transitions {
 
   /** Whether operations of this kind are read-only. */
   isQuery(kind: number): boolean {
-    return this.#isQuery[kind] as boolean
+    return this.#isQuery[kind]
   }
 
   /** Whether operations of this kind are blind writes. */
@@ -113,7 +113,7 @@ export class Transitions {
   /** Whether the object says that this kind's result now requires a blind write first. */
   isTooLate(state: number, kind: number): boolean {
     if (!("apply" in this.#object) || this.#object.isTooLate === undefined) return false
-    const { answer, operation } = this.#kinds[kind] as Recorded
+    const { answer, operation } = this.#kinds[kind]
     return answer !== undefined && answer !== ANY_RESULT &&
       this.#object.isTooLate(this.#interner.values[this.#partOf(state, operation)], operation, answer.result)
   }
@@ -123,7 +123,7 @@ export class Transitions {
     const part = this.#object.part?.(operation)
     if (part === undefined) return state
     const states = this.#interner.values[state] as PartStates
-    return Object.hasOwn(states, part) ? states[part] as number : this.#initialPart
+    return Object.hasOwn(states, part) ? states[part] : this.#initialPart
   }
 
   /** The object's state after the operation's partition has changed to `after`. */
@@ -156,12 +156,12 @@ export class Transitions {
   }
 
   #memoize(state: number, kind: number): number {
-    const { answer, during, operation } = this.#kinds[kind] as Recorded
+    const { answer, during, operation } = this.#kinds[kind]
     const next = this.#nextOf(
       state,
       this.#representing.has(kind) ? this.#operationParts.renewed(operation) : operation,
       answer === ANY_RESULT ? undefined : answer,
-      this.#resultIds[kind] as number,
+      this.#resultIds[kind],
       during,
     )
     if (this.isQuery(kind) && next !== NONE && next !== state) throw new QueryChangesState({ operation })
@@ -210,7 +210,7 @@ export class Transitions {
       const changes = new Map<number, number>()
       let updateCount = 0
       for (const entry of part.toReversed()) {
-        const recorded = entries[entry] as Recorded
+        const recorded = entries[entry]
         const kind = this.kindOf(recorded)
         if (recorded.answer !== undefined) suspects.set(kind, entry)
         if (this.isQuery(kind)) continue

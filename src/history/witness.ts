@@ -159,7 +159,7 @@ export class WitnessSearch {
       this.#end[thread] = end
       let [answered, later] = [end - 1, Infinity]
       for (let entry = end - 1; entry >= end - length; entry--) {
-        const { answer, invoked, returned } = entries[entry] as Entry
+        const { answer, invoked, returned } = entries[entry]
         if (answer !== undefined) {
           answered = entry
           this.#returned[entry] = returned
@@ -167,8 +167,8 @@ export class WitnessSearch {
         this.#thread[entry] = thread
         this.#nextCompleted[entry] = answered
         this.#invoked[entry] = invoked
-        this.#kind[entry] = transitions.kindOf(entries[entry] as Entry)
-        isFree[entry] = entry === end - 1 || later > (this.#returned[entry] as number) ? 1 : 0
+        this.#kind[entry] = transitions.kindOf(entries[entry])
+        isFree[entry] = entry === end - 1 || later > this.#returned[entry] ? 1 : 0
         later = Math.min(later, invoked)
       }
     }
@@ -176,10 +176,10 @@ export class WitnessSearch {
     for (const earlier of this.#predecessors.values()) for (const entry of earlier) isFree[entry] = 0
 
     const byInvocation = Int32Array.from(entries.keys()).toSorted((one, other) =>
-      (this.#invoked[one] as number) - (this.#invoked[other] as number) || one - other
+      this.#invoked[one] - this.#invoked[other] || one - other
     )
     const byReturn = byInvocation.toSorted((one, other) => {
-      const [first, second] = [this.#returned[one] as number, this.#returned[other] as number]
+      const [first, second] = [this.#returned[one], this.#returned[other]]
       return first === second ? 0 : first - second
     })
     this.#remaining = entries.reduce((answered, { answer }) => answer === undefined ? answered : answered + 1, 0)
@@ -190,7 +190,7 @@ export class WitnessSearch {
       const isCompleted = entries[entry]?.answer !== undefined
       this.#bit[entry] = this.#configurations.bitOf(isCompleted ? answered++ : open++, isCompleted)
     }
-    const overwriting = byInvocation.filter((entry) => transitions.overwrites(this.#kind[entry] as number))
+    const overwriting = byInvocation.filter((entry) => transitions.overwrites(this.#kind[entry]))
     this.#blindWrites = Map.groupBy(overwriting, (entry) => parts?.[entry])
     this.#members = parts && Map.groupBy(byInvocation, (entry) => parts[entry])
     this.#rank = new Int32Array(count + 1)
@@ -202,17 +202,17 @@ export class WitnessSearch {
     const last = new Map<number, number>()
     for (const [rank, entry] of byReturn.entries()) {
       this.#rank[entry] = rank
-      const kind = this.#kind[entry] as number
+      const kind = this.#kind[entry]
       this.#twin[entry] = isFree[entry] === 1 ? last.get(kind) ?? -1 : -1
       last.set(kind, entry)
-      if (entry <= (this.#nextCompleted[this.#done[this.#thread[entry] as number] as number] as number)) {
+      if (entry <= this.#nextCompleted[this.#done[this.#thread[entry]]]) {
         this.#insert(entry, count)
       }
     }
     for (let rank = count - 1; rank >= 0; rank--) {
       this.#earliest[rank] = Math.min(
-        this.#earliest[rank + 1] as number,
-        this.#invoked[byReturn[rank] as number] as number,
+        this.#earliest[rank + 1],
+        this.#invoked[byReturn[rank]],
       )
     }
 
@@ -272,14 +272,14 @@ export class WitnessSearch {
       }
       if (!this.#configurations.isNew(this.#state)) return this.#backtrack()
       if (this.#configurations.bytes + this.#transitions.bytes > this.#maxBytes) this.ending = "memory"
-      this.#pick = this.#candidate(this.#next[this.entries.length] as number)
+      this.#pick = this.#candidate(this.#next[this.entries.length])
       this.#alternative = 0
     }
     const pick = this.#pick
     if (pick === this.entries.length) return this.#backtrack()
-    const state = this.#transitions.after(this.#state, this.#kind[pick] as number, this.#alternative)
+    const state = this.#transitions.after(this.#state, this.#kind[pick], this.#alternative)
     if (state === NONE) {
-      this.#pick = this.#candidate(this.#next[pick] as number)
+      this.#pick = this.#candidate(this.#next[pick])
       this.#alternative = 0
     } else if (state === this.#state && this.entries[pick]?.answer === undefined) this.#alternative++
     else this.#linearize(pick, state, this.#alternative)
@@ -287,7 +287,7 @@ export class WitnessSearch {
 
   /** The earliest response time of the remaining entries. An entry invoked after it cannot come next. */
   #limit(): number {
-    return this.#returned[this.#next[this.entries.length] as number] as number
+    return this.#returned[this.#next[this.entries.length]]
   }
 
   /** Whether neither real time nor a predecessor in another thread keeps an entry from coming next. */
@@ -304,12 +304,12 @@ export class WitnessSearch {
   #matchingQuery(): number {
     const limit = this.#limit()
     const end = this.entries.length
-    for (let entry = this.#next[end] as number; entry !== end; entry = this.#next[entry] as number) {
-      if ((this.#earliest[this.#rank[entry] as number] as number) > limit) return -1
-      const kind = this.#kind[entry] as number
+    for (let entry = this.#next[end]; entry !== end; entry = this.#next[entry]) {
+      if (this.#earliest[this.#rank[entry]] > limit) return -1
+      const kind = this.#kind[entry]
       if (!this.#transitions.isQuery(kind) || !this.#isReady(entry, limit)) continue
       // Skip it while a pending entry earlier in its thread may still take effect.
-      if (this.#done[this.#thread[entry] as number] !== entry || this.#nextCompleted[entry] !== entry) continue
+      if (this.#done[this.#thread[entry]] !== entry || this.#nextCompleted[entry] !== entry) continue
       if (this.#transitions.after(this.#state, kind, 0) !== NONE) return entry
     }
     return -1
@@ -322,10 +322,10 @@ export class WitnessSearch {
   #infeasibleEntry(): number {
     const limit = this.#limit()
     const end = this.entries.length
-    for (let entry = this.#next[end] as number; entry !== end; entry = this.#next[entry] as number) {
-      const isNext = (this.#invoked[entry] as number) <= limit
+    for (let entry = this.#next[end]; entry !== end; entry = this.#next[entry]) {
+      const isNext = this.#invoked[entry] <= limit
       if ((isNext || this.#blindWrites.size === 0) && this.#isInfeasible(entry)) return entry
-      if (!isNext && (this.#earliest[this.#rank[entry] as number] as number) > limit) return -1
+      if (!isNext && this.#earliest[this.#rank[entry]] > limit) return -1
     }
     return -1
   }
@@ -346,7 +346,7 @@ export class WitnessSearch {
 
   /** Whether an entry's result requires a blind write first, and no remaining write can provide it. */
   #isInfeasible(entry: number): boolean {
-    const kind = this.#kind[entry] as number
+    const kind = this.#kind[entry]
     if (!this.#transitions.isTooLate(this.#state, kind)) return false
     const overwriting = this.#blindWrites.get(this.#parts?.[entry]) ?? []
     const { length } = overwriting
@@ -395,8 +395,8 @@ export class WitnessSearch {
     const limit = this.#limit()
     const end = this.entries.length
     const stubborn = this.#stubborn(limit)
-    for (let entry = from; entry !== end; entry = this.#next[entry] as number) {
-      if ((this.#earliest[this.#rank[entry] as number] as number) > limit) return end
+    for (let entry = from; entry !== end; entry = this.#next[entry]) {
+      if (this.#earliest[this.#rank[entry]] > limit) return end
       if (stubborn?.has(this.#parts?.[entry]) === false) continue
       if (this.#isReady(entry, limit) && !this.#hasTwin(entry, limit)) return entry
     }
@@ -405,10 +405,10 @@ export class WitnessSearch {
 
   /** Whether an equal entry that returned earlier is ready. The two can be swapped in any witness. */
   #hasTwin(entry: number, limit: number): boolean {
-    const first = this.#rank[this.#next[this.entries.length] as number] as number
-    for (let twin = this.#twin[entry] as number; twin >= 0; twin = this.#twin[twin] as number) {
-      if ((this.#rank[twin] as number) < first) return false
-      if (this.#done[this.#thread[twin] as number] === twin && this.#isReady(twin, limit)) return true
+    const first = this.#rank[this.#next[this.entries.length]]
+    for (let twin = this.#twin[entry]; twin >= 0; twin = this.#twin[twin]) {
+      if (this.#rank[twin] < first) return false
+      if (this.#done[this.#thread[twin]] === twin && this.#isReady(twin, limit)) return true
     }
     return false
   }
@@ -416,8 +416,8 @@ export class WitnessSearch {
   /** Linearizes an operation, and drops the pending operations before it in its thread. */
   #linearize(pick: number, state: number, alternative: number): void {
     const depth = this.#depth++
-    const thread = this.#thread[pick] as number
-    const done = this.#done[thread] as number
+    const thread = this.#thread[pick]
+    const done = this.#done[thread]
     this.#picked[depth] = pick
     this.#before[depth] = this.#state
     this.#doneBefore[depth] = done
@@ -425,15 +425,15 @@ export class WitnessSearch {
     this.#lowBefore[depth] = this.#configurations.low
     this.#highBefore[depth] = this.#configurations.high
     for (let entry = done; entry <= pick; entry++) {
-      this.#configurations.flip(this.#bit[entry] as number)
+      this.#configurations.flip(this.#bit[entry])
       this.#remove(entry)
     }
     this.#done[thread] = pick + 1
     if (this.entries[pick]?.answer !== undefined) {
       this.#remaining--
       for (let entry = pick + 1; entry <= this.#lastReady(pick); entry++) {
-        let place = this.#next[this.#previous[pick] as number] as number
-        while ((this.#rank[place] as number) < (this.#rank[entry] as number)) place = this.#next[place] as number
+        let place = this.#next[this.#previous[pick]]
+        while (this.#rank[place] < this.#rank[entry]) place = this.#next[place]
         this.#insert(entry, place)
       }
     }
@@ -443,8 +443,8 @@ export class WitnessSearch {
 
   /** The last entry of its thread that becomes available once the completed entry `pick` is linearized. */
   #lastReady(pick: number): number {
-    return pick + 1 < (this.#end[this.#thread[pick] as number] as number)
-      ? this.#nextCompleted[pick + 1] as number
+    return pick + 1 < this.#end[this.#thread[pick]]
+      ? this.#nextCompleted[pick + 1]
       : pick
   }
 
@@ -456,43 +456,43 @@ export class WitnessSearch {
   #undo(): boolean {
     const depth = --this.#depth
     this.#shared = Math.min(this.#shared, depth)
-    const pick = this.#picked[depth] as number
-    const thread = this.#thread[pick] as number
+    const pick = this.#picked[depth]
+    const thread = this.#thread[pick]
     if (this.entries[pick]?.answer !== undefined) {
       this.#remaining++
       for (let entry = this.#lastReady(pick); entry > pick; entry--) this.#remove(entry)
     }
-    const done = this.#doneBefore[depth] as number
+    const done = this.#doneBefore[depth]
     this.#done[thread] = done
     for (let entry = pick; entry >= done; entry--) {
-      this.#configurations.flip(this.#bit[entry] as number)
+      this.#configurations.flip(this.#bit[entry])
       this.#restore(entry)
     }
-    this.#configurations.low = this.#lowBefore[depth] as number
-    this.#configurations.high = this.#highBefore[depth] as number
-    this.#state = this.#before[depth] as number
+    this.#configurations.low = this.#lowBefore[depth]
+    this.#configurations.high = this.#highBefore[depth]
+    this.#state = this.#before[depth]
     this.#pick = pick
-    this.#alternative = (this.#alternativeOf[depth] as number) + 1
+    this.#alternative = this.#alternativeOf[depth] + 1
     return this.#alternativeOf[depth] === FORCED
   }
 
   #insert(entry: number, before: number): void {
-    const previous = this.#previous[before] as number
+    const previous = this.#previous[before]
     this.#next[entry] = before
     this.#previous[entry] = previous
     this.#restore(entry)
   }
 
   #remove(entry: number): void {
-    const [next, previous] = [this.#next[entry] as number, this.#previous[entry] as number]
+    const [next, previous] = [this.#next[entry], this.#previous[entry]]
     this.#next[previous] = next
     this.#previous[next] = previous
   }
 
   /** Relinks the most recently removed entry. */
   #restore(entry: number): void {
-    this.#next[this.#previous[entry] as number] = entry
-    this.#previous[this.#next[entry] as number] = entry
+    this.#next[this.#previous[entry]] = entry
+    this.#previous[this.#next[entry]] = entry
   }
 
   /**
@@ -513,7 +513,7 @@ export class WitnessSearch {
     const possible: Array<number> = []
     const stubborn = this.#stubborn(this.#limit())
     const end = this.entries.length
-    for (let entry = this.#next[end] as number; entry !== end; entry = this.#next[entry] as number) {
+    for (let entry = this.#next[end]; entry !== end; entry = this.#next[entry]) {
       if (!this.#isReady(entry, this.#limit()) || stubborn?.has(this.#parts?.[entry]) === false) continue
       if (this.entries[entry]?.answer !== undefined) possible.push(entry)
     }

@@ -48,7 +48,7 @@ export const orderBlocks = (blocks: ReadonlyArray<Block>, entries: ReadonlyArray
     let [low, high] = [0, forwardZones.length]
     while (low < high) {
       const middle = (low + high) >> 1
-      if ((forwardZones[middle] as Block).answered < block.invoked) low = middle + 1
+      if (forwardZones[middle].answered < block.invoked) low = middle + 1
       else high = middle
     }
     const before = forwardZones[low - 1]
@@ -64,7 +64,7 @@ export const orderBlocks = (blocks: ReadonlyArray<Block>, entries: ReadonlyArray
   return {
     order: inOrder.flat().flatMap(({ reads, write }) => [
       ...(write === undefined ? [] : [write]),
-      ...reads.toSorted((one, other) => (entries[one] as Entry).invoked - (entries[other] as Entry).invoked),
+      ...reads.toSorted((one, other) => entries[one].invoked - entries[other].invoked),
     ]),
   }
 }
@@ -105,10 +105,10 @@ export const checkByZones = (
     })
   }
   for (const [index, source] of sources) {
-    const { invoked, returned } = entries[index] as Entry
+    const { invoked, returned } = entries[index]
     const block = blocks.get(source) as Block
     // The read returned before its write was invoked.
-    if (source !== INITIAL_WRITE && returned < (entries[source] as Entry).invoked) return { wrong: [index] }
+    if (source !== INITIAL_WRITE && returned < entries[source].invoked) return { wrong: [index] }
     block.reads.push(index)
     if (returned <= block.answered) [block.answered, block.first] = [returned, index]
     if (invoked > block.invoked) [block.invoked, block.last] = [invoked, index]

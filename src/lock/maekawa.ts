@@ -278,7 +278,7 @@ export const lines = (
   nodes: ReadonlyArray<string>,
   differences: ReadonlyArray<number>,
 ): ReadonlyArray<ReadonlyArray<string>> =>
-  nodes.map((_, index) => differences.map((difference) => nodes[(index + difference) % nodes.length] as string))
+  nodes.map((_, index) => differences.map((difference) => nodes[(index + difference) % nodes.length]))
 
 /**
  * A system of nodes `p1`, `p2`, … that run Maekawa's algorithm.
@@ -330,9 +330,7 @@ export const maekawa = <N extends Network>(definition: {
   if (!entries.slice(0, all.length).some((count) => count > 0)) throw invalid("no node may enter; give entries to some")
   return system({
     name: "Maekawa",
-    processes: all.map((name, index) =>
-      named(name, maekawaNode(requestSets[index] as ReadonlyArray<string>, entries[index] ?? 0))
-    ),
+    processes: all.map((name, index) => named(name, maekawaNode(requestSets[index], entries[index] ?? 0))),
     network,
     faults,
   })

@@ -272,7 +272,7 @@ export const optimisticLock = (
     name: "optimistic lock",
     processes: optimisticLockProcesses(
       names("c", updates.length),
-      (_, index) => updates[index]!,
+      (_, index) => updates[index],
       maxAttempts,
       compares,
     ),

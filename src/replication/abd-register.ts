@@ -350,7 +350,7 @@ export const abdRegister = <R extends Recording | undefined = undefined>(
     processes: [
       ...quorums.members.map((name) => named(name, abdReplica(initial))),
       ...names("c", clients.length).map((self, index) =>
-        named(self, abdClient({ ...clients[index]!, self, quorums, isSoleWriter }))
+        named(self, abdClient({ ...clients[index], self, quorums, isSoleWriter }))
       ),
     ],
     network,

@@ -85,7 +85,7 @@ export const atomicService = specification(({ clients, maxSessions, network, obj
     processes: [
       named("server", atomicServer(object, { maxSessions })),
       ...names("c", clients.length).map((name, index) =>
-        named(name, serviceClient({ ...clients[index]!, view, maxSessions, serverFor: ([first]) => first }))
+        named(name, serviceClient({ ...clients[index], view, maxSessions, serverFor: ([first]) => first }))
       ),
     ],
     network,

@@ -194,7 +194,7 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
       named(self, chainServer({ ...rules, self, views: "views", view, object: replicated, maxSessions }))
     ),
     ...clientNames.map((name, index) => {
-      const { readsAt = Infinity, ...requests } = clients[index]!
+      const { readsAt = Infinity, ...requests } = clients[index]
       const serverFor = (members: ReadonlyArray<string>, operation: unknown) =>
         isServedAsRead(isQuery, operation) ? members[Math.min(readsAt, members.length - 1)] : members[0]
       const needsSession = (operation: unknown) => !isServedAsRead(isQuery, operation)

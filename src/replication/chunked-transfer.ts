@@ -102,7 +102,7 @@ export const withChunkedTransfer = <P extends AnyProcess>(
     Schema.asserts(process.messages, message)
     const left = chunks.filter((one) => !stored.includes(one) && (one.from !== from || one.chunk.view >= chunk.view))
     const after = left.length === 0 ? rest : { ...rest, chunks: left }
-    return andThen<State>(noticed(after), (own) => handlers[message._tag]!(own, message, context))
+    return andThen<State>(noticed(after), (own) => handlers[message._tag](own, message, context))
   }
 
   return {

@@ -177,7 +177,7 @@ const processesOf = (
     ...clientNames.map((name, index) =>
       named(
         name,
-        serviceClient({ ...clients[index]!, view, views: "manager", maxSessions, serverFor: ([primary]) => primary }),
+        serviceClient({ ...clients[index], view, views: "manager", maxSessions, serverFor: ([primary]) => primary }),
       )
     ),
     ...(promotions === 0 ? [] : [named("operator", operator(servers, promotions))]),

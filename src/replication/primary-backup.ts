@@ -149,7 +149,7 @@ export const primaryBackup = <R extends Recording | undefined = undefined>(
       ...clientNames.map((name, index) =>
         named(
           name,
-          serviceClient({ ...clients[index]!, view, views: "views", maxSessions, serverFor: ([primary]) => primary }),
+          serviceClient({ ...clients[index], view, views: "views", maxSessions, serverFor: ([primary]) => primary }),
         )
       ),
     ],

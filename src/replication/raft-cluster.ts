@@ -270,8 +270,8 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
       named(
         name,
         seeking === undefined
-          ? serviceClient({ ...clients[index]!, ...sessions, view, serverFor: ([leader]) => leader })
-          : raftClient({ ...clients[index]!, ...sessions, ...seeking, ...clientProfile, servers }),
+          ? serviceClient({ ...clients[index], ...sessions, view, serverFor: ([leader]) => leader })
+          : raftClient({ ...clients[index], ...sessions, ...seeking, ...clientProfile, servers }),
       )
     ),
   ] as const

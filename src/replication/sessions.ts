@@ -156,15 +156,15 @@ export const applyOnceWithin = (
 
   const clients = [...expiry.clients.filter((other) => other !== client), client]
   if (clients.length <= expiry.maxSessions) return { object, answers, expiry: { ...expiry, clients } }
-  const { [clients[0]!]: expired, ...live } = answers
-  const upTo = Math.max(expiry.upTo, expired!.sequence)
+  const { [clients[0]]: expired, ...live } = answers
+  const upTo = Math.max(expiry.upTo, expired.sequence)
   return { object, answers: live, expiry: { ...expiry, clients: clients.slice(1), upTo } }
 }
 
 /** The message for a client whose request {@link isApplied}: its latest result, or that it has no session. */
 export const latestResponse = ({ answers, expiry }: Sessions, client: string, reportsHighest = true) => {
   if (Object.hasOwn(answers, client)) {
-    const { result, sequence } = answers[client]!
+    const { result, sequence } = answers[client]
     return { _tag: "Response", sequence, result } as const
   }
   const upTo = expiry?.upTo ?? 0

@@ -59,7 +59,7 @@ export const viewChanges = ({ install, successors }: {
   const completed = ({ vacancy, view }: State, complete: ReadonlyArray<string>) =>
     andThen<State>(
       next({ view: { ...view, complete } }),
-      (state) => vacancy?.join ? admit(state, view.members[0]!, vacancy.join) : ignore,
+      (state) => vacancy?.join ? admit(state, view.members[0], vacancy.join) : ignore,
     )
 
   return {

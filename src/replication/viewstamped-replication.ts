@@ -126,7 +126,7 @@ const processesOf = (
   return [
     ...replicas.map((self) => named(self, viewstampedReplica({ ...replica, self }))),
     ...clientNames.map((name, index) =>
-      named(name, serviceClient({ ...clients[index]!, view, replicas, maxSessions, serverFor: ([primary]) => primary }))
+      named(name, serviceClient({ ...clients[index], view, replicas, maxSessions, serverFor: ([primary]) => primary }))
     ),
   ]
 }

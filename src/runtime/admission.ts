@@ -5,7 +5,6 @@
  */
 import { Effect, Option, Schema } from "effect"
 import { plan } from "../system/faults/fault.ts"
-import type { AnyProcess } from "../system/process/process.ts"
 import { describeObjection, Objection, Stamp, succession } from "./incarnation.ts"
 import type { Tolerance } from "./journal.ts"
 import { restartsAsItStarts } from "./lost-instances.ts"
@@ -21,7 +20,7 @@ export const toleranceOf = (
   { acceptDataLoss, name }: NodeOptions,
   isTraced: boolean,
 ): Tolerance => {
-  const process = processes.find((one) => one.name === name)!.process as AnyProcess
+  const process = processes.find((one) => one.name === name)!.process
   const { afterDataLoss, durable, unforced } = process
   const planned = plan(faults, processes.map(({ name }) => name))
   const mayBeReplaced = planned.some(({ kind, of }) => kind === "replacement" && of.includes(name))

@@ -105,8 +105,8 @@ export class Channels {
     this.#journal = journal
     this.#transport = transport
     this.#isLossless = network.loss === 0
-    this.#codecs = new Map(processes.map(({ name, process }) => [name, messagesOf(process as AnyProcess)]))
-    this.#substitutes = new Map(processes.map(({ name, process }) => [name, (process as AnyProcess).whenTooLarge]))
+    this.#codecs = new Map(processes.map(({ name, process }) => [name, messagesOf(process)]))
+    this.#substitutes = new Map(processes.map(({ name, process }) => [name, process.whenTooLarge]))
     this.#outboxes = new Map(processes.map(({ name }) => [name, { last: 0, unacknowledged: [] }]))
     this.#accepted = new Map(taken.map(([from, position]) => [from, JSON.parse(position)]))
     this.#stamps = stamps

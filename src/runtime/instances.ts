@@ -129,7 +129,7 @@ const knownArguments = (name: string, input: string, parameters: Parameters): Kn
     listed,
     read: (args) => {
       if (open.length === 0 || !isPlain(args)) return all.get(encode(args))
-      const given = args as Arguments
+      const given = args
       // Check infinite domains by their Schemas. For the finite ones, substitute a sample and look up the combination.
       if (!open.every(([parameter, is]) => is(given[parameter])) || !all.has(encode({ ...given, ...sample }))) {
         return undefined
@@ -543,7 +543,7 @@ export class Instances {
     this.#isDelivering = true
     try {
       for (let index = instance.waiting.findIndex(isNext); index >= 0; index = instance.waiting.findIndex(isNext)) {
-        const message = instance.waiting[index] as DeferredMessage
+        const message = instance.waiting[index]
         instance.waiting = instance.waiting.toSpliced(index, 1)
         this.#persist(name, instance, false)
         this.#deliver(name, instance, message, true)

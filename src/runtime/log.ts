@@ -55,7 +55,7 @@ const jsonOf = (fields: Fields) =>
 const elementOf = ({ ast }: Schema.Top): Schema.Top | undefined =>
   ast._tag === "Arrays" && ast.elements.length === 0 && ast.rest.length === 1 && ast.checks === undefined &&
     ast.encoding === undefined
-    ? Schema.make<Schema.Top>(ast.rest[0]!)
+    ? Schema.make<Schema.Top>(ast.rest[0])
     : undefined
 
 const has = (state: object | undefined, field: string): boolean => state !== undefined && Object.hasOwn(state, field)
@@ -106,12 +106,12 @@ export const logOf = (process: AnyProcess) => {
           continue
         }
         const [old, list]: ReadonlyArray<ReadonlyArray<unknown>> = [was ?? [], is ?? []]
-        for (let index = 0; index < list!.length; index++) {
-          const element = list![index]
-          if (index < old!.length && Object.is(old![index], element)) continue
+        for (let index = 0; index < list.length; index++) {
+          const element = list[index]
+          if (index < old.length && Object.is(old[index], element)) continue
           changes.set(elementKey(place, index), write(element))
         }
-        for (let index = list!.length; index < old!.length; index++) changes.set(elementKey(place, index), null)
+        for (let index = list.length; index < old.length; index++) changes.set(elementKey(place, index), null)
       }
       return changes
     },

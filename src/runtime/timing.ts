@@ -83,10 +83,10 @@ const withoutClock = (process: AnyProcess, options: NodeOptions): Timing => {
   return {
     ticks: () => 0,
     wait: (timer) => {
-      const [min, max] = durations[timer]!
+      const [min, max] = durations[timer]
       return min === max ? Effect.succeed(min) : Random.nextBetween(min, max)
     },
-    deadlines: new Map(safety.map(({ shorter }) => [shorter, durations[shorter]![1]])),
+    deadlines: new Map(safety.map(({ shorter }) => [shorter, durations[shorter][1]])),
     warnings: liveness.flatMap((rule) => violations(rule, own, own)),
     published: safety.length === 0 ? undefined : { timers: durations },
     conflict: (peer, { timers = {} }) =>

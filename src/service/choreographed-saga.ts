@@ -120,7 +120,7 @@ export const choreographedParticipant = (
    */
   const publish = (saga: string, at: number) => (log: Log) => {
     const steps = stepsOf(saga)
-    const step = steps[at]!
+    const step = steps[at]
     const outcome = log.steps[stepOf(saga, step)]
     if (outcome === undefined) return next(log)
     const subscriber = steps[outcome === "done" ? at + 1 : at - 1]

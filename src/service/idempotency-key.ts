@@ -467,7 +467,7 @@ export const idempotencyKey = <N extends AnyNetwork>(
     processes: [
       named("service", keyedService({ object, keyScope, ...life !== undefined && { life } })),
       ...clients.map((name, index) =>
-        named(name, keyedClient({ service: "service", ...requests[index]!, ...attempts }))
+        named(name, keyedClient({ service: "service", ...requests[index], ...attempts }))
       ),
     ],
     network,

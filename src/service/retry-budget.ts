@@ -282,9 +282,9 @@ export const retriesInChain = (
   return system({
     name: "retries in a chain",
     processes: [
-      ...callers.map((self) => named(self, caller({ self, to: chain[0]!, calls, isDue }))),
+      ...callers.map((self) => named(self, caller({ self, to: chain[0], calls, isDue }))),
       ...names("s", services).map((name, index) =>
-        named(name, retrier({ callers, service: chain[index + 1]!, ...retries }))
+        named(name, retrier({ callers, service: chain[index + 1], ...retries }))
       ),
       ...breaker === undefined
         ? []

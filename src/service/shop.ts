@@ -220,14 +220,14 @@ export const shop = (
   }
   // The store clients have no workload of their own: the order service supplies their operations.
   const clients = servers.map(() => ({ operations: [], requests: "unbounded" as const }))
-  const roleBindings = Object.fromEntries(names("c", services).map((client, index) => [client, servers[index]!]))
+  const roleBindings = Object.fromEntries(names("c", services).map((client, index) => [client, servers[index]]))
   const goodsStore = subsystem("inventory", inventory({ object: reservations(stock), clients, network }), roleBindings)
   const moneyStore = subsystem("payment", payment({ object: reservations(money), clients, network }), roleBindings)
   const serviceOf = (self: string, client: string): AnyProcess =>
     orderService({
       orders: orderTaking(self, taking),
-      inventory: goodsStore.roles[client] as AnyProcess,
-      payment: moneyStore.roles[client] as AnyProcess,
+      inventory: goodsStore.roles[client],
+      payment: moneyStore.roles[client],
     })
   return composedSystem({
     options: definition,
@@ -245,7 +245,7 @@ export const shop = (
       ),
       ...servers.map((self, index) => named(self, serviceOf(self, `c${index + 1}`))),
       ...names("c", orders.length).map((name, index) =>
-        named(name, keyedClient({ service: "balancer", key: `order of ${name}`, request: orders[index]!, ...attempts }))
+        named(name, keyedClient({ service: "balancer", key: `order of ${name}`, request: orders[index], ...attempts }))
       ),
     ],
     network,

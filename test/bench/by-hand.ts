@@ -78,7 +78,7 @@ const gameOfLife = (size: number): number => {
   return search(
     upTo(2 ** cells.length).map((bits) => cells.map((cell) => (bits >> cell & 1) === 1)),
     (grid) => [grid.map((isAlive, cell) => {
-      const alive = neighbours[cell]!.filter((other) => grid[other]).length
+      const alive = neighbours[cell].filter((other) => grid[other]).length
       return alive === 3 || (isAlive && alive === 2)
     })],
     (grid) => grid.join(),

@@ -33,7 +33,7 @@ const touchstone = (by: string, { name }: Entry): Run & Measurement => {
 }
 
 const median = (numbers: ReadonlyArray<number>): number =>
-  numbers.toSorted((one, other) => one - other)[numbers.length >> 1]!
+  numbers.toSorted((one, other) => one - other)[numbers.length >> 1]
 
 /** The other checkers that can check this model here. */
 const rivalsOf = (entry: Entry, folder: string): Record<string, ((() => Run) | undefined) | false> => ({
@@ -85,19 +85,19 @@ const table = (rows: ReadonlyArray<Row>): string => {
     median(own.map((run) => run.seconds)),
     median(own.map((run) => run.searchSeconds)),
     median(own.map((run) => run.bytes)) / distinct,
-    own[0]!.userCalls / distinct,
+    own[0].userCalls / distinct,
   ])
   const summary = (label: string, ofCosts: typeof geometricMean, ofRatios: typeof geometricMean) => [
     label,
     "",
-    ...costs[0]!.map((_, column) => number(ofCosts(costs.map((row) => row[column]!)))),
+    ...costs[0].map((_, column) => number(ofCosts(costs.map((row) => row[column])))),
     ...rivals.map((name) => number(ofRatios(rows.flatMap(({ ratios }) => ratios.get(name) ?? [])))),
   ]
   return columns(["model", "states", "CPU s", "search", "bytes/state", "calls/state", ...rivals], [
     ...rows.map(({ entry, ratios }, row) => [
       entry.name,
       entry.distinct.toLocaleString("en"),
-      ...costs[row]!.map((cost) => number(cost)),
+      ...costs[row].map((cost) => number(cost)),
       ...rivals.map((name) => number(ratios.get(name))),
     ]),
     summary("geometric mean", geometricMean, geometricMean),

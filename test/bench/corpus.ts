@@ -28,7 +28,7 @@ export interface Entry {
 /** The model with these properties alone. */
 const checking = (model: Model<any>, ...names: ReadonlyArray<string>): Model<any> => ({
   ...model,
-  properties: Object.fromEntries(names.map((name) => [name, model.properties[name]!])),
+  properties: Object.fromEntries(names.map((name) => [name, model.properties[name]])),
 })
 
 const from = <M>(module: () => Promise<M>) => (build: (module: M) => Model<any>): Entry["load"] => async () => {
@@ -64,7 +64,7 @@ const ACCEPTORS = "Acceptor = {a1, a2, a3} Value = {v1, v2} Quorum = {{a1, a2}, 
 const paxos = (symmetry: boolean): Omit<Entry, "name" | "distinct"> => ({
   load: tla(({ Paxos }) => {
     const model = { ...Paxos({ acceptors: 3, values: 2, ballots: 3 }), symmetric: [["a1", "a2", "a3"], ["v1", "v2"]] }
-    return checking(model, ...Object.keys(model.properties).filter((name) => model.properties[name]!.kind === "always"))
+    return checking(model, ...Object.keys(model.properties).filter((name) => model.properties[name].kind === "always"))
   }),
   symmetry,
   tla: {

@@ -34,7 +34,7 @@ const measure = (target: string, reduce: boolean): Measurement => {
   const [configuration] = suites.flatMap((suite) =>
     suite.configurations.filter(({ name }) => `${suite.name}/${name}`.endsWith(`/${target}`))
   )
-  const model = safetyModel(configuration!.model(configuration!.constants))
+  const model = safetyModel(configuration.model(configuration.constants))
   const before = process.cpuUsage()
   const { distinct, verdict } = Effect.runSync(check(model, { reduce }))
   const { system, user } = process.cpuUsage(before)
@@ -50,7 +50,7 @@ const geometricMean = (ratios: ReadonlyArray<number>): string =>
 
 const given = process.argv.slice(2)
 if (given[0] === "--with" || given[0] === "--without") {
-  console.log(JSON.stringify(measure(given[1]!, given[0] === "--with")))
+  console.log(JSON.stringify(measure(given[1], given[0] === "--with")))
 } else {
   const chosen = CONFIGURATIONS.filter((name) => given.length === 0 || given.some((part) => name.includes(part)))
   if (chosen.length === 0) throw new Error(`no configuration matches; they are: ${CONFIGURATIONS.join(", ")}`)
@@ -61,6 +61,6 @@ if (given[0] === "--with" || given[0] === "--without") {
     ...[full[1], reduced[1], full[1] / reduced[1]].map((figure) => figure.toFixed(2)),
   ])
   console.log(columns(["configuration", "states", "reduced", "CPU s", "reduced", "speed-up"], rows))
-  const [states, time] = [0, 1].map((at) => geometricMean(results.map(([, full, reduced]) => full[at]! / reduced[at]!)))
+  const [states, time] = [0, 1].map((at) => geometricMean(results.map(([, full, reduced]) => full[at] / reduced[at])))
   console.log(`geometric mean: ${states} times fewer states, ${time} times less CPU time`)
 }

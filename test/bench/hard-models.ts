@@ -133,11 +133,11 @@ export const ChangRoberts = (nodes: number): Model<any> => {
     })),
     actions: {
       start: action({ self: NODES }, (s, { self }) => {
-        const node = s.node[self] as typeof Node.Type
+        const node = s.node[self]
         const to = next(self)
         if (node.started) return false
         if (!node.initiator) return { node: { [self]: { ...node, started: true } } }
-        const successor = s.node[to] as typeof Node.Type
+        const successor = s.node[to]
         return {
           node: {
             [self]: { ...node, started: true },
@@ -146,14 +146,14 @@ export const ChangRoberts = (nodes: number): Model<any> => {
         }
       }),
       receive: action({ self: NODES, id: NODES }, (s, { id, self }) => {
-        const node = s.node[self] as typeof Node.Type
+        const node = s.node[self]
         const to = next(self)
         if (!node.started || !node.received.includes(id)) return false
         const received = node.received.filter((other) => other !== id)
         if (node.state !== "lost" && id >= self) {
           return { node: { [self]: { ...node, received, state: id === self ? "won" : node.state } } }
         }
-        const successor = s.node[to] as typeof Node.Type
+        const successor = s.node[to]
         return {
           node: {
             [self]: { ...node, received, state: "lost" },

@@ -30,13 +30,13 @@ export const LamportMutex = (n: number, maxClock: number): Model<any> => {
     initial: { clock: () => 1, requests: () => () => 0, acks: () => [], channels: () => () => [], critical: [] },
     actions: {
       request: action({ p: PROCESSES }, (s, { p }) =>
-        s.requests[p]![p] === 0 && {
-          requests: { [p]: { [p]: s.clock[p]! } },
+        s.requests[p][p] === 0 && {
+          requests: { [p]: { [p]: s.clock[p] } },
           acks: { [p]: [p] },
-          channels: broadcast(p, s.clock[p]!),
+          channels: broadcast(p, s.clock[p]),
         }),
       receive: action({ p: PROCESSES, from: PROCESSES }, (s, { from, p }) => {
-        const message = s.channels[from]![p]![0]
+        const message = s.channels[from][p][0]
         const channels = { [from]: { [p]: tail } }
         if (message === undefined) return false
         if (message === "ack") return { channels, acks: { [p]: add(from) } }
@@ -44,15 +44,15 @@ export const LamportMutex = (n: number, maxClock: number): Model<any> => {
         return {
           channels: { ...channels, [p]: { [from]: append("ack" as const) } },
           requests: { [p]: { [from]: message } },
-          clock: { [p]: Math.max(message, s.clock[p]!) + 1 },
+          clock: { [p]: Math.max(message, s.clock[p]) + 1 },
         }
       }),
       enter: action({ p: PROCESSES }, (s, { p }) => {
         const precedes = (q: number): boolean => {
-          const [own, other] = [s.requests[p]![p]!, s.requests[p]![q]!]
+          const [own, other] = [s.requests[p][p], s.requests[p][q]]
           return other === 0 || own < other || (own === other && p < q)
         }
-        return s.acks[p]!.size === n && others(p).every(precedes) && { critical: add(p) }
+        return s.acks[p].size === n && others(p).every(precedes) && { critical: add(p) }
       }),
       exit: action({ p: PROCESSES }, (s, { p }) =>
         s.critical.has(p) && {
@@ -64,8 +64,8 @@ export const LamportMutex = (n: number, maxClock: number): Model<any> => {
     },
     properties: {
       exclusive: always((s) => s.critical.size <= 1),
-      shortChannels: always({ p: PROCESSES, q: PROCESSES }, (s, { p, q }) => s.channels[p]![q]!.length <= 3),
+      shortChannels: always({ p: PROCESSES, q: PROCESSES }, (s, { p, q }) => s.channels[p][q].length <= 3),
     },
-    constraint: (s) => PROCESSES.every((p) => s.clock[p]! <= maxClock),
+    constraint: (s) => PROCESSES.every((p) => s.clock[p] <= maxClock),
   })
 }

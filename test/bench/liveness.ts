@@ -53,7 +53,7 @@ const paxos = (): LivenessCase => {
     range(0, 2).some((bal) =>
       names("v", 2).some((val) =>
         majorities(names("a", 3)).some((quorum) =>
-          quorum.every((acc) => s.messages.has(Paxos2b.make({ acc: acc as `a${number}`, bal, val })))
+          quorum.every((acc) => s.messages.has(Paxos2b.make({ acc: acc, bal, val })))
         )
       )
     )
@@ -133,7 +133,7 @@ const measure = (model: Model<any>, kernel?: number): { readonly report: Report;
 }
 
 const median = (numbers: ReadonlyArray<number>): number =>
-  numbers.toSorted((one, other) => one - other)[numbers.length >> 1] as number
+  numbers.toSorted((one, other) => one - other)[numbers.length >> 1]
 
 const ROUNDS = 9
 
@@ -143,7 +143,7 @@ const row = ({ model, name, liveness }: LivenessCase): ReadonlyArray<string> => 
     { length: ROUNDS },
     () => [measure(model), measure(withLiveness), measure(withLiveness, Infinity)] as const,
   )
-  const [safe, live] = [measure(model, Infinity), rounds[0]![2]]
+  const [safe, live] = [measure(model, Infinity), rounds[0][2]]
   const { distinct } = safe.report
   return [
     name,

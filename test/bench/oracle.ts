@@ -54,13 +54,13 @@ const replicated = (
   }))
   for (let index = 0; index < count; index++) {
     const own = below(processes)
-    const replica = replicas[own] as typeof replicas[number]
+    const replica = replicas[own]
     for (const [other, { changes }] of replicas.entries()) {
       const { applied } = replica
-      const change = below(2) === 0 ? changes[applied[other] as number] : undefined
-      if (change?.after.every((seen, of) => seen <= (applied[of] as number)) !== true) continue
+      const change = below(2) === 0 ? changes[applied[other]] : undefined
+      if (change?.after.every((seen, of) => seen <= applied[of]) !== true) continue
       replica.state = object.apply(replica.state, change.operation)[0]
-      ;(applied[other] as number)++
+      applied[other]++
     }
     const operation = operationOf(index)
     const [state, result] = object.apply(replica.state, operation)
@@ -69,7 +69,7 @@ const replicated = (
     if (object.isQuery?.(operation) === true) continue
     replica.state = state
     replica.changes.push({ operation, after: [...replica.applied] })
-    ;(replica.applied[own] as number)++
+    replica.applied[own]++
   }
   return history.operations
 }

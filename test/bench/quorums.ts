@@ -36,8 +36,8 @@ const explored = (model: Model<any>, isReduced: boolean): { readonly states: num
   const changed = (before: CompiledState, { state }: CompiledStep): ReadonlyArray<string> => {
     const variables: Array<string> = []
     for (let field = 0; field < state.length; field++) {
-      const more = (state[field] as number) - (before[field] ?? 0)
-      const name = layout.slots[layout.slotOf[field] as number]?.name as string
+      const more = state[field] - (before[field] ?? 0)
+      const name = layout.slots[layout.slotOf[field]]?.name
       if (name === "network" ? more > 0 : more !== 0) variables.push(name)
     }
     return variables

@@ -165,7 +165,7 @@ const flags = (grows: "invariants" | "step properties" | "actions") => (size: nu
     properties: grows === "invariants"
       ? named((key, number) => always((s) => s.n[key] !== number + 2))
       : grows === "step properties"
-      ? named((key) => step((before, after) => before.n[key]! <= after.n[key]!))
+      ? named((key) => step((before, after) => before.n[key] <= after.n[key]))
       : {},
   })
 }

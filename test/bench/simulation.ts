@@ -115,7 +115,7 @@ console.log(`Executions per CPU second on the counter: simulate ${simulated}, fc
 
 const overSeeds = async (count: (seed: number) => Promise<number>): Promise<string> => {
   const counts = (await Array.fromAsync(SEEDS, count)).toSorted((one, other) => one - other || 0)
-  const middle = counts[SEEDS.length >> 1]!
+  const middle = counts[SEEDS.length >> 1]
   return middle === Infinity ? `over ${LIMIT.toLocaleString("en-US")}` : String(middle)
 }
 

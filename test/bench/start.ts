@@ -50,8 +50,8 @@ try {
   // Discard the first round, which fills Node's compile cache.
   const rounds = Array.from({ length: 1 + ROUNDS }, () => programs.map(([, args]) => secondsOf(args))).slice(1)
   const rows = programs.map(([name], index) => {
-    const seconds = rounds.map((round) => round[index] as number)
-    const ratio = median(rounds.map((round) => (round[index] as number) / (round[0] as number)))
+    const seconds = rounds.map((round) => round[index])
+    const ratio = median(rounds.map((round) => round[index] / round[0]))
     return [name, Math.min(...seconds).toFixed(3), median(seconds).toFixed(3), ratio.toFixed(1)]
   })
   console.log(columns(["program", "least cpu s", "median", "ratio"], rows))

@@ -55,7 +55,7 @@ export const growth = async (writes: number, isInMemory: boolean): Promise<void>
       costs.push((user + system) / 1_000 / BLOCK)
       console.log(`| ${keys + BLOCK} | ${costs.at(-1)!.toFixed(2)} |`)
     }
-    console.log(`\nlast / first: ${(costs.at(-1)! / costs[0]!).toFixed(2)}`)
+    console.log(`\nlast / first: ${(costs.at(-1)! / costs[0]).toFixed(2)}`)
   })
   await Effect.runPromise(Effect.scoped(measure)).finally(() => rmSync(directory, { recursive: true, force: true }))
 }

@@ -53,7 +53,7 @@ const touchstone = async (servers: number): Promise<AsyncDisposable & { readonly
     return node
   }))
   return {
-    write: (client, key, value) => nodes[client]!.request("ask", { operation: { _tag: "Put", key, value } }),
+    write: (client, key, value) => nodes[client].request("ask", { operation: { _tag: "Put", key, value } }),
     [Symbol.asyncDispose]: async () => {
       await Promise.all(nodes.map((node) => node.close()))
       await cluster[Symbol.asyncDispose]()
@@ -67,7 +67,7 @@ const etcd = async (servers: number): Promise<AsyncDisposable & { readonly write
   const base64 = (given: string) => Buffer.from(given).toString("base64")
   const write: Write = (client, key, value) =>
     new Promise((resolve, reject) => {
-      const { port } = cluster.servers[client % servers]!
+      const { port } = cluster.servers[client % servers]
       request({ agent, host: "127.0.0.1", port, path: "/v3/kv/put", method: "POST" }, (response) => {
         text(response).then((body) => response.statusCode === 200 ? resolve(body) : reject(new Error(body)), reject)
       }).on("error", reject).end(JSON.stringify({ key: base64(key), value: base64(value) }))

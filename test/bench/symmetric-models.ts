@@ -39,7 +39,7 @@ export const jobQueue = (
       take: action(
         { w: workers },
         (s, { w }) =>
-          s.runs[w] === "idle" && s.queue.length > 0 && { queue: s.queue.slice(1), runs: { [w]: s.queue[0]! } },
+          s.runs[w] === "idle" && s.queue.length > 0 && { queue: s.queue.slice(1), runs: { [w]: s.queue[0] } },
       ),
       finish: action({ w: workers }, (s, { w }) => s.runs[w] !== "idle" && { runs: { [w]: "idle" } }),
     },

@@ -20,7 +20,7 @@ const [SAVED, MAX_COST] = [3, 1.3]
 const shipped = (suite: string, exported: string, name: string) => ({
   [`${suite}/${name}`]: async (): Promise<Model<any>> => {
     const module = await import(`../../model-check/suites/${suite}.ts`) as { readonly [name: string]: Suite }
-    const { constants, model } = module[exported]!.configurations.find((one) => one.name === name)!
+    const { constants, model } = module[exported].configurations.find((one) => one.name === name)!
     return model(constants)
   },
 })
@@ -63,7 +63,7 @@ const compare = (name: string): ReadonlyArray<string> => {
     JSON.parse(execFileSync(process.execPath, [import.meta.filename, how, name], { encoding: "utf8" })) as Measurement
   const rounds = Array.from({ length: Number(process.env["ROUNDS"] ?? 3) }, () => [run("--without"), run("--with")])
   const [whole, reduced] = [0, 1].map((at) =>
-    rounds.map((round) => round[at]!).reduce((one, other) => other.seconds < one.seconds ? other : one)
+    rounds.map((round) => round[at]).reduce((one, other) => other.seconds < one.seconds ? other : one)
   ) as [Measurement, Measurement]
   const cost = reduced.seconds / whole.seconds
   const meetsRule = whole.distinct >= SAVED * reduced.distinct ? cost < 1 : cost <= MAX_COST
@@ -82,7 +82,7 @@ const compare = (name: string): ReadonlyArray<string> => {
 
 const given = process.argv.slice(2)
 if (given[0] === "--with" || given[0] === "--without") {
-  console.log(JSON.stringify(measure(await MODELS[given[1]!]!(), given[0] === "--with")))
+  console.log(JSON.stringify(measure(await MODELS[given[1]](), given[0] === "--with")))
 } else {
   const all = Object.keys(MODELS)
   const chosen = all.filter((name) => given.length === 0 || given.some((part) => name.includes(part)))

@@ -25,7 +25,7 @@ export const EWD840 = (n: number): Model<any> => {
   const detected = (s: State): boolean => s.tokenAt === 0 && !s.tokenBlack && !s.black[0] && !s.active[0]
   const moveToken = action((s) => {
     const at = s.tokenAt
-    const isBlack = s.tokenBlack || s.black[at]!
+    const isBlack = s.tokenBlack || s.black[at]
     return at === 0
       ? isBlack && { tokenAt: n - 1, tokenBlack: false, black: { 0: false } }
       : (isBlack || !s.active[at]) && { tokenAt: at - 1, tokenBlack: isBlack, black: { [at]: false } }
@@ -40,9 +40,9 @@ export const EWD840 = (n: number): Model<any> => {
       send: action(
         { from: NODES, to: NODES },
         (s, { from, to }) =>
-          from !== to && s.active[from]! && { active: { [to]: true }, ...to > from && { black: { [from]: true } } },
+          from !== to && s.active[from] && { active: { [to]: true }, ...to > from && { black: { [from]: true } } },
       ),
-      deactivate: action({ node: NODES }, (s, { node }) => s.active[node]! && { active: { [node]: false } }),
+      deactivate: action({ node: NODES }, (s, { node }) => s.active[node] && { active: { [node]: false } }),
     },
     properties: {
       sound: always((s) => !detected(s) || terminated(s)),
@@ -66,18 +66,17 @@ const AsyncTerminationDetection = (n: number): Model<any> => {
     ),
     actions: {
       terminate: action({ node: NODES, detect: [false, true] }, (s, { detect, node }) =>
-        s.active[node]! && {
+        s.active[node] && {
           active: { [node]: false },
           ...detect && { detected: NODES.every((i) => (i === node || !s.active[i]) && s.pending[i] === 0) },
         }),
       send: action(
         { from: NODES, to: NODES },
-        (s, { from, to }) => s.active[from]! && { pending: { [to]: s.pending[to]! + 1 } },
+        (s, { from, to }) => s.active[from] && { pending: { [to]: s.pending[to] + 1 } },
       ),
       receive: action(
         { node: NODES },
-        (s, { node }) =>
-          s.pending[node]! > 0 && { active: { [node]: true }, pending: { [node]: s.pending[node]! - 1 } },
+        (s, { node }) => s.pending[node] > 0 && { active: { [node]: true }, pending: { [node]: s.pending[node] - 1 } },
       ),
       detect: action((s) => NODES.every((node) => !s.active[node] && s.pending[node] === 0) && { detected: true }),
     },
@@ -103,7 +102,7 @@ export const EWD998 = (n: number, bound: number): Model<any> => {
   })
   type State = Parameters<Parameters<typeof always>[1]>[0]
   const detected = (s: State): boolean =>
-    s.tokenAt === 0 && !s.tokenBlack && !s.black[0] && !s.active[0] && s.counter[0]! + s.tokenSum === 0
+    s.tokenAt === 0 && !s.tokenBlack && !s.black[0] && !s.active[0] && s.counter[0] + s.tokenSum === 0
   const start = { counter: () => 0, pending: () => 0, tokenBlack: true, tokenSum: 0 }
   return model({
     name: "EWD998",
@@ -112,30 +111,30 @@ export const EWD998 = (n: number, bound: number): Model<any> => {
     ),
     actions: {
       probe: action((s) =>
-        s.tokenAt === 0 && (s.tokenBlack || s.black[0]! || s.counter[0]! + s.tokenSum > 0) &&
+        s.tokenAt === 0 && (s.tokenBlack || s.black[0] || s.counter[0] + s.tokenSum > 0) &&
         { tokenAt: n - 1, tokenBlack: false, tokenSum: 0, black: { 0: false } }
       ),
       pass: action({ node: NODES.slice(1) }, (s, { node }) =>
         s.tokenAt === node && !s.active[node] && {
           tokenAt: node - 1,
-          tokenBlack: s.tokenBlack || s.black[node]!,
-          tokenSum: s.tokenSum + s.counter[node]!,
+          tokenBlack: s.tokenBlack || s.black[node],
+          tokenSum: s.tokenSum + s.counter[node],
           black: { [node]: false },
         }),
       send: action(
         { from: NODES, to: NODES },
         (s, { from, to }) =>
-          from !== to && s.active[from]! &&
-          { counter: { [from]: s.counter[from]! + 1 }, pending: { [to]: s.pending[to]! + 1 } },
+          from !== to && s.active[from] &&
+          { counter: { [from]: s.counter[from] + 1 }, pending: { [to]: s.pending[to] + 1 } },
       ),
       receive: action({ node: NODES }, (s, { node }) =>
-        s.pending[node]! > 0 && {
+        s.pending[node] > 0 && {
           active: { [node]: true },
           black: { [node]: true },
-          counter: { [node]: s.counter[node]! - 1 },
-          pending: { [node]: s.pending[node]! - 1 },
+          counter: { [node]: s.counter[node] - 1 },
+          pending: { [node]: s.pending[node] - 1 },
         }),
-      deactivate: action({ node: NODES }, (s, { node }) => s.active[node]! && { active: { [node]: false } }),
+      deactivate: action({ node: NODES }, (s, { node }) => s.active[node] && { active: { [node]: false } }),
     },
     properties: {
       sound: always((s) => !detected(s) || NODES.every((node) => !s.active[node] && s.pending[node] === 0)),
@@ -145,6 +144,6 @@ export const EWD998 = (n: number, bound: number): Model<any> => {
         detected,
       }),
     },
-    constraint: (s) => NODES.every((node) => s.counter[node]! <= bound && s.pending[node]! <= bound),
+    constraint: (s) => NODES.every((node) => s.counter[node] <= bound && s.pending[node] <= bound),
   })
 }

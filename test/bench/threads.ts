@@ -31,7 +31,7 @@ const least = (all: ReadonlyArray<Measured>): number => Math.min(...all.map(({ s
 
 const row = (name: string): ReadonlyArray<string> => {
   const rounds = Array.from({ length: ROUNDS }, () => [measured(name, 1), measured(name, 2)] as const)
-  const [one, two] = [0, 1].map((index) => least(rounds.map((round) => round[index] as Measured))) as [number, number]
+  const [one, two] = [0, 1].map((index) => least(rounds.map((round) => round[index]))) as [number, number]
   const counts = new Set(rounds.flat().map(({ distinct }) => distinct))
   if (counts.size > 1) throw new Error(`${name} has ${[...counts].join(" or ")} states`)
   return [

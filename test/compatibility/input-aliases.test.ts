@@ -23,8 +23,8 @@ const modelOf = ({ always, model }: ReturnType<typeof clusterWith>): Model<any> 
 /** Guards some actions, so that they make only the first change. */
 const guards = ({ actions }: Model<any>, ...names: ReadonlyArray<string>) =>
   Object.fromEntries(names.map((name) => [name, {
-    ...actions[name]!,
-    run: (s: any, args: any) => isFirstChange(s.state.s1) && actions[name]!.run(s, args),
+    ...actions[name],
+    run: (s: any, args: any) => isFirstChange(s.state.s1) && actions[name].run(s, args),
   }]))
 
 const guarded = (model: Model<any>, ...names: ReadonlyArray<string>) =>
@@ -74,7 +74,7 @@ it.each(RESTRICTED)("the aliases do not bypass a restriction in %s, and the repo
 })
 
 it("a deployment keeps the aliases of a replaced input", () => {
-  expect(overridden.definition.processes[0]!.process.inputs).toHaveProperty("addServer")
+  expect(overridden.definition.processes[0].process.inputs).toHaveProperty("addServer")
 })
 
 it("the aliases stay if the profile is explicit", async () => {

@@ -24,6 +24,6 @@ const comparable = (result: ProofResult): object =>
 it("proofs of 0.4.0 have the same results, with every field", async () => {
   const proofs = await proofsOf(textOf("proofs.mjs").replaceAll(/^import .*/gm, ""))
   for (const [index, result] of stored.entries()) {
-    expect(comparable(await resultOf(proofs[index]!))).toMatchObject(comparable(result))
+    expect(comparable(await resultOf(proofs[index]))).toMatchObject(comparable(result))
   }
 })

@@ -24,7 +24,7 @@ it.each(stored)(
     let noted: Array<string> = []
     const result = await simulate((world) => {
       noted = []
-      return scenarios[scenario]!((text) => void noted.push(text))(world)
+      return scenarios[scenario]((text) => void noted.push(text))(world)
     }, { replay })
     expect(result).toMatchObject({ verdict: "violated", violation: { kind }, replay })
     expect(noted).toEqual(notes)

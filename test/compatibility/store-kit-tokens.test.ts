@@ -19,7 +19,7 @@ const stored = readFileSync(new URL("0.7.0/store-kit-tokens.jsonl", import.meta.
   .map((line): Stored => JSON.parse(line))
 
 it.each(stored)("a kit's token of 0.7.0 replays its schedule: $subject", async ({ replay, subject, ...expected }) => {
-  const { property, report } = await subjects[subject]!(kits, { replay })
+  const { property, report } = await subjects[subject](kits, { replay })
   const times = report.match(/^ +\d+ ms/gm)!.map((time) => parseInt(time))
   expect({ property, workload: report.split("\n")[1], times }).toEqual(expected)
 })

@@ -47,7 +47,7 @@ const isConflict = (error: unknown): boolean =>
 
 /** Starts a transaction, which is recorded whether it commits or aborts. */
 const begin = async (client: number, level: Level) => {
-  const session = sessions[client] as Client
+  const session = sessions[client]
   const steps: Array<TransactionStep> = []
   const invoked = clock++
   const record = (outcome: "Ok" | "Failed"): void =>
@@ -122,7 +122,7 @@ test.each<[Level, "" | " and a version column", string, ReadonlyArray<Plan>, Rea
   const halves = []
   for (const [client, plan] of plans.entries()) halves.push(await read(client, level, plan, guard !== ""))
   for (const [client, plan] of plans.entries()) {
-    let write = halves[client] as () => Promise<boolean>
+    let write = halves[client]
     while (!await write()) write = await read(client, level, plan, guard !== "")
   }
   const verdict = judgeTransactions("serializable", history)
@@ -141,7 +141,7 @@ test.each<[Level, IsolationLevel]>([
       const { end, session, steps } = await begin(client, level)
       await end(async () => {
         for (let step = 0; step < 3; step++) {
-          const key = "xyz"[Math.floor(3 * nextRandom())] as string
+          const key = "xyz"[Math.floor(3 * nextRandom())]
           if (nextRandom() < 0.5) {
             const value = clock++
             steps.push({ _tag: "Append", key, value })

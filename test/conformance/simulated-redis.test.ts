@@ -27,7 +27,7 @@ const outcomeOf = async (scenario: Scenario): Promise<string> => {
 
 it("finds the guide's release of another owner's lock, and none in its repair", async () => {
   const guide = readFileSync(new URL("../../docs/simulating-redis.md", import.meta.url), "utf8")
-  const { code } = await transform(/```ts redis.mts\n([^]*?)\n```/.exec(guide)![1]!, { loader: "ts" })
+  const { code } = await transform(/```ts redis.mts\n([^]*?)\n```/.exec(guide)![1], { loader: "ts" })
   const { comparesFirst, deletes, handover } = await import(`data:text/javascript,${encodeURIComponent(code)}`)
   expect(await outcomeOf(handover(client, deletes))).toBe("the final check returns false")
   expect(await outcomeOf(handover(client, comparesFirst))).toBe("holds")

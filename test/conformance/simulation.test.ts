@@ -34,7 +34,7 @@ const transactions = (level: string, body: Transaction, total: number): Scenario
   await monitor.query("delete from account; insert into account values (0, 50), (1, 50)")
   clients.forEach((client, id) => {
     const db = world.remote("db", client, { methods: ["query"], blocked: waitsForLock(client, monitor) })
-    world.process("ab"[id]!, async () => {
+    world.process("ab"[id], async () => {
       for (;;) {
         try {
           await db.query(`begin isolation level ${level}`)

@@ -31,7 +31,7 @@ describe("reading a role", () => {
         // Not a doc comment.
         restart: () => ignore,
       })`)
-    expect(roles[0]!.rules.filter(({ text }) => text !== "")).toMatchObject([
+    expect(roles[0].rules.filter(({ text }) => text !== "")).toMatchObject([
       { events: [{ name: "A" }, { name: "B" }], text: "Shared." },
       { events: [{ key: "start" }], text: "Own.", code: "const shared = (state) => state" },
     ])

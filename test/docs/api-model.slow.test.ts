@@ -38,12 +38,12 @@ it("the API has inferred return types and expanded spreads, and nothing deprecat
   onTestFinished(() => rmSync(folder, { recursive: true }))
   for (const [file, text] of Object.entries(FILES)) writeFileSync(join(folder, file), text)
   const [module] = await readApi(() => {}, join(folder, "typedoc.json"))
-  const shown = module!.exports.map((one) => [one.name, [one, ...one.members].map(({ signature }) => signature)])
+  const shown = module.exports.map((one) => [one.name, [one, ...one.members].map(({ signature }) => signature)])
   expect(Object.fromEntries(shown)).toEqual({
     Messages: ["const Messages = { Ping: 1, Pong: 2 }"],
     twice: ["const twice = (count: number): number"],
     Result: ["type Result = {\n  count: number\n}"],
     Options: ["interface Options", "max: number"],
   })
-  expect(module!.reexports).toEqual([])
+  expect(module.reexports).toEqual([])
 })

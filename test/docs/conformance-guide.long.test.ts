@@ -8,7 +8,7 @@ import { install, pack } from "../package/packed-package.ts"
 const guides = globSync("docs/conformance*.md").map((path) => readFileSync(path, "utf8")).join("\n")
 const examples = Array.from(
   guides.matchAll(/^```ts (\S+\.test\.ts)\n([^]*?)^```/gm),
-  ([, file, code]) => [file!, code!] as const,
+  ([, file, code]) => [file, code] as const,
 )
 
 describe("the examples of the conformance kits, in an installed project", { timeout: 900_000 }, () => {

@@ -27,9 +27,9 @@ describe("the evidence for a protocol", () => {
   it("shows the configuration with the most faults beside that with the most nodes", () => {
     const suite = suiteOf("commit/two-phase-commit")
     const [largest, faultiest] = strongest(suite, suite.configurations)
-    expect(largest!.nodes[1]).toBeGreaterThan(faultiest!.nodes[1])
-    expect(faultiest!.faults).toBeGreaterThan(largest!.faults)
-    expect(faultiest!.isFuzzed).toBe(false)
+    expect(largest.nodes[1]).toBeGreaterThan(faultiest.nodes[1])
+    expect(faultiest.faults).toBeGreaterThan(largest.faults)
+    expect(faultiest.isFuzzed).toBe(false)
   })
 
   it("includes an exhaustive configuration with every default on", () => {

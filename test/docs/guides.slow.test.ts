@@ -65,7 +65,7 @@ const collect = (node: ts.Node): void => {
 for (const file of globSync("{src,spec,model-check}/**/*.ts", { cwd: root })) {
   const text = read(file)
   collect(ts.createSourceFile(file, text, ts.ScriptTarget.Latest))
-  for (const [, name] of text.matchAll(/^export (?:const|class|interface|type) (\w+)/gm)) declared.add(name!)
+  for (const [, name] of text.matchAll(/^export (?:const|class|interface|type) (\w+)/gm)) declared.add(name)
 }
 
 /**
@@ -87,9 +87,7 @@ const unknownNames = (page: string, exported = allExports): ReadonlyArray<string
   })
   const imports = [...page.matchAll(/import (?:type )?\{([^}]*)\} from "(touchstone[^"]*)"/g)]
     .flatMap(([, names, from]) =>
-      identifiers(names!.replaceAll(/\btype | as \w+/g, "")).filter((name) =>
-        entryPoints.get(from!)?.has(name) !== true
-      )
+      identifiers(names.replaceAll(/\btype | as \w+/g, "")).filter((name) => entryPoints.get(from)?.has(name) !== true)
     )
   const exists = (name: string): boolean =>
     exported.has(name) || members.has(name.replace(DERIVED, "")) || inExamples.has(name) || OTHER_NAMES.has(name) ||

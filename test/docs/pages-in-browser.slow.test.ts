@@ -40,7 +40,7 @@ it("pages are accessible, and work by keyboard, in print and on a phone", { time
     ...Object.fromEntries(pages.map((page) => [page.path, sitePage(page, navigation({}))])),
     // The reports that the CLI writes.
     "results.html": [
-      ...page([{ outcome: renderOutcome(subjects[0]!.checked[1]!.outcome, withDiagrams(textRenderer)) }], []),
+      ...page([{ outcome: renderOutcome(subjects[0].checked[1].outcome, withDiagrams(textRenderer)) }], []),
     ]
       .join(""),
     "history.html": timeLinePage("A store", STALE, judge(register(0), STALE)),

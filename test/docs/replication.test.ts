@@ -89,7 +89,7 @@ describe("the comparison of replication protocols", () => {
 
   it.each(costs)("states the measured messages and delays of %s", (name, ...formulas) => {
     for (const n of [3, 5]) {
-      const { leader, processes } = systems[name]!(n)
+      const { leader, processes } = systems[name](n)
       const run = new HandDriven({ processes })
       if (leader !== undefined) run.timeout(leader, "election")
       run.settle()

@@ -11,7 +11,7 @@ const configurations = new Set(
 const shownBy = (page: string): ReadonlyArray<string> =>
   Array.from(page.matchAll(/^ \* \|.*\| shown by \|\n \* \|[-|]+\n((?: \* \|.*\n)+)/gm)).flatMap(([, rows = ""]) =>
     rows.trimEnd().split("\n").flatMap((row) =>
-      Array.from((row.split(" | ").at(-1) as string).matchAll(/`([^`]+)`/g), ([, name]) => name as string)
+      Array.from((row.split(" | ").at(-1) as string).matchAll(/`([^`]+)`/g), ([, name]) => name)
     )
   )
 

@@ -141,6 +141,6 @@ it("ABD stays safe, but can block, when stops and restarts together affect a maj
   const { answered, ...safety } = model.properties
   fuzz({ ...model, properties: safety }, models(10), 300)
   const effort = { walks: 10_000, depth: 300, seed: replay.seed, shrinks: true }
-  const { counterexample } = search({ ...model, properties: { answered: answered! } }, effort)
+  const { counterexample } = search({ ...model, properties: { answered: answered } }, effort)
   expect(String(counterexample)).toMatch(/deliverAndCrash[^]*violates answered/)
 })

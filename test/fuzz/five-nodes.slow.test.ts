@@ -11,7 +11,7 @@ import { search } from "./fuzz.ts"
 const missed = (bugs: ReadonlyArray<SeededBug>, walks: number): ReadonlyArray<string> =>
   bugs.filter(({ model, property }) => {
     const whole = model()
-    const checked = { ...whole, properties: { [property]: whole.properties[property]! } }
+    const checked = { ...whole, properties: { [property]: whole.properties[property] } }
     return search(checked, { walks, depth: 150, seed: 1 }).counterexample === undefined
   }).map(({ name }) => name)
 

@@ -31,7 +31,7 @@ const fuzz = async ({ file, seconds, suites, text }: MutantTrial): Promise<strin
       if (expected.verdict !== "holds" || expected.fuzz?.scheduler !== "profiles" || long === true) return []
       const model = orderIndependent(build(constants))
       const unreached = new Set(
-        Object.keys(model.properties).filter((one) => model.properties[one]!.sought === "example"),
+        Object.keys(model.properties).filter((one) => model.properties[one].sought === "example"),
       )
       return [{ ...expected.fuzz, name, unreached, fuzzer: new ProfileFuzzer(model, new RenewingWalker(model)) }]
     })

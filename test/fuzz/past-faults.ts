@@ -48,7 +48,7 @@ const toggling: SeededChange["change"] = ({ inputs }) => {
   if (addServer === undefined) return {}
   const on: typeof addServer.on = (state, ...event) => {
     const added = addServer.on(state, ...event)
-    return Object(added).state === state ? removeServer!.on(state, ...event) : added
+    return Object(added).state === state ? removeServer.on(state, ...event) : added
   }
   return { inputs: { ...inputs, addServer: { ...addServer, on } } }
 }

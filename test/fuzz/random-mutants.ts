@@ -67,6 +67,6 @@ if (seed === undefined) throw new Error("give a --seed")
 const [own = 1, shards = 1] = shard.split("/").map(Number)
 for (const [index, { file, line, name, text }] of drawn(Number(count), seed).entries()) {
   if (index % shards !== own - 1) continue
-  const result = resultOf({ file, text, suites: suitesOf(file)!, seconds: Number(seconds) })
+  const result = resultOf({ file, text, suites: suitesOf(file), seconds: Number(seconds) })
   console.log([index + 1, result, `${file}:${line}`, name].join("\t"))
 }

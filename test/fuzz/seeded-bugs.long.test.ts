@@ -34,7 +34,7 @@ describe("with five replicas, guidedWalks finds", () => {
   it("seven in ten seeded bugs within 3,000 walks, each of which can be replayed", { timeout: 1_800_000 }, () => {
     const missed = variants.filter((bug) => {
       const bursts = takesBursts(bug)
-      const found = searchGuided(bug.model, 3_000, STEPS_AMONG_FIVE[Number(bursts)]!, replay.seed, bursts)
+      const found = searchGuided(bug.model, 3_000, STEPS_AMONG_FIVE[Number(bursts)], replay.seed, bursts)
       expect(found === undefined || walks(bug.model)(...found.segments).violation !== undefined, `${bug.name}`).toBe(
         true,
       )

@@ -433,13 +433,13 @@ const modelOf = ({ equal, other, schema }: Row, given: Array<unknown>): Model<an
     if (!isFrozen(value)) given.push(value)
     return value
   }
-  const first = equal[0] as () => unknown
+  const first = equal[0]
   return model({
     name: "data",
     initial: { value: make(first), seen: [] },
     actions: {
       change: action({ at: [...equal.keys()] }, (s, { at }) => {
-        const value = make(equal[at] as () => unknown)
+        const value = make(equal[at])
         // Filling an instance's internal caches must not change the state.
         showValue(s.value)
         return { value, seen: add(value) } as never
@@ -462,7 +462,7 @@ it.each(Object.entries(ROWS))("%s", (_, row) => {
   const { always, model } = variables({ value: row.schema })
   const violated = model({
     name: "data",
-    initial: { value: (row.equal[0] as () => unknown)() } as never,
+    initial: { value: row.equal[0]() } as never,
     actions: {},
     properties: { never: always(() => false) },
   })

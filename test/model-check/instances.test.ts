@@ -145,7 +145,7 @@ describe("mutating an instance", () => {
       ],
       [
         "a member",
-        { act: action((s) => ({ account: [...s.all][0]?.deposit(1) as Account })) },
+        { act: action((s) => ({ account: [...s.all][0]?.deposit(1) })) },
         {},
         "in all was modified",
       ],
@@ -168,7 +168,7 @@ describe("mutating an instance", () => {
       name: "changing",
       initial: initial(),
       actions: actions as never,
-      properties: properties as never,
+      properties: properties,
     })
     for (const failure of failures(changing)) {
       expect(failure.tag).toBe("InputMutated")
@@ -263,7 +263,7 @@ it("trace diffs show instances through their variable's Schema", () => {
     "    account.of: Account(0) → Account(1)",
     "    all: + Account(7)",
   ])
-  expect(changes(deposits, trace!.steps[1]!.state, trace!.steps[1]!.state)).toEqual([])
+  expect(changes(deposits, trace!.steps[1].state, trace!.steps[1].state)).toEqual([])
 })
 
 describe("an instance of a class with a custom Schema", () => {

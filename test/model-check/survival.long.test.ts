@@ -102,7 +102,7 @@ it("completes in a cluster of three after a runner is killed and restarted", asy
   const started = (runner: number) =>
     start(
       ...["cluster", "two-phase/3-rms", "--set", "rms=7", "--json", "--checkpoint", checkpointOf(runner)],
-      ...["--runners", runners.join(), "--as", runners[runner] as string],
+      ...["--runners", runners.join(), "--as", runners[runner]],
     )
   const [first, killed, third] = [started(0), started(1), started(2)]
   await firstCheckpoint(checkpointOf(1))

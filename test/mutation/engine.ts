@@ -87,7 +87,7 @@ export const testsOf = (mutant: EngineMutant): ReadonlyArray<string> => {
     symbolic: SYMBOLIC,
     obsolete: OBSOLETE,
     "dead messages": DEAD_MESSAGES,
-  }[subject as string] ?? TESTS
+  }[subject] ?? TESTS
   return tests.map((name) => `test/model-check/engine/${name}.test.ts`)
 }
 

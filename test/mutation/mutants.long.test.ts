@@ -63,7 +63,7 @@ export class E extends Error { override get message(): string { return "a" === t
 } as const
 
 const path = (name: string) => `${root}test/mutation/sample-${name}.ts`
-const texts = new Map(Object.entries(samples).map(([name, text]) => [path(name), text as string]))
+const texts = new Map(Object.entries(samples).map(([name, text]) => [path(name), text]))
 
 const program = (() => {
   const { config } = ts.readConfigFile(`${root}tsconfig.json`, ts.sys.readFile) as { readonly config: object }

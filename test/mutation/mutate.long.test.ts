@@ -88,7 +88,7 @@ describe("mutate", () => {
       return { found, tried: kills.size }
     }
     expect(await again(results)).toEqual({ found: results, tried: 0 })
-    const old = { [file]: { ...results[file]!, inputs: "other" } }
+    const old = { [file]: { ...results[file], inputs: "other" } }
     const onKill = () => {
       throw new Error("a mutant is tried again")
     }

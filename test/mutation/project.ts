@@ -151,7 +151,7 @@ export class Project {
     })
     const paths = [...texts.keys()]
     return mutants.filter((_, index) => {
-      const source = program.getSourceFile(paths[index] as string)
+      const source = program.getSourceFile(paths[index])
       return source !== undefined && program.getSyntacticDiagnostics(source).length === 0 &&
         program.getSemanticDiagnostics(source).length === 0
     })

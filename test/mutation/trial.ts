@@ -236,7 +236,7 @@ export class Trials {
         observed = (await observe([])).observed
         const found: Array<string> = []
         for (const [at, { file, viable }] of mutants.entries()) {
-          const alone = await observe([changes[at] as Change])
+          const alone = await observe([changes[at]])
           found.push(
             ...alone.observed._tag === "Silent" ? viable.map(({ name }) => `${file} ${name}`) : alone.differing,
           )

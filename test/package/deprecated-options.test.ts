@@ -30,7 +30,7 @@ const receive = (
 ) => react("s1", process, { ...process.start.state, ...state }, { _tag: "Message", message }, { now: 5, from: "s2" })
 
 const processOf = (built: { definition: { processes: ReadonlyArray<{ process: AnyProcess }> } }, index = 0) =>
-  built.definition.processes[index]!.process
+  built.definition.processes[index].process
 
 const lowBallot = (process: AnyProcess) => receive(process, { _tag: "Prepare", ballot: 1 }, { promised: 5 })
 

@@ -336,7 +336,7 @@ describe("installed into an empty folder", () => {
     const project = await install((await pack()).tarball, "effect@4.1.0", "fast-check@5.0.1")
     const examples = Array.from(
       readFileSync(join(root, "docs/fuzzing.md"), "utf8").matchAll(/```ts\n(import \* as fc[^]*?)```/g),
-      ([, code]) => code!.replaceAll(/^(.*) \/\/ => (.*)$/gm, "assert.deepEqual($1, $2)"),
+      ([, code]) => code.replaceAll(/^(.*) \/\/ => (.*)$/gm, "assert.deepEqual($1, $2)"),
     )
     expect(examples).toHaveLength(2)
     const searches = `

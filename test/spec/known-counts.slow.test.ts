@@ -96,7 +96,7 @@ describe("the specifications match TLC's counts exactly", () => {
             order.map((a) => [maxBal[a], votes[a].map(({ bal, val }) => `${bal} ${names.indexOf(val)}`).toSorted()]),
           )
         )
-      ).toSorted()[0] as string
+      ).toSorted()[0]
     const orbits = new Map(states.map((state, index) => [written(state), index]))
     const explored = new Set(orbits.values())
     expect([explored.size, initial.length + edges.filter(({ from }) => explored.has(from)).length]).toEqual([77, 451])

@@ -4,7 +4,7 @@ import { check } from "../../model-check/check/check.ts"
 import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { replay } from "../../model-check/testing/replay.ts"
-import type { Model, Property, Trace } from "../../src/index.ts"
+import type { Model, Trace } from "../../src/index.ts"
 import { naiveTwin } from "../support/naive-twin.ts"
 
 /** The twin is slow, so it gets only the bugs that the engine finds within this many states. */
@@ -34,7 +34,7 @@ describe("each liveness counterexample replays as a fair lasso that violates its
     const found = Effect.runSync(check(model, { keepGoing: true })).properties.find(({ name }) => name === property)
     const { difference, violation } = replay({
       ...model,
-      properties: { [property]: model.properties[property] as Property },
+      properties: { [property]: model.properties[property] },
     }, found?.trace as Trace)
     expect([difference, violation?.property]).toEqual([undefined, property])
   })

@@ -76,7 +76,7 @@ const TYPO = "Typo"
 /** Misspells the `round`-th place of each function. One typo per function, so that none masks another. */
 const misspelt = ({ functions, text }: Source, round: number) => {
   const changed = functions.filter(({ places }) => round < places.length)
-  const places = changed.map(({ places }) => places[round] as number)
+  const places = changed.map(({ places }) => places[round])
   const parts = [0, ...places].map((from, index) => text.slice(from, places[index]))
   return {
     text: parts.join(TYPO),

@@ -143,7 +143,7 @@ export const agree = (model: Model<any>, choices: Choices, stateLimit: number): 
     expectReplays(model, whole.properties)
   }
 
-  const [stopping, within, few, bounded] = [0, 1, 2, 3].map((turn) => MODES[(order + turn) % 4] as SearchOptions)
+  const [stopping, within, few, bounded] = [0, 1, 2, 3].map((turn) => MODES[(order + turn) % 4])
   const first = explore(model, { ...stopping, seed })
   expectSound(first, twin)
   expect(first.verdict).toBe(twin.verdict)

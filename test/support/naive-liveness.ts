@@ -57,7 +57,7 @@ const explore = (model: Model<any>, maxStates: number): Explored | undefined => 
   let outside = 0
   for (let from = 0; from < states.length; from++) {
     if (states.length > maxStates) return undefined
-    const before = states[from] as State
+    const before = states[from]
     if (model.constraint?.(before) === false) outside |= 1 << from
     else {
       for (const step of naiveSteps(model, before)) {
@@ -133,7 +133,7 @@ export const naiveLiveness = (
   ]
   const all = (1 << states.length) - 1
   const judged = ({ after = () => false, holds, kind, parameters }: Liveness) =>
-    bindings(parameters, states[0] as State).map((args) => {
+    bindings(parameters, states[0]).map((args) => {
       const where = (is: Liveness["holds"]) => states.reduce((mask, s, at) => is(s, args) ? mask | (1 << at) : mask, 0)
       const [done, triggered] = [where(holds), where(after)]
       // The states in which the property can still be pending.
@@ -190,7 +190,7 @@ const invalidWitness = (
       const obligation = `${strength} ${text([action, ...Object.values(parameters)])}`
       const isEnabled = (at: number) => offers[at]?.some(keeping(obligation)) === true
       const matches = {
-        taken: taken[step - 1 - (cycle[0] as number)]?.some(keeping(obligation)) === true,
+        taken: taken[step - 1 - cycle[0]]?.some(keeping(obligation)) === true,
         disabled: strength === "weak" && cycle.includes(step) && !isEnabled(step),
         // Only systems and views fulfil obligations in these ways.
         reset: false,
@@ -232,7 +232,7 @@ export const naiveLasso = (
   if (!isAt(states[loop] ?? {}, last)) return "it does not come back"
 
   const cycle = loop === last ? [last] : states.keys().toArray().slice(loop, last)
-  if (cycle.every((at) => isBounded(model, states[at] as State))) return "it continues beyond the model"
+  if (cycle.every((at) => isBounded(model, states[at]))) return "it continues beyond the model"
   const taken = loop === last ? [] : cycle.map((at) => (offers[at] ?? []).filter(({ state }) => isAt(state, at + 1)))
   if (model.assumes !== undefined && taken.some((steps) => steps.every(({ isFault }) => isFault))) {
     return "faults do not end"

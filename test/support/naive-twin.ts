@@ -541,7 +541,7 @@ export const naiveTwin = (
         if (isTerminal(property, before, steps) && !mayEnd(model, property, before)) decide(name, depth - 1)
       }
       for (const [index, after] of reached.entries()) {
-        const written = texts[index] as string
+        const written = texts[index]
         if (written === unchanged) continue
         checkStep(before, after, depth)
         if (visited.has(written)) continue

@@ -28,7 +28,7 @@ const bruteForce = (model: Model<any>, processes: ReadonlyArray<string>) => {
       states.push(layout.plain(words, base))
       steps.push(0)
     },
-    step: (from: number) => void (steps[from] as number)++,
+    step: (from: number) => void steps[from]++,
   })
   const search = new ExplicitSearch(model, { keepGoing: true, maxStates: MAX_STATES, symmetry: false }, { observe })
   while (!search.run(60_000));
@@ -41,8 +41,8 @@ const bruteForce = (model: Model<any>, processes: ReadonlyArray<string>) => {
     })
   )
   const orbits = new Map(states.map((state, index) => [
-    renamings.map((renaming) => JSON.stringify(renamedState(state, renaming))).toSorted()[0] as string,
-    steps[index] as number,
+    renamings.map((renaming) => JSON.stringify(renamedState(state, renaming))).toSorted()[0],
+    steps[index],
   ]))
   const generated = [...orbits.values()].reduce((sum, steps) => sum + steps, model.initial.length)
   return { report, orbits: { distinct: orbits.size, generated } }

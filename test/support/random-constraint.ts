@@ -22,7 +22,7 @@ const hash = (text: string): number => {
 /** Adds a constraint that accepts about three quarters of the values of the variable selected by `choice`. */
 export const constrained = (model: Model<any>, choice: number): Model<any> => {
   const names = Object.keys(model.variables)
-  const name = names[choice % names.length] as string
+  const name = names[choice % names.length]
   return variant(model, model.name, () => ({
     constraint: (s: { readonly [name: string]: unknown }) => (hash(written(s[name])) ^ choice) % 4 !== 0,
   }))

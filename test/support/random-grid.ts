@@ -64,7 +64,7 @@ export const randomGrid = (
 ): Model<any> => {
   const { blocked, forbiddenGrid, forbiddenStep: [from, cell], forbiddenSums, initial, jumps } = description
   const { action, always, model, refines, step } = variables(VARIABLES)
-  const jump = action((s) => ({ grid: gridOf(jumps[numberOf(s.grid)]! ^ s.marked.size) }))
+  const jump = action((s) => ({ grid: gridOf(jumps[numberOf(s.grid)] ^ s.marked.size) }))
   return model({
     name: "grid",
     initial: initial.map((number) => ({ grid: gridOf(number), marked: [] })),

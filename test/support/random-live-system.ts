@@ -194,7 +194,7 @@ const processOf = (behaviour: Behaviour, other: string) => {
       sets === undefined ? [] : [setTimer(sets.timer, sets.after)],
     )
   const on = (table: ReadonlyArray<Reaction>) => (state: Local) => {
-    const row = table[state.phase] as Reaction
+    const row = table[state.phase]
     return typeof row === "string" ? ignore : take(row, state)
   }
   const receive = (table: ReadonlyArray<Reaction>) => (state: Local) =>

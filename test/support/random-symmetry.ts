@@ -191,7 +191,7 @@ export const renamedState = (s: any, rename: (name: string) => string): unknown 
 
 /** Builds the model of a description. */
 export const symmetricModel = (description: Description): Model<any> => {
-  const P = symmetric(processesOf(description) as ReadonlyArray<string>)
+  const P = symmetric(processesOf(description))
   const V = symmetric(VALUES)
   const messages = P.flatMap((from) => P.flatMap((to) => V.map((value) => ({ from, to, value }))))
   const language = variables({
@@ -364,7 +364,7 @@ export const symmetricModel = (description: Description): Model<any> => {
     alike: [start],
     each: P.map((p) => ({ ...start, holder: p, queue: [p] })),
     special: [{ ...start, holder: P[1] }],
-  }[description.starts as string]
+  }[description.starts]
   const [never, often, moves, ends] = description.claims as readonly [Condition, Condition, Condition, Condition]
   return language.model({
     name: "symmetric",

@@ -339,7 +339,7 @@ const commanding = (description: SystemDescription) => {
       switch (command.kind) {
         case "send": {
           const { message, to } = command
-          return send(to === "back" ? from ?? "p" : names[to % names.length] as string, message)
+          return send(to === "back" ? from ?? "p" : names[to % names.length], message)
         }
         case "set":
           return setTimer(command.timer, command.after)
@@ -371,7 +371,7 @@ const startOf = (description: SystemDescription, { fuel, starts }: Behaviour) =>
 export const restartDefaults = (description: SystemDescription) =>
   Object.fromEntries(
     description.behaviours.flatMap((behaviour, index) =>
-      behaviour.onRestart === undefined ? [[NAMES[index] as Name, startOf(description, behaviour)]] : []
+      behaviour.onRestart === undefined ? [[NAMES[index], startOf(description, behaviour)]] : []
     ),
   )
 
@@ -418,7 +418,7 @@ export const systemOf = (description: SystemDescription) => {
   const processes = behaviours.map((behaviour, index) => {
     const { observesLost, onClosed, onInput, onMessage, onRestart, onTimer, unforced } = behaviour
     return named(
-      names[index] as Name,
+      names[index],
       (unforced === undefined ? member : lazy[unforced]).process({
         ...startOf(description, behaviour),
         receive: {

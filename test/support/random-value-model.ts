@@ -209,7 +209,7 @@ const line = fc.record({
   of: domainName,
   full: fc.boolean(),
 })
-const variableDescriptions = fc.oneof(
+const variableDescriptions: fc.Arbitrary<ReadonlyArray<VariableDescription>> = fc.oneof(
   { arbitrary: fc.array(fc.oneof(variable, collection, line), { minLength: 1, maxLength: 4 }), weight: 3 },
   { arbitrary: fc.array(collection, { minLength: 1, maxLength: 2 }), weight: 1 },
   // The second variable stores snapshots of the first, which changes.
@@ -262,7 +262,7 @@ const rule = fc.record({
 
 /** A random model of rich values, as plain data. */
 export const valueModelDescription = fc.record({
-  kept: variableDescriptions as fc.Arbitrary<ReadonlyArray<VariableDescription>>,
+  kept: variableDescriptions,
   starts: fc.array(index, { minLength: 1, maxLength: 2 }),
   rules: fc.array(rule, { minLength: 1, maxLength: 4, size: "max" }),
   never: fc.array(condition, { minLength: 1, maxLength: 2 }),
@@ -280,7 +280,7 @@ export const valueModelDescription = fc.record({
 })
 export type ValueModelDescription = typeof valueModelDescription extends fc.Arbitrary<infer A> ? A : never
 
-const at = <A>(list: ReadonlyArray<A>, index: number): A => list[index % list.length] as A
+const at = <A>(list: ReadonlyArray<A>, index: number): A => list[index % list.length]
 
 const isTop = (kind: string) => kind === "set" || kind === "bag" || kind === "set of"
 const isCollection = (kind: string) => isTop(kind) || kind.endsWith("sets")

@@ -4,7 +4,6 @@
  * @module
  */
 import { DISABLED } from "../../model-check/engine/abi.ts"
-import type { Written } from "../../model-check/engine/step/outcomes.ts"
 import type { Transitions } from "../../model-check/engine/step/transitions.ts"
 import type { Model } from "../../src/index.ts"
 
@@ -13,8 +12,8 @@ import type { Model } from "../../src/index.ts"
  * settles.
  */
 export const reserveCopies = ({ layout, outcomes }: Transitions, outcome: number, words: Int32Array): void =>
-  (outcomes[outcome] as Written).forEach((number, at, writes) => {
-    const field = writes[at - 1] as number
+  outcomes[outcome].forEach((number, at, writes) => {
+    const field = writes[at - 1]
     if (number < 0) layout.count(field, layout.get(words, 0, field) - number)
   })
 

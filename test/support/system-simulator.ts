@@ -203,7 +203,7 @@ export const simulator = (
   // State queries.
 
   const isUp = (s: Core, name: string) => s.status[name] === "up"
-  const now = (s: Core, name: string) => s.clock + (s.offset[name] as number)
+  const now = (s: Core, name: string) => s.clock + s.offset[name]
   const isDue = (s: Core, { at, process }: Timer, since = 0) => at === null || now(s, process) >= at + since
   /** A process's view of its clock: the time, and which of its timers are due. */
   const clockOf = (s: Core, name: string) => ({
@@ -269,7 +269,7 @@ export const simulator = (
   const arrived = (s: Core, index: number): Core => ({
     ...s,
     flying: s.flying.filter((_, other) => other !== index),
-    due: withoutPending(s, s.flying[index] as InFlight),
+    due: withoutPending(s, s.flying[index]),
   })
   const noted = (s: Core, observation: Observation): Core => {
     const invocation = recording?.invocation(observation)
@@ -398,7 +398,7 @@ export const simulator = (
   }
   const crashed = (s: Core, name: string): Core => {
     const { durable, start, unforced } = processOf(name)
-    const local = Object.entries(s.state[name] as Local)
+    const local = Object.entries(s.state[name])
       .map(([field, value]) => [field, field in { ...durable, ...unforced } ? value : start.state[field]])
     return left(written(spent(s, "crashRecovery", name), name, Object.fromEntries(local)), name, "down")
   }
@@ -426,7 +426,7 @@ export const simulator = (
   /** The deliveries that can happen, or can once the message is old enough. */
   const arrivals = (s: Core): ReadonlyArray<Occurrence & { readonly age: number }> =>
     indices(s, "first").flatMap((index) => {
-      const envelope = s.flying[index] as InFlight
+      const envelope = s.flying[index]
       const { from, message, to } = envelope
       if (!isUp(s, to) || isPartitioned(s, envelope) || has(s.broken, end(to, from))) return []
       const context = { from, ...clockOf(s, to) }
@@ -539,21 +539,21 @@ export const simulator = (
     const paces = Array.from({ length: rate.max - rate.min + 1 }, (_, more) => rate.min + more)
     const moved = (name: string, by: number): Core => ({
       ...s,
-      offset: { ...s.offset, [name]: (s.offset[name] as number) + by },
+      offset: { ...s.offset, [name]: s.offset[name] + by },
     })
     return [
       // deliver, redeliver, closed, timeout, p.i
       ...occurrences.map(taken),
       ...(isLeft(s, "loss") ? indices(s, "first") : []).map((index): Row => [
         "lose",
-        argsOf(s, s.flying[index] as InFlight),
+        argsOf(s, s.flying[index]),
         arrived(spent(s, "loss"), index),
       ]),
       ...candidatesFor("crashRecovery").map((process): Row => ["crash", { process }, crashed(s, process)]),
       ...of("down").map((process): Row => {
         const { durable, restart, unforced } = processOf(process)
         const { [process]: startup } = restartDefaults
-        const found = s.state[process] as Local
+        const found = s.state[process]
         const reaction = startup === undefined
           ? restart(found, clockOf(s, process)) as Reaction
           : startup.start({ ...startup.initial, ...only({ ...durable, ...unforced }, found) })
@@ -584,7 +584,7 @@ export const simulator = (
       ]),
       ...((!isOrdered && network.loss === "unbounded") || keepsCopies || isConnected ? [] : indices(s, "last")).flatMap(
         (index): ReadonlyArray<Row> => {
-          const envelope = s.flying[index] as InFlight
+          const envelope = s.flying[index]
           const sender = s.status[envelope.from]
           return sender !== "up" && sender !== "paused" ? [["loseUnsent", argsOf(s, envelope), arrived(s, index)]] : []
         },
@@ -641,14 +641,14 @@ export const simulator = (
             ...s,
             clock: s.clock + 1,
             offset: Object.fromEntries(
-              names.map((name) => [name, (s.offset[name] as number) + (by[name] as number) - 1]),
+              names.map((name) => [name, s.offset[name] + (by[name] as number) - 1]),
             ),
           },
         ])
         : []),
       ...(skew > 0 ? names : []).flatMap((process) =>
         [-1, 1].flatMap((by): ReadonlyArray<Row> => {
-          const isWithin = Math.abs((s.offset[process] as number) + by) <= skew
+          const isWithin = Math.abs(s.offset[process] + by) <= skew
           const isHeldUp = by > 0 && s.timers.some((timer) => timer.process === process && isWaitedFor(timer))
           return isWithin && !isHeldUp ? [["drift", { process, by }, moved(process, by)]] : []
         })
@@ -845,8 +845,8 @@ export const reach = ({ initial, steps, variables }: Simulator, limit: number): 
   const all: Array<SystemGraph["steps"][number]> = []
   for (let from = 0; from < states.length; from++) {
     if (states.length > limit) return undefined
-    const depth = (depths[from] as number) + 1
-    all.push(steps(states[from] as Core).map(({ to, ...step }) => ({ ...step, to: number(to, depth) })))
+    const depth = depths[from] + 1
+    all.push(steps(states[from]).map(({ to, ...step }) => ({ ...step, to: number(to, depth) })))
   }
   return { states, texts, depths, steps: all }
 }

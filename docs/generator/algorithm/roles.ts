@@ -99,8 +99,8 @@ const rulesOf = (sources: Sources, all: ReadonlyArray<Handler>): Pick<Role, "rul
     rules: Array.from(byNode, ([node, events]) => ({
       events: events.map(({ key, name }) => ({ key, name })),
       text: commentOf(node),
-      code: codeOf(events[0]!.named),
-      topic: events[0]!.topic,
+      code: codeOf(events[0].named),
+      topic: events[0].topic,
       place: placeOf(node),
     })),
     helpers: sources.constantsUsedBy(handlers.map(({ named }) => named), isHelper)
@@ -109,7 +109,7 @@ const rulesOf = (sources: Sources, all: ReadonlyArray<Handler>): Pick<Role, "rul
 }
 
 const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
-  const behaviour = sources.membersOf(call.arguments[0]!)
+  const behaviour = sources.membersOf(call.arguments[0])
   const opaque = behaviour.find(({ name }) => name === undefined)
   if (opaque !== undefined) {
     throw new Error(`${placeOf(opaque.value)}: the site cannot find these handlers; write them as an object literal`)
@@ -131,7 +131,7 @@ const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
   return {
     name: owner.name.getText(),
     path: call.getSourceFile().fileName,
-    about: commentOf(owner).split("\n\n")[0]!,
+    about: commentOf(owner).split("\n\n")[0],
     parameters: parametersOf(owner).map((parameter) => ({ ...parameter, type: "", parts: [] })),
     state: Object.entries(fields).flatMap(([storage, members]) =>
       members.map((member) => ({ ...schemas.field(member), storage, initial: initial.get(member.name) }))

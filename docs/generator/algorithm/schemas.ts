@@ -32,7 +32,7 @@ export class Schemas {
   /** Describes a field, or a case of a tagged union. */
   field({ name = "", node, value }: Member): Field {
     const parts: Array<readonly [string, string]> = []
-    return { name, type: this.#text(value, [], parts), meaning: commentOf(node).split("\n\n")[0]!, parts }
+    return { name, type: this.#text(value, [], parts), meaning: commentOf(node).split("\n\n")[0], parts }
   }
 
   /** The cases of a union of messages. */

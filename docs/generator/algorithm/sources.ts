@@ -23,7 +23,7 @@ const partsOf = (node: ts.Node): ReadonlyArray<string> => {
 }
 
 /** A node's doc comment without its tags, as Markdown. */
-export const commentOf = (node: ts.Node): string => partsOf(node)[0]!
+export const commentOf = (node: ts.Node): string => partsOf(node)[0]
 
 /** The parameters that a node's doc comment describes. */
 export const parametersOf = (node: ts.Node): ReadonlyArray<{ readonly name: string; readonly meaning: string }> =>

@@ -24,7 +24,7 @@ const chart = (
   top: number,
   { incident, weights }: Scenario,
 ): string => {
-  const [title, { ignoresWeights }] = ALGORITHMS[name]!
+  const [title, { ignoresWeights }] = ALGORITHMS[name]
   const x = (tick: number): string => (LEFT + tick / TICKS * (WIDTH - LEFT)).toFixed(1)
   const y = (value: number): string => (TOP + (1 - Math.sqrt(value / top)) * (HEIGHT - BOTTOM - TOP)).toFixed(1)
   const lines = load.map((values, backend) => {
@@ -74,10 +74,10 @@ const draw = (): void => {
   const weights = used.map(({ value }) => Number(value))
   const scenario: Scenario = { weights, utilisation: utilisation.value / 100, incident: incident.value, seed }
   const names: ReadonlyArray<string> = [...form.querySelectorAll("[name=algorithm]:checked")].map(({ value }) => value)
-  const runs = names.map((name) => simulate(ALGORITHMS[name]![1], scenario))
+  const runs = names.map((name) => simulate(ALGORITHMS[name][1], scenario))
   const peak = Math.max(1, ...runs.flatMap(({ load }) => load.map((values) => Math.max(...values))))
   const top = Math.ceil(peak / 16) * 16
-  charts.innerHTML = runs.map((run, index) => chart(names[index]!, run, top, scenario)).join("") ||
+  charts.innerHTML = runs.map((run, index) => chart(names[index], run, top, scenario)).join("") ||
     "<p>Select an algorithm.</p>"
 }
 

@@ -82,7 +82,7 @@ export const searcher = (json: string): (query: string) => ReadonlyArray<SearchR
     const found = (exact.length > 0 ? exact : search(0.25)).map(({ id }) => index.getStoredFields(id) as SearchResult)
       .toSorted((one, other) => rank(other) - rank(one))
     // An option that several interfaces inherit is listed once.
-    return [...Map.groupBy(found, ({ excerpt, title }) => `${title} ${excerpt}`).values()].map(([first]) => first!)
+    return [...Map.groupBy(found, ({ excerpt, title }) => `${title} ${excerpt}`).values()].map(([first]) => first)
       .slice(0, MAX_RESULTS)
   }
 }

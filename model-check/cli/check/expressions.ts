@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Effect, type Schema, SchemaAST } from "effect"
+import { Effect, SchemaAST } from "effect"
 import type { Model } from "../../../src/model/model.ts"
 import type { Variable, Variables } from "../../../src/model/variables/variable.ts"
 import type { Expressions } from "../../report/trace/expression.ts"
@@ -53,7 +53,7 @@ const partsOfSchema = (ast: SchemaAST.AST): Parts => {
 const partsOf = (place: Variable | SchemaAST.AST): Parts => {
   if (SchemaAST.isAST(place)) return partsOfSchema(place)
   if (Array.isArray(place)) return place.some((value) => typeof value === "object" && value !== null) ? undefined : NONE
-  if ("ast" in place) return partsOfSchema((place as Schema.Top).ast)
+  if ("ast" in place) return partsOfSchema(place.ast)
   switch ((place as { readonly kind: string }).kind) {
     case "record": {
       const { keys, of } = place as { readonly keys: ReadonlyArray<string | number>; readonly of: Variable }
@@ -83,7 +83,7 @@ const resolve = (parts: Parts, name: string, within = ""): Resolved => {
     return "path" in below ? { path: [part, ...below.path] } : below
   })
   return resolved.find((one) => "path" in one) ?? resolved[0] ??
-    { within, name: name.split(".")[0] as string, known: [...parts.keys()] }
+    { within, name: name.split(".")[0], known: [...parts.keys()] }
 }
 
 /** The path to a variable or to a part of one. Of a process, `p.field` is a field of its local state. */
@@ -105,7 +105,7 @@ const at = (path: ReadonlyArray<string>) => (s: object): unknown =>
 
 /** Resolves a name in one configuration. */
 const expressionIn = ({ model, show }: Selected, name: string): Expressions[string] | Unresolved => {
-  if (Object.hasOwn(show, name)) return show[name] as Expressions[string]
+  if (Object.hasOwn(show, name)) return show[name]
   const resolved = pathIn(model, name)
   if ("path" in resolved) return at(resolved.path)
   if (resolved.within !== "") return resolved

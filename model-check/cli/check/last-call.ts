@@ -45,7 +45,7 @@ export const logging = ({ names, words }: CallLog): (call: ModelCall) => () => v
   }
   return (call) => {
     words[RUNNING] = offsets.get(call.kind)?.get(call.name) ?? append(call)
-    words[CALLS] = (words[CALLS] as number) + 1
+    words[CALLS] = words[CALLS] + 1
     return returned
   }
 }
@@ -57,5 +57,5 @@ export const callCount = ({ words }: CallLog): number => Atomics.load(words, CAL
 export const runningFunction = ({ names, words }: CallLog): string | undefined => {
   const offset = Atomics.load(words, RUNNING)
   if (offset === 0) return undefined
-  return String.fromCharCode(...names.subarray(offset + 1, offset + 1 + (names[offset] as number)))
+  return String.fromCharCode(...names.subarray(offset + 1, offset + 1 + names[offset]))
 }

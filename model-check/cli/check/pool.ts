@@ -319,7 +319,7 @@ export class Pool {
     const soloWorker = this.#soloWorker
     if (soloWorker?.state === "idle" && this.#members.has(soloWorker) && !this.#hasRepeated) {
       this.#hasRepeated = true
-      this.#assign(soloWorker, this.#repeats[0] as number)
+      this.#assign(soloWorker, this.#repeats[0])
       this.#repeats = this.#repeats.slice(1)
     }
     for (const member of this.#members) if (member !== soloWorker || this.#hasRepeated) this.#dismiss(member)

@@ -62,8 +62,8 @@ export const shardOf = <A extends Sharded>(
   const loads = units.slice(0, count).map(() => 0)
   const own = new Set<A>()
   for (const { cost, members } of units) {
-    const least = loads.reduce((best, load, at) => load < loads[best]! ? at : best, 0)
-    loads[least]! += cost
+    const least = loads.reduce((best, load, at) => load < loads[best] ? at : best, 0)
+    loads[least] += cost
     if (least !== index - 1) continue
     for (const member of members) own.add(member)
   }

@@ -104,7 +104,7 @@ export const judgeTraces = Effect.fnUntraced(
       verdict: TraceVerdict,
       seconds: number,
     ) => {
-      const lineOf = (log: number, index: number) => readers[log]?.lines[index] as number
+      const lineOf = (log: number, index: number) => readers[log]?.lines[index]
       const events = readers.reduce((sum, { lines }) => sum + lines.length, 0)
       status = Math.max(
         status,
@@ -139,7 +139,7 @@ export const judgeTraces = Effect.fnUntraced(
       const logs = yield* Effect.forEach(readers, (reader, log) => {
         const events: Array<TraceEvent> = []
         const read = (piece: string) => reader.readText(piece).forEach((event) => events.push(event))
-        return readText(files[log] as string, { read, end: () => [...events, ...reader.end()] })
+        return readText(files[log], { read, end: () => [...events, ...reader.end()] })
       })
       const verdict = yield* Effect.try({
         try: () => ordered(files, readers, () => oracle.judge(...logs)),

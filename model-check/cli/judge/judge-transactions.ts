@@ -51,7 +51,7 @@ export const transactionJudge = (
     yield* withEvidence(file, verdict, transactions.length, flags)
     const numbers = new Map(transactions.map((transaction, index) => [transaction, index]))
     const numberOf = (transaction: RecordedTransaction): number => numbers.get(transaction) as number
-    const lineOf = (transaction: RecordedTransaction): number => reader.lines[numberOf(transaction)] as number
+    const lineOf = (transaction: RecordedTransaction): number => reader.lines[numberOf(transaction)]
     const anomalies = verdict.verdict === "inconsistent" ? verdict.anomalies : []
     const anomalyText = ({ explanation, name, phenomenon, transactions }: Anomaly): string =>
       [

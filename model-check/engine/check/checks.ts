@@ -15,7 +15,7 @@ import type { Labeller } from "../step/observer.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { LOOK_BACK } from "../thresholds.ts"
-import { type Predicate, type PredicateGroup, Predicates } from "./predicates.ts"
+import { type Predicate, Predicates } from "./predicates.ts"
 import { Refinement } from "./refinement.ts"
 import { StepTable } from "./step-table.ts"
 
@@ -157,7 +157,7 @@ export class Checks {
     if (this.predicates.constraint === undefined) return true
     const { current, stride } = this.#frontier
     const at = record * stride
-    this.#calls.about(current.words[at + NUMBER] as number, -1)
+    this.#calls.about(current.words[at + NUMBER], -1)
     return this.predicates.isWithin(current.words, at + HEADER)
   }
 
@@ -195,13 +195,13 @@ export class Checks {
     if (this.#labellers.length > 0) this.#label(number, words, base)
     const groups = this.predicates.affected(outcome)
     for (let position = 0; position < groups.length; position++) {
-      const { hold, predicates } = groups[position] as PredicateGroup
+      const { hold, predicates } = groups[position]
       const at = hold === undefined ? 0 : hold.at(words, base)
       if (hold !== undefined && hold.cells[at] === 1) continue
       this.#calls.about(number, -1)
       let holds = 1
       for (let index = 0; index < predicates.length; index++) {
-        if (this.#check(predicates[index] as Predicate, words, base, number, depth)) holds = 0
+        if (this.#check(predicates[index], words, base, number, depth)) holds = 0
       }
       if (hold !== undefined) hold.cells[at] = holds
     }
@@ -233,7 +233,7 @@ export class Checks {
       this.#stepsDone = 0
     }
     while (this.#refinementsDone < this.#refinements.length) {
-      const refinement = this.#refinements[this.#refinementsDone] as Refinement
+      const refinement = this.#refinements[this.#refinementsDone]
       if (!this.#isSettled(refinement.property)) this.#checkRefinement(refinement, scanner)
       this.#refinementsDone++
       this.#stepsDone = 0
@@ -251,13 +251,13 @@ export class Checks {
   end(record: number, kinds: number): boolean {
     const { current, stride } = this.#frontier
     const at = record * stride
-    const number = current.words[at + NUMBER] as number
+    const number = current.words[at + NUMBER]
     this.#calls.about(number, -1)
     let decides = false
     for (const predicate of this.predicates.ends) {
       if ((kinds & predicate.progressKinds) !== 0) continue
       // A deadlock is found when its state is expanded, one level later than an invariant violation.
-      const depth = (current.words[at + DEPTH] as number) + 1
+      const depth = current.words[at + DEPTH] + 1
       if (this.#check(predicate, current.words, at + HEADER, number, depth)) decides = true
     }
     this.#removeDecided()
@@ -307,9 +307,9 @@ export class Checks {
         index = scanner.firstUnknownStep(this.#stepTable, index) ?? index
         if (index === count) return
       }
-      const outcome = outcomes[index] as number
-      const at = (parents[index] as number) * stride
-      const state = words[at + NUMBER] as number
+      const outcome = outcomes[index]
+      const at = parents[index] * stride
+      const state = words[at + NUMBER]
       if (this.#stepTable.knows(this.predicates.steps, outcome, words, at + HEADER, state)) continue
       if (this.#isRepeated(index)) continue
       this.#stepsDone = index
@@ -331,13 +331,13 @@ export class Checks {
 
   /** Evaluates all step predicates on a step in the batch. */
   #checkStep(index: number): void {
-    const instance = this.#successors.instances[index] as number
+    const instance = this.#successors.instances[index]
     const { current: { words }, stride } = this.#frontier
-    const at = (this.#successors.parents[index] as number) * stride
+    const at = this.#successors.parents[index] * stride
     // A walk may take a stuttering step, to which step properties do not apply.
     if (this.#successors.lo[index] === words[at + LO] && this.#successors.hi[index] === words[at + HI]) return
-    const state = words[at + NUMBER] as number
-    const depth = (words[at + DEPTH] as number) + 1
+    const state = words[at + NUMBER]
+    const depth = words[at + DEPTH] + 1
     const after = this.#successors.vector(index)
     this.#calls.about(state, instance)
     let holds = true
@@ -348,7 +348,7 @@ export class Checks {
     }
     this.#removeDecided()
     if (!holds) return
-    const outcome = this.#successors.outcomes[index] as number
+    const outcome = this.#successors.outcomes[index]
     this.#stepTable.learn(this.predicates.steps, outcome, words, at + HEADER, state)
   }
 
@@ -359,13 +359,13 @@ export class Checks {
       const index = scanner?.firstUnknownRefined(refinement, this.#stepsDone) ??
         refinement.firstUnknown(this.#successors, this.#stepsDone, this.#frontier)
       if (index === this.#successors.count) return
-      const at = (this.#successors.parents[index] as number) * stride
-      const state = words[at + NUMBER] as number
-      const depth = (words[at + DEPTH] as number) + 1
-      const instance = this.#successors.instances[index] as number
+      const at = this.#successors.parents[index] * stride
+      const state = words[at + NUMBER]
+      const depth = words[at + DEPTH] + 1
+      const instance = this.#successors.instances[index]
       this.#calls.about(state, instance)
       this.#stepsDone = index
-      if (!refinement.allows(this.#successors.outcomes[index] as number, words, at + HEADER, false)) {
+      if (!refinement.allows(this.#successors.outcomes[index], words, at + HEADER, false)) {
         this.#decide(refinement, { parameters: {} }, state, instance, depth)
         if (this.violators === undefined) return
       }

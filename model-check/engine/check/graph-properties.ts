@@ -9,7 +9,7 @@ import type { GraphObserver } from "../../../src/model/properties/property.ts"
 import { show } from "../../../src/model/values/show.ts"
 import type { MemoizedCall } from "../memo/call-cache.ts"
 import type { Labeller, Observer } from "../step/observer.ts"
-import type { Instance, Transitions } from "../step/transitions.ts"
+import type { Transitions } from "../step/transitions.ts"
 import { memoizePredicate } from "./predicates.ts"
 
 /** A graph property, with its follower and the calls that compute its labels. */
@@ -60,11 +60,11 @@ export class GraphProperties implements Observer, Labeller {
       labels.map((label) => this.#transitions.questions.answer(label, words, base) !== 0)
     )
     this.#labelled = state + 1
-    this.#notify(({ follower }, index) => follower.state(state, values[index] as ReadonlyArray<boolean>))
+    this.#notify(({ follower }, index) => follower.state(state, values[index]))
   }
 
   step(from: number, instance: number, to: number, isFault: boolean): void {
-    const { name, parameters } = (this.#transitions.instances[instance] as Instance).question.asked
+    const { name, parameters } = this.#transitions.instances[instance].question.asked
     this.#notify(({ follower }) => follower.step(from, to, name, parameters, isFault))
   }
 

@@ -263,7 +263,7 @@ export class Predicates implements OutcomeImageSource {
   /** The state predicates whose value an outcome may change. */
   affected(outcome: number): ReadonlyArray<PredicateGroup> {
     if (this.stale) this.#index()
-    return this.#affected.get(outcome) ?? this.#find(outcome, this.#outcomes[outcome] as Written)
+    return this.#affected.get(outcome) ?? this.#find(outcome, this.#outcomes[outcome])
   }
 
   /** Increases whenever the predicates change or are regrouped. */
@@ -302,18 +302,18 @@ export class Predicates implements OutcomeImageSource {
   #find(outcome: number, writes: Written): ReadonlyArray<PredicateGroup> {
     // There may be an outcome for each state, but few sets of fields that they write.
     let written = ""
-    for (let at = 0; at < writes.length; at += 2) if (this.#dependents[writes[at]!]) written += `${writes[at]},`
+    for (let at = 0; at < writes.length; at += 2) if (this.#dependents[writes[at]]) written += `${writes[at]},`
     const known = this.#groupsByFields.get(written)
     if (known !== undefined) return this.#affected.set(outcome, known)
     let maxAffected = this.#alwaysAffected.size
-    for (let at = 0; at < writes.length; at += 2) maxAffected += this.#dependents[writes[at] as number]?.size ?? 0
+    for (let at = 0; at < writes.length; at += 2) maxAffected += this.#dependents[writes[at]]?.size ?? 0
     if (!this.#isStable && maxAffected >= Math.max(MANY_PREDICATES, this.states.length / 4)) {
       this.#groupAt = Math.min(this.#groupAt, this.#calls.states + GROUPING_COST)
       return this.#affected.set(outcome, this.#ungrouped ??= [{ predicates: [...this.states], hold: undefined }])
     }
     const found = new Set(this.#alwaysAffected)
     for (let at = 0; at < writes.length; at += 2) {
-      for (const predicate of this.#dependents[writes[at] as number] ?? []) found.add(predicate)
+      for (const predicate of this.#dependents[writes[at]] ?? []) found.add(predicate)
     }
     const name = [...found].toSorted((one, other) => one - other).join()
     const groups = this.#groups.get(name) ?? this.#group(found)

@@ -27,7 +27,7 @@ import type { Layout } from "../state/layout.ts"
 import { denseBits } from "../step/look-up-table.ts"
 import { after, ByOutcome, type Written } from "../step/outcomes.ts"
 import type { Successors } from "../step/successors.ts"
-import { compile, type Instance, type Transitions } from "../step/transitions.ts"
+import { compile, type Transitions } from "../step/transitions.ts"
 import {
   FEW_FULL_PATHS,
   LEARN_EVERY,
@@ -183,15 +183,15 @@ export class Refinement implements OutcomeImageSource {
     let table: Allowed["table"] | undefined
     let state = -1
     for (let index = from; index < count; index++) {
-      const step = this.#stepOf(outcomes[index] as number)
+      const step = this.#stepOf(outcomes[index])
       if (step === null) continue
-      const base = (parents[index] as number) * stride + HEADER
+      const base = parents[index] * stride + HEADER
       const { allowed } = step
       if (allowed !== undefined && step.shape === shape) {
         if (allowed.table !== table || base !== state) {
           ;({ table } = allowed)
           state = base
-          cell = table.cells[table.at(words, base)] as number
+          cell = table.cells[table.at(words, base)]
         }
         if ((cell & allowed.bit) !== 0) continue
       }
@@ -205,7 +205,7 @@ export class Refinement implements OutcomeImageSource {
     if (step.shape !== this.#trees.shape) this.#tabulate(step)
     if (this.#trees.walk(step.tree, words, base) !== ALLOWED) return false
     const { allowed } = step
-    if (allowed !== undefined) (allowed.table.cells[allowed.table.at(words, base)] as number) |= allowed.bit
+    if (allowed !== undefined) allowed.table.cells[allowed.table.at(words, base)] |= allowed.bit
     return true
   }
 
@@ -245,7 +245,7 @@ export class Refinement implements OutcomeImageSource {
             : (value as { readonly [key: string | number]: unknown })[key]
         }
         if (slot.kind === "value") {
-          const field = layout.valueField[index] as number
+          const field = layout.valueField[index]
           const number = layout.held(index, value)
           writes[number] ??= [[field, number]]
           return number
@@ -287,7 +287,7 @@ export class Refinement implements OutcomeImageSource {
   /** The step class of an outcome, or null if it writes nothing that the mapping reads. */
   #stepOf(outcome: number): AbstractStep | null {
     const known = this.#ofOutcome.get(outcome)
-    return known === undefined ? this.#ofOutcome.set(outcome, this.#step(this.#outcomes[outcome] as Written)) : known
+    return known === undefined ? this.#ofOutcome.set(outcome, this.#step(this.#outcomes[outcome])) : known
   }
 
   /** Like `#stepOf`, but revalidates first, because evaluating the mapping may have extended its read set. */
@@ -301,13 +301,13 @@ export class Refinement implements OutcomeImageSource {
     const direct = this.#parts.some(({ question }) => question.direct)
     const read = new Map<number, number>()
     for (let at = 0; at < writes.length; at += 2) {
-      const field = writes[at] as number
+      const field = writes[at]
       if (direct || this.#parts.some(({ question }) => trees.reads(question.tree).has(2 * field))) {
-        read.set(field, writes[at + 1] as number)
+        read.set(field, writes[at + 1])
       }
     }
     const parts = [...this.#parts.keys()].filter((part) => {
-      const { question } = this.#parts[part] as Part
+      const { question } = this.#parts[part]
       return question.direct || [...read.keys()].some((field) => trees.reads(question.tree).has(2 * field))
     })
     if (parts.length === 0) return null
@@ -333,14 +333,14 @@ export class Refinement implements OutcomeImageSource {
    * @param mustLearn - whether the caller relies on the step being cached afterwards.
    */
   allows(outcome: number, words: Int32Array, base: number, mustLearn = true): boolean {
-    const writes = this.#outcomes[outcome] as Written
+    const writes = this.#outcomes[outcome]
     const { layout } = this.#calls
     const source = this.#before.vector = sized(this.#before.vector, layout.stride)
     const target = this.#after.vector = sized(this.#after.vector, layout.stride)
     for (let word = 0; word < source.length; word++) target[word] = source[word] = words[base + word]!
     for (let at = 0; at < writes.length; at += 2) {
-      const field = writes[at] as number
-      layout.set(target, 0, field, after(layout.get(source, 0, field), writes[at + 1] as number))
+      const field = writes[at]
+      layout.set(target, 0, field, after(layout.get(source, 0, field), writes[at + 1]))
     }
     this.#map(this.#before, this.#allParts)
     let step: AbstractStep
@@ -356,7 +356,7 @@ export class Refinement implements OutcomeImageSource {
     let tried = 0
     if (parts.some((part) => this.#before.parts[part] !== this.#after.parts[part])) {
       this.#pack([this.#before, this.#after])
-      while (tried < allowing.length && !this.#produces(allowing[tried] as number)) tried++
+      while (tried < allowing.length && !this.#produces(allowing[tried])) tried++
       if (tried === allowing.length) {
         const instance = this.#abstract.instances.findIndex((_, instance) => this.#produces(instance))
         if (instance < 0) return false
@@ -374,8 +374,8 @@ export class Refinement implements OutcomeImageSource {
    */
   #lacksProofReads({ allowing, parts }: AbstractStep): boolean {
     return this.#calls.prover !== undefined && (
-      parts.some((part) => this.#parts[part]!.question.direct) ||
-      allowing.some((instance) => this.#abstract.instances[instance]!.question.direct)
+      parts.some((part) => this.#parts[part].question.direct) ||
+      allowing.some((instance) => this.#abstract.instances[instance].question.direct)
     )
   }
 
@@ -403,7 +403,7 @@ export class Refinement implements OutcomeImageSource {
       this.#read(part)
       recorder.written = NOTHING_WRITTEN
     }
-    for (let at = 0; at < tried; at++) this.#readInstance(allowing[at] as number, read)
+    for (let at = 0; at < tried; at++) this.#readInstance(allowing[at], read)
     const isLong = recorder.log.length >= 2 * LONG_PATH_SHARE * this.#calls.layout.fieldCount
     step.unlearned = isLong && ++this.#longPaths > FEW_FULL_PATHS ? LEARN_EVERY - 1 : 0
     if (this.#trees.bytes > REFINEMENT_BYTES) {
@@ -426,7 +426,7 @@ export class Refinement implements OutcomeImageSource {
   /** Reads a part of the abstract state through the recorder. */
   #read(part: number): void {
     const { recorder, trees } = this.#calls
-    const { question } = this.#parts[part] as Part
+    const { question } = this.#parts[part]
     if (question.direct) question.answer()
     else {
       trees.retrace(question.tree, {
@@ -444,7 +444,7 @@ export class Refinement implements OutcomeImageSource {
   #readInstance(instance: number, seen: Set<number>): void {
     const { instances, layout, outcomes } = this.#abstract
     const { recorder, trees } = this.#abstract.questions
-    const { question } = instances[instance] as Instance
+    const { question } = instances[instance]
     const outcome = this.#abstract.questions.recall(question, this.#before.abstract, 0)
     const readPart = (part: number): void => {
       if (seen.has(part)) return
@@ -453,10 +453,10 @@ export class Refinement implements OutcomeImageSource {
     }
     const reader: Reader = {
       read: (field) => {
-        readPart(layout.slotOf[field] as number)
+        readPart(layout.slotOf[field])
         return layout.get(this.#before.abstract, 0, field)
       },
-      mark: (search) => readPart(recorder.searches[search]?.slot as number),
+      mark: (search) => readPart(recorder.searches[search]?.slot),
     }
     if (question.direct) {
       recorder.begin()
@@ -467,8 +467,8 @@ export class Refinement implements OutcomeImageSource {
         else reader.read(logged >> 1)
       })
     } else trees.retrace(question.tree, reader)
-    const writes = outcomes[outcome] as Written
-    for (let at = 0; at < writes.length; at += 2) reader.read(writes[at] as number)
+    const writes = outcomes[outcome]
+    for (let at = 0; at < writes.length; at += 2) reader.read(writes[at])
   }
 
   /** Whether an abstract instance produces the step being checked. */
@@ -476,12 +476,12 @@ export class Refinement implements OutcomeImageSource {
     const outcome = this.#abstract.outcome(instance, this.#before.abstract, 0)
     if (outcome === DISABLED) return false
     const { layout, outcomes } = this.#abstract
-    const writes = outcomes[outcome] as Written
+    const writes = outcomes[outcome]
     const reached = this.#reached = sized(this.#reached, this.#before.abstract.length)
     for (let word = 0; word < reached.length; word++) reached[word] = this.#before.abstract[word]!
     for (let at = 0; at < writes.length; at += 2) {
-      const field = writes[at] as number
-      const number = after(layout.get(this.#before.abstract, 0, field), writes[at + 1] as number)
+      const field = writes[at]
+      const number = after(layout.get(this.#before.abstract, 0, field), writes[at + 1])
       // Compare before writing: a newly interned value may not fit its field, and cannot occur in the target state.
       if (layout.get(this.#after.abstract, 0, field) !== number) return false
       layout.set(reached, 0, field, number)
@@ -497,7 +497,7 @@ export class Refinement implements OutcomeImageSource {
   #map(state: Mapped, parts: ReadonlyArray<number>): void {
     for (const part of parts) {
       if (this.#isMapped(state, part)) continue
-      const { question } = this.#parts[part] as Part
+      const { question } = this.#parts[part]
       // The saved result of a directly evaluated part may belong to another state.
       question.keptIn = -1
       state.parts[part] = this.#calls.answer(question, state.vector, 0)
@@ -515,8 +515,8 @@ export class Refinement implements OutcomeImageSource {
       const vector = state.abstract = sized(state.abstract, layout.stride)
       for (let word = 0; word < vector.length; word++) vector[word] = 0
       for (let part = 0; part < this.#parts.length; part++) {
-        const fields = this.#parts[part]!.writes[state.parts[part]!] ?? []
-        for (let at = 0; at < fields.length; at++) layout.set(vector, 0, fields[at]![0], fields[at]![1])
+        const fields = this.#parts[part].writes[state.parts[part]] ?? []
+        for (let at = 0; at < fields.length; at++) layout.set(vector, 0, fields[at][0], fields[at][1])
       }
     }
   }

@@ -98,7 +98,7 @@ export class StepTable implements OutcomeImageSource {
       this.#gathered = state
     }
     for (let group = 0; group < tables.length; group++) {
-      if ((tables[group] as Table).cells[places[group] as number] === 0) return false
+      if (tables[group].cells[places[group]] === 0) return false
     }
     return true
   }
@@ -111,7 +111,7 @@ export class StepTable implements OutcomeImageSource {
     this.#gather(words, base, this.#indices)
     this.#gathered = state
     tables.forEach((table, group) => {
-      table.cells[this.#indices[group] as number] = 1
+      table.cells[this.#indices[group]] = 1
     })
     if (!touches) this.#wideCheckedState = state
   }
@@ -183,15 +183,15 @@ export class StepTable implements OutcomeImageSource {
   }
 
   #find(outcome: number): OutcomeSteps {
-    const writes = this.#outcomes[outcome] as Written
+    const writes = this.#outcomes[outcome]
     const { layout } = this.#calls
     this.#reserve(LOOK_UP_BYTES * this.#groups.length)
     let touches = false
-    for (let at = 0; at < writes.length; at += 2) touches ||= this.#wide?.has(writes[at] as number) ?? false
+    for (let at = 0; at < writes.length; at += 2) touches ||= this.#wide?.has(writes[at]) ?? false
     const tables = this.#groups.map(({ fields, tables }) => {
       const selection: Array<number> = []
       for (let at = 0; at < writes.length; at += 2) {
-        if (fields.has(writes[at] as number)) selection.push(writes[at] as number, writes[at + 1] as number)
+        if (fields.has(writes[at])) selection.push(writes[at], writes[at + 1])
       }
       const name = selection.join()
       const known = tables.get(name)

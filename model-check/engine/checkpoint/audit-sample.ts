@@ -70,7 +70,7 @@ export class Sampler {
     if (state < 0) return -1
     if (state < REMOTE_BASE) return this.#runner * REMOTE_BASE + state
     const { origins } = this.search.traces
-    return origins[2 * (state - REMOTE_BASE)]! * REMOTE_BASE + origins[2 * (state - REMOTE_BASE) + 1]!
+    return origins[2 * (state - REMOTE_BASE)] * REMOTE_BASE + origins[2 * (state - REMOTE_BASE) + 1]
   }
 
   /** The number by which this search refers to the state with an id. */
@@ -84,9 +84,9 @@ export class Sampler {
     while (id >= 0 && !this.#states.has(id)) {
       if (Math.floor(id / REMOTE_BASE) !== this.#runner) return void this.#foreign.push(id)
       const record = this.writer.record(id % REMOTE_BASE)
-      const [parent, instance] = [this.#idOf(record[Stored.parent]!), record[Stored.instance]!]
+      const [parent, instance] = [this.#idOf(record[Stored.parent]), record[Stored.instance]]
       const step = parent < 0 ? "" : this.#names[instance] ??= nameOf(this.search.exploration, instance)
-      this.#states.set(id, [record[Stored.lo]!, record[Stored.hi]!, parent, step])
+      this.#states.set(id, [record[Stored.lo], record[Stored.hi], parent, step])
       id = parent
     }
   }
@@ -102,8 +102,8 @@ export class Sampler {
     const ids: Array<number> = []
     for (const { count, words } of [...waiting, ...coming]) {
       for (let record = 0; record < count; record++) {
-        const id = this.#idOf(words[record * stride + NUMBER]!)
-        if (samples[Math.floor(id / REMOTE_BASE)]!.states.has(id)) ids.push(id)
+        const id = this.#idOf(words[record * stride + NUMBER])
+        if (samples[Math.floor(id / REMOTE_BASE)].states.has(id)) ids.push(id)
       }
     }
     return ids

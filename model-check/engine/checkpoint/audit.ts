@@ -37,7 +37,7 @@ const changedProperty = (search: SampleSearch, samples: ReadonlyArray<AuditSampl
   }
   return [...stored.keys(), ...found.keys()].find((property) => {
     const now = found.get(property)
-    return now === undefined || stored.get(property) !== depths.get(reached[now.state]!)! + Number(now.instance >= 0)
+    return now === undefined || stored.get(property) !== depths.get(reached[now.state])! + Number(now.instance >= 0)
   })
 }
 
@@ -45,7 +45,7 @@ const changedProperty = (search: SampleSearch, samples: ReadonlyArray<AuditSampl
 const changedCount = (exploration: Exploration, samples: ReadonlyArray<AuditSample>): string | undefined => {
   const stored = (of: (counts: AuditSample["counts"]) => number) =>
     samples.reduce((sum, one) => sum + of(one.counts), 0)
-  const action = exploration.coverage().find(({ enabled }, at) => enabled !== stored((of) => of.coverage[at]!.enabled))
+  const action = exploration.coverage().find(({ enabled }, at) => enabled !== stored((of) => of.coverage[at].enabled))
   if (action !== undefined) return `the action ${action.name} is enabled in different states`
   const { outside, stuttering } = exploration.counts
   if (outside !== stored((of) => of.outside)) return "the constraint has a different result in a stored state"
@@ -60,7 +60,7 @@ const adoptFindings = ({ exploration: audited, reached }: SampleSearch, sampler:
     const instance = step === undefined ? -1 : instances.findIndex((_, number) => nameOf(exploration, number) === step)
     // In a cluster, only the runner that expanded the state is sure to know the instance.
     if (step !== undefined && instance < 0) found.delete(property)
-    else found.set(property, { ...finding, instance, state: sampler.numberOf(reached[finding.state]!) })
+    else found.set(property, { ...finding, instance, state: sampler.numberOf(reached[finding.state]) })
   }
 }
 

@@ -4,7 +4,6 @@
  *
  * @module
  */
-import type { Slot } from "../../../src/model/variables/slot.ts"
 import { FRESH } from "../abi.ts"
 import type { Found } from "../check/checks.ts"
 import type { Exploration } from "../explore/exploration.ts"
@@ -62,8 +61,8 @@ export class CheckpointWriter {
     }
     for (let index = 0; index < count; index++) {
       if (found[index] !== FRESH) continue
-      this.#lanes[2 * this.#buffered] = lo[index] as number
-      this.#lanes[2 * this.#buffered++ + 1] = hi[index] as number
+      this.#lanes[2 * this.#buffered] = lo[index]
+      this.#lanes[2 * this.#buffered++ + 1] = hi[index]
     }
   }
 
@@ -95,8 +94,8 @@ export class CheckpointWriter {
     const records = new Int32Array(RECORD * this.#buffered)
     for (let index = 0; index < this.#buffered; index++) {
       const at = RECORD * index
-      records[at + Stored.lo] = this.#lanes[2 * index] as number
-      records[at + Stored.hi] = this.#lanes[2 * index + 1] as number
+      records[at + Stored.lo] = this.#lanes[2 * index]
+      records[at + Stored.hi] = this.#lanes[2 * index + 1]
       ;[records[at + Stored.parent], records[at + Stored.instance]] = traces.step(this.#written + index)
     }
     this.#journal.add(records)
@@ -122,7 +121,7 @@ export class CheckpointWriter {
     const known = instanceCodecOf(layout.slots)
     const { elementFields } = layout
     const elements = elementFields.flatMap((fields, slot) =>
-      fields.map((field) => [slot, portable(layout.elementOf(field), layout.slots[slot] as Slot)] as const)
+      fields.map((field) => [slot, portable(layout.elementOf(field), layout.slots[slot])] as const)
     )
     const thread = this.#thread
     function* waiting(): Generator<StateTransfer> {
@@ -146,7 +145,7 @@ export class CheckpointWriter {
         ),
         far: traces.origins,
         elements,
-        instances: instances.map(({ action }, instance) => [nameOf(exploration, instance), actions[action] as string]),
+        instances: instances.map(({ action }, instance) => [nameOf(exploration, instance), actions[action]]),
         areSets: names?.areSets ?? new Map(),
       },
       waiting(),

@@ -6,7 +6,6 @@
  *
  * @module
  */
-import type { Slot } from "../../../src/model/variables/slot.ts"
 import { FRESH } from "../abi.ts"
 import type { Found } from "../check/checks.ts"
 import type { Exploration } from "../explore/exploration.ts"
@@ -36,7 +35,7 @@ const numbering = (parts: ReadonlyArray<Part>): StateNumbering => {
     while (state >= REMOTE_BASE) {
       const origins = originsByThread.get(thread) as ReadonlyArray<number>
       const at = 2 * (state - REMOTE_BASE)
-      ;[thread, state] = [origins[at] as number, origins[at + 1] as number]
+      ;[thread, state] = [origins[at], origins[at + 1]]
     }
     return (first.get(thread) as number) + state
   }
@@ -69,13 +68,13 @@ class Resumption {
     // Register the elements first, because they create action instances.
     for (const { header } of this.#parts) {
       for (const [slot, element] of header.elements) {
-        layout.element(slot, revived(element, layout.slots[slot] as Slot))
+        layout.element(slot, revived(element, layout.slots[slot]))
       }
     }
     layout.settle()
     const known = instanceCodecOf(layout.slots)
     const instances = this.#parts.map((part) => this.#instancesOf(part))
-    for (const [at, part] of this.#parts.entries()) yield* this.#loadStates(part, instances[at] as Int32Array)
+    for (const [at, part] of this.#parts.entries()) yield* this.#loadStates(part, instances[at])
     frontier.clear()
     for (const part of this.#parts) {
       let { unfinished = 0 } = part.header
@@ -97,7 +96,7 @@ class Resumption {
           ...same,
           parameters: revived(parameters, known) as Found["parameters"],
           state: this.#numbered(thread, state),
-          instance: instance < 0 ? instance : instances[at]?.[instance] as number,
+          instance: instance < 0 ? instance : instances[at]?.[instance],
         })
       }
     })
@@ -129,20 +128,20 @@ class Resumption {
       for (let from = 0; from < records.length; from += RECORD * RESUME_BATCH) {
         batch.count = Math.min(RESUME_BATCH, (records.length - from) / RECORD)
         for (let index = 0; index < batch.count; index++) {
-          batch.lo[index] = records[from + RECORD * index + Stored.lo] as number
-          batch.hi[index] = records[from + RECORD * index + Stored.hi] as number
+          batch.lo[index] = records[from + RECORD * index + Stored.lo]
+          batch.hi[index] = records[from + RECORD * index + Stored.hi]
         }
         yield batch
         this.#writer.buffer(batch)
         for (let index = 0; index < batch.count; index++, state++) {
           if (batch.found[index] === FULL) throw new LimitReached()
-          const parent = records[from + RECORD * index + Stored.parent] as number
+          const parent = records[from + RECORD * index + Stored.parent]
           const isInitial = state < initial
           if ((batch.found[index] === FRESH) === isInitial || parent < 0 !== isInitial) {
             this.#reject("the initial states have changed")
           }
           if (isInitial) continue
-          const instance = instances[records[from + RECORD * index + Stored.instance] as number] as number
+          const instance = instances[records[from + RECORD * index + Stored.instance]]
           this.firstUses[instance] ??= traces.count
           traces.push(this.#numbered(part.thread, parent), instance)
         }

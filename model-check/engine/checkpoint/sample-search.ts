@@ -39,7 +39,7 @@ class FilteredFrontier extends PagedFrontier {
       const { current, current: { count, words }, stride } = this
       current.count = 0
       for (let at = 0; at < count * stride; at += stride) {
-        if (this.#isExpanded(words[at + NUMBER]!)) words.copyWithin(current.count++ * stride, at, at + stride)
+        if (this.#isExpanded(words[at + NUMBER])) words.copyWithin(current.count++ * stride, at, at + stride)
       }
       if (current.count > 0) return true
     }
@@ -79,7 +79,7 @@ export class SampleSearch implements VisitedSet {
     this.ids = samples.flatMap(({ states }) => [...states.keys()])
     const states = this.#pending = samples.flatMap(({ states }) => [...states.values()])
     this.#indices.insert(batchOf(states.map(([lo]) => lo), states.map(([, hi]) => hi)))
-    const isExpanded = (state: number) => !unexpanded.has(this.reached[state]!)
+    const isExpanded = (state: number) => !unexpanded.has(this.reached[state])
     const options = { keepGoing: true, seed, ...(symmetry !== undefined && { symmetry }), ...(onCall && { onCall }) }
     this.exploration = new ExplicitSearch(model, options, {
       kernel: Infinity,
@@ -109,15 +109,15 @@ export class SampleSearch implements VisitedSet {
     const isInitial = successors.count === 0
     this.#indices.insert(batch)
     for (let at = 0; at < batch.count; at++) {
-      const index = batch.found[at] === FRESH ? this.#addOutside(batch.lo[at]!, batch.hi[at]!) : batch.found[at]!
-      const record = successors.parents[at]! * stride
+      const index = batch.found[at] === FRESH ? this.#addOutside(batch.lo[at], batch.hi[at]) : batch.found[at]
+      const record = successors.parents[at] * stride
       const isEntered = isInitial
         ? this.#enters(index, -1, -1, 1)
         : this.#enters(
           index,
-          this.reached[words[record + NUMBER]!]!,
-          successors.instances[at]!,
-          words[record + DEPTH]! + 1,
+          this.reached[words[record + NUMBER]],
+          successors.instances[at],
+          words[record + DEPTH] + 1,
         )
       batch.found[at] = isEntered ? FRESH : KNOWN
     }
@@ -136,7 +136,7 @@ export class SampleSearch implements VisitedSet {
     }
     const state = this.#pending[index]
     if (state === undefined) return false
-    const [id, [, , parent, step]] = [this.ids[index]!, state]
+    const [id, [, , parent, step]] = [this.ids[index], state]
     if (!this.depths.has(id)) this.depths.set(id, depth)
     if (parent !== from) return false
     if (from >= 0 && step !== (this.#names[instance] ??= nameOf(this.exploration, instance))) return false

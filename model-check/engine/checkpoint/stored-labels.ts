@@ -53,7 +53,7 @@ const differenceInSample = (checker: LivenessChecker, { numbers, search }: Audit
   const changed = checker.firstDifference(exploration.liveness!, reached)
   if (changed === "steps") return "a stored state has different steps"
   if (changed !== undefined) return changedResult(changed)
-  const isKnown = steps.from.every((from, step) => checker.accountsFor(from, numbers[steps.to[step]!]!))
+  const isKnown = steps.from.every((from, step) => checker.accountsFor(from, numbers[steps.to[step]]))
   return isKnown ? undefined : "a stored state has a new step to an earlier state"
 }
 

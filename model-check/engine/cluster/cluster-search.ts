@@ -221,7 +221,7 @@ export class ClusterSearch implements Search {
       )
     }
     const positions = latestCommonCheckpoint(all.map(({ checkpoints }) => checkpoints), names)
-    return { name: all[0]?.name as string, part: parts[positions?.[self] ?? -1] }
+    return { name: all[0]?.name, part: parts[positions?.[self] ?? -1] }
   }
 
   /** Merges the other runners' results into this runner's search, once all have stopped exploring. */

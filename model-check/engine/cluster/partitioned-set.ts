@@ -46,7 +46,7 @@ export class PartitionedSet implements VisitedSet {
       this.pending = batch
       throw new Paused()
     }
-    if (this.#ownerOf(batch.lo[0] as number) === this.#self) this.#own.insert(batch)
+    if (this.#ownerOf(batch.lo[0]) === this.#self) this.#own.insert(batch)
     else batch.found[0] = KNOWN
     this.writer?.buffer(batch)
   }
@@ -65,13 +65,13 @@ export class PartitionedSet implements VisitedSet {
   /** The fingerprints of a batch, by their owners. */
   split({ count, hi, lo }: Batch): ReadonlyArray<Lanes> {
     const [counts, filled] = [new Int32Array(this.#runners), new Int32Array(this.#runners)]
-    for (let index = 0; index < count; index++) (counts[this.#ownerOf(lo[index] as number)] as number)++
+    for (let index = 0; index < count; index++) counts[this.#ownerOf(lo[index])]++
     const all = Array.from(counts, (count) => new Int32Array(2 * count))
     for (let index = 0; index < count; index++) {
-      const owner = this.#ownerOf(lo[index] as number)
-      const [lanes, at] = [all[owner] as Lanes, (filled[owner] as number)++]
-      lanes[at] = lo[index] as number
-      lanes[at + (counts[owner] as number)] = hi[index] as number
+      const owner = this.#ownerOf(lo[index])
+      const [lanes, at] = [all[owner] as Lanes, filled[owner]++]
+      lanes[at] = lo[index]
+      lanes[at + counts[owner]] = hi[index]
     }
     return all
   }
@@ -85,7 +85,7 @@ export class PartitionedSet implements VisitedSet {
       this.#own.insert({ count, lo: lanes.subarray(from), hi: lanes.subarray(all + from), found })
       for (let index = 0; index < count; index++) {
         if (found[index] === FULL) return undefined
-        if (found[index] === FRESH) (fresh[(from + index) >> 3] as number) |= 1 << ((from + index) & 7)
+        if (found[index] === FRESH) fresh[(from + index) >> 3] |= 1 << ((from + index) & 7)
       }
     }
     return fresh
@@ -95,9 +95,9 @@ export class PartitionedSet implements VisitedSet {
   join({ count, found, lo }: Batch, responses: ReadonlyArray<Fresh>): void {
     const read = new Int32Array(this.#runners)
     for (let index = 0; index < count; index++) {
-      const owner = this.#ownerOf(lo[index] as number)
-      const [fresh, at] = [responses[owner], (read[owner] as number)++]
-      found[index] = fresh === undefined ? FULL : ((fresh[at >> 3] as number) >> (at & 7)) & 1 ? FRESH : KNOWN
+      const owner = this.#ownerOf(lo[index])
+      const [fresh, at] = [responses[owner], read[owner]++]
+      found[index] = fresh === undefined ? FULL : (fresh[at >> 3] >> (at & 7)) & 1 ? FRESH : KNOWN
     }
   }
 }

@@ -25,7 +25,7 @@ import { NoSuchStep, type PortableTrace, portableTraceTo, retrace } from "../tra
 import { NotPortable } from "../transfer/portable.ts"
 import type { StateTransfer } from "../transfer/state-transfer.ts"
 import { movesFor } from "./balance.ts"
-import type { Fresh, Lanes } from "./partitioned-set.ts"
+import type { Fresh } from "./partitioned-set.ts"
 import type { ClusterSizes, Runner } from "./runner.ts"
 import { ClusterFailed, type Runners } from "./runners.ts"
 
@@ -251,7 +251,7 @@ export class Session {
     const responses = requests.map((): Fresh => undefined)
     for (const turn of requests.keys()) {
       const runner = (first + turn) % requests.length
-      responses[runner] = this.locally(() => set.lookUp(requests[runner]?.lanes as Lanes))
+      responses[runner] = this.locally(() => set.lookUp(requests[runner]?.lanes))
     }
     set.join(batch ?? NO_BATCH, await this.#runners.exchange(responses))
     return true
@@ -284,8 +284,8 @@ export class Session {
         if (from === self && search.stopped === undefined) {
           transfers[to] = this.locally(() => frontier.donate(states, self))
         }
-        ;(sizes[from] as number) -= states
-        ;(sizes[to] as number) += states
+        sizes[from] -= states
+        sizes[to] += states
       }
       for (const transfer of await this.#runners.exchange(transfers)) {
         if (transfer !== undefined) {

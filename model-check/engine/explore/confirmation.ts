@@ -65,7 +65,7 @@ export class Confirmation {
   }
 
   #goal(name: string, parameters: Found["parameters"], reduced: Trace): Goal {
-    const property = this.#model.properties[name]!
+    const property = this.#model.properties[name]
     const decides = (states: ReadonlyArray<PlainState>, holds: (before: AnyState, after: AnyState) => boolean) =>
       this.#concretization.evaluate(name, states, holds) === (property.sought === "example")
     switch (property.about) {

@@ -37,7 +37,7 @@ export class CrossCheck {
       ? successors.table.groups.deciding(turn, current.words, at + HEADER)
       : asked[turn - instances.length]?.question
     if (question === undefined) return
-    questions.about(current.words[at + NUMBER] as number, -1)
+    questions.about(current.words[at + NUMBER], -1)
     questions.crossCheck(question, current.words, at + HEADER)
   }
 }

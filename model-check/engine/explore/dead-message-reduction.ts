@@ -89,19 +89,19 @@ export class DeadMessageReduction implements Reduction {
     const { checks, frontier: { current: { words }, stride }, successors, transitions } = this.#search
     const { count, hi, instances, lo, outcomes, parents } = successors
     const { isExact } = this.#settings
-    const record = parents[index]!
+    const record = parents[index]
     const at = record * stride
     removal.load(words, at + HEADER)
     for (; index < count && parents[index] === record; index++) {
-      const outcome = outcomes[index]!
+      const outcome = outcomes[index]
       const { novelty } = removal
       const isLocal = removal.step(outcome)
-      const isDuplicate = !isExact && recent.add(lo[index]!, hi[index]!)
+      const isDuplicate = !isExact && recent.add(lo[index], hi[index])
       const removes = (!isDuplicate || (!isLocal && (kinds & CHANGE) === 0)) && removal.remove()
-      const nextLo = removes ? lo[index]! ^ removal.lo : lo[index]!
-      const nextHi = removes ? hi[index]! ^ removal.hi : hi[index]!
+      const nextLo = removes ? lo[index] ^ removal.lo : lo[index]
+      const nextHi = removes ? hi[index] ^ removal.hi : hi[index]
       const changes = nextLo !== words[at + LO] || nextHi !== words[at + HI]
-      kinds |= kindOf(changes, transitions.faults[outcome]!)
+      kinds |= kindOf(changes, transitions.faults[outcome])
       if (isDuplicate || (removes && !isExact && (!changes || recent.add(nextLo, nextHi)))) continue
       if (removal.novelty === novelty && nextHi % sample !== 0) continue
       instances[kept] = instances[index]!

@@ -58,7 +58,7 @@ export class DepthSamples {
 
   /** Called before a page is expanded; samples it if due. */
   see({ count, words }: Page, stride: number): void {
-    const depth = words[3] as number
+    const depth = words[3]
     if (depth === this.#depth) {
       this.#pages++
       if ((this.#pages & (this.#pages - 1)) !== 0) return
@@ -73,7 +73,7 @@ export class DepthSamples {
       const at = record * stride
       const copy = this.#layout.memory.words(stride - HEADER)
       copy.set(words.subarray(at + HEADER, at + stride))
-      this.#sampled.push({ depth: words[at + DEPTH] as number, words: copy })
+      this.#sampled.push({ depth: words[at + DEPTH], words: copy })
     }
   }
 
@@ -93,7 +93,7 @@ export class DepthSamples {
     return new Map(layout.slots.flatMap(({ name, values }, slot) => {
       if (values !== undefined) return []
       const count = depth === this.#depth ? layout.discovered(slot) : this.#counts.get(depth)?.[slot] ?? 0
-      const field = layout.valueField[slot] as number
+      const field = layout.valueField[slot]
       const newest = Array.from(
         { length: field < 0 ? 0 : Math.min(count, NEWEST) },
         (_, back) => layout.value(field, count - 1 - back),

@@ -28,7 +28,7 @@ export class Depths {
 
   #count(depth: number, states: 1 | -1): void {
     while (this.#states.length <= depth) this.#states.push(0)
-    this.#states[depth] = (this.#states[depth] as number) + states
+    this.#states[depth] = this.#states[depth] + states
   }
 
   /** The maximum of the least depths. It can decrease as shorter paths are found. */
@@ -38,7 +38,7 @@ export class Depths {
 
   /** Lowers the depth of a revisited state if this path is shorter, and returns whether it is. */
   relax(state: number, depth: number): boolean {
-    const least = this.#least[state] as number
+    const least = this.#least[state]
     if (depth >= Math.abs(least)) return false
     this.#least[state] = least < 0 ? -depth : depth
     this.#count(Math.abs(least), -1)
@@ -48,7 +48,7 @@ export class Depths {
 
   /** The weight of an expansion in the counts: 1 for the first, 0 for a repeat, -1 if a shorter path supersedes it. */
   weight(state: number, depth: number): -1 | 0 | 1 {
-    const least = this.#least[state] as number
+    const least = this.#least[state]
     if (depth > Math.abs(least)) return -1
     return least > 0 ? 1 : 0
   }

@@ -107,7 +107,7 @@ export class Discovery {
         if (counts.distinct > before) transitions.questions.slice.done((counts.distinct - before) * checks.work)
         if (index === count) break
       }
-      const known = found[index] as number
+      const known = found[index]
       if (known === FRESH) {
         if (counts.distinct < maxStates || this.#found > 0) this.#discover(index)
         else counts.stopped ??= "max-states"
@@ -128,8 +128,8 @@ export class Discovery {
     const { observers, counts, depths, frontier, store, transitions: { layout }, visited } = this.#components
     const { batch, fingerprint } = this.#single
     layout.fingerprint(words, 0, fingerprint)
-    const lo = batch.lo[0] = fingerprint[LO] as number
-    const hi = batch.hi[0] = fingerprint[HI] as number
+    const lo = batch.lo[0] = fingerprint[LO]
+    const hi = batch.hi[0] = fingerprint[HI]
     batch.found[0] = 0
     counts.generated++
     visited.insert(batch, () => words)
@@ -153,22 +153,22 @@ export class Discovery {
   /** The number of the state whose successor is in the batch. */
   #parent(index: number): number {
     const { frontier: { current, stride }, successors } = this.#components
-    return current.words[(successors.parents[index] as number) * stride + NUMBER] as number
+    return current.words[successors.parents[index] * stride + NUMBER]
   }
 
   /** Handles a successor that is a new state. */
   #discover(index: number): void {
     const { observers, checks, counts, covered, depths, frontier, store, successors, transitions } = this.#components
     this.#successor = index
-    const outcome = successors.outcomes[index] as number
+    const outcome = successors.outcomes[index]
     if (this.#found === 0) {
-      const instance = successors.instances[index] as number
+      const instance = successors.instances[index]
       const parent = this.#parent(index)
       const number = counts.distinct++
       store.push(parent, instance)
       const { count, words } = this.#push(index, number)
       const at = (count - 1) * frontier.stride
-      this.#found = words[at + DEPTH] as number
+      this.#found = words[at + DEPTH]
       depths?.found(number, this.#found)
       covered.found(number, parent, instance)
       if (observers.hasAny) observers.found(number, parent, instance, words, at + HEADER)
@@ -191,10 +191,10 @@ export class Discovery {
   /** Expands a state again if this path to it is shorter: its successors may now be within the depth bound. */
   #reopen(index: number, number: number): void {
     const { depths, findings, frontier: { current, stride }, store, successors } = this.#components
-    const at = (successors.parents[index] as number) * stride
-    if (depths?.relax(number, (current.words[at + DEPTH] as number) + 1) !== true) return
+    const at = successors.parents[index] * stride
+    if (depths?.relax(number, current.words[at + DEPTH] + 1) !== true) return
     findings.forgetTraces()
-    store.set(number, current.words[at + NUMBER] as number, successors.instances[index] as number)
+    store.set(number, current.words[at + NUMBER], successors.instances[index])
     this.#push(index, number)
   }
 
@@ -204,17 +204,17 @@ export class Discovery {
     const page = frontier.push()
     const { stride } = frontier
     const from = frontier.current.words
-    const parentAt = (successors.parents[index] as number) * stride
-    const depth = (from[parentAt + DEPTH] as number) + 1
+    const parentAt = successors.parents[index] * stride
+    const depth = from[parentAt + DEPTH] + 1
     if (depth > counts.depth) counts.depth = depth
     const { words } = page
     const at = (page.count - 1) * stride
-    words[at + LO] = successors.lo[index] as number
-    words[at + HI] = successors.hi[index] as number
+    words[at + LO] = successors.lo[index]
+    words[at + HI] = successors.hi[index]
     words[at + NUMBER] = number
     words[at + DEPTH] = depth
-    for (let word = HEADER; word < stride; word++) words[at + word] = from[parentAt + word] as number
-    transitions.apply(successors.outcomes[index] as number, words, at + HEADER)
+    for (let word = HEADER; word < stride; word++) words[at + word] = from[parentAt + word]
+    transitions.apply(successors.outcomes[index], words, at + HEADER)
     return page
   }
 }

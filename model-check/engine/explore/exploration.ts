@@ -199,7 +199,7 @@ export class Exploration {
       if (this.#expandKnown(Math.min(this.#maxDepth, checkDepth))) continue
       const record = this.#record
       const at = record * frontier.stride
-      const depth = current.words[at + DEPTH] as number
+      const depth = current.words[at + DEPTH]
       // Finish expanding the current record even if it revealed a violation.
       if (depth >= checks.stopDepth && this.#enabled < 0) {
         counts.stopped = "violation"
@@ -212,7 +212,7 @@ export class Exploration {
       }
       if (depth >= this.#maxDepth) this.#hitDepthBound = true
       else {
-        const number = current.words[at + NUMBER] as number
+        const number = current.words[at + NUMBER]
         const weight = depths?.weight(number, depth) ?? 1
         if (weight >= 0) {
           if (this.#enabled < 0 && !checks.isWithin(record)) counts.outside += weight
@@ -243,7 +243,7 @@ export class Exploration {
       const enabled = successors.list(record, weight)
       counts.generated += enabled * weight
       if (enabled > 0 && (successors.kinds & (CHANGE | faulty(CHANGE))) === 0) counts.stuttering += weight
-      const state = frontier.current.words[record * frontier.stride + NUMBER] as number
+      const state = frontier.current.words[record * frontier.stride + NUMBER]
       if (observers.observesSteps) observers.expanded(successors, state)
       liveness?.hasSteps(state, successors.kinds)
       if (this.#crossCheck.remaining <= 0) this.#crossCheck.run(record)

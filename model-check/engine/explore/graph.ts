@@ -8,7 +8,7 @@ import type { PlainState } from "../../../src/model/trace.ts"
 import { LimitReached, type Memory } from "../memory.ts"
 import type { StateGraph } from "../report.ts"
 import type { Observer } from "../step/observer.ts"
-import type { Instance, Transitions } from "../step/transitions.ts"
+import type { Transitions } from "../step/transitions.ts"
 import { ExplicitSearch } from "./explicit-search.ts"
 
 /** The model has more states than the limit. */
@@ -58,15 +58,15 @@ class Graph implements Observer {
     const numbers = new Map(order.map((state, number) => [state, number]))
     const edges: Array<StateGraph["edges"][number]> = []
     for (const state of order) {
-      const steps = (this.#edges[state] as Array<Edge>).toSorted((one, other) => one.instance - other.instance)
+      const steps = this.#edges[state].toSorted((one, other) => one.instance - other.instance)
       for (const { instance, to } of steps) {
         if (!numbers.has(to)) numbers.set(to, order.push(to) - 1)
-        const { name, parameters } = (this.#transitions.instances[instance] as Instance).question.asked
+        const { name, parameters } = this.#transitions.instances[instance].question.asked
         const [from, reached] = [numbers.get(state) as number, numbers.get(to) as number]
         edges.push({ from, to: reached, action: name, parameters })
       }
     }
-    const states = order.map((state) => this.#states[state] as PlainState)
+    const states = order.map((state) => this.#states[state])
     return { states, initial: this.#initial.map((_, number) => number), edges }
   }
 }

@@ -48,8 +48,8 @@ export class KernelDriver {
     if (liveness !== undefined) {
       const { current: { words }, stride } = frontier
       for (let record = from; record < listed.end; record++) {
-        const kinds = listed.kinds[record] as number
-        if (kinds !== UNEXPANDED) liveness.hasSteps(words[record * stride + NUMBER] as number, kinds)
+        const kinds = listed.kinds[record]
+        if (kinds !== UNEXPANDED) liveness.hasSteps(words[record * stride + NUMBER], kinds)
       }
     }
     return listed.end
@@ -81,11 +81,11 @@ export class KernelDriver {
     const { count, end, records, steps } = built
     const { stride } = frontier
     for (let at = 0; at < count; at++) {
-      const parent = steps[2 * at] as number
-      const instance = steps[2 * at + 1] as number
+      const parent = steps[2 * at]
+      const instance = steps[2 * at + 1]
       store.push(parent, instance)
       covered.found(counts.distinct++, parent, instance)
-      counts.depth = Math.max(counts.depth, records[at * stride + DEPTH] as number)
+      counts.depth = Math.max(counts.depth, records[at * stride + DEPTH])
     }
     frontier.pushAll(records, count)
     if (liveness !== undefined) this.#label(liveness, from, built)
@@ -97,8 +97,8 @@ export class KernelDriver {
     const { counts, frontier: { current: { words }, stride }, successors: { found, parents } } = this.#components
     const first = counts.distinct - count
     for (let index = from, built = 0; index < end; index++) {
-      const parent = words[(parents[index] as number) * stride + NUMBER] as number
-      if (found[index] !== FRESH) liveness.leads(parent, found[index] as number)
+      const parent = words[parents[index] * stride + NUMBER]
+      if (found[index] !== FRESH) liveness.leads(parent, found[index])
       else {
         liveness.found(first + built, parent)
         liveness.labelled(answers, built++)

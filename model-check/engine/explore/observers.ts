@@ -30,19 +30,19 @@ export class Observers {
 
   /** Reports the step to a successor in the batch. */
   step({ instances, outcomes }: Successors, index: number, from: number, to: number): void {
-    this.#notifyStep(from, instances[index] as number, to, outcomes[index] as number)
+    this.#notifyStep(from, instances[index], to, outcomes[index])
   }
 
   /** Reports a state's stuttering steps, which the batch omits, and then that it is expanded. */
   expanded({ stutters }: Successors, state: number): void {
     for (let at = 0; at < stutters.length; at += STUTTER_WORDS) {
-      this.#notifyStep(state, stutters[at] as number, state, stutters[at + 1] as number)
+      this.#notifyStep(state, stutters[at], state, stutters[at + 1])
     }
     for (const observer of this.#observers) observer.expanded?.(state)
   }
 
   #notifyStep(from: number, instance: number, to: number, outcome: number): void {
-    const isFault = this.#transitions.faults[outcome] as boolean
+    const isFault = this.#transitions.faults[outcome]
     for (const observer of this.#observers) observer.step?.(from, instance, to, isFault)
   }
 }

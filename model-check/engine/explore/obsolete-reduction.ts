@@ -86,14 +86,14 @@ export class ObsoleteReduction implements Reduction {
     const seeksEnds = checks.predicates.ends.length > 0
     let kept = 0
     for (let index = 0; index < count;) {
-      const record = parents[index]!
+      const record = parents[index]
       let kinds = 0
       for (; index < count && parents[index] === record; index++) {
         this.#index = index
         if (this.#discards(index)) continue
         this.#noteEdges(index)
         if (seeksEnds && (kinds & CHANGE) === 0 && this.#changesKey(index)) {
-          kinds |= faults[outcomes[index]!] ? faulty(CHANGE) : CHANGE
+          kinds |= faults[outcomes[index]] ? faulty(CHANGE) : CHANGE
         }
         instances[kept] = instances[index]!
         outcomes[kept] = outcomes[index]!
@@ -112,21 +112,21 @@ export class ObsoleteReduction implements Reduction {
 
   /** Where the vector of the state before a step starts, on the current page. */
   #base(index: number): number {
-    return this.#search.successors.parents[index]! * this.#search.frontier.stride + HEADER
+    return this.#search.successors.parents[index] * this.#search.frontier.stride + HEADER
   }
 
   #parent(index: number): number {
-    return this.#search.frontier.current.words[this.#base(index) - HEADER + NUMBER]!
+    return this.#search.frontier.current.words[this.#base(index) - HEADER + NUMBER]
   }
 
   #locate(index: number): void {
-    this.#search.transitions.questions.about(this.#parent(index), this.#search.successors.instances[index]!)
+    this.#search.transitions.questions.about(this.#parent(index), this.#search.successors.instances[index])
   }
 
   /** Whether a step is the delivery or the loss of an obsolete message. */
   #discards(index: number): boolean {
     const { frontier, successors, transitions } = this.#search
-    for (const field of transitions.instances[successors.instances[index]!]!.members) {
+    for (const field of transitions.instances[successors.instances[index]].members) {
       if (this.#messages.isObsolete(field, frontier.current.words, this.#base(index), this.#here)) return true
     }
     return false
@@ -135,21 +135,21 @@ export class ObsoleteReduction implements Reduction {
   /** Adds a step to the local state graphs of the receivers that it changes. */
   #noteEdges(index: number): void {
     const { frontier, successors, transitions: { layout } } = this.#search
-    const outcome = successors.outcomes[index]!
+    const outcome = successors.outcomes[index]
     for (const write of this.#localWrites.get(outcome) ?? this.#findLocalWrites(outcome)) {
       const before = layout.get(frontier.current.words, this.#base(index), write.table.field)
       if (before === write.before || before === write.after) continue
-      write.table.step(before, write.after, this.#parent(index), successors.instances[index]!)
+      write.table.step(before, write.after, this.#parent(index), successors.instances[index])
       write.before = before
     }
   }
 
   #findLocalWrites(outcome: number): ReadonlyArray<LocalWrite> {
     const { layout, outcomes } = this.#search.transitions
-    const writes = outcomes[outcome]!
+    const writes = outcomes[outcome]
     const found = this.#messages.tables.flatMap((table) => {
       const at = writes.findIndex((field, at) => at % 2 === 0 && field === table.field)
-      return at < 0 ? [] : [{ table, after: writes[at + 1]!, before: -1 }]
+      return at < 0 ? [] : [{ table, after: writes[at + 1], before: -1 }]
     })
     layout.memory.take(LOCAL_WRITE * (1 + found.length))
     return this.#localWrites.set(outcome, found)
@@ -159,13 +159,13 @@ export class ObsoleteReduction implements Reduction {
   #changesKey(index: number): boolean {
     const { frontier: { current: { words } }, successors, transitions: { layout, outcomes } } = this.#search
     const base = this.#base(index)
-    const writes = outcomes[successors.outcomes[index]!]!
+    const writes = outcomes[successors.outcomes[index]]
     const messages: Array<number> = []
     for (let at = 0; at < writes.length; at += 2) {
-      const before = layout.get(words, base, writes[at]!)
-      if (after(before, writes[at + 1]!) === before) continue
-      if (!this.#messages.isMessage(writes[at]!)) return true
-      messages.push(writes[at]!)
+      const before = layout.get(words, base, writes[at])
+      if (after(before, writes[at + 1]) === before) continue
+      if (!this.#messages.isMessage(writes[at])) return true
+      messages.push(writes[at])
     }
     // No local state changes, so a message is obsolete after the step if it is before.
     return messages.some((field) => !this.#messages.isObsolete(field, words, base, this.#here))

@@ -5,7 +5,7 @@
  * @module
  */
 import { DISABLED } from "../abi.ts"
-import { Writes, type Written } from "../step/outcomes.ts"
+import { Writes } from "../step/outcomes.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
 
@@ -22,20 +22,20 @@ export const representSuccessors = (transitions: Transitions, batch: Successors)
   const writes = new Writes()
   for (let index = 0; index < batch.count; index++) {
     if (changes[index] === DISABLED) continue
-    const outcome = batch.outcomes[index] as number
+    const outcome = batch.outcomes[index]
     const words = batch.vector(index)
-    const own = transitions.outcomes[outcome] as Written
-    const change = transitions.outcomes[changes[index] as number] as Written
+    const own = transitions.outcomes[outcome]
+    const change = transitions.outcomes[changes[index]]
     writes.clear()
-    for (let at = 0; at < own.length; at += 2) writes.set(own[at] as number, layout.get(words, 0, own[at] as number))
+    for (let at = 0; at < own.length; at += 2) writes.set(own[at], layout.get(words, 0, own[at]))
     for (let at = 0; at < change.length; at += 2) {
-      const field = change[at] as number
-      const before = (keyBase[field] as number) + layout.get(words, 0, field)
-      const after = (keyBase[field] as number) + (change[at + 1] as number)
-      ;(batch.lo[index] as number) ^= (keyLo[before] as number) ^ (keyLo[after] as number)
-      ;(batch.hi[index] as number) ^= (keyHi[before] as number) ^ (keyHi[after] as number)
-      writes.set(field, change[at + 1] as number)
+      const field = change[at]
+      const before = keyBase[field] + layout.get(words, 0, field)
+      const after = keyBase[field] + change[at + 1]
+      batch.lo[index] ^= keyLo[before] ^ keyLo[after]
+      batch.hi[index] ^= keyHi[before] ^ keyHi[after]
+      writes.set(field, change[at + 1])
     }
-    batch.outcomes[index] = transitions.outcomeOf(writes, transitions.faults[outcome] as boolean)
+    batch.outcomes[index] = transitions.outcomeOf(writes, transitions.faults[outcome])
   }
 }

@@ -170,7 +170,7 @@ export class Kernel implements StepScanner {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
       end = this.#functions.list(search, ...tables, outcomes.address, fair, from, to, batchSize, deepest)
     } while (end === from && this.#addMissingImage(outcomes))
-    const of = (place: number) => results[place] as number
+    const of = (place: number) => results[place]
     successors.count = of(RESULTS.count)
     return {
       end,
@@ -198,7 +198,7 @@ export class Kernel implements StepScanner {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
       end = this.#functions.relist(search, ...tables, outcomes.address, idle, from, frontier.current.count, batchSize)
     } while (end === from && this.#addMissingImage(outcomes))
-    successors.count = results[RESULTS.count] as number
+    successors.count = results[RESULTS.count]
     return { end, stutters: this.#stutters.subarray(0, results[RESULTS.stutters]) }
   }
 
@@ -220,8 +220,8 @@ export class Kernel implements StepScanner {
     results[RESULTS.count] = kept
     return {
       end: this.#functions.removeDead(search, tables, lanes, RECENT, sample, assumed, end, count),
-      kept: results[RESULTS.count]!,
-      kinds: results[RESULTS.kinds]!,
+      kept: results[RESULTS.count],
+      kinds: results[RESULTS.kinds],
     }
   }
 
@@ -231,8 +231,8 @@ export class Kernel implements StepScanner {
     const search = this.#current()
     const { count, parents } = successors
     if (labeller !== undefined && count > 0) {
-      for (let record = parents[0] as number; record <= (parents[count - 1] as number); record++) {
-        this.#classes[record] = labeller.classOf(current.words[record * stride + NUMBER] as number)
+      for (let record = parents[0]; record <= parents[count - 1]; record++) {
+        this.#classes[record] = labeller.classOf(current.words[record * stride + NUMBER])
       }
     }
     return this.#functions.dropRecent(search, recent.address(this.#heap), RECENT, count, labeller ? 1 : 0)
@@ -268,7 +268,7 @@ export class Kernel implements StepScanner {
         successors.count,
       )
     } while (this.#addMissingImage(outcomes) && this.#addMissingImage(affected))
-    return { end, count: results[RESULTS.count] as number, records, steps, answers }
+    return { end, count: results[RESULTS.count], records, steps, answers }
   }
 
   #firstUnknown(run: Functions["firstUnknownStep"], source: StepTable | Refinement, from: number): number {
@@ -286,7 +286,7 @@ export class Kernel implements StepScanner {
 
   /** Adds the image that the kernel requested; false if it requested none. */
   #addMissingImage(images: OutcomeImages): boolean {
-    const wanted = this.#heap.words[RESULTS.wanted] as number
+    const wanted = this.#heap.words[RESULTS.wanted]
     if (wanted > 0) images.add(wanted)
     return wanted > 0
   }

@@ -87,7 +87,7 @@ export class Accounts {
     if (known !== undefined) return known
     const graph = this.#graph
     // In a plain model, every action that leads from the one state to the other counts as taken.
-    const edgeOf = (step: number): number => this.#obligations.areStepsShared ? graph.to[step]! : step
+    const edgeOf = (step: number): number => this.#obligations.areStepsShared ? graph.to[step] : step
     const taken = new Map<number, bigint>()
     for (let step = graph.begin(state); step < graph.end(state); step++) {
       const fulfilled = this.#mask(this.#obligations.fulfilledBy(graph.role(step)).keys())
@@ -96,7 +96,7 @@ export class Accounts {
     const moves: Array<Move> = []
     for (let step = graph.begin(state); step < graph.end(state); step++) {
       if (!this.#components.isInternal(state, step)) continue
-      const to = graph.to[step]!
+      const to = graph.to[step]
       moves.push({
         step,
         to,
@@ -119,7 +119,7 @@ export class Accounts {
   }
 
   #needs(step: number): ReadonlyArray<number> {
-    return this.#obligations.roles[this.#graph.role(step)]!.needs
+    return this.#obligations.roles[this.#graph.role(step)].needs
   }
 
   /** The account in which exactly these obligations are outstanding. */

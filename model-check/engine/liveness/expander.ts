@@ -104,7 +104,7 @@ export class Expander {
     successors.list(record, 0)
     const stutters: Array<number> = []
     for (let at = 0; at < successors.stutters.length; at += 2) {
-      stutters.push(record, successors.stutters[at] as number, successors.stutters[at + 1] as number)
+      stutters.push(record, successors.stutters[at], successors.stutters[at + 1])
     }
     return { end: record + 1, stutters }
   }
@@ -117,14 +117,14 @@ export class Expander {
       // The rules may have read fields that are new.
       if (record > from) layout.settle()
       const { current: { words }, stride } = frontier
-      const [state, base, before] = [words[record * stride + NUMBER] as number, record * stride + HEADER, index]
+      const [state, base, before] = [words[record * stride + NUMBER], record * stride + HEADER, index]
       for (; index < successors.count && successors.parents[index] === record; index++) {
-        const outcome = this.#outcomes[index] = successors.outcomes[index] as number
-        this.#roles[index] = obligations.roleOf(successors.instances[index] as number, outcome, true, words, base)
+        const outcome = this.#outcomes[index] = successors.outcomes[index]
+        this.#roles[index] = obligations.roleOf(successors.instances[index], outcome, true, words, base)
       }
       if (obligations.countsStutters) {
         for (; at < stutters.length && stutters[at] === record; at += RELISTED) {
-          const role = obligations.roleOf(stutters[at + 1] as number, stutters[at + 2] as number, false, words, base)
+          const role = obligations.roleOf(stutters[at + 1], stutters[at + 2], false, words, base)
           if (role !== NO_ROLE) this.#inner.push(before, state, role, state)
         }
         const pending = obligations.pendingIn(words, base)
@@ -137,11 +137,11 @@ export class Expander {
   /** The role of a successor that has been looked up, and so replaced by its representative. */
   #roleOf(index: number): number {
     const { frontier: { current, stride }, successors, transitions } = this.#context
-    const [role, own, represented] = [this.#roles[index] as number, this.#outcomes[index], successors.outcomes[index]]
+    const [role, own, represented] = [this.#roles[index], this.#outcomes[index], successors.outcomes[index]]
     if (own === represented) return role
-    const at = (successors.parents[index] as number) * stride
+    const at = successors.parents[index] * stride
     const words = current.words.slice(at + HEADER, at + stride)
-    transitions.apply(own as number, words, 0)
+    transitions.apply(own, words, 0)
     return this.#obligations.afterRenumbering(role, words)
   }
 
@@ -155,20 +155,20 @@ export class Expander {
     const inner = this.#inner
     for (let index = 0, next = 0; index <= successors.count; index++) {
       for (; next < inner.length && inner[next] === index; next += INNER) {
-        follow(inner[next + 1] as number, inner[next + 2] as number, inner[next + 3] as number)
+        follow(inner[next + 1], inner[next + 2], inner[next + 3])
       }
       if (index === successors.count) break
-      const parentAt = (successors.parents[index] as number) * stride
-      const from = current.words[parentAt + NUMBER] as number
-      const outcome = successors.outcomes[index] as number
-      const to = successors.found[index] as number
+      const parentAt = successors.parents[index] * stride
+      const from = current.words[parentAt + NUMBER]
+      const outcome = successors.outcomes[index]
+      const to = successors.found[index]
       if (!follow(from, this.#roleOf(index), to < 0 || to >= states ? UNKNOWN : to)) continue
       const { count, words } = queue.push()
       const at = (count - 1) * stride
-      words[at + LO] = successors.lo[index] as number
-      words[at + HI] = successors.hi[index] as number
+      words[at + LO] = successors.lo[index]
+      words[at + HI] = successors.hi[index]
       words[at + NUMBER] = to
-      for (let word = DEPTH; word < stride; word++) words[at + word] = current.words[parentAt + word] as number
+      for (let word = DEPTH; word < stride; word++) words[at + word] = current.words[parentAt + word]
       transitions.apply(outcome, words, at + HEADER)
     }
     successors.count = inner.length = 0

@@ -81,12 +81,12 @@ export class FairComponents {
 
   /** Whether a behaviour that stays in the part of a state can take this step out of it infinitely often. */
   isInternal(state: number, step: number): boolean {
-    return this.isTogether(state, this.#graph.to[step] as number) && this.#mayRecur(state, step)
+    return this.isTogether(state, this.#graph.to[step]) && this.#mayRecur(state, step)
   }
 
   /** The fair component that contains a state, if {@link find} found one. */
   of(state: number): Int32Array | undefined {
-    const part = this.#part[state] as number
+    const part = this.#part[state]
     return part === SINGLETON ? Int32Array.of(state) : this.#fair.get(part)
   }
 
@@ -119,7 +119,7 @@ export class FairComponents {
       }
       for (const component of yield* this.#components(next, part, isVisited)) {
         const left = this.#pruneUnfair(component)
-        if (left === undefined) this.#fair.set(this.#part[component[0] as number] as number, component)
+        if (left === undefined) this.#fair.set(this.#part[component[0]], component)
         else if (left.length > 0) waiting.push(left)
       }
     }
@@ -148,28 +148,28 @@ export class FairComponents {
       if (this.#index[root] !== 0) continue
       enter(root)
       while (depth > 0) {
-        const state = this.#path[depth - 1] as number
-        const step = this.#next[state] as number
+        const state = this.#path[depth - 1]
+        const step = this.#next[state]
         if (step < this.#graph.end(state)) {
           this.#next[state] = step + 1
           if (++this.#work % COMPONENT_WORK === 0) yield
-          const to = this.#graph.to[step] as number
+          const to = this.#graph.to[step]
           if (this.#part[to] !== part || !this.#mayRecur(state, step)) continue
           if (this.#index[to] === 0) enter(to)
           // A state whose component is known has left the part.
-          else this.#low[state] = Math.min(this.#low[state] as number, this.#index[to] as number)
+          else this.#low[state] = Math.min(this.#low[state], this.#index[to])
           continue
         }
         depth--
-        const low = this.#low[state] as number
+        const low = this.#low[state]
         if (depth > 0) {
-          const before = this.#path[depth - 1] as number
-          this.#low[before] = Math.min(this.#low[before] as number, low)
+          const before = this.#path[depth - 1]
+          this.#low[before] = Math.min(this.#low[before], low)
         }
-        if (low < (this.#index[state] as number)) continue
+        if (low < this.#index[state]) continue
         const end = open
         const number = ++this.#parts
-        do this.#part[this.#open[--open] as number] = number
+        do this.#part[this.#open[--open]] = number
         while (this.#open[open] !== state)
         if (end - open === 1) {
           if (isVisited(state) && this.mayStop(state)) this.#part[state] = SINGLETON
@@ -190,7 +190,7 @@ export class FairComponents {
   }
 
   #role(step: number): Role {
-    return this.#obligations.roles[this.#graph.role(step)] as Role
+    return this.#obligations.roles[this.#graph.role(step)]
   }
 
   #enabledBy(step: number): ReadonlyArray<number> {
@@ -199,7 +199,7 @@ export class FairComponents {
   }
 
   #mayRecur(state: number, step: number): boolean {
-    return (((this.#removed[step >> 5] as number) >>> (step & 31)) & 1) === 0 && this.#graph.mayRecur(state, step)
+    return ((this.#removed[step >> 5] >>> (step & 31)) & 1) === 0 && this.#graph.mayRecur(state, step)
   }
 
   #hasSelfLoop(state: number): boolean {
@@ -235,7 +235,7 @@ export class FairComponents {
       else if (states === component.length) return new Int32Array()
     }
     const unmet = conditional.filter((step) => !this.#role(step).needs.every((needed) => fulfilled.has(needed)))
-    for (const step of unmet) (this.#removed[step >> 5] as number) |= 1 << (step & 31)
+    for (const step of unmet) this.#removed[step >> 5] |= 1 << (step & 31)
     return unfulfilled.size === 0 && unmet.length === 0
       ? undefined
       : component.filter((state) => !this.enabledIn(state).some((obligation) => unfulfilled.has(obligation)))

@@ -160,7 +160,7 @@ export class FairCycleSearch {
   }
 
   #role(graph: StepGraph, step: number): Role {
-    return this.#obligations.roles[graph.role(step)] as Role
+    return this.#obligations.roles[graph.role(step)]
   }
 
   /** Finds a shortest fair lasso that matches the pattern, or else a cut-off. */
@@ -170,7 +170,7 @@ export class FairCycleSearch {
     const { avoids = () => false } = pattern
     graph.mayRecur = (from, step) =>
       this.#role(graph, step).mayRecur &&
-      !avoids(graph.number(from), graph.number(graph.to[step] as number))
+      !avoids(graph.number(from), graph.number(graph.to[step]))
     const stems = yield* this.#stems(pattern, graph)
     const open = stems.states.filter((state) => this.#explored.isExpanded(graph.number(state)))
     const isCutOff = (state: number) => this.#explored.isCutOff(graph.number(state))
@@ -236,7 +236,7 @@ export class FairCycleSearch {
     const follow: Follow = (from, role, to) => {
       if (to === UNKNOWN) this.#isWhole = false
       const stays = to >= 0 && isWithin(to)
-      if (stays || (this.#obligations.roles[role] as Role).enables.length > 0) {
+      if (stays || this.#obligations.roles[role].enables.length > 0) {
         graph.step(from, role, stays ? to : NOWHERE)
       }
       return stays && isNew(to)
@@ -269,9 +269,9 @@ export class FairCycleSearch {
       }
       const end = count
       for (; at < end; at++) {
-        const state = queue[at] as number
+        const state = queue[at]
         for (let next = graph.begin(state); next < graph.end(state); next++) {
-          const to = graph.to[next] as number
+          const to = graph.to[next]
           if (to < 0 || step[to] !== NOT_REACHED || !isWithin(graph.number(to))) continue
           step[to] = next + 1
           before[to] = state
@@ -302,9 +302,9 @@ export class FairCycleSearch {
       return lasso
     }
     for (let index = 0; index < states.length && (best === undefined || cycles.hasBudget); index++) {
-      while (index >= (ends[distance] as number)) distance++
+      while (index >= ends[distance]) distance++
       if (best !== undefined && distance + 1 >= best.length) break
-      const state = states[index] as number
+      const state = states[index]
       const component = components.of(state)
       if (component === undefined || !cycles.isPossibleIn(component)) continue
       const search = cycles.shortest(state, (best?.length ?? Infinity) - distance)
@@ -330,7 +330,7 @@ export class FairCycleSearch {
   ): Lasso {
     const stem: Array<number> = []
     let entry = state
-    for (; step[entry] !== ENTERED; entry = before[entry] as number) stem.push((step[entry] as number) - 1)
+    for (; step[entry] !== ENTERED; entry = before[entry]) stem.push(step[entry] - 1)
     const instances = (steps: ReadonlyArray<number>) => steps.map((step) => this.#role(graph, step).instance)
     return {
       state: graph.number(entry),

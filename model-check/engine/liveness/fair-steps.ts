@@ -5,7 +5,7 @@
  */
 import { DISABLED } from "../abi.ts"
 import type { CompiledModel, CompiledState } from "../step/compiled-model.ts"
-import { NO_ROLE, type Obligations, type Role } from "./obligations.ts"
+import { NO_ROLE, type Obligations } from "./obligations.ts"
 
 /** The obligations and steps of one state. */
 export interface FairSteps {
@@ -43,5 +43,5 @@ export const fairSteps = (compiled: CompiledModel, obligations: Obligations, sta
     }
   })
   const roles = [...steps.map(({ role }) => role), ...pending === NO_ROLE ? [] : [pending]]
-  return { enables: new Set(roles.flatMap((role) => (obligations.roles[role] as Role).enables)), steps }
+  return { enables: new Set(roles.flatMap((role) => obligations.roles[role].enables)), steps }
 }

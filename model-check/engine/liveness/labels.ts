@@ -50,13 +50,13 @@ export class Labels {
     const next = this.#next
     next.fill(0)
     for (let position = 0; position < this.#count; position++) {
-      if (answer(position)) next[position >> 4] = (next[position >> 4] as number) | (1 << (position & 15))
+      if (answer(position)) next[position >> 4] = next[position >> 4] | (1 << (position & 15))
     }
     const state = this.states
     if (state >> LOG2 === this.#chunks.length) this.#chunks.push(this.#memory.words(this.#width << LOG2))
     const chunk = this.#chunks[state >> LOG2] as Int32Array
     const at = this.#at(state)
-    for (let word = 0; word < this.#width; word++) chunk[at + word] = next[word] as number
+    for (let word = 0; word < this.#width; word++) chunk[at + word] = next[word]
     this.states++
   }
 
@@ -77,7 +77,7 @@ export class Labels {
   set(state: number, position: number): void {
     const chunk = this.#chunks[state >> LOG2] as Int32Array
     const at = this.#at(state) + (position >> 4)
-    chunk[at] = (chunk[at] as number) | (1 << (position & 15))
+    chunk[at] = chunk[at] | (1 << (position & 15))
   }
 
   /** Whether a label of a state is set. */
@@ -91,8 +91,8 @@ export class Labels {
     const target = this.#chunks[to >> LOG2] as Int32Array
     const [before, at] = [this.#at(from), this.#at(to)]
     for (let word = 0; word < this.#width; word++) {
-      const known = target[at + word] as number
-      target[at + word] = known | (~((source[before + word] as number) | known) << LABELS_PER_WORD)
+      const known = target[at + word]
+      target[at + word] = known | (~(source[before + word] | known) << LABELS_PER_WORD)
     }
   }
 
@@ -105,7 +105,7 @@ export class Labels {
   classOf(state: number): number {
     const chunk = this.#chunks[state >> LOG2] as Int32Array
     const at = this.#at(state)
-    if (this.#width === 1) return (chunk[at] as number) & LABEL_MASK
+    if (this.#width === 1) return chunk[at] & LABEL_MASK
     const key = String(chunk.subarray(at, at + this.#width).map((word) => word & LABEL_MASK))
     const known = this.#classes.get(key) ?? this.#classes.size
     this.#classes.set(key, known)
@@ -117,7 +117,7 @@ export class Labels {
   }
 
   #bit(state: number, position: number, above: number): boolean {
-    const word = (this.#chunks[state >> LOG2] as Int32Array)[this.#at(state) + (position >> 4)] as number
+    const word = (this.#chunks[state >> LOG2] as Int32Array)[this.#at(state) + (position >> 4)]
     return ((word >>> ((position & 15) + above)) & 1) === 1
   }
 }

@@ -12,7 +12,7 @@ import type { FairnessWitness } from "../report.ts"
 import { LASSO_BUDGET, LASSO_WORK } from "../thresholds.ts"
 import { Accounts } from "./accounts.ts"
 import type { FairComponents } from "./fair-components.ts"
-import type { Fulfilment, Numbered, Obligations } from "./obligations.ts"
+import type { Fulfilment, Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
 /** A search node: a state, its fairness account, and the step that reached it. */
@@ -79,7 +79,7 @@ export class Cycles {
 
   /** Whether a fair component has a cycle through both kinds of states. */
   isPossibleIn(component: Int32Array): boolean {
-    if (component.length === 1) return this.#isAlsoVisited(component[0]!)
+    if (component.length === 1) return this.#isAlsoVisited(component[0])
     if (!this.#possible.has(component)) this.#possible.set(component, component.some(this.#isAlsoVisited))
     return this.#possible.get(component)!
   }
@@ -134,12 +134,12 @@ export class Cycles {
 
   /** Explains how a cycle satisfies each fairness obligation. Steps are counted from 1; 0 is the starting state. */
   fairness(state: number, cycle: ReadonlyArray<number>): ReadonlyArray<FairnessWitness> {
-    const states = [state, ...cycle.map((step) => this.#graph.to[step] as number)]
+    const states = [state, ...cycle.map((step) => this.#graph.to[step])]
     const enabled = states.map((state) => new Set(this.#components.enabledIn(state)))
     const listed = this.#obligations.listed()
-    const steps = cycle.map((step, index) => this.#taken(states[index] as number, step))
+    const steps = cycle.map((step, index) => this.#taken(states[index], step))
     return listed.map((number): FairnessWitness => {
-      const { purpose: _, ...obligation } = this.#obligations.all[number] as Numbered
+      const { purpose: _, ...obligation } = this.#obligations.all[number]
       if (!enabled.some((set) => set.has(number))) return { ...obligation, kept: "never enabled" }
       for (const kept of ["taken", "reset", "renumbered"] as const) {
         const taken = steps.findIndex((step) => step.get(number) === kept)

@@ -142,7 +142,7 @@ export class LivenessChecker implements Observer, Labeller {
     let [low, high] = [1, this.#levels.length]
     while (low < high) {
       const middle = (low + high) >> 1
-      if ((this.#levels[middle] as number) <= state) low = middle + 1
+      if (this.#levels[middle] <= state) low = middle + 1
       else high = middle
     }
     return low
@@ -173,7 +173,7 @@ export class LivenessChecker implements Observer, Labeller {
     const { layout, questions } = this.#transitions
     const seen = this.#abstract.map(({ question }) => questions.answer(question, words, base))
     this.#labels.push((position) =>
-      position >= FIRST && questions.answer(this.#labelCalls[position - FIRST] as MemoizedCall, words, base) !== 0
+      position >= FIRST && questions.answer(this.#labelCalls[position - FIRST], words, base) !== 0
     )
     layout.memory.take(ABSTRACT * seen.length)
     seen.forEach((number, refinement) => this.#abstractStates[refinement]?.push(number))
@@ -186,7 +186,7 @@ export class LivenessChecker implements Observer, Labeller {
     this.#labels.push((position) => position >= FIRST && answers[at + position - FIRST] !== 0)
     if (refinements === 0) return
     this.#transitions.layout.memory.take(ABSTRACT * refinements)
-    this.#abstractStates.forEach((states, refinement) => states.push(answers[at + asked + refinement] as number))
+    this.#abstractStates.forEach((states, refinement) => states.push(answers[at + asked + refinement]))
   }
 
   found(state: number, from: number): void {
@@ -298,7 +298,7 @@ export class LivenessChecker implements Observer, Labeller {
     for (const first of levels) this.#levels.push(first)
     this.#transitions.layout.memory.take(ABSTRACT * this.#abstract.length * (states - labelled))
     this.#abstract.forEach(({ question }, refinement) => {
-      const abstractStates = this.#abstractStates[refinement] as Array<number>
+      const abstractStates = this.#abstractStates[refinement]
       // Abstract state numbers depend on discovery order, so recompute each from the first state that maps to it.
       const numbers: Array<number> = []
       for (let state = 0; state < states;) {
@@ -334,8 +334,8 @@ export class LivenessChecker implements Observer, Labeller {
     const predicate = this.#labelCalls.find((_, at) => differs(FIRST + at))
     // `restore` has recomputed each abstract state from one state, so it remains to check that the others share it.
     const refinement = this.#abstract.find((_, at) => {
-      const [own, others, images] = [this.#abstractStates[at]!, other.#abstractStates[at]!, new Array<number>()]
-      return numbers.some((state, there) => (images[own[state]!] ??= others[there]!) !== others[there])
+      const [own, others, images] = [this.#abstractStates[at], other.#abstractStates[at], new Array<number>()]
+      return numbers.some((state, there) => (images[own[state]] ??= others[there]) !== others[there])
     })
     return (predicate ?? refinement?.question)?.asked ??
       (differs(EXPANDED) || differs(MUST_LEAVE) ? "steps" : undefined)
@@ -377,12 +377,12 @@ export class LivenessChecker implements Observer, Labeller {
     states: ReadonlyArray<number>,
     cycleSearch: FairCycleSearch,
   ): Generator<undefined, Lasso | CutOff | undefined> {
-    const seen = (is: (state: number) => boolean) => (state: number) => is(states[state] as number)
+    const seen = (is: (state: number) => boolean) => (state: number) => is(states[state])
     if ("holds" in guarantee) return cycleSearch.decide(guarantee.kind, seen(guarantee.holds), seen(guarantee.after))
     return cycleSearch.unfair(
       guarantee.kind,
       seen(guarantee.isEnabled),
-      (from, to) => guarantee.isTaken(states[from] as number, states[to] as number),
+      (from, to) => guarantee.isTaken(states[from], states[to]),
     )
   }
 

@@ -18,11 +18,9 @@ import type { Model } from "../../../src/model/model.ts"
 import { groupsOf } from "../../../src/model/properties/fair-group.ts"
 import type { FairnessRules, Obligation, StepFairness } from "../../../src/model/properties/fairness-rules.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
-import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { MemoizedCall } from "../memo/call-cache.ts"
-import type { Written } from "../step/outcomes.ts"
 import type { Renumbered } from "../step/representation.ts"
-import type { Instance, Transitions } from "../step/transitions.ts"
+import type { Transitions } from "../step/transitions.ts"
 import { ViewedNumbers } from "./viewed-numbers.ts"
 
 /** How a step fulfils an obligation. */
@@ -103,7 +101,7 @@ export class Obligations {
    */
   roleOf(instance: number, outcome: number, changes: boolean, words: Int32Array, base: number): number {
     const { faults, questions } = this.#transitions
-    const isFault = faults[outcome] as boolean
+    const isFault = faults[outcome]
     const isTaken = !isFault && (changes || this.rules !== undefined || this.#writesCounter(outcome))
     const answer = this.rules?.step === undefined ? 0 : questions.answer(this.#ruleCall(instance), words, base)
     const key = 8 * answer + 4 * Number(isFault) + 2 * Number(isTaken) + Number(changes)
@@ -111,7 +109,7 @@ export class Obligations {
     let role = known.get(key)
     if (role === undefined) {
       const { needs = [], outlastsFaults = false, resets = [], supplies = [], takes = [] } = this
-        .#ruleResults[answer] as StepFairness
+        .#ruleResults[answer]
       const taken = isTaken ? [...this.#declared(instance), ...takes].flatMap((one) => this.#withFamily(one)) : []
       const supplied = supplies.map((one) => this.#number(one, "supply"))
       role = !changes && taken.length + supplied.length + resets.length === 0 ? NO_ROLE : this.#role({
@@ -133,7 +131,7 @@ export class Obligations {
     const renumbered = this.#transitions.renumbered(successor)
     if (renumbered.length === 0) return role
     const key = `${role} ${renumbered.join()}`
-    const known = this.#roleNumbers.get(key) ?? this.#role({ ...this.roles[role] as Role, renumbered })
+    const known = this.#roleNumbers.get(key) ?? this.#role({ ...this.roles[role], renumbered })
     this.#roleNumbers.set(key, known)
     return known
   }
@@ -169,9 +167,9 @@ export class Obligations {
     this.#cachedCount = this.all.length
     const known = this.#fulfilled.get(role)
     if (known !== undefined) return known
-    const { resets, takes } = this.roles[role] as Role
+    const { resets, takes } = this.roles[role]
     const fulfilled = new Map<number, Fulfilment>([
-      ...this.#fulfilledUnderView(this.roles[role] as Role).map((number) => [number, "renumbered"] as const),
+      ...this.#fulfilledUnderView(this.roles[role]).map((number) => [number, "renumbered"] as const),
       ...resets.map((number) => [number, "reset"] as const),
       ...takes.map((number) => [number, "taken"] as const),
     ])
@@ -189,9 +187,9 @@ export class Obligations {
   #fulfilledUnderView({ renumbered = [], takes }: Role): ReadonlyArray<number> {
     const view = this.#view
     if (view?.renumbers !== true) return []
-    const taken = takes.map((number) => this.all[number] as Numbered)
+    const taken = takes.map((number) => this.all[number])
     return [...this.all.keys()].filter((number) => {
-      const { action, parameters, purpose } = this.all[number] as Numbered
+      const { action, parameters, purpose } = this.all[number]
       if (purpose === "action") return view.isAffected(parameters, renumbered)
       // A supply comes before the step that needs it, so its numbers may have been lowered in between.
       return taken.some((one) =>
@@ -203,7 +201,7 @@ export class Obligations {
 
   /** The state-independent obligations of an instance. */
   #declared(instance: number): ReadonlyArray<Obligation> {
-    const { name: action, parameters: given } = (this.#transitions.instances[instance] as Instance).question.asked
+    const { name: action, parameters: given } = this.#transitions.instances[instance].question.asked
     const argumentsOf = (each: ReadonlyArray<string>) => Object.fromEntries(each.map((name) => [name, given[name]]))
     // The actions of a group share one obligation, which any of them can enable or fulfil.
     const shared = groupsOf(this.#model, action).map(([group, { actions, each = [], strength }]) => ({
@@ -232,8 +230,8 @@ export class Obligations {
     const view = this.#view
     if (view?.hasCounters !== true) return false
     const { layout, outcomes } = this.#transitions
-    return (outcomes[outcome] as Written).some((field, at) =>
-      at % 2 === 0 && view.isCounter((layout.slots[layout.slotOf[field] as number] as Slot).path)
+    return outcomes[outcome].some((field, at) =>
+      at % 2 === 0 && view.isCounter(layout.slots[layout.slotOf[field]].path)
     )
   }
 
@@ -242,7 +240,7 @@ export class Obligations {
     const known = this.#ruleCalls.get(instance)
     if (known !== undefined) return known
     const { instances, questions } = this.#transitions
-    const { asked } = (instances[instance] as Instance).question
+    const { asked } = instances[instance].question
     const { name: action, parameters } = asked
     const answer = () => {
       const rule = questions.run(asked, () => {

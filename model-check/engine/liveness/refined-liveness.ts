@@ -15,7 +15,7 @@ import { bind, type Bound } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
 import { type Evaluate, evaluator } from "../step/evaluator.ts"
 import { fairSteps } from "./fair-steps.ts"
-import { type Numbered, Obligations } from "./obligations.ts"
+import { Obligations } from "./obligations.ts"
 
 /** A liveness property or fairness condition of the abstract model, over abstract state numbers. */
 export type AbstractGuarantee =
@@ -64,7 +64,7 @@ export class RefinedLiveness {
           const [s] = questions.recorder.views
           return this.#number(Object.fromEntries(Object.entries(mapping).map(([name, of]) => [name, of(s)])))
         }),
-      show: (number) => encode(this.#abstract.plain(this.#states[number] as CompiledState)),
+      show: (number) => encode(this.#abstract.plain(this.#states[number])),
     })
   }
 
@@ -86,18 +86,17 @@ export class RefinedLiveness {
     const fingerprints = this.#states.map((state) => this.#abstract.fingerprint(state))
     const states = this.#states.map((state) => fairSteps(this.#abstract, obligations, state))
     return [...new Set(states.flatMap(({ enables }) => [...enables]))].map((obligation) => {
-      const { action, parameters, strength } = obligations.all[obligation] as Numbered
+      const { action, parameters, strength } = obligations.all[obligation]
       const fulfilling = states.map(({ steps }) =>
         steps.filter(({ role }) => obligations.fulfilledBy(role).has(obligation)).map(({ to }) => to)
       )
       // If an abstract stutter fulfils the obligation, being in the state is enough.
-      const isFulfilledIn = fulfilling.map((successors, state) => successors.includes(fingerprints[state] as string))
+      const isFulfilledIn = fulfilling.map((successors, state) => successors.includes(fingerprints[state]))
       return {
         words: `${strength} fairness of ${formatCall(action, parameters)}`,
         kind: strength,
         isEnabled: (state) => states[state]?.enables.has(obligation) === true && isFulfilledIn[state] === false,
-        isTaken: (from, to) =>
-          isFulfilledIn[from] === true || fulfilling[from]?.includes(fingerprints[to] as string) === true,
+        isTaken: (from, to) => isFulfilledIn[from] === true || fulfilling[from]?.includes(fingerprints[to]) === true,
       }
     })
   }

@@ -48,8 +48,8 @@ export class StepGraph {
   /** Adds a state; returns false if it is already present. Until {@link order}, states use the search's numbers. */
   add(state: number): boolean {
     const [at, bit] = [state >> 5, 1 << (state & 31)]
-    if (((this.#members[at] as number) & bit) !== 0) return false
-    this.#members[at] = (this.#members[at] as number) | bit
+    if ((this.#members[at] & bit) !== 0) return false
+    this.#members[at] = this.#members[at] | bit
     this.states++
     return true
   }
@@ -75,23 +75,23 @@ export class StepGraph {
   /** Finishes construction, and renumbers the states densely. */
   order(): void {
     for (let word = 1; word < this.#prefixCounts.length; word++) {
-      this.#prefixCounts[word] = (this.#prefixCounts[word - 1] as number) + popCount(this.#members[word - 1] as number)
+      this.#prefixCounts[word] = this.#prefixCounts[word - 1] + popCount(this.#members[word - 1])
     }
     const [sources, starts] = [this.#numbers, this.#first]
     this.#numbers = this.#memory.words(this.states)
     this.#first = this.#memory.words(this.states)
     this.#end = this.#memory.words(this.states)
     for (let source = 0; source < this.#sources; source++) {
-      const state = this.#rank(sources[source] as number)
-      this.#first[state] = starts[source] as number
-      this.#end[state] = source + 1 < this.#sources ? starts[source + 1] as number : this.#steps
+      const state = this.#rank(sources[source])
+      this.#first[state] = starts[source]
+      this.#end[state] = source + 1 < this.#sources ? starts[source + 1] : this.#steps
     }
     this.#memory.free(sources)
     this.#memory.free(starts)
     let state = 0
     for (let number = 0; state < this.states; number++) if (this.#has(number)) this.#numbers[state++] = number
     for (let step = 0; step < this.#steps; step++) {
-      const to = this.to[step] as number
+      const to = this.to[step]
       this.to[step] = to >= 0 && this.#has(to) ? this.#rank(to) : OUTSIDE
     }
   }
@@ -105,7 +105,7 @@ export class StepGraph {
 
   /** The number of a state in the search. */
   number(state: number): number {
-    return this.#numbers[state] as number
+    return this.#numbers[state]
   }
 
   /** How many states here have a lower number in the search. */
@@ -120,26 +120,26 @@ export class StepGraph {
 
   /** The number of the role of a step. */
   role(step: number): number {
-    return this.#roles[step] as number
+    return this.#roles[step]
   }
 
   /** The first step out of a state. */
   begin(state: number): number {
-    return this.#first[state] as number
+    return this.#first[state]
   }
 
   /** One past the last step out of a state. */
   end(state: number): number {
-    return this.#end[state] as number
+    return this.#end[state]
   }
 
   #has(number: number): boolean {
-    return (((this.#members[number >> 5] as number) >>> (number & 31)) & 1) === 1
+    return ((this.#members[number >> 5] >>> (number & 31)) & 1) === 1
   }
 
   #rank(number: number): number {
     const word = number >> 5
-    return (this.#prefixCounts[word] as number) + popCount((this.#members[word] as number) & ((1 << (number & 31)) - 1))
+    return this.#prefixCounts[word] + popCount(this.#members[word] & ((1 << (number & 31)) - 1))
   }
 }
 

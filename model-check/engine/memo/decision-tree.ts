@@ -137,22 +137,22 @@ export class DecisionTrees {
 
   /** The read set of a tree, as `2 · field + side`. */
   reads(tree: number): ReadonlySet<number> {
-    return this.#reads[tree] as Set<number>
+    return this.#reads[tree]
   }
 
   /** The read set of a tree's paths to result 0, as `2 · field + side`. */
   readsOfZero(tree: number): ReadonlySet<number> {
-    return this.#readsOfZero[tree] as Set<number>
+    return this.#readsOfZero[tree]
   }
 
   /** The number of paths that a tree has learned. */
   paths(tree: number): number {
-    return this.#paths[tree] as number
+    return this.#paths[tree]
   }
 
   /** The bytes used by a tree's learned paths. */
   bytesOf(tree: number): number {
-    return this.#bytesOf[tree] as number
+    return this.#bytesOf[tree]
   }
 
   /** The number of trees. */
@@ -162,7 +162,7 @@ export class DecisionTrees {
 
   /** The root of a tree. It is valid until {@link shape} changes. */
   root(tree: number): number {
-    return this.#roots[tree] as number
+    return this.#roots[tree]
   }
 
   /** Moves the trees to the kernel's heap, and returns the address of their struct. */
@@ -178,17 +178,17 @@ export class DecisionTrees {
   walk(tree: number, words: Int32Array, base: number): number {
     const { mask, shift, word } = this.#layout
     const pool = this.#pool
-    let child = this.#roots[tree] as number
+    let child = this.#roots[tree]
     while (child > 0) {
-      const field = pool[child + FIELD] as number
+      const field = pool[child + FIELD]
       if (field < 0) {
-        child = pool[child + CHILDREN] as number
+        child = pool[child + CHILDREN]
         continue
       }
-      const value = ((words[base + (word[field] as number)] as number) >>> (shift[field] as number)) &
-        (mask[field] as number)
-      child = value < (pool[child + ARITY] as number)
-        ? pool[child + CHILDREN + value] as number
+      const value = (words[base + word[field]] >>> shift[field]) &
+        mask[field]
+      child = value < pool[child + ARITY]
+        ? pool[child + CHILDREN + value]
         : this.#overflow.get(child, value)
     }
     return -1 - child
@@ -197,19 +197,19 @@ export class DecisionTrees {
   /** Like {@link walk}, for a tree that reads the states before and after a step. */
   walkStep(tree: number, before: Int32Array, beforeBase: number, after: Int32Array, afterBase: number): number {
     const pool = this.#pool
-    let child = this.#roots[tree] as number
+    let child = this.#roots[tree]
     while (child > 0) {
-      const read = pool[child + FIELD] as number
+      const read = pool[child + FIELD]
       if (read < 0) {
-        child = pool[child + CHILDREN] as number
+        child = pool[child + CHILDREN]
         continue
       }
       const field = read >> 1
       const value = (read & 1) === 0
         ? this.#layout.get(before, beforeBase, field)
         : this.#layout.get(after, afterBase, field)
-      child = value < (pool[child + ARITY] as number)
-        ? pool[child + CHILDREN + value] as number
+      child = value < pool[child + ARITY]
+        ? pool[child + CHILDREN + value]
         : this.#overflow.get(child, value)
     }
     return -1 - child
@@ -221,23 +221,23 @@ export class DecisionTrees {
    */
   next(tree: number, node: number, value: number): number {
     let child = this.#child(tree, node, value)
-    while (child > 0 && (this.#pool[child + FIELD] as number) < 0) child = this.#pool[child + CHILDREN] as number
+    while (child > 0 && this.#pool[child + FIELD] < 0) child = this.#pool[child + CHILDREN]
     return child
   }
 
   /** The field that a node reads. */
   fieldAt(node: number): number {
-    return this.#pool[node + FIELD] as number
+    return this.#pool[node + FIELD]
   }
 
   /** Walks a tree with field values from `reader`. Returns the result, or -1 if it has not been learned. */
   retrace(tree: number, reader: Reader): number {
-    let child = this.#roots[tree] as number
+    let child = this.#roots[tree]
     while (child > 0) {
-      const field = this.#pool[child + FIELD] as number
+      const field = this.#pool[child + FIELD]
       if (field < 0) {
         reader.mark((-1 - field) >> 1)
-        child = this.#pool[child + CHILDREN] as number
+        child = this.#pool[child + CHILDREN]
       } else child = this.#child(tree, child, reader.read(field))
     }
     return -1 - child
@@ -246,8 +246,8 @@ export class DecisionTrees {
   /** The reads and marks, in the form of the log, that a tree already makes in the recorder's states. */
   path(tree: number, steps: boolean): ReadonlyArray<number> {
     const reads: Array<number> = []
-    for (let node = this.#roots[tree]!; node > 0;) {
-      const field = this.#pool[node + FIELD]!
+    for (let node = this.#roots[tree]; node > 0;) {
+      const field = this.#pool[node + FIELD]
       const read = field < 0 || steps ? field : 2 * field
       reads.push(read)
       node = this.#child(tree, node, read < 0 ? 0 : this.#recorder.loaded((read & 1) as Side, read >> 1))
@@ -271,12 +271,12 @@ export class DecisionTrees {
     const before = (at: number): ReadonlyMap<number, number> => {
       if (known === undefined) {
         known = new Map()
-        for (let entry = 0; entry < at; entry += 2) known.set(readAt(entry), log[entry + 1] as number)
+        for (let entry = 0; entry < at; entry += 2) known.set(readAt(entry), log[entry + 1])
       }
       return known
     }
     const readAt = (at: number): number => {
-      const logged = log[at] as number
+      const logged = log[at]
       return logged < 0 || steps ? logged : logged >> 1
     }
     /** Skips nodes that were spliced in for a later search, if an earlier search has already read their element. */
@@ -284,7 +284,7 @@ export class DecisionTrees {
       for (;;) {
         const node = this.#child(tree, from, by)
         if (node <= 0) return node
-        const read = this.#pool[node + FIELD] as number
+        const read = this.#pool[node + FIELD]
         if (read === wanted || read < 0) return node
         const value = before(at).get(read)
         if (value === undefined) return node
@@ -293,8 +293,8 @@ export class DecisionTrees {
       }
     }
     for (let at = 0; at < log.length; at += 2) {
-      const logged = log[at] as number
-      const value = log[at + 1] as number
+      const logged = log[at]
+      const value = log[at + 1]
       const read = readAt(at)
       let node = skip(at, read)
       if (node < 0) throw new Inconsistent()
@@ -312,18 +312,18 @@ export class DecisionTrees {
     this.#setChild(tree, from, by, -1 - result)
     if (result === 0) {
       for (let at = 0; at < log.length; at += 2) {
-        if ((log[at] as number) >= 0) this.#recordZeroRead(tree, log[at] as number)
+        if (log[at] >= 0) this.#recordZeroRead(tree, log[at])
       }
     }
-    this.#paths[tree] = (this.#paths[tree] as number) + 1
+    this.#paths[tree] = this.#paths[tree] + 1
     if (this.#paths[tree] === 1) this.#reshape(tree)
   }
 
   /** Empties a tree, so that other trees can reuse its memory. */
   forget(tree: number): void {
-    const entries = this.#entriesOf[tree] as number
-    for (let chunk = ((this.#ends[tree] as number) - 1) >> LOG2; chunk > 0;) {
-      const before = this.#chunkLinks[chunk] as number
+    const entries = this.#entriesOf[tree]
+    for (let chunk = (this.#ends[tree] - 1) >> LOG2; chunk > 0;) {
+      const before = this.#chunkLinks[chunk]
       if (entries > 0) this.#retired.add(chunk)
       else this.#release(chunk)
       chunk = before
@@ -370,8 +370,8 @@ export class DecisionTrees {
   }
 
   #reset(tree: number): void {
-    this.#memory.give(this.#bytesOfObjects[tree] as number)
-    this.bytes -= this.#bytesOf[tree] as number
+    this.#memory.give(this.#bytesOfObjects[tree])
+    this.bytes -= this.#bytesOf[tree]
     this.#bytesOfObjects[tree] =
       this.#bytesOf[tree] =
       this.#ends[tree] =
@@ -391,15 +391,15 @@ export class DecisionTrees {
 
   /** The child of a node for a value; the child of node 0 is the root. */
   #child(tree: number, node: number, value: number): number {
-    if (node === 0) return this.#roots[tree] as number
-    return value < (this.#pool[node + ARITY] as number)
-      ? this.#pool[node + CHILDREN + value] as number
+    if (node === 0) return this.#roots[tree]
+    return value < this.#pool[node + ARITY]
+      ? this.#pool[node + CHILDREN + value]
       : this.#overflow.get(node, value)
   }
 
   #setChild(tree: number, node: number, value: number, child: number): void {
     if (node === 0) this.#roots[tree] = child
-    else if (value < (this.#pool[node + ARITY] as number)) this.#pool[node + CHILDREN + value] = child
+    else if (value < this.#pool[node + ARITY]) this.#pool[node + CHILDREN + value] = child
     else {
       const bytes = this.#overflow.set(node, value, child)
       this.#charge(tree, bytes)
@@ -408,18 +408,18 @@ export class DecisionTrees {
   }
 
   #addEntry(tree: number): void {
-    ;(this.#entriesOf[tree] as number)++
+    this.#entriesOf[tree]++
     this.#entries++
   }
 
   #charge(tree: number, bytes: number): void {
-    ;(this.#bytesOf[tree] as number) += bytes
+    this.#bytesOf[tree] += bytes
     this.bytes += bytes
   }
 
   #chargeObject(tree: number, bytes: number): void {
     this.#memory.take(bytes)
-    ;(this.#bytesOfObjects[tree] as number) += bytes
+    this.#bytesOfObjects[tree] += bytes
     this.#charge(tree, bytes)
   }
 
@@ -445,7 +445,7 @@ export class DecisionTrees {
 
   #allocate(tree: number, children: number): number {
     const length = CHILDREN + children
-    const end = this.#ends[tree] as number
+    const end = this.#ends[tree]
     const used = end & (CHUNK - 1)
     const node = used === 0 || used + length > CHUNK ? this.#chunk(tree) << LOG2 : end
     this.#ends[tree] = node + length
@@ -456,13 +456,13 @@ export class DecisionTrees {
   /** Allocates another chunk for a tree. */
   #chunk(tree: number): number {
     let chunk = this.#free
-    if (chunk > 0) this.#free = this.#chunkLinks[chunk] as number
+    if (chunk > 0) this.#free = this.#chunkLinks[chunk]
     else {
       this.#pool = this.#memory.grown(this.#pool, (this.#chunks + 1) * CHUNK)
       this.#chunkLinks = this.#memory.grown(this.#chunkLinks, this.#chunks + 1)
       chunk = this.#chunks++
     }
-    this.#chunkLinks[chunk] = Math.max(0, ((this.#ends[tree] as number) - 1) >> LOG2)
+    this.#chunkLinks[chunk] = Math.max(0, (this.#ends[tree] - 1) >> LOG2)
     this.#charge(tree, 4 * CHUNK)
     return chunk
   }
@@ -475,8 +475,8 @@ export class DecisionTrees {
       if (!this.#isLive(mark.node)) continue
       this.changes++
       const rest = this.#allocate(mark.tree, 2)
-      this.#pool[rest] = this.#pool[mark.node] as number
-      this.#pool[rest + CHILDREN] = this.#pool[mark.node + CHILDREN] as number
+      this.#pool[rest] = this.#pool[mark.node]
+      this.#pool[rest + CHILDREN] = this.#pool[mark.node + CHILDREN]
       this.#pool[mark.node] = mark.steps ? 2 * field + mark.side : field
       this.#pool[mark.node + CHILDREN] = rest
       mark.node = rest
@@ -495,11 +495,11 @@ export class DecisionTrees {
 
   /** Adds a read to a tree's set; returns whether it is new. */
   #addRead(sets: Array<Set<number>>, tree: number, read: number): boolean {
-    let reads = sets[tree] as Set<number>
+    let reads = sets[tree]
     if (reads.has(read)) return false
     if (reads === NO_READS) {
       this.#memory.take(READ_SET_BYTES)
-      ;(this.#bytesOfObjects[tree] as number) += READ_SET_BYTES
+      this.#bytesOfObjects[tree] += READ_SET_BYTES
       reads = sets[tree] = new Set()
     }
     this.#chargeObject(tree, READ_BYTES)

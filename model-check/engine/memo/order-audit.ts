@@ -112,7 +112,7 @@ class Trials<K> implements Finder {
       if (decisive.size > 0 && reordering.keys().some(({ location }) => decisive.has(location))) continue
       if (reordering.size === 0 || !this.#changesResult(reordering, iterated)) continue
       const premises = this.#addDependence(reordering)
-      if (premises.length === 1) decisive.add(premises[0]!)
+      if (premises.length === 1) decisive.add(premises[0])
     }
     return trials
   }
@@ -159,7 +159,7 @@ class Trials<K> implements Finder {
       const rest = new Map(needed.entries().filter(([container]) => container.location !== location))
       if (rest.size > 0 && this.#changesResult(rest)) needed = rest
     }
-    const [container, permutation] = [...needed][0]!
+    const [container, permutation] = [...needed][0]
     const premises = locationsOf(needed.keys())
     const orders = [show(keysOf(container)), show(keysOf(container, permutation))] as const
     this.#orders.add({ premises, dependence: { asked: this.#call.asked, variable: container.location.name, orders } })

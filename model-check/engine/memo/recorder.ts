@@ -194,7 +194,7 @@ export class Recorder {
     let index = 0
     while (index < vector.length && vector[index] === words[base + index]) index++
     if (index === vector.length) return
-    for (; index < vector.length; index++) vector[index] = words[base + index] as number
+    for (; index < vector.length; index++) vector[index] = words[base + index]
     this.#states[side]++
   }
 
@@ -242,14 +242,14 @@ export class Recorder {
     return () => {
       const reads = [...this.log.filter((_, at) => at >= from && at % 2 === 0), ...shownReads]
       const slots = reads.map((read) =>
-        read < 0 ? this.searches[(-1 - read) >> 1]!.slot : this.#layout.slotOf[read >> 1]!
+        read < 0 ? this.searches[(-1 - read) >> 1].slot : this.#layout.slotOf[read >> 1]
       )
       this.#isRecorded = wasRecorded
       this.#shownReads = undefined
       if (!wasRecorded) this.log.length = from
       return {
         fields: new Set(reads.filter((read) => read >= 0)).size,
-        slots: new Set(slots.map((slot) => this.#layout.slots[slot]!)),
+        slots: new Set(slots.map((slot) => this.#layout.slots[slot])),
       }
     }
   }
@@ -292,9 +292,9 @@ export class Recorder {
   /** The contents of a slot on side 0 after the given writes: a value, or a view of a set or bag. */
   current(slot: number, written: PendingWrites): unknown {
     const read = (field: number) => this.readAfter(field, written)
-    const field = this.#layout.valueField[slot] as number
+    const field = this.#layout.valueField[slot]
     if (field >= 0) return this.#valueAfter(field, written)
-    const declared = this.#layout.slots[slot] as Slot
+    const declared = this.#layout.slots[slot]
     return this.#guardedMembers(0, slot, declared, read)()
   }
 
@@ -326,13 +326,13 @@ export class Recorder {
 
   /** The length of a list after the given writes. */
   lengthOf(slot: number, written: PendingWrites): number {
-    const field = this.#layout.valueField[slot] as number
+    const field = this.#layout.valueField[slot]
     return this.#layout.value(field, this.readAfter(field, written)) as number
   }
 
   /** Translates a search to another slot by mapping its pattern, and returns the new search's number. */
   searchLike(search: number, slot: number, pattern: (of: unknown) => unknown): number {
-    const like = this.searches[search] as Search
+    const like = this.searches[search]
     return like.pattern === everything ? this.#searchAll(slot) : this.#search(slot, pattern(like.pattern))
   }
 
@@ -347,11 +347,11 @@ export class Recorder {
     const name = `${slot} ${pattern === everything ? "all" : encode([pattern])}`
     const known = this.#searchNumbers.get(name)
     if (known !== undefined) return known
-    const { name: variable, patternObjection } = this.#layout.slots[slot] as Slot
+    const { name: variable, patternObjection } = this.#layout.slots[slot]
     const problem = patternObjection?.(pattern)
     if (problem !== undefined) throw new OutsideDomain({ name: variable, expected: () => problem }, pattern)
     const matches = pattern === everything ? () => true : matcher(pattern, encode)
-    const fields = (this.#layout.elementFields[slot] as Array<number>)
+    const fields = this.#layout.elementFields[slot]
       .filter((field) => matches(this.#layout.elementOf(field)))
     this.#layout.memory.entry(this.#searchNumbers, SEARCH_BYTES + name.length + MATCH_BYTES * fields.length)
     // Copy the pattern: the caller may mutate it, and symmetry reduction later permutes it.
@@ -368,10 +368,10 @@ export class Recorder {
     const known = isCached ? this.#known[side][number] : undefined
     if (known?.state === state) return known
     this.shown?.search(side, number)
-    const candidates = (this.searches[number] as Search).fields
+    const candidates = this.searches[number].fields
     const fields: Array<number> = []
     for (let at = 0, { length } = candidates; at < length; at++) {
-      const field = candidates[at]!
+      const field = candidates[at]
       if ((read === undefined ? this.read(side, field) : read(field)) > 0) fields.push(field)
     }
     const found: Members = { state, fields, values: undefined }
@@ -391,13 +391,13 @@ export class Recorder {
   /** The name of a variable whose value this run has read and that has since been mutated, if any. */
   changed(): string | undefined {
     for (let at = 0; at < this.log.length; at += 2) {
-      const read = this.log[at] as number
+      const read = this.log[at]
       if (read < 0) continue
       const field = read >> 1
-      const slot = this.#layout.slotOf[field] as number
-      const { kind, name } = this.#layout.slots[slot] as Slot
+      const slot = this.#layout.slotOf[field]
+      const { kind, name } = this.#layout.slots[slot]
       const value = kind === "value" ?
-        this.#layout.value(field, this.log[at + 1] as number) :
+        this.#layout.value(field, this.log[at + 1]) :
         this.#layout.elementOf(field)
       if (!isUnchanged(value)) return name
     }
@@ -409,12 +409,12 @@ export class Recorder {
     const part = (slots: ReadonlyArray<number>, path: ReadonlyArray<string | number>): View => {
       const below = Map.groupBy(
         slots,
-        (index) => (this.#layout.slots[index] as Slot).path[path.length] as string | number,
+        (index) => this.#layout.slots[index].path[path.length],
       )
       const getters = new Map<string, () => unknown>()
       for (const [key, indices] of below) {
-        const index = indices[0] as number
-        const slot = this.#layout.slots[index] as Slot
+        const index = indices[0]
+        const slot = this.#layout.slots[index]
         const isLeaf = slot.path.length === path.length + 1
         const isList = slot.place !== undefined && slot.path.length === path.length + 2
         const whole = isList
@@ -443,7 +443,7 @@ export class Recorder {
   }
 
   #getter(side: Side, slot: number): () => unknown {
-    const field = this.#layout.valueField[slot] as number
+    const field = this.#layout.valueField[slot]
     return () => this.#value(side, field)
   }
 
@@ -452,10 +452,10 @@ export class Recorder {
     [length, ...places]: ReadonlyArray<number>,
     read: (field: number) => unknown,
   ): View<ReadonlyArray<unknown>> {
-    const held = (slot: number): unknown => read(this.#layout.valueField[slot] as number)
+    const held = (slot: number): unknown => read(this.#layout.valueField[slot])
     const item = (place: number): ReadonlyArray<unknown> =>
-      place < places.length ? held(places[place] as number) as ReadonlyArray<unknown> : []
-    return listView(() => held(length as number) as number, item)
+      place < places.length ? held(places[place]) as ReadonlyArray<unknown> : []
+    return listView(() => held(length) as number, item)
   }
 
   /** The view of a set or bag. It could never equal a `Set` or an array, so comparing it throws. */
@@ -507,7 +507,7 @@ export class Recorder {
       some: (pattern: unknown) => {
         const number = search(pattern)
         this.shown?.search(side, number)
-        const { fields } = this.searches[number] as Search
+        const { fields } = this.searches[number]
         if (fields.some((field) => read(field) > 0)) return true
         this.mark(side, number)
         return false

@@ -40,11 +40,11 @@ export class ReorderedCall implements AuditedCall<Input> {
     // Most trials read what the original call has read.
     if (this.#log !== undefined && this.#deviating === undefined) return
     for (let at = 0; at < log.length; at += 2) {
-      const [read, number] = [log[at]!, log[at + 1]!]
+      const [read, number] = [log[at], log[at + 1]]
       const value = read < 0 ? undefined : layout.content(read >> 1, number)
-      if (typeof value === "object" && value !== null) add(read, value, layout.location(layout.slotOf[read >> 1]!))
+      if (typeof value === "object" && value !== null) add(read, value, layout.location(layout.slotOf[read >> 1]))
     }
-    for (const { field, key, value } of intermediates) add(key, value, layout.location(layout.slotOf[field]!))
+    for (const { field, key, value } of intermediates) add(key, value, layout.location(layout.slotOf[field]))
     if (layout.orders.parameters.size === 0) return
     for (const [name, value] of Object.entries(this.asked.parameters)) {
       const location = layout.orders.parameters.get(value)
@@ -61,7 +61,7 @@ export class ReorderedCall implements AuditedCall<Input> {
     } finally {
       this.#recorder.substitutes = undefined
       for (let at = 0; at < log.length; at += 2) {
-        if (log[at] !== original[at]) (this.#deviating ??= new Set()).add(log[at]!)
+        if (log[at] !== original[at]) (this.#deviating ??= new Set()).add(log[at])
       }
     }
   }
@@ -72,7 +72,7 @@ export class ReorderedCall implements AuditedCall<Input> {
     const { log } = this.#recorder
     log.length = 0
     for (const entry of this.#log) log.push(entry)
-    for (let at = 0; at < log.length; at += 2) this.#deviating?.delete(log[at]!)
+    for (let at = 0; at < log.length; at += 2) this.#deviating?.delete(log[at])
     return [...this.#deviating ?? []]
   }
 }

@@ -59,7 +59,7 @@ export class TrialBudget {
     if (this.minRank < RANKS.collection) this.#credit -= SEARCH
     let accounts = this.#accounts.get(name)
     if (accounts === undefined) this.#accounts.set(name, accounts = [new Map(), new Map()])
-    return accounts[Number(isDisabled)]!
+    return accounts[Number(isDisabled)]
   }
 
   /** The most orders that may be enumerated for a container in one call; 0 if its budget is spent. */

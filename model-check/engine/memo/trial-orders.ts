@@ -21,7 +21,7 @@ const picked = (size: number, pick: (choices: number) => number): ReadonlyArray<
   const permutation = positions(size)
   for (let at = 0; at < size - 1; at++) {
     const other = at + pick(size - at)
-    ;[permutation[at], permutation[other]] = [permutation[other]!, permutation[at]!]
+    ;[permutation[at], permutation[other]] = [permutation[other], permutation[at]]
   }
   return permutation
 }

@@ -45,7 +45,7 @@ export class Backtracking {
 
   /** Makes the next choice of the current run. */
   choose<A>(options: ReadonlyArray<A>): A {
-    return options[this.index(options.length)] as A
+    return options[this.index(options.length)]
   }
 
   /** Like {@link choose}, but returns an index below `count`. */
@@ -57,7 +57,7 @@ export class Backtracking {
     const at = this.#depth++
     if (at === this.#length) this.#path[this.#length++] = 0
     this.#widths[at] = count
-    return this.#path[at] as number
+    return this.#path[at]
   }
 
   /** Advances to the next run; returns false if there is none. */
@@ -67,7 +67,7 @@ export class Backtracking {
     this.#depth = 0
     for (this.#length = depth; this.#length > 0; this.#length--) {
       const at = this.#shared = this.#length - 1
-      if (++(this.#path[at] as number) < (this.#widths[at] as number)) return true
+      if (++this.#path[at] < this.#widths[at]) return true
     }
     return false
   }

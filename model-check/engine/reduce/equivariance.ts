@@ -328,12 +328,12 @@ export class Equivariance implements Prover {
     const after = other.says.writes(otherAnswer)
     const facts = says.layout === this.#facts.layout ? this.#facts : FactPermutation.of(says.layout, this.names)
     for (let at = 0; at < after.length; at += 2) {
-      facts.noteOrder(after[at] as number, Math.max(0, after[at + 1] as number))
+      facts.noteOrder(after[at], Math.max(0, after[at + 1]))
     }
     if (written.length !== after.length) return false
     for (let at = 0; at < written.length; at += 2) {
-      const field = facts.field(written[at] as number, permutation)
-      const number = facts.number(written[at] as number, written[at + 1] as number, permutation)
+      const field = facts.field(written[at], permutation)
+      const number = facts.number(written[at], written[at + 1], permutation)
       let place = 0
       while (place < after.length && after[place] !== field) place += 2
       if (after[place + 1] !== number) return false
@@ -351,7 +351,7 @@ export class Equivariance implements Prover {
     const moved = names ?? [...images.keys()].filter((name) => images[name] !== UNASSIGNED && images[name] !== name)
     return {
       asked,
-      names: moved.length === 0 ? this.names.names : moved.map((name) => this.names.names[name] as string),
+      names: moved.length === 0 ? this.names.names : moved.map((name) => this.names.names[name]),
       reason,
       trace: this.#calls.trace(),
     }

@@ -4,7 +4,6 @@
  *
  * @module
  */
-import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { Key } from "../state/fingerprint.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { BIPARTITION, type Permutation, type SymmetricNames } from "../state/symmetric-names.ts"
@@ -78,7 +77,7 @@ export class FactPermutation {
   /** All names that a fact is about. A bipartition lists one side only, but is about the names on both. */
   namesInFact(field: number, number: number): ReadonlyArray<number> {
     const [inField, inValue] = [this.namesInField(field), this.namesInValue(field, number)]
-    if (inValue.length > 0 && this.#listKey(this.layout.slotOf[field] as number) === BIPARTITION) {
+    if (inValue.length > 0 && this.#listKey(this.layout.slotOf[field]) === BIPARTITION) {
       return [...this.names.names.keys()]
     }
     return inValue.length === 0 ? inField : inField.length === 0 ? inValue : [...new Set([...inField, ...inValue])]
@@ -90,9 +89,9 @@ export class FactPermutation {
     const known = images.names.length === 0 ? field : images.get(permutation)
     if (known !== undefined) return known
     const { layout } = this
-    const slot = this.slotOf(layout.slotOf[field] as number, permutation)
+    const slot = this.slotOf(layout.slotOf[field], permutation)
     const found = this.#isValue(field)
-      ? layout.valueField[slot] as number
+      ? layout.valueField[slot]
       : layout.element(slot, this.#permuted(field, layout.elementOf(field), permutation))
     return images.set(permutation, found, layout.memory)
   }
@@ -117,13 +116,13 @@ export class FactPermutation {
     const other = this.#fieldEntry(field).names.length === 0 ? field : this.#fieldEntry(field).get(permutation)
     const image = isValue ? this.#valueEntry(field, number).get(permutation) : number
     if (other !== undefined && image !== undefined && image < layout.room(other)) {
-      const at = (layout.keyBase[other] as number) + image
+      const at = layout.keyBase[other] + image
       // A count in a bag that has not occurred has no key yet.
-      if (layout.keyLo[at] !== 0) return [layout.keyLo[at] as number, layout.keyHi[at] as number]
+      if (layout.keyLo[at] !== 0) return [layout.keyLo[at], layout.keyHi[at]]
     }
     const value = isValue ? layout.value(field, number) : layout.elementOf(field)
     return layout.keyOf(
-      this.slotOf(layout.slotOf[field] as number, permutation),
+      this.slotOf(layout.slotOf[field], permutation),
       this.#permuted(field, value, permutation),
       number,
     )
@@ -132,8 +131,8 @@ export class FactPermutation {
   /** The role of a name in a fact, as a text that is invariant under permutation. */
   signature(name: number, field: number, number: number): string {
     const { layout, names } = this
-    const slot = layout.slotOf[field] as number
-    const { instances } = layout.slots[slot] as Slot
+    const slot = layout.slotOf[field]
+    const { instances } = layout.slots[slot]
     const value = this.#isValue(field) ? layout.value(field, number) : layout.elementOf(field)
     const ofValue = names.signature(name, value, this.#listKey(slot), instances)
     return `${names.signature(name, this.#path(slot), "")} ${ofValue} ${this.#isValue(field) ? "" : number}`
@@ -151,16 +150,16 @@ export class FactPermutation {
 
   /** Makes room for a multiplicity in a bag. Increments, which are negative, pass through. */
   #copies(field: number, number: number): number {
-    const isBag = this.layout.slots[this.layout.slotOf[field] as number]?.kind === "bag"
+    const isBag = this.layout.slots[this.layout.slotOf[field]]?.kind === "bag"
     return isBag && number > 0 ? this.layout.count(field, number) : number
   }
 
   #isValue(field: number): boolean {
-    return (this.layout.valueField[this.layout.slotOf[field] as number] as number) >= 0
+    return this.layout.valueField[this.layout.slotOf[field]] >= 0
   }
 
   #path(slot: number): ReadonlyArray<string> {
-    return this.#paths[slot] as ReadonlyArray<string>
+    return this.#paths[slot]
   }
 
   #listKey(slot: number): string {
@@ -168,12 +167,12 @@ export class FactPermutation {
   }
 
   #permuted(field: number, value: unknown, permutation: Permutation): unknown {
-    const slot = this.layout.slotOf[field] as number
+    const slot = this.layout.slotOf[field]
     return this.names.permuted(value, permutation, this.#listKey(slot), this.layout.slots[slot]?.instances)
   }
 
   #scan(slot: number, value: unknown): ReadonlyArray<number> {
-    const { instances } = this.layout.slots[slot] as Slot
+    const { instances } = this.layout.slots[slot]
     this.layout.memory.take(ENTRY)
     this.names.noteOrder(value, this.#listKey(slot), instances)
     return this.names.occurringIn(value, instances)
@@ -188,7 +187,7 @@ export class FactPermutation {
   }
 
   #addField(field: number): Images<number> {
-    const slot = this.layout.slotOf[field] as number
+    const slot = this.layout.slotOf[field]
     const inElement = this.#isValue(field) ? NONE : this.#scan(slot, this.layout.elementOf(field))
     return this.#fields[field] = new Images([...new Set([...this.#imagesOfSlot(slot).names, ...inElement])])
   }
@@ -197,7 +196,7 @@ export class FactPermutation {
     const values = this.#values[field] ??= []
     return values[number] ??= new ValueImages(
       this.namesInField(field),
-      this.#scan(this.layout.slotOf[field] as number, this.layout.value(field, number)),
+      this.#scan(this.layout.slotOf[field], this.layout.value(field, number)),
     )
   }
 }

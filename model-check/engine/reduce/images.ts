@@ -36,7 +36,7 @@ export class Images<A> {
     const { names } = this
     let code = 0
     for (let at = 0; at < names.length; at++) {
-      code = code * (permutation.length + 1) + (permutation[names[at] as number] as number) + 1
+      code = code * (permutation.length + 1) + permutation[names[at]] + 1
     }
     return code <= Number.MAX_SAFE_INTEGER ? code : names.map((name) => permutation[name]).join()
   }

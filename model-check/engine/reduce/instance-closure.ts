@@ -170,7 +170,7 @@ export class InstanceClosure {
   }
 
   #parameters(name: string): DependentParameters {
-    return (this.#definitions[name] as Parameterised[string]).parameters
+    return this.#definitions[name].parameters
   }
 
   #independent(name: string): Domains {

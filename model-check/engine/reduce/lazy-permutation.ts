@@ -61,7 +61,7 @@ export class LazyPermutation {
 
   /** Repeats the shared choices up to a depth. */
   replayTo(depth: number): void {
-    for (let at = this.depth; at < depth; at++) this.#assign(this.#chosen[2 * at]!, this.#chosen[2 * at + 1]!)
+    for (let at = this.depth; at < depth; at++) this.#assign(this.#chosen[2 * at], this.#chosen[2 * at + 1])
     this.#backtracking.skipTo(depth)
   }
 
@@ -70,25 +70,25 @@ export class LazyPermutation {
     const { classes, images, preimages } = this
     const options = this.#options
     for (let index = 0; index < names.length; index++) {
-      const name = names[index] as number
+      const name = names[index]
       if (preimages[name] !== UNASSIGNED) continue
       let count = 0
-      const group = this.#group[name] as ReadonlyArray<number>
-      for (let other = group[0] as number, end = other + group.length; other < end; other++) {
+      const group = this.#group[name]
+      for (let other = group[0], end = other + group.length; other < end; other++) {
         if (images[other] !== UNASSIGNED) continue
         let at = classes === undefined ? count : 0
-        while (at < count && classes?.[options[at] as number] !== classes?.[other]) at++
+        while (at < count && classes?.[options[at]] !== classes?.[other]) at++
         if (at === count) options[count++] = other
       }
       if (count > FEW_NAMES) this.isWide = true
-      this.#choose(options[this.#backtracking.index(count)] as number, name)
+      this.#choose(options[this.#backtracking.index(count)], name)
     }
   }
 
   /** Chooses the images of the names in a call: all candidates are tried. */
   chooseImages(names: ReadonlyArray<number>): void {
     for (let at = 0; at < names.length; at++) {
-      const name = names[at] as number
+      const name = names[at]
       if (this.images[name] === UNASSIGNED) this.#chooseImage(name, UNASSIGNED, 0)
     }
   }
@@ -97,17 +97,17 @@ export class LazyPermutation {
   chooseImagesOfRead(names: ReadonlyArray<number>): void {
     const { classes, images } = this
     let count = 0
-    for (let at = 0; at < names.length; at++) if (images[names[at] as number] === UNASSIGNED) count++
+    for (let at = 0; at < names.length; at++) if (images[names[at]] === UNASSIGNED) count++
     if (count > FEW_NAMES) this.isWide = true
     if (count === 0) return
     if (classes === undefined || count === 1) return this.chooseImages(names)
     for (let at = 0; at < names.length; at++) {
-      const first = classes[names[at] as number]
+      const first = classes[names[at]]
       let left = 0
-      for (let later = at; later < names.length; later++) if (this.#isOpen(names[later] as number, first)) left++
+      for (let later = at; later < names.length; later++) if (this.#isOpen(names[later], first)) left++
       // A class is assigned as a whole, so that no other class takes the images that it has left for itself.
       for (let later = at, last = UNASSIGNED; left > 0; later++) {
-        if (this.#isOpen(names[later] as number, first)) last = this.#chooseImage(names[later] as number, last, --left)
+        if (this.#isOpen(names[later], first)) last = this.#chooseImage(names[later], last, --left)
       }
     }
   }
@@ -135,12 +135,12 @@ export class LazyPermutation {
   #chooseImage(name: number, last: number, left: number): number {
     const options = this.#options
     let count = 0
-    const group = this.#group[name] as ReadonlyArray<number>
-    const end = (group[0] as number) + group.length
-    for (let other = Math.max(last + 1, group[0] as number); other < end; other++) {
+    const group = this.#group[name]
+    const end = group[0] + group.length
+    for (let other = Math.max(last + 1, group[0]); other < end; other++) {
       if (this.preimages[other] === UNASSIGNED) options[count++] = other
     }
-    const image = options[this.#backtracking.index(count - left)] as number
+    const image = options[this.#backtracking.index(count - left)]
     this.#choose(name, image)
     return image
   }

@@ -89,7 +89,7 @@ export class NameOccurrences {
     this.#layout = facts.layout
     this.#groups = [...new Set(facts.names.group)]
     this.#count = facts.names.names.length
-    this.#firsts = Int32Array.from(facts.names.group, ([first]) => first as number)
+    this.#firsts = Int32Array.from(facts.names.group, ([first]) => first)
     this.#sizes = Int32Array.from(facts.names.group, ({ length }) => length)
     this.#recordLength = HEAD + 3 * this.#count
     this.#contents = memory.words(64 * this.#recordLength)
@@ -105,7 +105,7 @@ export class NameOccurrences {
     const before = this.#words
     const numbers = this.#numbers
     for (let at = 0; at < words.length; at++) {
-      const content = words[at] as number
+      const content = words[at]
       if (before[at] === content) continue
       before[at] = content
       numbers[at] = this.#numberOfContent(at, content)
@@ -120,10 +120,10 @@ export class NameOccurrences {
     const from = HEAD + kind * count
     sums.fill(0)
     for (let at = 0; at < numbers.length; at++) {
-      const number = numbers[at] as number
+      const number = numbers[at]
       if (number === 0) continue
       const first = this.#recordLength * number + from
-      for (let name = 0; name < count; name++) (sums[name] as number) += contents[first + name] as number
+      for (let name = 0; name < count; name++) sums[name] += contents[first + name]
     }
   }
 
@@ -133,8 +133,8 @@ export class NameOccurrences {
     let code = 0
     let isMoved = false
     for (let name = 0; name < permutation.length; name++) {
-      const image = permutation[name] as number
-      code = Math.imul(code, this.#sizes[name] as number) + image - (this.#firsts[name] as number)
+      const image = permutation[name]
+      code = Math.imul(code, this.#sizes[name]) + image - this.#firsts[name]
       if (image !== name) isMoved = true
     }
     if (!isMoved) return
@@ -144,19 +144,19 @@ export class NameOccurrences {
     let lo = 0
     let hi = 0
     for (let at = 0; at < numbers.length; at++) {
-      const number = numbers[at] as number
+      const number = numbers[at]
       if (number === 0) continue
       const place = DELTA * (mix(code, number) & (DELTA_CACHE - 1))
       if (deltas[place] !== number || deltas[place + 1] !== code) {
         this.lo = this.hi = 0
-        this.#addDeltas(this.#collectWord(at, this.#words[at] as number, []), permutation)
+        this.#addDeltas(this.#collectWord(at, this.#words[at], []), permutation)
         deltas[place] = number
         deltas[place + 1] = code
         deltas[place + 2] = this.lo
         deltas[place + 3] = this.hi
       }
-      lo ^= deltas[place + 2] as number
-      hi ^= deltas[place + 3] as number
+      lo ^= deltas[place + 2]
+      hi ^= deltas[place + 3]
     }
     this.lo = lo
     this.hi = hi
@@ -165,21 +165,21 @@ export class NameOccurrences {
   /** All occurrences in the loaded state. */
   all(): ReadonlyArray<Occurrence> {
     const all: Array<Occurrence> = []
-    for (let at = 0; at < this.#words.length; at++) this.#collectWord(at, this.#words[at] as number, all)
+    for (let at = 0; at < this.#words.length; at++) this.#collectWord(at, this.#words[at], all)
     return all
   }
 
   /** Interns the content of a word. */
   #numberOfContent(word: number, content: number): number {
-    if (content === 0 && (this.#values[word] as ReadonlyArray<number>).length === 0) return 0
+    if (content === 0 && this.#values[word].length === 0) return 0
     const length = this.#recordLength
-    const wordId = this.#wordIds[word] as number
+    const wordId = this.#wordIds[word]
     const table = this.#table
     const mask = table.length - 1
     let place = mix(content, wordId) & mask
     for (; table[place] !== 0; place = (place + 1) & mask) {
-      const at = length * (table[place] as number)
-      if (this.#contents[at + 1] === content && this.#contents[at] === wordId) return table[place] as number
+      const at = length * table[place]
+      if (this.#contents[at + 1] === content && this.#contents[at] === wordId) return table[place]
     }
     return table[place] = this.#add(word, content)
   }
@@ -191,14 +191,14 @@ export class NameOccurrences {
     const at = this.#recordLength * number
     const contents = this.#contents = this.#layout.memory.grown(this.#contents, at + this.#recordLength)
     contents.fill(0, at, at + this.#recordLength)
-    contents[at] = this.#wordIds[word] as number
+    contents[at] = this.#wordIds[word]
     contents[at + 1] = content
     for (const { hi, lo, names } of occurrences) {
       names.forEach((name, index) => {
         const of = at + HEAD + name
-        ;(contents[of] as number) += lo[index] as number
-        ;(contents[of + this.#count] as number) += hi[index] as number
-        if (names.length > 1) (contents[of + 2 * this.#count] as number)++
+        contents[of] += lo[index]
+        contents[of + this.#count] += hi[index]
+        if (names.length > 1) contents[of + 2 * this.#count]++
       })
     }
     return number
@@ -226,11 +226,11 @@ export class NameOccurrences {
   /** Appends the occurrences in a word. */
   #collectWord(at: number, content: number, occurrences: Array<Occurrence>): ReadonlyArray<Occurrence> {
     const { mask, shift } = this.#layout
-    for (const field of this.#values[at] as ReadonlyArray<number>) this.#collectField(field, content, occurrences)
-    for (let rest = content & (this.#elements[at] as number); rest !== 0;) {
-      const field = this.#fieldAt[32 * at + 31 - Math.clz32(rest)] as number
+    for (const field of this.#values[at]) this.#collectField(field, content, occurrences)
+    for (let rest = content & this.#elements[at]; rest !== 0;) {
+      const field = this.#fieldAt[32 * at + 31 - Math.clz32(rest)]
       this.#collectField(field, content, occurrences)
-      rest &= ~((mask[field] as number) << (shift[field] as number))
+      rest &= ~(mask[field] << shift[field])
     }
     return occurrences
   }
@@ -238,10 +238,10 @@ export class NameOccurrences {
   /** Appends a field's fact if names occur in it. An absent element is not a fact. */
   #collectField(field: number, content: number, occurrences: Array<Occurrence>): void {
     const { keyBase, mask, shift } = this.#layout
-    const number = (content >>> (shift[field] as number)) & (mask[field] as number)
+    const number = (content >>> shift[field]) & mask[field]
     if (number === 0 && this.#isElement[field] === 1) return
-    const at = (keyBase[field] as number) + number
-    const known = at < this.#numberOf.length ? this.#numberOf[at] as number : UNKNOWN
+    const at = keyBase[field] + number
+    const known = at < this.#numberOf.length ? this.#numberOf[at] : UNKNOWN
     if (known === NEUTRAL) return
     const one = known === UNKNOWN ? this.#occurrenceOf(at, field, number) : this.#occurrences[known]
     if (one !== undefined) occurrences.push(one)
@@ -295,15 +295,15 @@ export class NameOccurrences {
     this.#fieldAt = new Int32Array(32 * stride)
     this.#isElement = new Uint8Array(fieldCount)
     for (let field = 0; field < fieldCount; field++) {
-      const [at, bits] = [word[field] as number, mask[field] as number]
-      if ((valueField[slotOf[field] as number] as number) >= 0) (bits === 0 ? constants : values[at])?.push(field)
+      const [at, bits] = [word[field], mask[field]]
+      if (valueField[slotOf[field]] >= 0) (bits === 0 ? constants : values[at])?.push(field)
       else if (bits !== 0) {
         this.#isElement[field] = 1
-        ;(this.#elements[at] as number) |= bits << (shift[field] as number)
+        this.#elements[at] |= bits << shift[field]
         this.#fieldAt.fill(
           field,
-          32 * at + (shift[field] as number),
-          32 * at + (shift[field] as number) + 32 - Math.clz32(bits),
+          32 * at + shift[field],
+          32 * at + shift[field] + 32 - Math.clz32(bits),
         )
       }
     }
@@ -311,11 +311,11 @@ export class NameOccurrences {
     // Constant fields matter only if some permutation changes them.
     const occurrences: Array<Occurrence> = []
     for (const field of constants) this.#collectField(field, 0, occurrences)
-    if (!this.#isSymmetric(occurrences)) { for (const field of constants) values[word[field] as number]?.push(field) }
+    if (!this.#isSymmetric(occurrences)) { for (const field of constants) values[word[field]]?.push(field) }
     this.#wordIds = Int32Array.from(values, (fields, at) => {
       const isSame = before[at]?.length === fields.length &&
         fields.every((field, index) => field === before[at]?.[index])
-      return isSame ? this.#wordIds[at] as number : ++this.#lastWordId
+      return isSame ? this.#wordIds[at] : ++this.#lastWordId
     })
     this.#settled = settled
     if (this.#table.length < 2 * (SIGNATURE_CACHE + 3 * stride)) this.#resetCache()
@@ -327,8 +327,8 @@ export class NameOccurrences {
     return this.#groups.every((group) =>
       group.slice(1).every((name, before) => {
         const permutation = Int32Array.from({ length: this.#count }, (_, name) => name)
-        permutation[name] = group[before] as number
-        permutation[group[before] as number] = name
+        permutation[name] = group[before]
+        permutation[group[before]] = name
         this.lo = this.hi = 0
         this.#addDeltas(occurrences, permutation)
         return this.lo === 0 && this.hi === 0
@@ -338,7 +338,7 @@ export class NameOccurrences {
 
   #addDeltas(all: ReadonlyArray<Occurrence>, permutation: Permutation): void {
     for (let at = 0; at < all.length; at++) {
-      const occurrence = all[at] as Occurrence
+      const occurrence = all[at]
       const { dense, names } = occurrence
       if (dense === undefined) {
         const [lo, hi] = this.#deltaOf(occurrence, permutation, -1)
@@ -348,11 +348,11 @@ export class NameOccurrences {
       }
       let code = 0
       for (let index = 0; index < names.length; index++) {
-        code = this.#count * code + (permutation[names[index] as number] as number)
+        code = this.#count * code + permutation[names[index]]
       }
       if (dense[3 * code] === 0) this.#deltaOf(occurrence, permutation, code)
-      this.lo ^= dense[3 * code + 1] as number
-      this.hi ^= dense[3 * code + 2] as number
+      this.lo ^= dense[3 * code + 1]
+      this.hi ^= dense[3 * code + 2]
     }
   }
 
@@ -366,9 +366,9 @@ export class NameOccurrences {
     const known = dense === undefined ? sparse.get(images) : undefined
     if (known !== undefined) return known
     const { keyBase, keyHi, keyLo } = this.#layout
-    const at = (keyBase[field] as number) + number
+    const at = keyBase[field] + number
     const [lo, hi] = this.#facts.key(field, number, permutation)
-    const found = [lo ^ (keyLo[at] as number), hi ^ (keyHi[at] as number)] as const
+    const found = [lo ^ keyLo[at], hi ^ keyHi[at]] as const
     if (dense === undefined) sparse.set(images, found)
     else dense.set([1, ...found], 3 * code)
     return found

@@ -32,7 +32,7 @@ export class ObsoleteMessages {
   constructor(questions: CallCache, { receivers, variable }: Obsolescence, listener: TableListener) {
     const layout = this.#layout = questions.layout
     this.tables = receivers.map((receiver) =>
-      new ObsoleteTable(questions, receiver, layout.valueField[slotAt(layout, receiver.path)]!, listener)
+      new ObsoleteTable(questions, receiver, layout.valueField[slotAt(layout, receiver.path)], listener)
     )
     const slot = slotAt(layout, [variable])
     const add = (field: number) => {
@@ -44,7 +44,7 @@ export class ObsoleteMessages {
       this.#tableOf[field] = table
       this.#columnOf[field] = table?.add(field) ?? -1
     }
-    layout.elementFields[slot]!.forEach(add)
+    layout.elementFields[slot].forEach(add)
     layout.onElement((at, field) => at === slot && add(field))
   }
 
@@ -63,7 +63,7 @@ export class ObsoleteMessages {
     const table = this.#tableOf[field]
     if (table === undefined) return false
     const local = this.#layout.get(words, base, table.field)
-    const column = this.#columnOf[field]!
+    const column = this.#columnOf[field]
     const cell = table.cell(local, column)
     if (cell !== UNKNOWN) return cell === OBSOLETE
     locate()
@@ -90,14 +90,14 @@ export class ObsoleteMessages {
         for (; index < count; index++) {
           const words = vector(index)
           for (let at = this.#find(words, here) - 1; at >= 0; at--) {
-            const key = layout.keyBase[obsolete[at]!]! + layout.get(words, 0, obsolete[at]!)
-            lo[index]! ^= layout.keyLo[key]!
-            hi[index]! ^= layout.keyHi[key]!
+            const key = layout.keyBase[obsolete[at]] + layout.get(words, 0, obsolete[at])
+            lo[index] ^= layout.keyLo[key]
+            hi[index] ^= layout.keyHi[key]
           }
         }
         set.insert({ count, lo, hi, found }, (index) => {
           const words = vector(index).slice()
-          for (let at = this.#find(words, here) - 1; at >= 0; at--) layout.set(words, 0, obsolete[at]!, 0)
+          for (let at = this.#find(words, here) - 1; at >= 0; at--) layout.set(words, 0, obsolete[at], 0)
           return words
         })
       },
@@ -111,9 +111,9 @@ export class ObsoleteMessages {
     const masks = this.#masks
     let count = 0
     for (let word = 0; word < stride; word++) {
-      for (let bits = words[word]! & masks[word]!; bits !== 0;) {
-        const field = this.#fields[(word << 5) + 31 - Math.clz32(bits)]!
-        bits &= ~(mask[field]! << shift[field]!)
+      for (let bits = words[word] & masks[word]; bits !== 0;) {
+        const field = this.#fields[(word << 5) + 31 - Math.clz32(bits)]
+        bits &= ~(mask[field] << shift[field])
         if (this.isObsolete(field, words, 0, locate)) this.#found[count++] = field
       }
     }
@@ -126,9 +126,9 @@ export class ObsoleteMessages {
     this.#fields = memory.grown(this.#fields, 32 * stride)
     this.#tableOf.forEach((table, field) => {
       if (table === undefined || mask[field] === 0) return
-      const first = (word[field]! << 5) + shift[field]!
-      this.#masks[word[field]!]! |= mask[field]! << shift[field]!
-      this.#fields.fill(field, first, first + 32 - Math.clz32(mask[field]!))
+      const first = (word[field] << 5) + shift[field]
+      this.#masks[word[field]] |= mask[field] << shift[field]
+      this.#fields.fill(field, first, first + 32 - Math.clz32(mask[field]))
     })
     this.#settled = settled
   }

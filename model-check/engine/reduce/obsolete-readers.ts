@@ -76,7 +76,7 @@ export class ObsoleteReaders implements TableListener {
   /** @param log - as in `Recorder.log`. */
   #note(log: ReadonlyArray<number>, reader: () => string): void {
     for (let at = 0; at < log.length; at += 2) {
-      const read = log[at]!
+      const read = log[at]
       if (read >= 0) this.#read(read >> 1, reader)
       else this.#searched((-1 - read) >> 1, reader)
     }
@@ -89,14 +89,14 @@ export class ObsoleteReaders implements TableListener {
   }
 
   #searched(search: number, reader: () => string): void {
-    if (this.#calls.recorder.searches[search]!.slot !== this.#slot || this.#searches.has(search)) return
+    if (this.#calls.recorder.searches[search].slot !== this.#slot || this.#searches.has(search)) return
     this.#searches.set(search, reader())
     if (this.droppedFields.values().some((field) => this.#finds(search, field))) this.#observes(reader())
   }
 
   #finds(search: number, field: number): boolean {
     const { layout, recorder } = this.#calls
-    return recorder.searches[search]!.matches(layout.elementOf(field))
+    return recorder.searches[search].matches(layout.elementOf(field))
   }
 
   #observes(reader: string): void {

@@ -69,8 +69,8 @@ export class ObsoleteTable {
 
   /** The cached status of a message in a local state. */
   cell(local: number, column: number): number {
-    const row = local < this.#rows.length ? this.#rows[local]! : NO_CELLS
-    return column < row.length ? row[column]! : UNKNOWN
+    const row = local < this.#rows.length ? this.#rows[local] : NO_CELLS
+    return column < row.length ? row[column] : UNKNOWN
   }
 
   /**
@@ -80,7 +80,7 @@ export class ObsoleteTable {
    */
   learn(local: number, column: number): number {
     if (!this.#isDeclared(local, column)) return this.#set(local, column, LIVE)
-    this.#listener.dropped(this.#messages[column]!)
+    this.#listener.dropped(this.#messages[column])
     this.#accept(local, column)
     this.#spread(local, column)
     return OBSOLETE
@@ -93,12 +93,12 @@ export class ObsoleteTable {
    */
   step(before: number, after: number, state: number, instance: number): void {
     this.#reserve(before)
-    const edges = this.#edges[before]!
+    const edges = this.#edges[before]
     for (const edge of edges) if (edge.after === after) return
     this.#calls.layout.memory.take(EDGE)
     const edge = { after, state, instance }
     edges.push(edge)
-    const row = this.#rows[before]!
+    const row = this.#rows[before]
     for (let column = row.indexOf(OBSOLETE); column >= 0; column = row.indexOf(OBSOLETE, column + 1)) {
       if (this.#carry(before, edge, column)) this.#spread(after, column)
     }
@@ -108,7 +108,7 @@ export class ObsoleteTable {
   #spread(start: number, column: number): void {
     const stack = [start]
     for (let local = stack.pop(); local !== undefined; local = stack.pop()) {
-      for (const edge of this.#edges[local]!) if (this.#carry(local, edge, column)) stack.push(edge.after)
+      for (const edge of this.#edges[local]) if (this.#carry(local, edge, column)) stack.push(edge.after)
     }
   }
 
@@ -148,7 +148,7 @@ export class ObsoleteTable {
   }
 
   #modelCall(column: number): ModelCall {
-    const envelope = this.#calls.layout.elementOf(this.#messages[column]!)
+    const envelope = this.#calls.layout.elementOf(this.#messages[column])
     return { kind: "declaration", name: `${this.receiver.name}.obsolete`, parameters: { envelope } }
   }
 
@@ -157,7 +157,7 @@ export class ObsoleteTable {
     return new NotObsolete({
       process: this.receiver.name,
       state: layout.value(this.field, local),
-      envelope: layout.elementOf(this.#messages[column]!),
+      envelope: layout.elementOf(this.#messages[column]),
       reason,
       trace: this.#calls.trace(),
     })
@@ -165,7 +165,7 @@ export class ObsoleteTable {
 
   #set(local: number, column: number, cell: number): number {
     this.#reserve(local)
-    const row = this.#rows[local]!
+    const row = this.#rows[local]
     if (column >= row.length) {
       // New messages keep appearing, so a row gets some room for them.
       const length = Math.ceil(1.25 * this.#messages.length)
@@ -173,7 +173,7 @@ export class ObsoleteTable {
       this.#rows[local] = new Uint8Array(length)
       this.#rows[local].set(row)
     }
-    return this.#rows[local]![column] = cell
+    return this.#rows[local][column] = cell
   }
 
   #reserve(local: number): void {

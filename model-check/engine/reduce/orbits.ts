@@ -85,17 +85,17 @@ export class Orbits {
     let isFiner = false
     next.fill(0)
     for (const group of this.#groups) {
-      const first = group[0] as number
+      const first = group[0]
       for (let name = first; name < first + group.length; name++) {
         labelling[name] = first
         for (let other = first; other < name; other++) {
           const difference = this.#compare(other, name)
           if (difference > 0) {
-            ;(next[other] as number)++
-            ;(labelling[other] as number)++
+            next[other]++
+            labelling[other]++
           } else {
-            if (difference < 0) (next[name] as number)++
-            ;(labelling[name] as number)++
+            if (difference < 0) next[name]++
+            labelling[name]++
           }
         }
       }
@@ -107,16 +107,16 @@ export class Orbits {
   }
 
   #compare(one: number, other: number): number {
-    const difference = (this.#rank[one] as number) - (this.#rank[other] as number)
+    const difference = this.#rank[one] - this.#rank[other]
     if (difference !== 0) return difference
-    if (this.#lo[one] !== this.#lo[other]) return (this.#lo[one] as number) < (this.#lo[other] as number) ? -1 : 1
+    if (this.#lo[one] !== this.#lo[other]) return this.#lo[one] < this.#lo[other] ? -1 : 1
     if (!this.#hasAllSums) {
       this.#occurrences.sum(1, this.#hi)
       this.#occurrences.sum(2, this.#shared)
       this.#hasAllSums = true
     }
     if (this.#hi[one] === this.#hi[other]) return 0
-    return (this.#hi[one] as number) < (this.#hi[other] as number) ? -1 : 1
+    return this.#hi[one] < this.#hi[other] ? -1 : 1
   }
 
   /** A cell whose order affects the fingerprint, if there is one. */
@@ -124,10 +124,10 @@ export class Orbits {
     const labelling = this.#labelling
     const rank = this.#rank
     for (const group of this.#groups) {
-      const start = group[0] as number
+      const start = group[0]
       for (let name = start; name < start + group.length; name++) {
         // The first name of its cell.
-        if (labelling[name] === start + (rank[name] as number)) continue
+        if (labelling[name] === start + rank[name]) continue
         let first = start
         while (rank[first] !== rank[name]) first++
         // Names with equal signatures that occur only alone are interchangeable.
@@ -153,7 +153,7 @@ export class Orbits {
     const before = this.#rank.slice()
     for (const first of candidates) {
       this.#rank.set(before)
-      for (const other of cell) if (other !== first) (this.#rank[other] as number)++
+      for (const other of cell) if (other !== first) this.#rank[other]++
       this.#individualize(occurrences)
     }
   }
@@ -166,15 +166,15 @@ export class Orbits {
       let allLo = 0
       let allHi = 0
       for (let index = 0; index < names.length; index++) {
-        const place = names.length === 1 ? 0 : rank[names[index] as number] as number
-        allLo += mix(lo[index] as number, place)
-        allHi += mix(hi[index] as number, place)
+        const place = names.length === 1 ? 0 : rank[names[index]]
+        allLo += mix(lo[index], place)
+        allHi += mix(hi[index], place)
       }
       for (let index = 0; index < names.length; index++) {
-        const name = names[index] as number
-        ;(this.#lo[name] as number) += mix(lo[index] as number, allLo)
-        ;(this.#hi[name] as number) += mix(hi[index] as number, allHi)
-        if (names.length > 1) (this.#shared[name] as number)++
+        const name = names[index]
+        this.#lo[name] += mix(lo[index], allLo)
+        this.#hi[name] += mix(hi[index], allHi)
+        if (names.length > 1) this.#shared[name]++
       }
     }
   }

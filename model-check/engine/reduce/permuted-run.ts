@@ -13,8 +13,6 @@ import type { LazyPermutation } from "./lazy-permutation.ts"
 import { isCovered, markOf, type ReadSet, searchOf, sideOf } from "./read-set.ts"
 import { READS, RETURNS, type RunMemo, UNKNOWN } from "./run-memo.ts"
 
-type Search = Recorder["searches"][number]
-
 /** The edge that ends the members of a search. Fields are not negative, and `n` copies are the edge `-n`. */
 const END = -1
 
@@ -106,7 +104,7 @@ export class PermutedRun implements StateOverride {
     const read = 2 * field + side
     let number = 0
     if (2 * read < this.#shown.length && this.#shown[2 * read] === this.#run) {
-      number = this.#shown[2 * read + 1] as number
+      number = this.#shown[2 * read + 1]
     } else if (!isCovered(this.#recorder, this.#layout, this.#marks, read)) {
       try {
         number = this.#read(read)
@@ -125,7 +123,7 @@ export class PermutedRun implements StateOverride {
   search(side: Side, search: number): void {
     try {
       if (!this.#marks.includes(markOf(side, search))) this.#search(markOf(side, search))
-      for (const field of (this.#recorder.searches[search] as Search).fields) {
+      for (const field of this.#recorder.searches[search].fields) {
         if (this.#shown[2 * (2 * field + side)] !== this.#run) this.#show(2 * field + side, 0)
       }
     } catch (cause) {
@@ -144,13 +142,13 @@ export class PermutedRun implements StateOverride {
     const known = images.names.length === 0 ? search : images.get(permutation)
     if (known !== undefined) return known
     const facts = this.#facts
-    const slot = facts.slotOf((this.#recorder.searches[search] as Search).slot, permutation)
+    const slot = facts.slotOf(this.#recorder.searches[search].slot, permutation)
     const image = this.#recorder.searchLike(search, slot, (pattern) => facts.names.permuted(pattern, permutation, ""))
     return images.set(permutation, image, this.#layout.memory)
   }
 
   #imagesOf(search: number): Images<number> {
-    const { pattern, slot } = this.#recorder.searches[search] as Search
+    const { pattern, slot } = this.#recorder.searches[search]
     return this.#searches[search] ??= new Images(
       this.#facts.names.occurringIn([this.#layout.slots[slot]?.path, pattern]),
     )
@@ -161,12 +159,12 @@ export class PermutedRun implements StateOverride {
     const trail = this.#trail
     const shared = permutation?.shared ?? -1
     let end = 0
-    for (; end < this.#trailLength && trail[end + DEPTH]! <= shared; end += STEP) {
-      this.#show(trail[end + READ]!, trail[end + NUMBER]!)
+    for (; end < this.#trailLength && trail[end + DEPTH] <= shared; end += STEP) {
+      this.#show(trail[end + READ], trail[end + NUMBER])
     }
     this.#trailLength = end
     if (end === 0) return
-    permutation?.replayTo(trail[end - STEP + DEPTH]!)
+    permutation?.replayTo(trail[end - STEP + DEPTH])
     this.node = trail[end - STEP + NODE]!
     this.items = trail[end - STEP + ITEMS]!
   }
@@ -222,7 +220,7 @@ export class PermutedRun implements StateOverride {
     memo.set(this.node, READS, mark)
     let { node } = this
     for (const field of members.length > 1 ? members.toSorted(ascending) : members) {
-      const copies = this.#shown[2 * (2 * field + side) + 1] as number
+      const copies = this.#shown[2 * (2 * field + side) + 1]
       node = memo.next(node, field)
       if (copies > 1) node = memo.next(node, -copies)
     }

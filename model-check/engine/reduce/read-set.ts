@@ -9,8 +9,6 @@
 import type { Recorder, Side } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 
-type Search = Recorder["searches"][number]
-
 /** A search as a read in the recorder's format, which is negative. */
 export const markOf = (side: Side, search: number): number => -1 - (2 * search + side)
 /** The search of such a read, and its side. */
@@ -21,7 +19,7 @@ export const sideOf = (read: number): Side => ((read < 0 ? -1 - read : read) & 1
 export const isCovered = (recorder: Recorder, layout: Layout, marks: ReadonlyArray<number>, read: number): boolean => {
   const field = read >> 1
   for (const mark of marks) {
-    const { fields, slot } = recorder.searches[searchOf(mark)] as Search
+    const { fields, slot } = recorder.searches[searchOf(mark)]
     if (slot === layout.slotOf[field] && sideOf(mark) === sideOf(read) && fields.includes(field)) return true
   }
   return false
@@ -65,7 +63,7 @@ export class ReadSet {
   read(side: Side, field: number): number {
     const read = 2 * field + side
     if (read >= this.#listedIn.length) this.#listedIn = this.#layout.memory.grown(this.#listedIn, read + 1)
-    if (Math.abs(this.#listedIn[read] as number) !== this.#proof) {
+    if (Math.abs(this.#listedIn[read]) !== this.#proof) {
       const isNew = !isCovered(this.#recorder, this.#layout, this.#marks, read)
       this.#listedIn[read] = isNew ? this.#proof : -this.#proof
       if (isNew) this.items.push(read)
@@ -84,7 +82,7 @@ export class ReadSet {
     const known = this.#members.get(mark)
     if (known !== undefined) return known
     const recorder = this.#recorder
-    const members = (recorder.searches[search] as Search).fields.filter((field) => recorder.loaded(side, field) !== 0)
+    const members = recorder.searches[search].fields.filter((field) => recorder.loaded(side, field) !== 0)
     this.#members.set(mark, members)
     this.#marks.push(mark)
     this.items.push(mark)
@@ -105,7 +103,7 @@ export class ReadSet {
     for (const read of this.items) {
       if (read >= 0) add(sideOf(read), read >> 1)
       else {
-        for (const field of (recorder.searches[searchOf(read)] as Search).fields) add(sideOf(read), field)
+        for (const field of recorder.searches[searchOf(read)].fields) add(sideOf(read), field)
         log.push(read, 0)
       }
     }

@@ -58,7 +58,7 @@ export class RunMemo {
     const nodes = this.#nodes
     let link = NODE * node + CHILD
     let listed = 0
-    for (let child; (child = nodes[link] as number) !== 0; link = NODE * child + SIBLING, listed++) {
+    for (let child; (child = nodes[link]) !== 0; link = NODE * child + SIBLING, listed++) {
       if (nodes[NODE * child + EDGE] === edge) return child
     }
     const known = listed < LISTED_CHILDREN ? 0 : this.#children.get(node, edge)
@@ -72,11 +72,11 @@ export class RunMemo {
   }
 
   kind(node: number): number {
-    return this.#nodes[NODE * node + KIND] as number
+    return this.#nodes[NODE * node + KIND]
   }
 
   datum(node: number): number {
-    return this.#nodes[NODE * node + DATUM] as number
+    return this.#nodes[NODE * node + DATUM]
   }
 
   set(node: number, kind: number, datum: number): void {

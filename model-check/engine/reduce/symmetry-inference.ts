@@ -58,7 +58,7 @@ export const inferSymmetry = (
     for (const name of names.occurringIn(value)) roles[name]?.push(names.signature(name, value, ""))
   }
   const similar = [...Map.groupBy(candidates.keys(), (name) => encode(roles[name]?.toSorted())).values()]
-    .map((group) => group.map((name) => candidates[name] as string))
+    .map((group) => group.map((name) => candidates[name]))
     .filter(({ length }) => length > 1)
 
   const plain = states.map((state) => compiled.plain(state))

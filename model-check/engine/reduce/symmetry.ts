@@ -37,7 +37,7 @@ export const byOrbit = (set: VisitedSet, facts: FactPermutation): VisitedSet => 
     insert: ({ count, found, hi, lo }, vector) => {
       const [orbitLo, orbitHi] = [new Int32Array(count), new Int32Array(count)]
       for (let index = 0; index < count; index++) {
-        orbits.find(vector(index), lo[index] as number, hi[index] as number)
+        orbits.find(vector(index), lo[index], hi[index])
         orbitLo[index] = orbits.lo
         orbitHi[index] = orbits.hi
       }
@@ -56,7 +56,7 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
   const { layout, names } = facts
   const valuesOf = (words: Int32Array) =>
     Array.from({ length: layout.fieldCount }, (_, field) => [field, layout.get(words, 0, field)] as const)
-      .filter(([field, number]) => number > 0 || (layout.valueField[layout.slotOf[field] as number] as number) >= 0)
+      .filter(([field, number]) => number > 0 || layout.valueField[layout.slotOf[field]] >= 0)
   const all = states.map(valuesOf)
   const asked = (index: number): ModelCall => ({
     kind: "initial state",
@@ -100,7 +100,7 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
       const [field] = image.find(([field, number]) =>
         !values.some(([known, same]) => known === field && same === number)
       ) as readonly [number, number]
-      const variable = layout.slots[layout.slotOf[field] as number]?.name as string
+      const variable = layout.slots[layout.slotOf[field]]?.name
       throw asymmetry(
         index,
         pair,

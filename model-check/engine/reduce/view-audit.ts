@@ -21,7 +21,6 @@ import { encode } from "../../../src/model/values/encoding.ts"
 import { DISABLED } from "../abi.ts"
 import { bind } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../step/compiled-model.ts"
-import type { Instance } from "../step/transitions.ts"
 import { VIEW_AUDIT_DEPTH, VIEW_AUDIT_MAX, VIEW_AUDIT_MIN, VIEW_AUDIT_SHARE } from "../thresholds.ts"
 import { Backtracking } from "./backtracking.ts"
 
@@ -108,7 +107,7 @@ class ViewAudit {
     const queue = [...initial]
     let next = 0
     for (; next < queue.length && this.#spent < budget / 2; next++) {
-      const node = queue[next] as Node
+      const node = queue[next]
       if (this.#steps.has(this.#key(node.state))) continue
       for (const step of this.#visit(node)) queue.push({ state: step.state, from: { node, step } })
       yield
@@ -155,7 +154,7 @@ class ViewAudit {
       if (expected === undefined || error instanceof ValueOutsideDomain || !("asked" in error)) return []
       throw this.#unsoundView(
         node,
-        error.asked as ModelCall,
+        error.asked,
         `it fails (${error.message}), but not in its representative`,
       )
     }
@@ -197,7 +196,7 @@ class ViewAudit {
     const enabled = Array.from(instances).flatMap((number) => {
       const outcome = transitions.outcome(number, words, 0)
       return outcome === DISABLED ? [] : [{
-        instance: transitions.instances[number] as Instance,
+        instance: transitions.instances[number],
         after: compiled.written(state, compiled.writes(state, outcome)),
         isFault: transitions.faults[outcome],
       }]

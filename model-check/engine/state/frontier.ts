@@ -59,7 +59,7 @@ export class PagedFrontier implements Frontier {
     layout.onRelocate((relocate) => {
       for (const { words } of this.#spare.splice(0)) layout.memory.free(words)
       this.#move(this.current, relocate)
-      for (let page = this.#front; page < this.#pages.length; page++) this.#move(this.#pages[page] as Page, relocate)
+      for (let page = this.#front; page < this.#pages.length; page++) this.#move(this.#pages[page], relocate)
     }, (stride) => {
       const pages = this.#pages.length - this.#front + 1
       return this.#capacity * 4 * (pages * (stride - layout.stride) + HEADER + stride)
@@ -169,7 +169,7 @@ export class PagedFrontier implements Frontier {
     for (let record = 0; record < page.count; record++) {
       const from = record * before
       const to = record * this.stride
-      for (let word = 0; word < HEADER; word++) moved[to + word] = page.words[from + word] as number
+      for (let word = 0; word < HEADER; word++) moved[to + word] = page.words[from + word]
       relocate(page.words, from + HEADER, moved, to + HEADER)
     }
     this.#layout.memory.free(page.words)

@@ -52,11 +52,11 @@ export const slotEncoder = (slots: ReadonlyArray<Slot>): (slot: number, value: u
   const encoders = slots.map(({ instances }) => encoder(instances))
   return (slot, value) => {
     try {
-      return (encoders[slot] as (value: unknown) => string)(value)
+      return encoders[slot](value)
     } catch (cause) {
       if (!(cause instanceof UnencodableValue)) throw cause
       const { reason, value } = cause
-      const { name } = slots[slot] as Slot
+      const { name } = slots[slot]
       throw new UnencodableValue({ value, variable: name, ...(reason !== undefined && { reason }) })
     }
   }
@@ -88,7 +88,7 @@ export class LocalInterner implements Interner {
   }
 
   number(slot: number, value: unknown, onlyKnown = false): number {
-    const { objects, primitives, values } = this.#known[slot] as SlotValues
+    const { objects, primitives, values } = this.#known[slot]
     const isObject = typeof value === "object" && value !== null
     // Like the encoding, a `Map` treats 0 and -0 as equal, and NaN as equal to itself.
     const name = isObject ? this.#idOf(slot, value) : 0
@@ -102,17 +102,17 @@ export class LocalInterner implements Interner {
   }
 
   #idOf(slot: number, value: unknown): number {
-    return this.#ids.name(value, this.#encoders[slot] as (value: unknown) => string)
+    return this.#ids.name(value, this.#encoders[slot])
   }
 
   value(slot: number, number: number): unknown {
-    return (this.#known[slot] as SlotValues).values[number]
+    return this.#known[slot].values[number]
   }
 
   /** Snapshots and validates a new value. The snapshot has the same ID unless the value changes between reads. */
   #snapshot(index: number, value: unknown, name: number): unknown {
-    const slot = this.#slots[index] as Slot
-    const encode = this.#encoders[index] as (value: unknown) => string
+    const slot = this.#slots[index]
+    const encode = this.#encoders[index]
     // A non-object has not been encoded yet. This throws, naming the variable, if it is not data.
     if (name === 0) encode(value)
     const copy = snapshot(value, slot.instances)
@@ -125,7 +125,7 @@ export class LocalInterner implements Interner {
       })
     }
     const { length } = encode(copy)
-    const { objects, primitives } = this.#known[index] as SlotValues
+    const { objects, primitives } = this.#known[index]
     this.#memory.entry(name > 0 ? objects : primitives, VALUE_BYTES + PER_CHARACTER * length)
     return copy
   }

@@ -175,23 +175,23 @@ export class Layout {
 
   /** The width of a field in bits; `Infinity` if it has no position yet, so that no table is built on it. */
   bits(field: number): number {
-    const mask = this.mask[field] as number
+    const mask = this.mask[field]
     return mask === 0 && this.#unsettled.has(field) ? Infinity : 32 - Math.clz32(mask)
   }
 
   /** The number of values that a field can hold once the layout has settled. */
   room(field: number): number {
-    return 2 ** (this.#bits[field] as number)
+    return 2 ** this.#bits[field]
   }
 
   /** Decodes the number in a value field. */
   value(field: number, number: number): unknown {
-    return this.#interner.value(this.slotOf[field] as number, number)
+    return this.#interner.value(this.slotOf[field], number)
   }
 
   /** Decodes the number in any field: a value, the field's element, or undefined if the element is absent. */
   content(field: number, number: number): unknown {
-    if (this.valueField[this.slotOf[field]!] === field) return this.value(field, number)
+    if (this.valueField[this.slotOf[field]] === field) return this.value(field, number)
     return number > 0 ? this.elementOf(field) : undefined
   }
 
@@ -199,7 +199,7 @@ export class Layout {
   location(slot: number): Location {
     const known = this.#locations[slot]
     if (known !== undefined) return known
-    const { kind, name, original } = this.slots[slot]!
+    const { kind, name, original } = this.slots[slot]
     const [root, ...keys] = original ?? (kind === "value" ? [name] : [name, ITEM])
     return this.#locations[slot] = this.orders.at([this.#prefix + root, ...keys])
   }
@@ -217,8 +217,8 @@ export class Layout {
 
   /** How many values or elements of a slot have a number. */
   discovered(slot: number): number {
-    const field = this.valueField[slot] as number
-    return field < 0 ? (this.elementFields[slot] as Array<number>).length : this.#known[field] as number
+    const field = this.valueField[slot]
+    return field < 0 ? this.elementFields[slot].length : this.#known[field]
   }
 
   /** The element of a set or a bag that a field is for. */
@@ -232,23 +232,23 @@ export class Layout {
    * @throws {@link OutsideDomain}
    */
   number(field: number, value: unknown): number {
-    const slot = this.slotOf[field] as number
+    const slot = this.slotOf[field]
     const number = this.#written(slot, value)
     // Other layouts that share the interner may have assigned numbers too.
-    while ((this.#known[field] as number) <= number) this.#learn(slot, field)
+    while (this.#known[field] <= number) this.#learn(slot, field)
     return number
   }
 
   /** The fingerprint key of a value in a slot, or of `copies` copies of an element, whether or not it is interned. */
   keyOf(slot: number, value: unknown, copies: number): Key {
-    const { kind, path } = this.slots[slot] as Slot
+    const { kind, path } = this.slots[slot]
     const encoded = this.encode(slot, value)
     return key(this.#seed, path, kind === "bag" ? copiesOf(encoded, copies) : encoded)
   }
 
   /** Makes room for the next value of a field, and its key. */
   #learn(slot: number, field: number): void {
-    const number = this.#known[field] as number
+    const number = this.#known[field]
     const value = this.#interner.value(slot, number)
     this.#widen(field, number)
     this.#setKey(field, number, this.encode(slot, value))
@@ -262,8 +262,8 @@ export class Layout {
    * @throws {@link OutsideDomain}
    */
   held(index: number, value: unknown): number {
-    const slot = this.slots[index] as Slot
-    const field = this.valueField[index] as number
+    const slot = this.slots[index]
+    const field = this.valueField[index]
     const { name, place } = slot
     if (place === undefined) return this.number(field, value)
     if (!Array.isArray(value)) throw new OutsideDomain(slot, value)
@@ -278,14 +278,14 @@ export class Layout {
 
   /** Ensures that a bag element's field has the width and the key for a count, and returns the count. */
   count(field: number, count: number): number {
-    if (count > (this.#known[field] as number)) this.#countTo(field, count)
+    if (count > this.#known[field]) this.#countTo(field, count)
     return count
   }
 
   #countTo(field: number, count: number): void {
     this.#widen(field, count)
-    const element = this.encode(this.slotOf[field] as number, this.elementOf(field))
-    for (let number = (this.#known[field] as number) + 1; number <= count; number++) {
+    const element = this.encode(this.slotOf[field], this.elementOf(field))
+    for (let number = this.#known[field] + 1; number <= count; number++) {
       this.#setKey(field, number, copiesOf(element, number))
     }
     this.#known[field] = count
@@ -298,15 +298,15 @@ export class Layout {
    */
   element(slot: number, element: unknown): number {
     const number = this.#written(slot, element)
-    const fields = this.elementFields[slot] as Array<number>
+    const fields = this.elementFields[slot]
     while (fields.length <= number) this.#addElement(slot, fields)
-    return fields[number] as number
+    return fields[number]
   }
 
   /** The field of an element that has one. Unlike {@link element}, it does not record insertion orders. */
   knownElement(slot: number, element: unknown): number | undefined {
     const number = this.#interner.number(slot, element, true)
-    return number < 0 ? undefined : this.elementFields[slot]![number]
+    return number < 0 ? undefined : this.elementFields[slot][number]
   }
 
   /** Gives the next element of a set or a bag its field. */
@@ -334,17 +334,17 @@ export class Layout {
 
   /** Reads a field of a vector. */
   get(words: Int32Array, base: number, field: number): number {
-    return ((words[base + (this.word[field] as number)] as number) >>> (this.shift[field] as number)) &
-      (this.mask[field] as number)
+    return (words[base + this.word[field]] >>> this.shift[field]) &
+      this.mask[field]
   }
 
   /** Writes a field of a vector. The layout must have settled since the number was assigned. */
   set(words: Int32Array, base: number, field: number, number: number): void {
-    const at = base + (this.word[field] as number)
-    const shift = this.shift[field] as number
-    const mask = this.mask[field] as number
+    const at = base + this.word[field]
+    const shift = this.shift[field]
+    const mask = this.mask[field]
     if ((number & ~mask) !== 0) throw new Error(`internal error: no room for ${number} in field ${field}`)
-    words[at] = ((words[at] as number) & ~(mask << shift)) | (number << shift)
+    words[at] = (words[at] & ~(mask << shift)) | (number << shift)
   }
 
   /**
@@ -361,17 +361,17 @@ export class Layout {
     this.settled++
     const used = [...this.#usedBits]
     const places = Array.from(this.#unsettled, (field) => {
-      const bits = this.#bits[field] as number
+      const bits = this.#bits[field]
       const free = used.findIndex((used) => used === 0 || used + bits <= WORD_BITS)
       const word = free < 0 ? used.push(0) - 1 : free
-      const shift = used[word] as number
+      const shift = used[word]
       used[word] = shift + bits
       return { field, word, shift, mask: bits === 32 ? -1 : (1 << bits) - 1 }
     })
     /** The old positions of the fields that move. */
     const moved = places.flatMap(({ field }) => {
-      const mask = this.mask[field] as number
-      return mask === 0 ? [] : [{ field, word: this.word[field] as number, shift: this.shift[field] as number, mask }]
+      const mask = this.mask[field]
+      return mask === 0 ? [] : [{ field, word: this.word[field], shift: this.shift[field], mask }]
     })
     const before = this.stride
     if (used.length > before || moved.length > 0) {
@@ -388,10 +388,10 @@ export class Layout {
     if (moved.length > 0) this.moves++
     else if (this.stride === before) return
     const relocate: Relocate = (source, sourceBase, target, targetBase) => {
-      for (let index = 0; index < before; index++) target[targetBase + index] = source[sourceBase + index] as number
-      for (const { mask, shift, word } of moved) (target[targetBase + word] as number) &= ~(mask << shift)
+      for (let index = 0; index < before; index++) target[targetBase + index] = source[sourceBase + index]
+      for (const { mask, shift, word } of moved) target[targetBase + word] &= ~(mask << shift)
       for (const { field, mask, shift, word } of moved) {
-        this.set(target, targetBase, field, ((source[sourceBase + word] as number) >>> shift) & mask)
+        this.set(target, targetBase, field, (source[sourceBase + word] >>> shift) & mask)
       }
     }
     for (const owner of this.#owners) owner.relocate(relocate)
@@ -402,9 +402,9 @@ export class Layout {
     let lo = 0
     let hi = 0
     for (let field = 0; field < this.fieldCount; field++) {
-      const at = (this.keyBase[field] as number) + this.get(words, base, field)
-      lo ^= this.keyLo[at] as number
-      hi ^= this.keyHi[at] as number
+      const at = this.keyBase[field] + this.get(words, base, field)
+      lo ^= this.keyLo[at]
+      hi ^= this.keyHi[at]
     }
     out[0] = lo
     out[1] = hi
@@ -422,7 +422,7 @@ export class Layout {
         parent = parent[key] as { [key: string]: unknown }
       }
       const name = path.at(-1) as string
-      const field = this.valueField[index] as number
+      const field = this.valueField[index]
       const value = field >= 0
         ? this.value(field, this.get(words, base, field))
         : this.members(words, base, index)
@@ -438,7 +438,7 @@ export class Layout {
   members(words: Int32Array, base: number, slot: number): ReadonlyArray<unknown> {
     return this.sorted(
       slot,
-      (this.elementFields[slot] as Array<number>)
+      this.elementFields[slot]
         .flatMap((field) => Array<number>(this.get(words, base, field)).fill(field)),
     )
       .map((field) => this.elementOf(field))
@@ -454,17 +454,17 @@ export class Layout {
       })
       this.#isRanked[slot] = true
     }
-    return fields.toSorted((one, other) => (places[one] as number) - (places[other] as number))
+    return fields.toSorted((one, other) => places[one] - places[other])
   }
 
   /** Inserts the field of a new element into the sorted list, by binary search. */
   #sort(slot: number, field: number, encoded: string): void {
-    const sorted = this.#sorted[slot] as Array<number>
+    const sorted = this.#sorted[slot]
     let from = 0
     let to = sorted.length
     while (from < to) {
       const middle = (from + to) >> 1
-      if ((this.#encodings[sorted[middle] as number] as string) < encoded) from = middle + 1
+      if (this.#encodings[sorted[middle]] < encoded) from = middle + 1
       else to = middle
     }
     sorted.splice(from, 0, field)
@@ -473,10 +473,10 @@ export class Layout {
   }
 
   #setKey(field: number, number: number, encoded: string): void {
-    const { path } = this.slots[this.slotOf[field] as number] as Slot
+    const { path } = this.slots[this.slotOf[field]]
     const [lo, hi] = key(this.#seed, path, encoded)
-    this.keyLo[(this.keyBase[field] as number) + number] = lo
-    this.keyHi[(this.keyBase[field] as number) + number] = hi
+    this.keyLo[this.keyBase[field] + number] = lo
+    this.keyHi[this.keyBase[field] + number] = hi
   }
 
   #addField(slot: number, bits: number): number {
@@ -499,11 +499,11 @@ export class Layout {
     const before = this.room(field)
     if (number < before) return
     if (this.sparse[field] === 0) throw new Error(`internal error: the dense field ${field} widens`)
-    const keys = this.keyBase[field] as number
-    while (number >= this.room(field)) (this.#bits[field] as number) += INTERNED_BITS
+    const keys = this.keyBase[field]
+    while (number >= this.room(field)) this.#bits[field] += INTERNED_BITS
     this.#makeKeys(field)
-    this.keyLo.copyWithin(this.keyBase[field] as number, keys, keys + before)
-    this.keyHi.copyWithin(this.keyBase[field] as number, keys, keys + before)
+    this.keyLo.copyWithin(this.keyBase[field], keys, keys + before)
+    this.keyHi.copyWithin(this.keyBase[field], keys, keys + before)
     this.#unsettled.add(field)
   }
 

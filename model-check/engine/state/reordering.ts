@@ -33,7 +33,7 @@ const isIndex = (key: string): boolean => key.charCodeAt(0) <= 57 && String(Numb
 /** Permutes the last entries. */
 const permuted = <A>(entries: ReadonlyArray<A>, permutation: ReadonlyArray<number> = []): ReadonlyArray<A> => {
   const fixed = entries.length - permutation.length
-  return entries.map((entry, at) => at < fixed ? entry : entries[fixed + permutation[at - fixed]!]!)
+  return entries.map((entry, at) => at < fixed ? entry : entries[fixed + permutation[at - fixed]])
 }
 
 /** The keys of a container, in its own order or in another. */
@@ -55,10 +55,10 @@ const recordLayer = (record: { readonly [key: string]: unknown }, location: Loca
     location,
     size: keys.length - 1 - keys.findLastIndex(isIndex),
     parts: Object.values(record),
-    locate: (part) => location.child(keys[part]!),
+    locate: (part) => location.child(keys[part]),
     build: (parts, permutation) => {
       const copy = {}
-      for (const at of permuted(keys.map((_, at) => at), permutation)) put(copy, keys[at]!, parts[at])
+      for (const at of permuted(keys.map((_, at) => at), permutation)) put(copy, keys[at], parts[at])
       return copy
     },
   }

@@ -64,9 +64,9 @@ const disjoint = (lists: ReadonlyArray<ReadonlyArray<string>>): ReadonlyArray<Re
     one.some((name) => other.includes(name))
   const later = lists.findIndex((list, at) => lists.slice(0, at).some((earlier) => overlaps(earlier, list)))
   if (later < 0) return lists
-  const list = lists[later] as ReadonlyArray<string>
+  const list = lists[later]
   const earlier = lists.findIndex((other) => overlaps(other, list))
-  const merged = [...lists[earlier] as ReadonlyArray<string>]
+  const merged = [...lists[earlier]]
   let next = merged.length
   for (const name of list.toReversed()) {
     if (merged.includes(name)) next = merged.indexOf(name)
@@ -120,7 +120,7 @@ export class SymmetricNames {
     const sides = bipartition?.of.slice(1) ?? []
     const isRun = (list: ReadonlyArray<string>) =>
       !list.some((name) => bipartition?.of.includes(name)) ||
-      list.every((name, at) => sides[sides.indexOf(list[0] as string) + at] === name)
+      list.every((name, at) => sides[sides.indexOf(list[0]) + at] === name)
     this.#bipartition = lists.every(isRun) ? undefined : bipartition
     // Longest first, so that a name does not match a prefix of another.
     const words = this.names.toSorted((one, other) => other.length - one.length)
@@ -171,7 +171,7 @@ export class SymmetricNames {
   anonymized(text: string): string {
     return this.#substituteText(
       text,
-      (name) => this.names[(this.group[name] as ReadonlyArray<number>)[0] as number] as string,
+      (name) => this.names[this.group[name][0]],
     )
   }
 
@@ -187,8 +187,8 @@ export class SymmetricNames {
     instances: InstanceConverter = knownInstances,
   ): unknown {
     return this.#substitute(value, listKey, instances, (name) => {
-      const index = permutation[name] as number
-      return this.names[index === UNASSIGNED ? name : index] as string
+      const index = permutation[name]
+      return this.names[index === UNASSIGNED ? name : index]
     })
   }
 
@@ -338,12 +338,12 @@ export class SymmetricNames {
     const groupOf = (item: string) => this.group[this.indices.get(item) ?? UNASSIGNED]
     if (items.some((item) => groupOf(item) === undefined && item.search(this.#word) >= 0)) return items.toSorted()
     const sorted = [...items]
-    for (const [group, indices] of Map.groupBy(items.keys(), (at) => groupOf(items[at] as string))) {
+    for (const [group, indices] of Map.groupBy(items.keys(), (at) => groupOf(items[at]))) {
       if (group === undefined) continue
       const indexOf = (item: string) => this.indices.get(item) as number
-      indices.map((at) => items[at] as string).toSorted((one, other) => indexOf(one) - indexOf(other))
+      indices.map((at) => items[at]).toSorted((one, other) => indexOf(one) - indexOf(other))
         .forEach((item, index) => {
-          sorted[indices[index] as number] = item
+          sorted[indices[index]] = item
         })
     }
     return sorted

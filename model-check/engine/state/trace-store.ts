@@ -60,7 +60,7 @@ export class ChunkedTraceStore implements TraceStore {
     const chunk = this.#chunks[state >> TRACE_CHUNK_LOG2]
     if (chunk === undefined) return this.#readSpilled?.(state) as Step
     const at = 2 * (state & ((1 << TRACE_CHUNK_LOG2) - 1))
-    return [chunk[at] as number, chunk[at + 1] as number]
+    return [chunk[at], chunk[at + 1]]
   }
 
   /** The parent and the instance of each of the first `count` states, in one array. None may have been spilled. */

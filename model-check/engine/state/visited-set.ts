@@ -106,26 +106,26 @@ export class FingerprintSet implements VisitedSet {
     const segments = this.#segments
     let touched = 0
     for (let index = 0; index < count; index++) {
-      const high = hi[index] as number
-      const { log2, table } = segments[high >>> (32 - SEGMENTS_LOG2)] as Segment
-      touched ^= table[((high << SEGMENTS_LOG2) >>> (32 - log2)) << 1] as number
+      const high = hi[index]
+      const { log2, table } = segments[high >>> (32 - SEGMENTS_LOG2)]
+      touched ^= table[((high << SEGMENTS_LOG2) >>> (32 - log2)) << 1]
     }
     // A harmless write that prevents the prefetch loop from being optimised away.
     found[0] = touched
     for (let index = 0; index < count; index++) {
-      const wantedLo = lo[index] as number
+      const wantedLo = lo[index]
       // The entry (0, 0) means "empty", so that one fingerprint is stored as (0, 1).
-      const wantedHi = wantedLo === 0 && hi[index] === 0 ? 1 : hi[index] as number
+      const wantedHi = wantedLo === 0 && hi[index] === 0 ? 1 : hi[index]
       const segmentIndex = wantedHi >>> (32 - SEGMENTS_LOG2)
-      const segment = segments[segmentIndex] as Segment
+      const segment = segments[segmentIndex]
       const { numbers, table } = segment
       const mask = table.length - 1
       let at = ((wantedHi << SEGMENTS_LOG2) >>> (32 - segment.log2)) << 1
       for (;;) {
-        const foundLo = table[at] as number
-        const foundHi = table[at + 1] as number
+        const foundLo = table[at]
+        const foundHi = table[at + 1]
         if (foundLo === wantedLo && foundHi === wantedHi) {
-          found[index] = numbers === undefined ? KNOWN : numbers[at >> 1] as number
+          found[index] = numbers === undefined ? KNOWN : numbers[at >> 1]
           break
         }
         if (foundLo === 0 && foundHi === 0) {
@@ -165,7 +165,7 @@ export class FingerprintSet implements VisitedSet {
 
   /** Enlarges a segment's table or, if memory is short, raises its load limit. Returns false if the set is full. */
   #grow(segmentIndex: number): boolean {
-    const segment = this.#segments[segmentIndex] as Segment
+    const segment = this.#segments[segmentIndex]
     const { log2, numbers, table } = segment
     if (this.#isFull) return false
     const bytes = table.byteLength + (numbers?.byteLength ?? 0)
@@ -181,14 +181,14 @@ export class FingerprintSet implements VisitedSet {
     const shift = 32 - log2 - doublings
     const mask = larger.length - 1
     for (let from = 0; from < table.length; from += 2) {
-      const lo = table[from] as number
-      const hi = table[from + 1] as number
+      const lo = table[from]
+      const hi = table[from + 1]
       if (lo === 0 && hi === 0) continue
       let at = ((hi << SEGMENTS_LOG2) >>> shift) << 1
       while (larger[at] !== 0 || larger[at + 1] !== 0) at = (at + 2) & mask
       larger[at] = lo
       larger[at + 1] = hi
-      if (largerNumbers !== undefined) largerNumbers[at >> 1] = (numbers as Int32Array)[from >> 1] as number
+      if (largerNumbers !== undefined) largerNumbers[at >> 1] = (numbers as Int32Array)[from >> 1]
     }
     segment.table = larger
     segment.numbers = largerNumbers
@@ -241,10 +241,10 @@ export class ExactSet implements VisitedSet {
     const mask = 2 ** this.#log2 - 1
     for (let index = 0; index < batch.count; index++) {
       const words = vector(index)
-      const lo = batch.lo[index] as number
+      const lo = batch.lo[index]
       let slot = lo & mask
       for (;;) {
-        const number = (this.#table[2 * slot] as number) - 1
+        const number = this.#table[2 * slot] - 1
         if (number < 0) {
           batch.found[index] = this.#append(words, capacity) ? FRESH : FULL
           if (batch.found[index] === FRESH) {
@@ -271,7 +271,7 @@ export class ExactSet implements VisitedSet {
     }
     const page = this.#pages[Math.floor(this.count / EXACT_PAGE)] as Int32Array
     const base = (this.count % EXACT_PAGE) * stride
-    for (let word = 0; word < stride; word++) page[base + word] = words[word] as number
+    for (let word = 0; word < stride; word++) page[base + word] = words[word]
     this.count++
     return true
   }
@@ -293,10 +293,10 @@ export class ExactSet implements VisitedSet {
     const mask = 2 ** this.#log2 - 1
     for (let from = 0; from < table.length; from += 2) {
       if (table[from] === 0) continue
-      let slot = (table[from + 1] as number) & mask
+      let slot = table[from + 1] & mask
       while (this.#table[2 * slot] !== 0) slot = (slot + 1) & mask
-      this.#table[2 * slot] = table[from] as number
-      this.#table[2 * slot + 1] = table[from + 1] as number
+      this.#table[2 * slot] = table[from]
+      this.#table[2 * slot + 1] = table[from + 1]
     }
     this.#memory.free(table)
   }

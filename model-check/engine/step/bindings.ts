@@ -128,7 +128,7 @@ const combinations = (
       throw new InvalidDefinition({ reason })
     }
     const matches = matcher(parameter.pattern, (value) => layout.encode(slot, value))
-    const known = (layout.elementFields[slot] as Array<number>)
+    const known = layout.elementFields[slot]
       .map((field): Argument => ({ value: layout.elementOf(field), field }))
       .filter(({ value }) => matches(value))
     domains.push([name, known])
@@ -230,7 +230,7 @@ const auditDomain = (
 ): void => {
   const { orders } = layout
   const locations = row.map(({ field, value }) =>
-    field >= 0 ? layout.location(layout.slotOf[field]!) : orders.parameters.get(value)
+    field >= 0 ? layout.location(layout.slotOf[field]) : orders.parameters.get(value)
   )
   if (locations.every((location) => location === undefined)) return
   const resultFor = (others: Bound): string => {
@@ -276,7 +276,7 @@ export const bind = (
   const argumentsOf = (row: Row): Bound => {
     const args: { [name: string]: unknown } = {}
     for (const { name, position } of declared) {
-      if (position < row.length) put(args, name, (row[position] as Argument).value)
+      if (position < row.length) put(args, name, row[position].value)
     }
     return seal(args)
   }
@@ -289,7 +289,7 @@ export const bind = (
     }
     let members = NO_MEMBERS
     for (const { position } of declared) {
-      const { field } = row[position] as Argument
+      const { field } = row[position]
       if (field >= 0) members = members.concat(field)
     }
     onBinding(argumentsOf(row), members)

@@ -17,7 +17,7 @@ import type { Layout } from "../state/layout.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { Gates } from "./gates.ts"
 import { after, type Written } from "./outcomes.ts"
-import { compile, type Instance, type Transitions } from "./transitions.ts"
+import { compile, type Transitions } from "./transitions.ts"
 
 /**
  * A state of a {@link CompiledModel}: one number per field, at a fixed index. Missing trailing fields are 0, so compare
@@ -122,7 +122,7 @@ export class CompiledModel {
   ): ReadonlyArray<CompiledStep> {
     const { instances, words } = this.look(state)
     return Array.from(instances).flatMap((number) => {
-      const { name: action, parameters } = (this.transitions.instances[number] as Instance).question.asked
+      const { name: action, parameters } = this.transitions.instances[number].question.asked
       const outcome = isWanted(action, parameters) ? this.transitions.outcome(number, words, 0) : DISABLED
       return outcome === DISABLED
         ? []
@@ -130,7 +130,7 @@ export class CompiledModel {
           action,
           parameters,
           state: this.written(state, this.writes(state, outcome)),
-          isFault: this.transitions.faults[outcome] as boolean,
+          isFault: this.transitions.faults[outcome],
         }]
     }).map((step) => ({ ...step, state: this.#represent(step.state) }))
   }
@@ -207,9 +207,9 @@ export class CompiledModel {
     let lo = 0
     let hi = 0
     for (let field = 0; field < state.length; field++) {
-      const at = (keyBase[field] as number) + (state[field] as number)
-      lo ^= keyLo[at] as number
-      hi ^= keyHi[at] as number
+      const at = keyBase[field] + state[field]
+      lo ^= keyLo[at]
+      hi ^= keyHi[at]
     }
     return `${lo},${hi}`
   }
@@ -235,7 +235,7 @@ export class CompiledModel {
     if (this.#words.length === stride) this.#words.fill(0)
     else this.#words = new Int32Array(stride)
     for (let field = 0; field < state.length; field++) {
-      const number = state[field] as number
+      const number = state[field]
       if (number !== 0) this.layout.set(this.#words, 0, field, number)
     }
     return this.#words
@@ -247,8 +247,8 @@ export class CompiledModel {
 
   /** Returns the writes of an outcome in a state, as `[field, number, field, number, …]`. */
   writes(state: CompiledState, outcome: number): Written {
-    return (this.transitions.outcomes[outcome] as Written).map((number, at, writes) => {
-      const field = writes[at - 1] as number
+    return this.transitions.outcomes[outcome].map((number, at, writes) => {
+      const field = writes[at - 1]
       return number < 0 ? this.layout.count(field, after(state[field] ?? 0, number)) : number
     })
   }
@@ -257,7 +257,7 @@ export class CompiledModel {
   written(state: CompiledState, writes: Written): CompiledState {
     const written = new Int32Array(this.layout.fieldCount)
     written.set(state)
-    for (let at = 0; at < writes.length; at += 2) written[writes[at] as number] = writes[at + 1] as number
+    for (let at = 0; at < writes.length; at += 2) written[writes[at]] = writes[at + 1]
     return written
   }
 
@@ -265,7 +265,7 @@ export class CompiledModel {
   #bind(): void {
     const { instances } = this.transitions
     for (; this.#bound < instances.length; this.#bound++) {
-      const { members, question: { asked } } = instances[this.#bound] as Instance
+      const { members, question: { asked } } = instances[this.#bound]
       this.#gates.add(members[0], this.#bound)
       this.#instances.set(encode([asked.name, asked.parameters]), this.#bound)
     }

@@ -55,19 +55,19 @@ const readsOf = ({ log, searches }: Recorder, layout: Layout, last: Side): Reado
   const of = (slot: number, side: number) => {
     const key = `${side} ${slot}`
     const known = reads.get(key) ??
-      { isBefore: side !== last, slot: layout.slots[slot] as Slot, found: [], missed: [], isSearched: false }
+      { isBefore: side !== last, slot: layout.slots[slot], found: [], missed: [], isSearched: false }
     reads.set(key, known)
     return known
   }
   for (let at = 0; at < log.length; at += 2) {
-    const [read, number] = [log[at] as number, log[at + 1] as number]
+    const [read, number] = [log[at], log[at + 1]]
     const [index, side] = read < 0 ? [(-1 - read) >> 1, (-1 - read) & 1] : [read >> 1, read & 1]
     if (read < 0) {
-      const { slot } = searches[index] as Recorder["searches"][number]
+      const { slot } = searches[index]
       reads.set(`${side} ${slot}`, { ...of(slot, side), isSearched: true })
       continue
     }
-    const { found, missed, slot } = of(layout.slotOf[index] as number, side)
+    const { found, missed, slot } = of(layout.slotOf[index], side)
     if (slot.kind === "value") found.push(layout.value(index, number))
     else (number > 0 ? found : missed).push(layout.elementOf(index))
   }

@@ -79,18 +79,18 @@ export class Gates {
     const { mask, shift } = this.#layout
     let count = this.ungated
     for (let word = 0; word < masks.length; word++) {
-      const present = (words[base + word] as number) & (masks[word] as number)
+      const present = words[base + word] & masks[word]
       if (present === 0) continue
       let bits = filter === undefined ? present : present & filter.open(word)
       while (bits !== 0) {
-        const field = fields[(word << 5) + 31 - Math.clz32(bits)] as number
-        const copies = (present >>> (shift[field] as number)) & (mask[field] as number)
-        bits &= ~(copies << (shift[field] as number))
+        const field = fields[(word << 5) + 31 - Math.clz32(bits)]
+        const copies = (present >>> shift[field]) & mask[field]
+        bits &= ~(copies << shift[field])
         const behind = this.#behind[field] as Array<number>
         for (let index = 0; index < behind.length; index++) {
           if (count === this.#open.length) this.#grow()
           this.#copies[count] = copies
-          this.#open[count++] = behind[index] as number
+          this.#open[count++] = behind[index]
         }
       }
     }
@@ -137,10 +137,10 @@ export class Gates {
       this.#added = [...this.#behind.keys()].filter((field) => this.#behind[field] !== undefined)
     }
     for (const field of this.#added) {
-      const at = word[field] as number
-      const bits = (mask[field] as number) << (shift[field] as number)
-      this.#masks[at] = (this.#masks[at] as number) | bits
-      for (let bit = shift[field] as number; bit < 32 && (bits >>> bit & 1) === 1; bit++) {
+      const at = word[field]
+      const bits = mask[field] << shift[field]
+      this.#masks[at] = this.#masks[at] | bits
+      for (let bit = shift[field]; bit < 32 && (bits >>> bit & 1) === 1; bit++) {
         this.#fields[(at << 5) + bit] = field
       }
     }

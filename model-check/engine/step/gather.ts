@@ -24,11 +24,11 @@ export type Runs = Int32Array
 export const runsOf = (layout: Layout, fields: Iterable<number>): Runs => {
   const runs: Array<[word: number, shift: number, bits: number, position: number]> = []
   let position = 0
-  const place = (field: number) => 32 * (layout.word[field] as number) + (layout.shift[field] as number)
+  const place = (field: number) => 32 * layout.word[field] + layout.shift[field]
   for (const field of [...fields].toSorted((one, other) => place(one) - place(other))) {
     const bits = layout.bits(field)
-    const word = layout.word[field] as number
-    const shift = layout.shift[field] as number
+    const word = layout.word[field]
+    const shift = layout.shift[field]
     const last = runs.at(-1)
     if (last !== undefined && last[0] === word && last[1] + last[2] === shift) last[2] += bits
     else if (bits > 0) runs.push([word, shift, bits, position])
@@ -41,8 +41,8 @@ export const runsOf = (layout: Layout, fields: Iterable<number>): Runs => {
 export const gathered = (runs: Runs, words: Int32Array, base: number): number => {
   let place = 0
   for (let run = 0; run < runs.length; run += RUN) {
-    place |= (((words[base + (runs[run + RUN_WORD] as number)] as number) >>> (runs[run + RUN_SHIFT] as number)) &
-      (runs[run + RUN_MASK] as number)) << (runs[run + RUN_POSITION] as number)
+    place |= ((words[base + runs[run + RUN_WORD]] >>> runs[run + RUN_SHIFT]) &
+      runs[run + RUN_MASK]) << runs[run + RUN_POSITION]
   }
   return place
 }
@@ -52,5 +52,5 @@ export type Gather = (words: Int32Array, base: number, places: Int32Array) => vo
 
 /** Creates a function that gathers one number for each list of runs. */
 export const gatherer = (all: ReadonlyArray<Runs>): Gather => (words, base, places) => {
-  for (let at = 0; at < all.length; at++) places[at] = gathered(all[at] as Runs, words, base)
+  for (let at = 0; at < all.length; at++) places[at] = gathered(all[at], words, base)
 }

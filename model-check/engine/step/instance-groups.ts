@@ -17,7 +17,7 @@ import { holdsInstance } from "../state/snapshot.ts"
 import { GROUPED_INSTANCES, MAX_SPLITS, SMALLEST_GROUP } from "../thresholds.ts"
 import type { Bound } from "./bindings.ts"
 import { ABORT, type Call, countUnsupported, Part, SharedArguments } from "./shared-arguments.ts"
-import type { Instance, Transitions } from "./transitions.ts"
+import type { Transitions } from "./transitions.ts"
 
 /** The bytes of a group besides its tree, and of an instance in a group or a split. */
 const GROUP_BYTES = 1_200
@@ -69,8 +69,8 @@ export class InstanceGroups {
     this.#transitions = transitions
     const { instances } = transitions
     if (!isOn) return
-    const ungated = instances.keys().filter((number) => (instances[number] as Instance).members.length === 0)
-    for (const [action, numbers] of Map.groupBy(ungated, (number) => (instances[number] as Instance).action)) {
+    const ungated = instances.keys().filter((number) => instances[number].members.length === 0)
+    for (const [action, numbers] of Map.groupBy(ungated, (number) => instances[number].action)) {
       if (numbers.length < GROUPED_INSTANCES || numbers.some((one) => this.#needsOwnCall(one))) continue
       this.#roots.set(action, this.#add({ action, root: new Part(), room: MAX_SPLITS * numbers.length }, numbers))
     }
@@ -78,7 +78,7 @@ export class InstanceGroups {
 
   /** The group that a negative member stands for. */
   group(member: number): Group {
-    return this.#groups[-1 - member] as Group
+    return this.#groups[-1 - member]
   }
 
   /** The largest groups that are worth evaluating. A group that splits before it reads the state is not. */
@@ -118,14 +118,14 @@ export class InstanceGroups {
   /** Decodes a group's result. */
   decision(group: Group, result: number): Decision {
     if (!isSplit(result)) return result >> 1
-    const split = group.splits[result >> 1] as Group["splits"][number]
+    const split = group.splits[result >> 1]
     return split.members ??= this.#split(group, split.part)
   }
 
   /** The call whose tree has decided an instance in the state at `words[base]`: a group's, or else its own. */
   deciding(instance: number, words: Int32Array, base: number): MemoizedCall {
     const { instances, questions: { trees } } = this.#transitions
-    const { action, question } = instances[instance] as Instance
+    const { action, question } = instances[instance]
     const contains = (member: number) => member < 0 && this.group(member).instances.includes(instance)
     for (let member = [this.#roots.get(action) ?? 0].find(contains); member !== undefined;) {
       const group = this.group(member)
@@ -142,7 +142,7 @@ export class InstanceGroups {
     this.#transitions.layout.memory.take(MEMBER_BYTES * instances.length)
     family.room -= instances.length
     return shared.partition(part).flatMap((positions) => {
-      const same = positions.map((position) => instances[position] as number)
+      const same = positions.map((position) => instances[position])
       return same.length < SMALLEST_GROUP ? same : this.#add(family, same)
     })
   }
@@ -155,7 +155,7 @@ export class InstanceGroups {
   }
 
   #argumentsOf(instance: number): Bound {
-    return (this.#transitions.instances[instance] as Instance).question.asked.parameters
+    return this.#transitions.instances[instance].question.asked.parameters
   }
 
   #add(family: Family, instances: ReadonlyArray<number>): number {
@@ -168,7 +168,7 @@ export class InstanceGroups {
       shared: new SharedArguments(all, family.root, transitions.copiesArguments[family.action] === true),
       question: transitions.questions.add({
         // Any error in a shared call also applies to the first instance.
-        asked: (transitions.instances[instances[0] as number] as Instance).question.asked,
+        asked: transitions.instances[instances[0]].question.asked,
         steps: false,
         answer: () => this.#evaluate(group),
         show: (result) => isSplit(result) ? "a result that depends on its parameters" : transitions.show(result >> 1),
@@ -209,9 +209,9 @@ export class InstanceGroups {
     const { layout, questions: { recorder: { log } } } = this.#transitions
     if (direct) return true
     for (let at = 0; at < log.length; at += 2) {
-      const field = (log[at] as number) >> 1
+      const field = log[at] >> 1
       if (field < 0) continue
-      const value = layout.content(field, log[at + 1] as number)
+      const value = layout.content(field, log[at + 1])
       if (typeof value === "object" && value !== null) return true
     }
     return false

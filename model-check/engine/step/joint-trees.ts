@@ -21,7 +21,7 @@ import type { MemoizedCall } from "../memo/call-cache.ts"
 import type { Layout } from "../state/layout.ts"
 import { DENSE_RANGE, MAX_JOINT_WORDS, REST, SORT_MOVES } from "../thresholds.ts"
 import { InstanceGroups } from "./instance-groups.ts"
-import type { Instance, Transitions } from "./transitions.ts"
+import type { Transitions } from "./transitions.ts"
 
 /** Members (instances and groups) that read the same field next. */
 interface Branch {
@@ -115,8 +115,8 @@ export class JointTrees {
 
   /** Adds an instance or a group to a tree. */
   add(tree: number, member: number): void {
-    ;(this.#added[tree] as Array<number>).push(member)
-    const size = (this.#sizes[tree] as number) += member < 0 ? this.#groups.group(member).instances.length : 1
+    this.#added[tree].push(member)
+    const size = this.#sizes[tree] += member < 0 ? this.#groups.group(member).instances.length : 1
     this.#roots[tree] = 0
     const { memory } = this.#layout
     this.instances = memory.grown(this.instances, size)
@@ -158,7 +158,7 @@ export class JointTrees {
   decide(words: Int32Array, base: number): number {
     const undecided = this.#undecided
     for (; this.#decided < undecided.length; this.#decided++) {
-      const group = this.#groups.group(undecided[this.#decided] as number)
+      const group = this.#groups.group(undecided[this.#decided])
       const decision = this.#groups.decide(group, words, base)
       if (typeof decision !== "number") this.#found = this.#addUnevaluated(decision, this.#found)
       else if (decision !== DISABLED) {
@@ -177,10 +177,10 @@ export class JointTrees {
     if (this.#changes !== this.#transitions.questions.trees.changes) this.#forget()
     if (this.#cooldown > 0) {
       this.#cooldown--
-      return this.#addUnevaluated(this.#added[tree] as Array<number>, 0)
+      return this.#addUnevaluated(this.#added[tree], 0)
     }
-    const root = this.#roots[tree] === 0 ? this.#buildRoot(tree) : this.#roots[tree] as number
-    if (root === 0) return this.#addUnevaluated(this.#added[tree] as Array<number>, 0)
+    const root = this.#roots[tree] === 0 ? this.#buildRoot(tree) : this.#roots[tree]
+    if (root === 0) return this.#addUnevaluated(this.#added[tree], 0)
     const { mask, shift, word } = this.#layout
     const { instances, outcomes } = this
     const waiting = this.#waiting
@@ -188,17 +188,17 @@ export class JointTrees {
     let length = 0
     waiting[length++] = root
     while (length > 0) {
-      const node = waiting[--length] as number
+      const node = waiting[--length]
       let at = node + JOINT_HEADER
-      const asked = at + 2 * (this.#pool[node + JOINT_STEPS] as number)
-      const branches = asked + (this.#pool[node + JOINT_DIRECT] as number)
-      const end = branches + (this.#pool[node + JOINT_BRANCHES] as number)
+      const asked = at + 2 * this.#pool[node + JOINT_STEPS]
+      const branches = asked + this.#pool[node + JOINT_DIRECT]
+      const end = branches + this.#pool[node + JOINT_BRANCHES]
       for (; at < asked; at += 2) {
-        instances[count] = this.#pool[at] as number
-        outcomes[count++] = this.#pool[at + 1] as number
+        instances[count] = this.#pool[at]
+        outcomes[count++] = this.#pool[at + 1]
       }
       for (; at < branches; at++) {
-        const member = this.#pool[at] as number
+        const member = this.#pool[at]
         if (member < 0) this.#undecided.push(member)
         else {
           instances[count] = member
@@ -206,10 +206,10 @@ export class JointTrees {
         }
       }
       for (; at < end; at++) {
-        const branch = this.#pool[at] as number
-        const field = this.#fields[branch] as number
-        const value = ((words[base + (word[field] as number)] as number) >>> (shift[field] as number)) &
-          (mask[field] as number)
+        const branch = this.#pool[at]
+        const field = this.#fields[branch]
+        const value = (words[base + word[field]] >>> shift[field]) &
+          mask[field]
         let child = this.#children.get(branch, value)
         if (child === 0) {
           child = this.#join(this.#branches[branch] as Branch, value)
@@ -228,7 +228,7 @@ export class JointTrees {
   /** The root node of a tree; 0 if it is not built or is stale. */
   root(tree: number): number {
     const isReady = this.#changes === this.#transitions.questions.trees.changes && this.#cooldown === 0
-    return isReady ? this.#roots[tree] as number : 0
+    return isReady ? this.#roots[tree] : 0
   }
 
   /** Moves the trees to the kernel's heap, and returns the address of their struct. */
@@ -247,12 +247,12 @@ export class JointTrees {
     // Insertion sort is fastest for the usual few, nearly sorted instances, but quadratic otherwise.
     for (let from = 1, moves = 0; from < count; from++) {
       if (moves > SORT_MOVES * (from + SORT_MOVES)) return this.#sortMany(count)
-      const instance = instances[from] as number
-      const outcome = outcomes[from] as number
+      const instance = instances[from]
+      const outcome = outcomes[from]
       let to = from
-      for (; to > 0 && (instances[to - 1] as number) > instance; to--) {
-        instances[to] = instances[to - 1] as number
-        outcomes[to] = outcomes[to - 1] as number
+      for (; to > 0 && instances[to - 1] > instance; to--) {
+        instances[to] = instances[to - 1]
+        outcomes[to] = outcomes[to - 1]
       }
       instances[to] = instance
       outcomes[to] = outcome
@@ -265,8 +265,8 @@ export class JointTrees {
     const sorting = this.#sorting = this.#layout.memory.grown(this.#sorting, this.#transitions.instances.length)
     let [min, max] = [sorting.length, 0]
     for (let at = 0; at < count; at++) {
-      const instance = instances[at] as number
-      sorting[instance] = outcomes[at] as number
+      const instance = instances[at]
+      sorting[instance] = outcomes[at]
       min = Math.min(min, instance)
       max = Math.max(max, instance)
     }
@@ -277,13 +277,13 @@ export class JointTrees {
       }
     }
     for (let at = 0; at < count; at++) {
-      outcomes[at] = sorting[instances[at] as number] as number
-      sorting[instances[at] as number] = DISABLED
+      outcomes[at] = sorting[instances[at]]
+      sorting[instances[at]] = DISABLED
     }
   }
 
   #buildRoot(tree: number): number {
-    const members = this.#added[tree] as Array<number>
+    const members = this.#added[tree]
     const start: Branch = { field: -1, members, nodes: members.map(() => 0), parent: undefined, value: 0 }
     return this.#roots[tree] = this.#join(start, 0)
   }
@@ -307,10 +307,10 @@ export class JointTrees {
     const joined: Joined = { enabled: [], asked: [], branches: new Map() }
     const { asked, branches, enabled } = joined
     for (let at = 0; at < from.members.length; at++) {
-      const member = from.members[at] as number
+      const member = from.members[at]
       const { direct, tree } = this.#callOf(member)
       if (direct) asked.push(member)
-      else if (!this.#place(joined, member, trees.next(tree, from.nodes[at] as number, value), from, value)) return 0
+      else if (!this.#place(joined, member, trees.next(tree, from.nodes[at], value), from, value)) return 0
     }
     if (enabled.length + asked.length + branches.size === 0) return NOTHING
     const node = this.#used
@@ -334,7 +334,7 @@ export class JointTrees {
   }
 
   #callOf(member: number): MemoizedCall {
-    return (member < 0 ? this.#groups.group(member) : this.#transitions.instances[member] as Instance).question
+    return (member < 0 ? this.#groups.group(member) : this.#transitions.instances[member]).question
   }
 
   /** Adds a member whose tree continues with `next` after a branch and a value; false if that is not learned. */

@@ -14,7 +14,7 @@ import { DISABLED } from "../abi.ts"
 import type { Address, Heap } from "../heap.ts"
 import { INSTANCES_PER_READER, MAX_OUTCOME_CELLS, MAX_OUTCOME_TABLES, OUTCOME_BITS } from "../thresholds.ts"
 import { bitsOf, type Gather, gatherer, runsOf } from "./gather.ts"
-import type { Instance, Transitions } from "./transitions.ts"
+import type { Transitions } from "./transitions.ts"
 
 interface Table {
   readonly instances: ReadonlyArray<number>
@@ -84,7 +84,7 @@ export class OutcomeTables {
     const byReadSet = new Map<string, { readonly fields: ReadonlySet<number>; readonly instances: Array<number> }>()
     for (const number of candidates) {
       const guardFields = this.#guardFields(number)
-      if ((instances[number] as Instance).question.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
+      if (instances[number].question.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
       const all = guardFields.union(this.#values(number))
       const fields = bitsOf(layout, all) > OUTCOME_BITS ? guardFields : all
       const name = [...fields].toSorted((one, other) => one - other).join()
@@ -133,7 +133,7 @@ export class OutcomeTables {
         const column = layout.stride + index
         this.#tableOf[number] = table + 1
         this.#columnOf[number] = column
-        const { members: [gate], question } = instances[number] as Instance
+        const { members: [gate], question } = instances[number]
         this.#byTree.set(question.tree, number)
         this.#changed.add(number)
         const gateColumns = columns.get(gate) ?? []
@@ -156,7 +156,7 @@ export class OutcomeTables {
     const entered = this.#entered
     this.#gather(words, base, entered)
     for (let table = this.#tables.length; table > 0; table--) {
-      const values = entered[table] as number
+      const values = entered[table]
       const row = this.#rows.get(table, values)
       entered[table] = row > 0 ? row : this.#add(table, values)
     }
@@ -164,11 +164,11 @@ export class OutcomeTables {
 
   /** The mask of the gates in a word that may have enabled instances in the current state. */
   open(word: number): number {
-    let open = this.#alwaysOpen[word] as number
+    let open = this.#alwaysOpen[word]
     // Words added after the tables were built hold no tabulated gates.
     if (word >= this.#stride) return open
     for (let table = this.#tables.length; table > 0; table--) {
-      open |= this.#cells[(this.#entered[table] as number) + word] as number
+      open |= this.#cells[this.#entered[table] + word]
     }
     return open
   }
@@ -180,18 +180,18 @@ export class OutcomeTables {
    */
   outcome(instance: number, copies: number): number {
     if (copies !== 1 || instance >= this.#tableOf.length) return -1
-    const row = this.#entered[this.#tableOf[instance] as number] as number
-    return (this.#cells[row + (this.#columnOf[instance] as number)] as number) - 1
+    const row = this.#entered[this.#tableOf[instance]]
+    return this.#cells[row + this.#columnOf[instance]] - 1
   }
 
   /** Stores the outcome of an instance in the current state. */
   learn(instance: number, copies: number, outcome: number): void {
     if (copies !== 1 || instance >= this.#tableOf.length) return
-    const row = this.#entered[this.#tableOf[instance] as number] as number
+    const row = this.#entered[this.#tableOf[instance]]
     // The call may just have added fields to the tree's read set.
     if (row === 0 || (outcome !== DISABLED && this.#isWhole[instance] === 0)) return
     if (this.#epoch !== this.#transitions.epoch) return
-    this.#cells[row + (this.#columnOf[instance] as number)] = outcome + 1
+    this.#cells[row + this.#columnOf[instance]] = outcome + 1
     if (outcome === DISABLED) this.#close(instance, row)
   }
 
@@ -218,9 +218,9 @@ export class OutcomeTables {
       if (this.#cells[row + column] !== DISABLED + 1) return
     }
     const { instances, layout: { shift, word } } = this.#transitions
-    const gate = (instances[instance] as Instance).members[0] as number
-    const at = row + (word[gate] as number)
-    this.#cells[at] = (this.#cells[at] as number) & ~(1 << (shift[gate] as number))
+    const gate = instances[instance].members[0]
+    const at = row + word[gate]
+    this.#cells[at] = this.#cells[at] & ~(1 << shift[gate])
   }
 
   /** Revalidates incrementally: only new and changed instances are examined. */
@@ -231,8 +231,8 @@ export class OutcomeTables {
     this.#alwaysOpen = memory.grown(this.#alwaysOpen, stride).fill(this.#tables.length === 0 ? -1 : 0, words)
     if (this.#tables.length === 0) return
     for (const number of this.#changed) {
-      const { members: [gate], question: { direct, tree } } = instances[number] as Instance
-      const { fields } = this.#tables[(this.#tableOf[number] as number) - 1] as Table
+      const { members: [gate], question: { direct, tree } } = instances[number]
+      const { fields } = this.#tables[this.#tableOf[number] - 1]
       const covers = (reads: ReadonlySet<number>): boolean => {
         for (const read of reads) if (read >> 1 !== gate && !fields.has(read >> 1)) return false
         return true
@@ -256,7 +256,7 @@ export class OutcomeTables {
     const { layout, questions: { trees } } = this.#transitions
     const readers = new Map<number, number>()
     for (const number of instances) {
-      const { members: [gate], question: { tree } } = this.#transitions.instances[number] as Instance
+      const { members: [gate], question: { tree } } = this.#transitions.instances[number]
       for (const field of new Set([...trees.reads(tree)].map((read) => read >> 1))) {
         if (field !== gate && !fields.has(field)) readers.set(field, (readers.get(field) ?? 0) + 1)
       }
@@ -271,7 +271,7 @@ export class OutcomeTables {
 
   /** The fields that an instance reads on paths where it is disabled, excluding its gate. */
   #guardFields(number: number): Set<number> {
-    const { members: [gate], question: { tree } } = this.#transitions.instances[number] as Instance
+    const { members: [gate], question: { tree } } = this.#transitions.instances[number]
     const fields = new Set([...this.#transitions.questions.trees.readsOfZero(tree)].map((read) => read >> 1))
     if (gate !== undefined) fields.delete(gate)
     return fields
@@ -280,22 +280,22 @@ export class OutcomeTables {
   /** The value fields that an instance reads. For a delivery, these are the state of the receiving process. */
   #values(number: number): Set<number> {
     const { instances, layout: { slotOf, valueField }, questions: { trees } } = this.#transitions
-    const reads = Array.from(trees.reads((instances[number] as Instance).question.tree), (read) => read >> 1)
-    return new Set(reads.filter((field) => valueField[slotOf[field] as number] === field))
+    const reads = Array.from(trees.reads(instances[number].question.tree), (read) => read >> 1)
+    return new Set(reads.filter((field) => valueField[slotOf[field]] === field))
   }
 
   /** Sets the bits of the gate that an instance is behind, if it is behind one. */
   #openGate(instance: number, open: Int32Array): void {
-    const { members: [gate] } = this.#transitions.instances[instance] as Instance
+    const { members: [gate] } = this.#transitions.instances[instance]
     if (gate === undefined) return
     const { mask, shift, word } = this.#transitions.layout
-    const at = word[gate] as number
-    open[at] = (open[at] as number) | ((mask[gate] as number) << (shift[gate] as number))
+    const at = word[gate]
+    open[at] = open[at] | (mask[gate] << shift[gate])
   }
 
   /** Adds a row to a table for these values, or none if there is no room. */
   #add(number: number, values: number): number {
-    const table = this.#tables[number - 1] as Table
+    const table = this.#tables[number - 1]
     const row = this.#used
     if (row + lengthOf(table) > MAX_OUTCOME_CELLS) return 0
     this.#used += lengthOf(table)

@@ -42,8 +42,8 @@ export class Writes {
     const at = this.#indexOf(field)
     if (at === this.length || list[at] !== field) {
       for (let to = this.length; to > at; to -= 2) {
-        list[to] = list[to - 2] as number
-        list[to + 1] = list[to - 1] as number
+        list[to] = list[to - 2]
+        list[to + 1] = list[to - 1]
       }
       list[at] = field
       this.length += 2
@@ -61,10 +61,10 @@ export class Writes {
     const { list } = this
     let from = 0
     let to = this.length >> 1
-    if (to === 0 || (list[2 * to - 2] as number) < field) return 2 * to
+    if (to === 0 || list[2 * to - 2] < field) return 2 * to
     while (from < to) {
       const middle = (from + to) >> 1
-      if ((list[2 * middle] as number) < field) from = middle + 1
+      if (list[2 * middle] < field) from = middle + 1
       else to = middle
     }
     return 2 * from

@@ -59,19 +59,19 @@ export class Recent {
     let saltLo = 0
     let saltHi = 0
     for (let index = 0; index < count; index++) {
-      const parent = parents[index] as number
+      const parent = parents[index]
       if (classOf !== undefined && parent !== record) {
         record = parent
-        saltLo = classOf(words[record * stride + NUMBER] as number)
-        saltHi = words[record * stride + DEPTH] as number
+        saltLo = classOf(words[record * stride + NUMBER])
+        saltHi = words[record * stride + DEPTH]
       }
-      const nextLo = lo[kept] = lo[index] as number
-      const nextHi = hi[kept] = hi[index] as number
-      instances[kept] = instances[index] as number
-      outcomes[kept] = outcomes[index] as number
+      const nextLo = lo[kept] = lo[index]
+      const nextHi = hi[kept] = hi[index]
+      instances[kept] = instances[index]
+      outcomes[kept] = outcomes[index]
       parents[kept] = parent
       const slot = (nextLo & (RECENT - 1)) << 1
-      const differs = ((lanes[slot] as number) ^ nextLo ^ saltLo) | ((lanes[slot + 1] as number) ^ nextHi ^ saltHi)
+      const differs = (lanes[slot] ^ nextLo ^ saltLo) | (lanes[slot + 1] ^ nextHi ^ saltHi)
       lanes[slot] = nextLo ^ saltLo
       lanes[slot + 1] = nextHi ^ saltHi
       // Adds 1 if `differs` is non-zero, without a branch, which would be unpredictable.

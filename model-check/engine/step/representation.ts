@@ -8,7 +8,6 @@
  */
 import type { Scope } from "../../../src/model/reduction/counter-scope.ts"
 import { renumbered, someNumber } from "../../../src/model/reduction/renumbering.ts"
-import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { Layout } from "../state/layout.ts"
 import { VIEW_RADIX } from "../thresholds.ts"
 import type { Writes } from "./outcomes.ts"
@@ -77,9 +76,9 @@ export class Representation {
     /** The fields of the renumbered elements, each with its count. */
     const added: Array<number> = []
     for (let at = 0; at < this.#count; at++) {
-      const field = this.#held[at] as number
+      const field = this.#held[at]
       const number = layout.get(words, 0, field)
-      const image = this.#imageOf(field, number, this.#heldCounters[at] as Counters)
+      const image = this.#imageOf(field, number, this.#heldCounters[at])
       if (image === undefined) continue
       if (this.#isValue(field)) writes.set(field, image)
       else {
@@ -89,9 +88,9 @@ export class Representation {
     }
     // An element may take the field of one that has moved, or merge with another.
     for (let at = 0; at < added.length; at += 2) {
-      const field = added[at] as number
-      const copies = (writes.get(field) ?? layout.get(words, 0, field)) + (added[at + 1] as number)
-      writes.set(field, layout.slots[layout.slotOf[field] as number]?.kind === "set" ? 1 : layout.count(field, copies))
+      const field = added[at]
+      const copies = (writes.get(field) ?? layout.get(words, 0, field)) + added[at + 1]
+      writes.set(field, layout.slots[layout.slotOf[field]]?.kind === "set" ? 1 : layout.count(field, copies))
     }
   }
 
@@ -114,7 +113,7 @@ export class Representation {
     const ordered = this.#ordered
     for (let owner = 0; owner < surplus.length; owner++) {
       surplus[owner] = Infinity
-      if (ordered[owner]?.length !== 0) (ordered[owner] as Array<number>).length = 0
+      if (ordered[owner]?.length !== 0) ordered[owner].length = 0
     }
     let changes = false
     this.#count = 0
@@ -129,16 +128,16 @@ export class Representation {
       changes ||= counters.erases
       const { numbers } = counters
       for (let at = 0; at < numbers.length; at += 2) {
-        const scale = numbers[at] as number
-        const value = numbers[at + 1] as number
-        const all = ordered[scale >> 1] as Array<number>
-        if ((scale & 1) === 0) surplus[scale >> 1] = Math.min(surplus[scale >> 1] as number, value)
+        const scale = numbers[at]
+        const value = numbers[at + 1]
+        const all = ordered[scale >> 1]
+        if ((scale & 1) === 0) surplus[scale >> 1] = Math.min(surplus[scale >> 1], value)
         else if (!all.includes(value)) all.push(value)
       }
     }
     for (let owner = 0; owner < surplus.length; owner++) {
-      const lowest = surplus[owner] as number
-      const all = ordered[owner] as Array<number>
+      const lowest = surplus[owner]
+      const all = ordered[owner]
       surplus[owner] = lowest < this.#multiplesOf || lowest === Infinity ? 0 : lowest - lowest % this.#multiplesOf
       if (all.length > 1) all.sort((one, other) => one - other)
       changes ||= surplus[owner] !== 0 || all.some((number, at) => number !== at + 1)
@@ -149,7 +148,7 @@ export class Representation {
   /** The value of a counter in the representative of the loaded state. */
   #lowered(scale: number, number: number): number {
     return (scale & 1) === 0
-      ? number - (this.#surplus[scale >> 1] as number)
+      ? number - this.#surplus[scale >> 1]
       : (this.#ordered[scale >> 1] as ReadonlyArray<number>).indexOf(number) + 1
   }
 
@@ -157,7 +156,7 @@ export class Representation {
   #imageOf(field: number, number: number, { erases, images, numbers }: Counters): number | undefined {
     let key: number | string = 0
     for (let at = 0; at < numbers.length; at += 2) {
-      const less = (numbers[at + 1] as number) - this.#lowered(numbers[at] as number, numbers[at + 1] as number)
+      const less = numbers[at + 1] - this.#lowered(numbers[at], numbers[at + 1])
       const isDigit = Number.isInteger(less) && less >= 0 && less < VIEW_RADIX
       key = typeof key === "number" && isDigit && key < 2 ** 40 ? key * VIEW_RADIX + less : `${key} ${at}:${less}`
     }
@@ -165,11 +164,11 @@ export class Representation {
     const known = images.get(key)
     if (known !== undefined) return known
     const layout = this.#layout
-    const slot = layout.slotOf[field] as number
+    const slot = layout.slotOf[field]
     const value = renumbered(
       this.#contentOf(field, number),
       (number, scope) => scope.kind === "nothing" ? 0 : this.#lowered(scaleOf(scope), number),
-      this.#scopes[slot] as Scope,
+      this.#scopes[slot],
     )
     const image = this.#isValue(field) ? layout.number(field, value) : layout.element(slot, value)
     layout.memory.take(IMAGE)
@@ -188,18 +187,18 @@ export class Representation {
         if (!isKnown) numbers.push(scale, value)
       }
       return false
-    }, this.#scopes[this.#layout.slotOf[field] as number] as Scope)
+    }, this.#scopes[this.#layout.slotOf[field]])
     const hasCounters = erases || numbers.length > 0
     if (hasCounters) this.#layout.memory.take(COUNTERS)
     return (this.#counters[field] ??= [])[number] = hasCounters ? { numbers, erases, images: new Map() } : NO_COUNTERS
   }
 
   #mayCount(field: number): boolean {
-    const slot = this.#layout.slotOf[field] as number
-    const { place, values } = this.#layout.slots[slot] as Slot
+    const slot = this.#layout.slotOf[field]
+    const { place, values } = this.#layout.slots[slot]
     const possible = this.#isValue(field) ? values : [this.#layout.elementOf(field)]
     return place !== "length" &&
-      (possible === undefined || someNumber(possible, () => true, this.#scopes[slot] as Scope))
+      (possible === undefined || someNumber(possible, () => true, this.#scopes[slot]))
   }
 
   #contentOf(field: number, number: number): unknown {
@@ -207,6 +206,6 @@ export class Representation {
   }
 
   #isValue(field: number): boolean {
-    return (this.#layout.valueField[this.#layout.slotOf[field] as number] as number) >= 0
+    return this.#layout.valueField[this.#layout.slotOf[field]] >= 0
   }
 }

@@ -84,7 +84,7 @@ export class SharedArguments {
 
   /** The arguments for one call. They are new objects, since `Equal` caches by identity and would skip its reads. */
   standIn(call: Call): Bound {
-    return this.#standIn(this.#root, this.#all[0] as Bound, call)
+    return this.#standIn(this.#root, this.#all[0], call)
   }
 
   /** Partitions the instances, given by position, so that each class agrees on more of the part than all do. */
@@ -145,7 +145,7 @@ export class SharedArguments {
   }
 
   #compare(part: Part): Agreement {
-    const first = part.valueIn(this.#all[0] as Bound)
+    const first = part.valueIn(this.#all[0])
     if (this.#all.every((args) => Object.is(part.valueIn(args), first))) return "value"
     const shape = this.#isDeep ? shapeOf(first) : undefined
     return shape !== undefined && this.#all.every((args) => shapeOf(part.valueIn(args)) === shape) ? "shape" : "none"

@@ -27,10 +27,9 @@ import type { Frontier } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Batch } from "../state/visited-set.ts"
 import { BATCH, FEW_UNGATED, MAX_VISITS, STABLE_MAX, STABLE_MIN } from "../thresholds.ts"
-import type { Written } from "./outcomes.ts"
 import { kindOf } from "./step-kind.ts"
 import { type Cluster, STUTTER_WORDS, TransitionTable } from "./transition-table.ts"
-import type { Instance, Transitions } from "./transitions.ts"
+import type { Transitions } from "./transitions.ts"
 
 /** The step selected from a state, in a search that takes only one. */
 export interface Chosen {
@@ -178,9 +177,9 @@ export class Successors implements Batch {
     const { clusters, gather, places } = this.table
     gather(words, at + HEADER, places)
     for (let index = 0; index < clusters.length; index++) {
-      const cluster = clusters[index] as Cluster
-      const place = places[index] as number
-      places[index] = (cluster.table.cells[place] as number) || this.#fill(cluster, place, record)
+      const cluster = clusters[index]
+      const place = places[index]
+      places[index] = cluster.table.cells[place] || this.#fill(cluster, place, record)
     }
   }
 
@@ -188,31 +187,31 @@ export class Successors implements Batch {
   #listClusters(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     const { clusters, places } = this.table
     const { hi, instances, lo, outcomes, parents } = this
-    const parentLo = words[at + LO] as number
-    const parentHi = words[at + HI] as number
+    const parentLo = words[at + LO]
+    const parentHi = words[at + HI]
     const recordsStutters = this.#recordsStutters
     let next = this.#next
     let enabled = 0
     let kinds = 0
     for (let index = 0; index < clusters.length; index++) {
-      const list = places[index] as number
+      const list = places[index]
       if (list === EMPTY) continue
-      const { lists } = clusters[index] as Cluster
-      ;(lists[list + VISITS] as number) += weight
-      enabled += lists[list + ENABLED] as number
-      kinds |= lists[list + KINDS] as number
-      const changing = lists[list + CHANGING] as number
+      const { lists } = clusters[index]
+      lists[list + VISITS] += weight
+      enabled += lists[list + ENABLED]
+      kinds |= lists[list + KINDS]
+      const changing = lists[list + CHANGING]
       let entry = list + FIRST
       for (const end = next + changing; next < end; next++, entry += LISTED) {
-        instances[next] = lists[entry + LISTED_INSTANCE] as number
-        outcomes[next] = lists[entry + LISTED_OUTCOME] as number
-        lo[next] = parentLo ^ (lists[entry + LISTED_LO] as number)
-        hi[next] = parentHi ^ (lists[entry + LISTED_HI] as number)
+        instances[next] = lists[entry + LISTED_INSTANCE]
+        outcomes[next] = lists[entry + LISTED_OUTCOME]
+        lo[next] = parentLo ^ lists[entry + LISTED_LO]
+        hi[next] = parentHi ^ lists[entry + LISTED_HI]
         parents[next] = record
       }
       if (!recordsStutters) continue
-      const end = entry + STUTTER_WORDS * ((lists[list + ENABLED] as number) - changing)
-      while (entry < end) this.stutters.push(lists[entry++] as number)
+      const end = entry + STUTTER_WORDS * (lists[list + ENABLED] - changing)
+      while (entry < end) this.stutters.push(lists[entry++])
     }
     this.#next = next
     this.#enabled = enabled
@@ -225,12 +224,12 @@ export class Successors implements Batch {
     const { joint, loose } = this.table
     if (this.#walked < 0) this.#walked = joint.walk(loose, words, at + HEADER)
     if (joint.isUndecided) {
-      this.#calls.about(words[at + NUMBER] as number, -1)
+      this.#calls.about(words[at + NUMBER], -1)
       this.#walked = joint.decide(words, at + HEADER)
     }
     for (; this.#ungated < this.#walked; this.#ungated++) {
-      const instance = joint.instances[this.#ungated] as number
-      const known = joint.outcomes[this.#ungated] as number
+      const instance = joint.instances[this.#ungated]
+      const known = joint.outcomes[this.#ungated]
       const outcome = known < 0 ? this.#evaluate(instance, record) : known
       if (outcome === DISABLED) continue
       const listed = this.#next
@@ -245,18 +244,18 @@ export class Successors implements Batch {
     const { areFair } = this.#transitions
     const { hi, instances, lo, outcomes, parents } = this
     const first = this.#next - 1
-    const outcome = outcomes[first] as number
-    const isFair = areFair[instances[first] as number]
+    const outcome = outcomes[first]
+    const isFair = areFair[instances[first]]
     let next = this.#next
     for (let at = this.#ungated + 1; at < this.#walked && joint.outcomes[at] === outcome; at++, next++) {
-      const instance = joint.instances[at] as number
+      const instance = joint.instances[at]
       if (areFair[instance] !== isFair) break
-      ;(enabled[instance] as number) += weight
+      enabled[instance] += weight
       instances[next] = instance
       outcomes[next] = outcome
-      parents[next] = parents[first] as number
-      lo[next] = lo[first] as number
-      hi[next] = hi[first] as number
+      parents[next] = parents[first]
+      lo[next] = lo[first]
+      hi[next] = hi[first]
     }
     this.#enabled += next - this.#next
     this.#ungated += next - this.#next
@@ -272,8 +271,8 @@ export class Successors implements Batch {
     }
     const { copies, instances } = gates
     for (; this.#gated < this.#open; this.#gated++) {
-      const instance = instances[this.#gated] as number
-      const count = copies[this.#gated] as number
+      const instance = instances[this.#gated]
+      const count = copies[this.#gated]
       let outcome = outcomes.outcome(instance, count)
       if (outcome < 0) {
         outcome = this.#evaluate(instance, record)
@@ -290,7 +289,7 @@ export class Successors implements Batch {
     const at = record * this.#frontier.stride + HEADER
     const { gates } = this.table
     const open = gates.scan(words, at)
-    this.#calls.about(words[at - HEADER + NUMBER] as number, -1)
+    this.#calls.about(words[at - HEADER + NUMBER], -1)
     const { instance, kinds } = choice(gates.instances, open, words, at)
     this.#calls.states++
     if (instance >= 0) {
@@ -309,8 +308,8 @@ export class Successors implements Batch {
     const found: Array<number> = []
     const count = joint.walk(cluster.tree, current.words, record * stride + HEADER)
     for (let at = 0; at < count; at++) {
-      const instance = joint.instances[at] as number
-      const known = joint.outcomes[at] as number
+      const instance = joint.instances[at]
+      const known = joint.outcomes[at]
       const outcome = known < 0 ? this.#evaluate(instance, record) : known
       if (outcome !== DISABLED) found.push(instance, outcome)
     }
@@ -320,19 +319,19 @@ export class Successors implements Batch {
   /** Lists the successor that an outcome gives, unless it stutters. */
   #listLoose(instance: number, outcome: number, record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     this.#enabled++
-    ;(this.table.enabled[instance] as number) += weight
+    this.table.enabled[instance] += weight
     const layout = this.#layout
     const { keyBase, mask, shift, word } = layout
     let { keyHi, keyLo } = layout
-    const writes = this.#transitions.outcomes[outcome] as Written
-    let lo = words[at + LO] as number
-    let hi = words[at + HI] as number
+    const writes = this.#transitions.outcomes[outcome]
+    let lo = words[at + LO]
+    let hi = words[at + HI]
     let changes = false
     for (let write = 0; write < writes.length; write += 2) {
-      const field = writes[write] as number
-      const before = ((words[at + HEADER + (word[field] as number)] as number) >>> (shift[field] as number)) &
-        (mask[field] as number)
-      let after = writes[write + 1] as number
+      const field = writes[write]
+      const before = (words[at + HEADER + word[field]] >>> shift[field]) &
+        mask[field]
+      let after = writes[write + 1]
       if (after < 0) {
         // A new count needs a key, which may reallocate the key arrays.
         after = layout.count(field, before - after)
@@ -340,12 +339,12 @@ export class Successors implements Batch {
       }
       if (before === after) continue
       changes = true
-      const keys = keyBase[field] as number
-      lo ^= (keyLo[keys + before] as number) ^ (keyLo[keys + after] as number)
-      hi ^= (keyHi[keys + before] as number) ^ (keyHi[keys + after] as number)
+      const keys = keyBase[field]
+      lo ^= keyLo[keys + before] ^ keyLo[keys + after]
+      hi ^= keyHi[keys + before] ^ keyHi[keys + after]
     }
-    const isFair = this.#transitions.areFair[instance] as boolean
-    this.kinds |= kindOf(changes, this.#transitions.faults[outcome] as boolean, isFair)
+    const isFair = this.#transitions.areFair[instance]
+    this.kinds |= kindOf(changes, this.#transitions.faults[outcome], isFair)
     if (!changes && this.#choice === undefined) {
       if (this.#recordsStutters) this.stutters.push(instance, outcome)
       return
@@ -362,19 +361,19 @@ export class Successors implements Batch {
   #evaluate(instance: number, record: number): number {
     const { current, stride } = this.#frontier
     const at = record * stride
-    const { question } = this.#transitions.instances[instance] as Instance
-    this.#calls.about(current.words[at + NUMBER] as number, -1)
+    const { question } = this.#transitions.instances[instance]
+    this.#calls.about(current.words[at + NUMBER], -1)
     return this.#calls.answer(question, current.words, at + HEADER)
   }
 
   /** The vector of a successor in the batch; overwritten by the next call. */
   vector(index: number): Int32Array {
     const { current, stride } = this.#frontier
-    const at = (this.parents[index] as number) * stride + HEADER
+    const at = this.parents[index] * stride + HEADER
     if (this.#scratch.length !== this.#layout.stride) this.#scratch = new Int32Array(this.#layout.stride)
     const scratch = this.#scratch
-    for (let word = 0; word < scratch.length; word++) scratch[word] = current.words[at + word] as number
-    this.#transitions.apply(this.outcomes[index] as number, scratch, 0)
+    for (let word = 0; word < scratch.length; word++) scratch[word] = current.words[at + word]
+    this.#transitions.apply(this.outcomes[index], scratch, 0)
     return scratch
   }
 

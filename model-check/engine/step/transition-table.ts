@@ -18,7 +18,7 @@ import { InstanceGroups } from "./instance-groups.ts"
 import { JointTrees } from "./joint-trees.ts"
 import { denseBits, LookUpTable } from "./look-up-table.ts"
 import { OutcomeTables } from "./outcome-tables.ts"
-import { after, type Written } from "./outcomes.ts"
+import { after } from "./outcomes.ts"
 import { kindOf } from "./step-kind.ts"
 import { type Instance, type Transitions } from "./transitions.ts"
 
@@ -113,7 +113,7 @@ export class TransitionTable {
     this.#kernelCounts = layout.memory.grown(this.#kernelCounts, instances.length)
     while (this.#instances < instances.length) {
       this.enabled[this.#instances] = 0
-      if ((instances[this.#instances] as Instance).members.length === 0) this.ungated++
+      if (instances[this.#instances].members.length === 0) this.ungated++
       loosen(this.#instances++)
     }
     const outdated = new Set<Cluster>()
@@ -196,30 +196,30 @@ export class TransitionTable {
     const stuttering: Array<number> = []
     let kinds = 0
     for (let position = 0; position < enabled.length; position += 2) {
-      const instance = enabled[position] as number
-      const outcome = enabled[position + 1] as number
-      const writes = this.#transitions.outcomes[outcome] as Written
+      const instance = enabled[position]
+      const outcome = enabled[position + 1]
+      const writes = this.#transitions.outcomes[outcome]
       let lo = 0
       let hi = 0
       let changes = false
       for (let at = 0; at < writes.length; at += 2) {
-        const field = writes[at] as number
+        const field = writes[at]
         // Decision trees track only reads, so a first write to a field must be detected here.
         if (!cluster.table.fields.has(field)) this.#outgrow(instance)
         const before = layout.get(words, base, field)
-        const number = writes[at + 1] as number
+        const number = writes[at + 1]
         const written = number < 0 ? layout.count(field, after(before, number)) : number
-        const keys = layout.keyBase[field] as number
-        lo ^= (layout.keyLo[keys + before] as number) ^ (layout.keyLo[keys + written] as number)
-        hi ^= (layout.keyHi[keys + before] as number) ^ (layout.keyHi[keys + written] as number)
+        const keys = layout.keyBase[field]
+        lo ^= layout.keyLo[keys + before] ^ layout.keyLo[keys + written]
+        hi ^= layout.keyHi[keys + before] ^ layout.keyHi[keys + written]
         if (before !== written) changes = true
       }
       if (changes) changing.push(instance, outcome, lo, hi)
       else stuttering.push(instance, outcome)
       kinds |= kindOf(
         changes,
-        this.#transitions.faults[outcome] as boolean,
-        (this.#transitions.instances[instance] as Instance).isFair,
+        this.#transitions.faults[outcome],
+        this.#transitions.instances[instance].isFair,
       )
     }
     const count = changing.length / LISTED
@@ -260,7 +260,7 @@ export class TransitionTable {
   }
 
   #loosen(number: number): void {
-    const { members: [gate] } = this.#transitions.instances[number] as Instance
+    const { members: [gate] } = this.#transitions.instances[number]
     this.gates.add(gate, number)
     if (gate === undefined && this.#isGrouped[number] !== 1) this.joint.add(this.loose, number)
   }
@@ -279,7 +279,7 @@ export class TransitionTable {
 
   /** Notes that a clustered instance has written a field that its table lacks. */
   #outgrow(instance: number): void {
-    this.#changed.add((this.#transitions.instances[instance] as Instance).question.tree)
+    this.#changed.add(this.#transitions.instances[instance].question.tree)
     this.#epoch = -1
   }
 
@@ -291,7 +291,7 @@ export class TransitionTable {
 
   /** Whether a cluster's table still covers an instance's read and write sets. */
   #covers({ fields }: LookUpTable, number: number): boolean {
-    const instance = this.#transitions.instances[number] as Instance
+    const instance = this.#transitions.instances[number]
     if (instance.question.direct) return false
     for (const field of instance.writes) if (!fields.has(field)) return false
     for (const read of this.#transitions.questions.trees.reads(instance.question.tree)) {
@@ -307,7 +307,7 @@ export class TransitionTable {
     const cluster: Cluster = { instances, tree, table, lists: layout.memory.words(256), used: EMPTY + FIRST }
     for (const instance of instances) {
       this.joint.add(tree, instance)
-      this.#clustered.set((this.#transitions.instances[instance] as Instance).question.tree, { cluster, instance })
+      this.#clustered.set(this.#transitions.instances[instance].question.tree, { cluster, instance })
     }
     return cluster
   }
@@ -323,7 +323,7 @@ export class TransitionTable {
     const { lists, table } = cluster
     this.#count(cluster, this.enabled)
     for (const instance of cluster.instances) {
-      this.#clustered.delete((this.#transitions.instances[instance] as Instance).question.tree)
+      this.#clustered.delete(this.#transitions.instances[instance].question.tree)
     }
     memory.free(table.cells)
     memory.free(lists)
@@ -331,15 +331,15 @@ export class TransitionTable {
 
   #count({ lists, used }: Cluster, enabled: Array<number>): void {
     for (let at = EMPTY + FIRST; at < used;) {
-      const times = lists[at + VISITS] as number
-      const changing = lists[at + CHANGING] as number
-      const stuttering = (lists[at + ENABLED] as number) - changing
+      const times = lists[at + VISITS]
+      const changing = lists[at + CHANGING]
+      const stuttering = lists[at + ENABLED] - changing
       const add = (instance: number) => {
-        enabled[instance] = (enabled[instance] as number) + times
+        enabled[instance] = enabled[instance] + times
       }
-      for (let listed = 0; listed < changing; listed++) add(lists[at + FIRST + LISTED * listed] as number)
+      for (let listed = 0; listed < changing; listed++) add(lists[at + FIRST + LISTED * listed])
       const rest = at + FIRST + LISTED * changing
-      for (let listed = 0; listed < stuttering; listed++) add(lists[rest + STUTTER_WORDS * listed] as number)
+      for (let listed = 0; listed < stuttering; listed++) add(lists[rest + STUTTER_WORDS * listed])
       at = rest + STUTTER_WORDS * stuttering
     }
   }

@@ -138,7 +138,7 @@ export class Transitions implements OutcomeImageSource {
     const says: ResultDecoder = {
       layout: this.layout,
       kind: (outcome) => outcome === DISABLED ? -1 : Number(this.faults[outcome]),
-      writes: (outcome) => this.outcomes[outcome] as Written,
+      writes: (outcome) => this.outcomes[outcome],
     }
     this.actions = Object.keys(model.actions)
     this.#definitions = Object.values<Action<any>>(model.actions)
@@ -203,7 +203,7 @@ export class Transitions implements OutcomeImageSource {
 
   /** The kernel's image of an outcome. */
   imageOf(heap: Heap, outcome: number): Address {
-    const writes = this.outcomes[outcome] as Written
+    const writes = this.outcomes[outcome]
     const address = heap.struct("Outcome", { isFault: Number(this.faults[outcome]), length: writes.length })
     heap.copy(writes)
     return address
@@ -211,33 +211,33 @@ export class Transitions implements OutcomeImageSource {
 
   /** The outcome of an instance in a state. */
   outcome(instance: number, words: Int32Array, base: number): number {
-    return this.questions.answer((this.instances[instance] as Instance).question, words, base)
+    return this.questions.answer(this.instances[instance].question, words, base)
   }
 
   /** Applies an outcome to a vector, in place. */
   apply(outcome: number, words: Int32Array, base: number): void {
-    const writes = this.outcomes[outcome] as Written
+    const writes = this.outcomes[outcome]
     for (let at = 0; at < writes.length; at += 2) {
-      const field = writes[at] as number
-      const number = writes[at + 1] as number
+      const field = writes[at]
+      const number = writes[at + 1]
       this.layout.set(words, base, field, number < 0 ? after(this.layout.get(words, base, field), number) : number)
     }
   }
 
   /** Whether all writes of an outcome fit their fields. A new bag count may fit only once the layout has settled. */
   #fits(outcome: number, words: Int32Array): boolean {
-    return (this.outcomes[outcome] as Written).every((field, at, writes) => {
+    return this.outcomes[outcome].every((field, at, writes) => {
       if (at % 2 === 1) return true
-      const written = writes[at + 1] as number
+      const written = writes[at + 1]
       const number = written < 0 ? this.layout.count(field, after(this.layout.get(words, 0, field), written)) : written
-      return number <= (this.layout.mask[field] as number) >>> 0
+      return number <= this.layout.mask[field] >>> 0
     })
   }
 
   /** Replays a previously explored sequence of instances from a state, in place. */
   *#replay(words: Int32Array, taken: ReadonlyArray<number>): Iterable<Instance & { readonly outcome: number }> {
     for (const number of taken) {
-      const instance = this.instances[number] as Instance
+      const instance = this.instances[number]
       const outcome = this.questions.recall(instance.question, words, 0)
       // An impure function may now write a new value that does not fit the vector, so the replay cannot continue.
       if (!this.#fits(outcome, words)) return
@@ -294,7 +294,7 @@ export class Transitions implements OutcomeImageSource {
     this.layout.settle()
     const words = new Int32Array(this.layout.stride)
     for (let at = 0; at < writes.length; at += 2) {
-      this.layout.set(words, 0, writes.list[at] as number, writes.list[at + 1] as number)
+      this.layout.set(words, 0, writes.list[at], writes.list[at + 1])
     }
     return words
   }
@@ -313,21 +313,21 @@ export class Transitions implements OutcomeImageSource {
     )
     // No table is built for a direct instance, so its writes are of no use.
     if (instance.question.direct || this.questions.isTrial) return outcome
-    const written = this.outcomes[outcome] as Written
+    const written = this.outcomes[outcome]
     if (written.length > 0 && instance.writes === NO_WRITES) instance.writes = new Set()
-    for (let at = 0; at < written.length; at += 2) instance.writes.add(written[at] as number)
+    for (let at = 0; at < written.length; at += 2) instance.writes.add(written[at])
     return outcome
   }
 
   /** Calls an action on the recorder's view. Use it within {@link CallCache.run}. */
   call(action: number, args: Bound): unknown {
-    const { run } = this.#definitions[action] as Action<any>
+    const { run } = this.#definitions[action]
     return (run as (state: object, args: Bound) => unknown)(this.questions.recorder.view(0), args)
   }
 
   /** Interns the outcome of an action's return value. Use it within the same {@link CallCache.run}. */
   outcomeOfUpdate(action: number, asked: ModelCall, returned: unknown): number {
-    return this.#number(asked, returned, (this.#definitions[action] as Action<any>).fault !== undefined)
+    return this.#number(asked, returned, this.#definitions[action].fault !== undefined)
   }
 
   #number(asked: ModelCall, returned: unknown, isAlwaysFault: boolean): number {
@@ -346,12 +346,12 @@ export class Transitions implements OutcomeImageSource {
   /** Formats an outcome for error messages. */
   show(outcome: number): string {
     if (outcome === DISABLED) return "not enabled"
-    const writes = this.outcomes[outcome] as Written
+    const writes = this.outcomes[outcome]
     const shown: Array<string> = []
     for (let at = 0; at < writes.length; at += 2) {
-      const field = writes[at] as number
-      const { kind, name } = this.layout.slots[this.layout.slotOf[field] as number] as Slot
-      const number = writes[at + 1] as number
+      const field = writes[at]
+      const { kind, name } = this.layout.slots[this.layout.slotOf[field]]
+      const number = writes[at + 1]
       shown.push(
         kind === "value"
           ? `${name} := ${show(this.layout.value(field, number))}`

@@ -99,14 +99,14 @@ export class Updates {
     written?: Set<number>,
   ): void {
     if (shape.kind === "slot") {
-      const slot = shape.slots[0]!
+      const slot = shape.slots[0]
       if (typeof update === "function") {
         this.#updateSlot(asked, slot, update(this.#calls.recorder.current(slot, writes)), writes)
       } else {
         if (written?.has(slot) && !this.#isDelta(slot, update)) {
           throw new LostUpdate({
             asked,
-            variable: (this.#layout.slots[slot] as Slot).name,
+            variable: this.#layout.slots[slot].name,
             trace: this.#calls.trace(),
           })
         }
@@ -116,14 +116,14 @@ export class Updates {
       return
     }
     if (shape.kind === "list") {
-      const length = shape.slots[0]!
+      const length = shape.slots[0]
       const items = appended(update)
       if (items !== undefined) this.#append(shape.slots, items, writes)
       else if (typeof update === "function") {
         this.#writeList(shape.slots, update(this.#calls.recorder.currentList(shape.slots, writes)), writes)
       } else {
         if (written?.has(length)) {
-          const variable = (this.#layout.slots[length] as Slot).name
+          const variable = this.#layout.slots[length].name
           throw new LostUpdate({ asked, variable, trace: this.#calls.trace() })
         }
         this.#writeList(shape.slots, update, writes)
@@ -140,12 +140,12 @@ export class Updates {
 
   /** Whether an update is an `{ add, remove }` delta, which preserves the other elements. */
   #isDelta(slot: number, update: unknown): boolean {
-    return (this.#layout.valueField[slot] as number) < 0 && !isIterable(update)
+    return this.#layout.valueField[slot] < 0 && !isIterable(update)
   }
 
   /** Writes a list to the given subset of its slots. */
   #writeList(list: ReadonlyArray<number>, items: unknown, writes: Writes): void {
-    for (const slot of list) writes.set(this.#layout.valueField[slot] as number, this.#layout.held(slot, items))
+    for (const slot of list) writes.set(this.#layout.valueField[slot], this.#layout.held(slot, items))
   }
 
   /** Appends to a list. It reads only the length, unless an overflow error must show the whole list. */
@@ -158,12 +158,12 @@ export class Updates {
   }
 
   #updateSlot(asked: ModelCall, slot: number, update: unknown, writes: Writes): void {
-    const field = this.#layout.valueField[slot] as number
+    const field = this.#layout.valueField[slot]
     if (field >= 0) {
       writes.set(field, this.#layout.number(field, update))
       return
     }
-    const { name } = this.#layout.slots[slot] as Slot
+    const { name } = this.#layout.slots[slot]
     if (isIterable(update)) {
       const after = this.copies(slot, update)
       // Reading the whole set makes it enough to clear its current members: elements discovered later are absent in
@@ -233,7 +233,7 @@ export class Updates {
   }
 
   #noElements(slot: number, given: unknown): OutsideDomain {
-    const { name } = this.#layout.slots[slot] as Slot
+    const { name } = this.#layout.slots[slot]
     return new OutsideDomain({ name, expected: () => "a list of elements, or { add, remove } with such lists" }, given)
   }
 
@@ -244,8 +244,8 @@ export class Updates {
     writes: Writes,
   ): void {
     if (shape.kind === "slot") {
-      const slot = shape.slots[0]!
-      const field = this.#layout.valueField[slot] as number
+      const slot = shape.slots[0]
+      const field = this.#layout.valueField[slot]
       if (field >= 0) writes.set(field, this.#layout.number(field, initial))
       else for (const [element, count] of this.copies(slot, initial)) writes.set(element, count)
       return

@@ -17,7 +17,7 @@ import type { Exploration } from "../explore/exploration.ts"
 import type { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
 import { KNOWN, type VisitedSet } from "../state/visited-set.ts"
-import { after, type Written } from "../step/outcomes.ts"
+import { after } from "../step/outcomes.ts"
 import { REBUILD_WORK } from "../thresholds.ts"
 import { nameOf, NoSuchStep } from "../transfer/portable-trace.ts"
 import { identify, parentOf, type SearchTree, type StateId } from "./search-tree.ts"
@@ -51,7 +51,7 @@ export const confinedTo = (paths: ReadonlySet<string>, initial: number): Visited
     },
     insert: ({ count, found, hi, lo }) => {
       for (let index = 0; index < count; index++) {
-        const key = keyOf(lo[index] as number, hi[index] as number)
+        const key = keyOf(lo[index], hi[index])
         const isNew = (lookUps++ < initial || paths.has(key)) && !seen.has(key)
         if (isNew) seen.add(key)
         found[index] = isNew ? FRESH : KNOWN
@@ -70,9 +70,9 @@ class Distance {
     this.#top = new Int32Array(stride)
     this.#rest = new Int32Array(stride)
     for (let field = 0; field < fieldCount; field++) {
-      const [at, bits, by] = [word[field] as number, mask[field] as number, shift[field] as number]
-      ;(this.#top[at] as number) |= (bits ^ (bits >>> 1)) << by
-      ;(this.#rest[at] as number) |= (bits >>> 1) << by
+      const [at, bits, by] = [word[field], mask[field], shift[field]]
+      this.#top[at] |= (bits ^ (bits >>> 1)) << by
+      this.#rest[at] |= (bits >>> 1) << by
     }
   }
 
@@ -80,10 +80,10 @@ class Distance {
   between(one: Int32Array, oneBase: number, other: Int32Array, otherBase: number, limit: number): number {
     let distance = 0
     for (let at = 0; at < this.#top.length && distance <= limit; at++) {
-      const differing = (one[oneBase + at] as number) ^ (other[otherBase + at] as number)
-      const rest = this.#rest[at] as number
+      const differing = one[oneBase + at] ^ other[otherBase + at]
+      const rest = this.#rest[at]
       // The addition carries into the top bit of each field that differs in another bit.
-      let fields = (((differing & rest) + rest) | differing) & (this.#top[at] as number)
+      let fields = (((differing & rest) + rest) | differing) & this.#top[at]
       for (; fields !== 0; fields &= fields - 1) distance++
     }
     return distance
@@ -146,8 +146,8 @@ export class CanonicalPaths {
     const before = this.#ends.at(-1) as ReadonlyArray<number>
     const ends = [...before]
     for (const thread of ends.keys()) {
-      for (let from = -1; from < (ends[thread] as number); yield) {
-        from = ends[thread] as number
+      for (let from = -1; from < ends[thread]; yield) {
+        from = ends[thread]
         ends[thread] = this.#rebuildRun(thread, from, before)
       }
     }
@@ -156,11 +156,11 @@ export class CanonicalPaths {
 
   /** Rebuilds some states of a thread whose parents are among the first `known`, and returns the next one. */
   #rebuildRun(thread: number, from: number, known: ReadonlyArray<number>): number {
-    const end = Math.min(from + REBUILD_WORK, (this.#trees[thread] as SearchTree).steps.length / 2)
-    const store = this.#vectors[thread] as VectorStore
+    const end = Math.min(from + REBUILD_WORK, this.#trees[thread].steps.length / 2)
+    const store = this.#vectors[thread]
     for (let state = from; state < end; state++) {
       const parent = parentOf(this.#trees, { thread, state })
-      if (parent !== undefined && parent.state >= (known[parent.thread] as number)) return state
+      if (parent !== undefined && parent.state >= known[parent.thread]) return state
       this.#rebuild(thread, state, parent, store, state)
     }
     return end
@@ -168,7 +168,7 @@ export class CanonicalPaths {
 
   /** Computes the vector of a state from that of its parent. */
   #rebuild(thread: number, state: number, parent: StateId | undefined, store: VectorStore, vector: number): void {
-    const taken = (this.#trees[thread] as SearchTree).steps[2 * state + 1] as number
+    const taken = this.#trees[thread].steps[2 * state + 1]
     if (parent === undefined) store.chunk(vector).set(this.#exploration.initial.vector(taken), store.base(vector))
     else if (!this.#step(parent, this.#instanceOf(thread, taken), store, vector)) {
       throw new NoSuchStep("internal error: a thread took a step that is not enabled")
@@ -179,33 +179,33 @@ export class CanonicalPaths {
    * Translates a thread's instance number to the local one, which exists once a state that enables it has been rebuilt.
    */
   #instanceOf(thread: number, there: number): number {
-    const known = this.#instances[thread] as Int32Array
+    const known = this.#instances[thread]
     if (thread === 0) return there
     if (known[there] === -1) {
       for (; this.#named < this.#exploration.transitions.instances.length; this.#named++) {
         this.#numbers.set(nameOf(this.#exploration, this.#named), this.#named)
       }
-      const here = this.#numbers.get((this.#trees[thread] as SearchTree).names[there] as string)
+      const here = this.#numbers.get(this.#trees[thread].names[there])
       if (here === undefined) throw new NoSuchStep("internal error: a thread took a step that does not exist")
       known[there] = here
     }
-    return known[there] as number
+    return known[there]
   }
 
   /** Writes the successor of a rebuilt state to a vector, unless the instance is disabled. The layout settles. */
   #step({ state, thread }: StateId, instance: number, store: VectorStore, vector: number): boolean {
     const { questions, transitions } = this.#exploration
     const layout = this.#layout
-    const source = this.#vectors[thread] as VectorStore
+    const source = this.#vectors[thread]
     // A function without a tree keeps its result until the unit of work is done.
     questions.slice.done(0)
     const outcome = transitions.outcome(instance, source.chunk(state), source.base(state))
     layout.settle()
     if (outcome === DISABLED) return false
-    const writes = transitions.outcomes[outcome] as Written
+    const writes = transitions.outcomes[outcome]
     for (let at = 0; at < writes.length; at += 2) {
-      const field = writes[at] as number
-      const number = writes[at + 1] as number
+      const field = writes[at]
+      const number = writes[at + 1]
       // A count in a bag may need another bit.
       if (number < 0) layout.count(field, after(layout.get(source.chunk(state), source.base(state), field), number))
     }
@@ -214,14 +214,14 @@ export class CanonicalPaths {
     const fromBase = source.base(state)
     const to = store.chunk(vector)
     const base = store.base(vector)
-    for (let word = 0; word < layout.stride; word++) to[base + word] = from[fromBase + word] as number
+    for (let word = 0; word < layout.stride; word++) to[base + word] = from[fromBase + word]
     transitions.apply(outcome, to, base)
     return true
   }
 
   #ranked({ state, thread }: StateId, distance: number, store: VectorStore, vector: number): Ranked {
     this.#layout.fingerprint(store.chunk(vector), store.base(vector), this.#fingerprint)
-    return { thread, state, distance, lo: this.#fingerprint[0] as number, hi: this.#fingerprint[1] as number }
+    return { thread, state, distance, lo: this.#fingerprint[0], hi: this.#fingerprint[1] }
   }
 
   /** The state with the least fingerprint. Only the parents of the states need to have been rebuilt. */
@@ -242,8 +242,8 @@ export class CanonicalPaths {
     if (parent === undefined) return undefined
     this.#rebuild(target.thread, target.state, parent, this.#scratch, TARGET)
     let best = this.#nextCandidate(parent.thread, parent.state, parent.state + 1, Infinity) as Ranked
-    for (const [thread, end] of (this.#ends[depth] as ReadonlyArray<number>).entries()) {
-      for (let from = this.#ends[depth - 1]?.[thread] as number; from < end; yield) {
+    for (const [thread, end] of this.#ends[depth].entries()) {
+      for (let from = this.#ends[depth - 1]?.[thread]; from < end; yield) {
         const to = Math.min(end, from + 16 * REBUILD_WORK)
         const candidate = this.#nextCandidate(thread, from, to, best.distance)
         from = candidate === undefined ? to : candidate.state + 1
@@ -262,7 +262,7 @@ export class CanonicalPaths {
 
   /** The first state in a range of a thread that is within a distance of the target. */
   #nextCandidate(thread: number, from: number, to: number, limit: number): Ranked | undefined {
-    const [store, metric, target] = [this.#vectors[thread] as VectorStore, this.#metric, this.#scratch.chunk(TARGET)]
+    const [store, metric, target] = [this.#vectors[thread], this.#metric, this.#scratch.chunk(TARGET)]
     const base = this.#scratch.base(TARGET)
     for (let state = from; state < to; state++) {
       const distance = metric.between(store.chunk(state), store.base(state), target, base, limit)
@@ -273,7 +273,7 @@ export class CanonicalPaths {
 
   #leadsToTarget(id: StateId): boolean {
     const { checks: { predicates }, questions, transitions } = this.#exploration
-    const [store, scratch] = [this.#vectors[id.thread] as VectorStore, this.#scratch]
+    const [store, scratch] = [this.#vectors[id.thread], this.#scratch]
     questions.slice.done(0)
     // The search has not expanded a state outside the constraint.
     if (predicates.constraint !== undefined && !predicates.isWithin(store.chunk(id.state), store.base(id.state))) {

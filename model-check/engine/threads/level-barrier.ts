@@ -43,7 +43,7 @@ export class LevelBarrier {
 
   /** Why the search is over, for all threads; empty if it is not. */
   get ending(): Ending {
-    return ENDINGS[Atomics.load(this.#words, Word.over)] as Ending
+    return ENDINGS[Atomics.load(this.#words, Word.over)]
   }
 
   /** Ends the search. The first reason wins. */

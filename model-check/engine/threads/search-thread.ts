@@ -203,7 +203,7 @@ const LENGTH_BYTES = 8
 
 /** Writes a transfer to a thread's buffer. If it is absent or too large, empties the buffer and returns false. */
 const send = ({ transfers }: SharedMemory, thread: number, transfer: StateTransfer | undefined): boolean => {
-  const buffer = transfers[thread] as Uint8Array<SharedArrayBuffer>
+  const buffer = transfers[thread]
   const length = new Float64Array(buffer.buffer, 0, 1)
   length[0] = 0
   if (transfer === undefined) return false
@@ -215,7 +215,7 @@ const send = ({ transfers }: SharedMemory, thread: number, transfer: StateTransf
 }
 
 const receive = ({ transfers }: SharedMemory, thread: number): StateTransfer | undefined => {
-  const buffer = transfers[thread] as Uint8Array<SharedArrayBuffer>
+  const buffer = transfers[thread]
   const [length = 0] = new Float64Array(buffer.buffer, 0, 1)
   return length === 0 ? undefined : v8().deserialize(buffer.slice(LENGTH_BYTES, LENGTH_BYTES + length)) as StateTransfer
 }

@@ -36,16 +36,16 @@ export const searchTreeOf = (exploration: Exploration, traces: PartitionedTraceS
 /** Resolves a thread's state number to the thread that found the state, following any transfers. */
 export const identify = (trees: ReadonlyArray<SearchTree>, thread: number, state: number): StateId => {
   while (state >= REMOTE_BASE) {
-    const { origins } = trees[thread] as SearchTree
-    thread = origins[2 * (state - REMOTE_BASE)] as number
-    state = origins[2 * (state - REMOTE_BASE) + 1] as number
+    const { origins } = trees[thread]
+    thread = origins[2 * (state - REMOTE_BASE)]
+    state = origins[2 * (state - REMOTE_BASE) + 1]
   }
   return { thread, state }
 }
 
 /** The parent of a state, unless it is an initial state. */
 export const parentOf = (trees: ReadonlyArray<SearchTree>, { state, thread }: StateId): StateId | undefined => {
-  const parent = (trees[thread] as SearchTree).steps[2 * state] as number
+  const parent = trees[thread].steps[2 * state]
   return parent < 0 ? undefined : identify(trees, thread, parent)
 }
 

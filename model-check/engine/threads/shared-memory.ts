@@ -163,7 +163,7 @@ export const createSharedMemory = (
 }
 
 /** The bytes that the table of fingerprints takes. */
-export const tableBytes = ({ words }: SharedMemory): number => 8 * 2 ** (words[Word.log2] as number)
+export const tableBytes = ({ words }: SharedMemory): number => 8 * 2 ** words[Word.log2]
 
 /** Publishes a thread's counters. */
 export const publish = (

@@ -48,19 +48,19 @@ export class SharedSet implements VisitedSet {
     }
     const { maxStates, place, words } = this.#shared
     const table = this.#table
-    const shift = 32 - (words[Word.log2] as number)
-    const end = 2 * (2 ** (words[Word.log2] as number) + OVERFLOW_CELLS)
+    const shift = 32 - words[Word.log2]
+    const end = 2 * (2 ** words[Word.log2] + OVERFLOW_CELLS)
     let touched = 0
-    for (let index = 0; index < count; index++) touched ^= table[((hi[index] as number) >>> shift) << 1] as number
+    for (let index = 0; index < count; index++) touched ^= table[(hi[index] >>> shift) << 1]
     // The loop above prefetches the cells. This harmless store keeps it from being optimised away.
     found[0] = touched
     let fresh = 0
     for (let index = 0; index < count; index++) {
-      const first = (lo[index] as number) || 1
-      const second = (hi[index] as number) || 1
+      const first = lo[index] || 1
+      const second = hi[index] || 1
       let at = (second >>> shift) << 1
       for (;;) {
-        let existing = table[at] as number
+        let existing = table[at]
         if (existing === 0) existing = Atomics.compareExchange(table, at, 0, first)
         if (existing === 0) {
           table[at + 1] = second
@@ -69,7 +69,7 @@ export class SharedSet implements VisitedSet {
           break
         }
         if (existing === first) {
-          let other = table[at + 1] as number
+          let other = table[at + 1]
           while (other === 0) other = Atomics.load(table, at + 1)
           if (other === second) {
             found[index] = KNOWN
@@ -103,7 +103,7 @@ export class SharedSet implements VisitedSet {
   /** Whether the table will soon reject states. */
   get isNearlyFull(): boolean {
     const { words } = this.#shared
-    return Atomics.load(words, Word.distinct) > NEARLY_FULL * 2 ** (words[Word.log2] as number) && !this.#canGrow(1)
+    return Atomics.load(words, Word.distinct) > NEARLY_FULL * 2 ** words[Word.log2] && !this.#canGrow(1)
   }
 
   /**
@@ -116,7 +116,7 @@ export class SharedSet implements VisitedSet {
       Atomics.add(words, Word.inside, 1)
       if (Atomics.load(words, Word.growing) === 0) {
         const taken = Atomics.add(words, Word.taken, count) + count
-        const capacity = 2 ** (words[Word.log2] as number)
+        const capacity = 2 ** words[Word.log2]
         if (taken <= LOAD * capacity) return true
         const canGrow = this.#canGrow(1)
         if (!canGrow && taken <= MAX_LOAD * capacity) return true
@@ -148,9 +148,9 @@ export class SharedSet implements VisitedSet {
   /** Whether there is room to double the table this many times. */
   #canGrow(times: number): boolean {
     const { memory, room, words } = this.#shared
-    const capacity = 2 ** (words[Word.log2] as number)
+    const capacity = 2 ** words[Word.log2]
     const more = capacity * (2 ** times - 1)
-    if (8 * more > (room[0] as number)) return false
+    if (8 * more > room[0]) return false
     // The table grows in place, and the published memory usage already includes its current size.
     return 2 * (capacity + more + OVERFLOW_CELLS) <= this.#table.length &&
       8 * more + publishedTotal(this.#shared, "memoryBytes") <= memory
@@ -164,7 +164,7 @@ export class SharedSet implements VisitedSet {
       inside = Atomics.load(words, Word.inside)
       if (inside > 0) Atomics.wait(words, Word.inside, inside, POLL_INTERVAL)
     }
-    const log2 = words[Word.log2] as number
+    const log2 = words[Word.log2]
     if (2 ** log2 === capacity) {
       const larger = log2 + this.#doublings(log2)
       rehashInPlace(this.#table, log2, larger)
@@ -190,12 +190,12 @@ const rehashInPlace = (table: Int32Array, log2: number, larger: number): void =>
     table[at + 1] = second
   }
   for (let at = 2 * (2 ** log2 + OVERFLOW_CELLS) - 2; at >= 0; at -= 2) {
-    const first = table[at] as number
+    const first = table[at]
     if (first === 0) continue
-    const second = table[at + 1] as number
+    const second = table[at + 1]
     table[at] = table[at + 1] = 0
     if ((second >>> shift) << 1 > at) put(first, second)
     else waiting.push(first, second)
   }
-  for (let index = 0; index < waiting.length; index += 2) put(waiting[index] as number, waiting[index + 1] as number)
+  for (let index = 0; index < waiting.length; index += 2) put(waiting[index], waiting[index + 1])
 }

@@ -111,7 +111,7 @@ export class Threads {
   }
 
   #receive(thread: number): WorkerResponse | undefined {
-    const { port } = this.#threads[thread - 1] as Thread
+    const { port } = this.#threads[thread - 1]
     return (node().receiveMessageOnPort(port) as { readonly message: WorkerResponse } | undefined)?.message
   }
 
@@ -150,7 +150,7 @@ export class Threads {
       Atomics.wait(pause, 0, 0, POLL_INTERVAL)
     }
     // Terminate the worker, because a late response would be matched to the wrong request.
-    const lost = this.#threads[thread - 1] as Thread
+    const lost = this.#threads[thread - 1]
     lost.isLost = true
     void lost.worker.terminate()
     return undefined

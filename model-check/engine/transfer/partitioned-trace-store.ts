@@ -30,7 +30,7 @@ export class PartitionedTraceStore extends ChunkedTraceStore {
     for (let at = state;;) {
       if (at >= REMOTE_BASE) {
         const place = 2 * (at - REMOTE_BASE)
-        const start = { thread: this.origins[place] as number, state: this.origins[place + 1] as number }
+        const start = { thread: this.origins[place], state: this.origins[place + 1] }
         return { start, instances: instances.toReversed() }
       }
       const [parent, instance] = this.step(at)

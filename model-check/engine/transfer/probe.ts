@@ -47,11 +47,11 @@ export const probe = (model: Model<any>, { onCall }: SearchOptions, states = PRO
       const limit = Math.min(states, kept.size + room)
       // In the order of their fingerprints, so that the beam does not favour the first actions.
       const order = Array.from({ length: count }, (_, index) => index)
-        .toSorted((one, other) => (lo[one] as number) - (lo[other] as number))
+        .toSorted((one, other) => lo[one] - lo[other])
       for (const index of order) {
         const hash = lookUps++ < model.initial.length ? initial : behaviour
-        hash.add(lo[index] as number)
-        hash.add(hi[index] as number)
+        hash.add(lo[index])
+        hash.add(hi[index])
         const { size } = kept
         if (size < limit) kept.add(`${lo[index]} ${hi[index]}`)
         found[index] = kept.size > size ? FRESH : KNOWN

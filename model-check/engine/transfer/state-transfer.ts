@@ -6,7 +6,6 @@
  *
  * @module
  */
-import type { Slot } from "../../../src/model/variables/slot.ts"
 import { DEPTH, HEADER, HI, LO, NUMBER } from "../abi.ts"
 import type { Frontier, Page } from "../state/frontier.ts"
 import type { Layout } from "../state/layout.ts"
@@ -43,7 +42,7 @@ const numbersIn = (
 ): ReadonlyArray<number> => {
   const isPresent = new Uint8Array(mask + 1)
   for (let at = HEADER + word; at < records.length; at += stride) {
-    isPresent[((records[at] as number) >>> shift) & mask] = 1
+    isPresent[(records[at] >>> shift) & mask] = 1
   }
   const numbers: Array<number> = []
   isPresent.forEach((is, number) => {
@@ -68,20 +67,20 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
   /** Per word: the bitwise OR over all states. */
   const bits = new Int32Array(stride)
   for (let at = 0; at < end; at += stride) {
-    for (let word = HEADER; word < stride; word++) (bits[word] as number) |= records[at + word] as number
+    for (let word = HEADER; word < stride; word++) bits[word] |= records[at + word]
   }
   const fields: Array<SentField> = []
   const { holdsInstances: hasInstances } = layout
-  const sent = (slot: number, value: unknown) => hasInstances ? portable(value, layout.slots[slot] as Slot) : value
+  const sent = (slot: number, value: unknown) => hasInstances ? portable(value, layout.slots[slot]) : value
   for (let field = 0; field < layout.fieldCount; field++) {
-    const slot = layout.slotOf[field] as number
+    const slot = layout.slotOf[field]
     const [word, shift, mask] = [layout.word[field], layout.shift[field], layout.mask[field]] as [
       number,
       number,
       number,
     ]
     const isValue = layout.valueField[slot] === field
-    const most = ((bits[HEADER + word] as number) >>> shift) & mask
+    const most = (bits[HEADER + word] >>> shift) & mask
     // Most elements occur in none of the states.
     if (!isValue && most === 0) continue
     fields.push({
@@ -123,8 +122,8 @@ interface Translation {
 const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): Translation => {
   const known = fields.map((sent) => {
     const { element, slot, values } = sent
-    const received = (value: unknown) => hasInstances ? revived(value, layout.slots[slot] as Slot) : value
-    const field = element === undefined ? layout.valueField[slot] as number : layout.element(slot, received(element.it))
+    const received = (value: unknown) => hasInstances ? revived(value, layout.slots[slot]) : value
+    const field = element === undefined ? layout.valueField[slot] : layout.element(slot, received(element.it))
     // The numbers of elements are counts, which are the same everywhere.
     if (element !== undefined && layout.slots[slot]?.kind === "bag") layout.count(field, element.most)
     return {
@@ -137,7 +136,7 @@ const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): T
   const moves = new Map<string, [from: number, mask: number, to: number, turn: number]>()
   const others: Array<Translation["others"][number]> = []
   for (const { field, numbers, sent: { mask, shift, word } } of known) {
-    const [to, ownShift] = [layout.word[field] as number, layout.shift[field] as number]
+    const [to, ownShift] = [layout.word[field], layout.shift[field]]
     if (numbers.every(([there, here]) => there === here)) {
       const rotation = (ownShift - shift) & 31
       const path = [word, to, rotation].join()
@@ -167,19 +166,19 @@ export const unpack = (
     const record = (count - 1) * own
     const source = at + HEADER
     const base = record + HEADER
-    words[record + LO] = records[at + LO] as number
-    words[record + HI] = records[at + HI] as number
-    const state = words[record + NUMBER] = numbered(from, records[at + NUMBER] as number)
-    words[record + DEPTH] = records[at + DEPTH] as number
+    words[record + LO] = records[at + LO]
+    words[record + HI] = records[at + HI]
+    const state = words[record + NUMBER] = numbered(from, records[at + NUMBER])
+    words[record + DEPTH] = records[at + DEPTH]
     for (let word = base; word < record + own; word++) words[word] = 0
     for (let move = 0; move < moves.length; move += MOVE) {
-      const bits = (records[source + (moves[move + MOVE_FROM] as number)] as number) &
-        (moves[move + MOVE_MASK] as number)
-      const rotation = moves[move + MOVE_ROTATION] as number
-      ;(words[base + (moves[move + MOVE_TO] as number)] as number) |= (bits << rotation) | (bits >>> (32 - rotation))
+      const bits = records[source + moves[move + MOVE_FROM]] &
+        moves[move + MOVE_MASK]
+      const rotation = moves[move + MOVE_ROTATION]
+      words[base + moves[move + MOVE_TO]] |= (bits << rotation) | (bits >>> (32 - rotation))
     }
     for (const { bits, mask, shift, to, word } of others) {
-      ;(words[base + to] as number) |= bits[((records[source + word] as number) >>> shift) & mask] as number
+      words[base + to] |= bits[(records[source + word] >>> shift) & mask]
     }
     visit(words, base, state)
   }

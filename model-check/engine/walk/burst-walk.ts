@@ -94,7 +94,7 @@ export class BurstWalker {
     let end = from
     for (const [index, stop] of stops.slice(1).entries()) {
       end = { start, path, steps: stop.steps, bursts: bursts + index + 1, former: end }
-      const { burst, outline } = stops[index] as Boundary
+      const { burst, outline } = stops[index]
       this.#pairs.remember(end, newPairs(outline, stop.outline))
       if (burst?.isWholeFault) this.#changes.remember(end, changes(outline, stop.outline))
     }

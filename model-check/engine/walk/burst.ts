@@ -127,7 +127,7 @@ export class Bursts {
     if (isFault) this.#faults.add(this.#actionOf(first))
     const kind = isFault && draw(choice, ROUND.whole, 2) === 0
       ? WHOLE
-      : KINDS[draw(choice, ROUND.kind, KINDS.length)] as Kind
+      : KINDS[draw(choice, ROUND.kind, KINDS.length)]
     return { first, kind, isWholeFault: isFault && kind === WHOLE, next: this.#after(point, choice, first, kind) }
   }
 
@@ -167,7 +167,7 @@ export class Bursts {
         if (next < 0) return next
         const action = this.#actionOf(next)
         if (!point.isFault(next)) {
-          this.#followed[action] = (this.#followed[action] as number) + 1
+          this.#followed[action] = this.#followed[action] + 1
           return next
         }
         this.#faults.add(action)
@@ -176,7 +176,7 @@ export class Bursts {
   }
 
   #instance(instance: number): Instance {
-    return this.#transitions.instances[instance] as Instance
+    return this.#transitions.instances[instance]
   }
 
   #actionOf(instance: number): number {

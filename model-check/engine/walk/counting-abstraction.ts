@@ -5,7 +5,6 @@
  *
  * @module
  */
-import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { Layout } from "../state/layout.ts"
 import { draw } from "./random.ts"
 import { hashOf } from "./walk.ts"
@@ -96,7 +95,7 @@ export class Outlines {
 
   #shape(field: number, number: number): Shape | null {
     const layout = this.#layout
-    const { kind, name, place } = layout.slots[layout.slotOf[field] as number] as Slot
+    const { kind, name, place } = layout.slots[layout.slotOf[field]]
     if (place === "length" || (kind !== "value" && number === 0)) return null
     const value = kind === "value" ? layout.value(field, number) : layout.elementOf(field)
     // Only the first message of a channel counts. A list cell is an array too: one item, or empty past the end.

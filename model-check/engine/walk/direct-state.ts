@@ -213,7 +213,7 @@ export class DirectState {
       const slot = this.#written.pop()!
       if (values[slot] === this.#current.values[slot]) continue
       values[slot] = this.#current.values[slot]
-      invalidate(readers[slot]!)
+      invalidate(readers[slot])
     }
   }
 
@@ -232,7 +232,7 @@ export class DirectState {
 
   #writeOf(slot: number, update: any): Write {
     if (typeof update === "function") return { kind: "function", slot, update }
-    if (this.#slots[slot]!.kind === "value") {
+    if (this.#slots[slot].kind === "value") {
       const before = this.#previous.values[slot]
       return { kind: "value", slot, value: isSameInOrder(before, update) ? before : this.#stored(slot, update) }
     }
@@ -240,7 +240,7 @@ export class DirectState {
     const add: Array<unknown> = []
     for (const element of isWhole ? update : update.add ?? NO_ELEMENTS) {
       // An element that is added again, such as a timer, keeps its identity, and so the cached results of its steps.
-      const known = this.#slots[slot]!.kind === "set" ? indexOf(this.elements(slot), element) : -1
+      const known = this.#slots[slot].kind === "set" ? indexOf(this.elements(slot), element) : -1
       add.push(known < 0 ? this.#stored(slot, element) : this.elements(slot)[known])
     }
     return { kind: "elements", slot, add, remove: isWhole ? undefined : [...update.remove ?? NO_ELEMENTS] }
@@ -261,35 +261,35 @@ export class DirectState {
     const elements = write.remove === undefined ? [] : this.elements(slot).slice()
     for (const element of write.remove ?? NO_ELEMENTS) remove(elements, element)
     for (const element of write.add) {
-      if (this.#slots[slot]!.kind === "set") remove(elements, element)
+      if (this.#slots[slot].kind === "set") remove(elements, element)
       elements.push(element)
     }
     values[slot] = elements
   }
 
   #stored(slot: number, value: unknown): unknown {
-    const { contains, instances, name } = this.#slots[slot]!
+    const { contains, instances, name } = this.#slots[slot]
     const copy = snapshot(value, instances)
     if (!contains(copy)) throw new TypeError(`a value is outside the domain of ${name}`)
     return copy
   }
 
   #shapeOf(slots: ReadonlyArray<number>, depth: number): Shape {
-    if (this.#slots[slots[0]!]!.path.length === depth) return slots[0]!
-    const parts = Map.groupBy(slots, (slot) => String(this.#slots[slot]!.path[depth]))
+    if (this.#slots[slots[0]].path.length === depth) return slots[0]
+    const parts = Map.groupBy(slots, (slot) => String(this.#slots[slot].path[depth]))
     return new Map(Array.from(parts, ([key, part]) => [key, this.#shapeOf(part, depth + 1)]))
   }
 
   /** The getter of a part of the state. */
   #viewOf(shape: Shape, path: Path, version: Version): () => unknown {
     if (typeof shape === "number") {
-      const readers = version.readers[shape]!
+      const readers = version.readers[shape]
       const read = (): unknown => {
         const reader = this.#reader
         if (reader !== undefined && reader !== readers.at(-1)) readers.push(reader)
         return version.values[shape]
       }
-      if (this.#slots[shape]!.kind === "value") return read
+      if (this.#slots[shape].kind === "value") return read
       const collection = collectionView(read as () => Elements)
       return () => collection
     }

@@ -102,7 +102,7 @@ export class DirectWalker {
 
   /** Starts a walk in the initial state with this index. */
   start(initial: number): void {
-    this.state.load(this.#initial[initial]!)
+    this.state.load(this.#initial[initial])
     this.path = []
     this.reached = new Set()
     this.violated = undefined
@@ -192,7 +192,7 @@ export class DirectWalker {
   }
 
   #candidatesOf(layout: Layout, name: string): Candidates {
-    const action = this.#model.actions[name]!
+    const action = this.#model.actions[name]
     const stepOf = (parameters: Bound): DirectStep => ({
       kind: "action",
       name,
@@ -208,7 +208,7 @@ export class DirectWalker {
       const steps = bindings(layout, `action ${name}`, action.parameters).map(stepOf)
       return { count: () => steps.length, at: (index) => steps[index] }
     }
-    if (parameters.length > 1 || !isEach(parameters[0]![1])) {
+    if (parameters.length > 1 || !isEach(parameters[0][1])) {
       throw unsupported(this.#model, `has a dependent parameter, or each(…) beside another one, in ${name}`)
     }
     const [[parameter, { pattern, variable }]] = parameters as [[string, Each<unknown>]]

@@ -50,10 +50,10 @@ const placeOf = (layout: Layout, words: Int32Array, base: number): number => {
   let hi = 0
   for (const field of valueField) {
     if (field < 0) continue
-    const bits = (words[base + (word[field] as number)] as number) >>> (shift[field] as number)
-    const at = (keyBase[field] as number) + (bits & (mask[field] as number))
-    lo ^= keyLo[at] as number
-    hi ^= keyHi[at] as number
+    const bits = words[base + word[field]] >>> shift[field]
+    const at = keyBase[field] + (bits & mask[field])
+    lo ^= keyLo[at]
+    hi ^= keyHi[at]
   }
   return (hi >>> 11) * 2 ** 32 + (lo >>> 0)
 }
@@ -131,7 +131,7 @@ export class GuidedWalker {
     const [swarmSeed = 0, ...rest] = choices
     let before: Segments = []
     if (this.#corpus.length > 0 && draw(swarmSeed, TOURNAMENT_SIZE, RESTART_ONE_IN) > 0) {
-      const from = this.#corpus[this.#pick(swarmSeed, (one, other) => one.picked < other.picked)] as CorpusEntry
+      const from = this.#corpus[this.#pick(swarmSeed, (one, other) => one.picked < other.picked)]
       from.picked++
       before = prefixOf(from.segments, from.steps)
     }
@@ -145,7 +145,7 @@ export class GuidedWalker {
     // A place at the length limit or at a violation is not saved, because no walk can continue from it.
     const savable = Math.min(rest.length - 1, isOver ? length - 1 : length)
     for (let index = 0; index < savable; index++) {
-      this.#remember({ place: this.#places[index] as number, segments, steps: index + 1, picked: 0 })
+      this.#remember({ place: this.#places[index], segments, steps: index + 1, picked: 0 })
     }
     return Object.assign(walk, { segments })
   }
@@ -155,7 +155,7 @@ export class GuidedWalker {
     let best = draw(by, 0, corpus.length)
     for (let round = 1; round < TOURNAMENT_SIZE; round++) {
       const other = draw(by, round, corpus.length)
-      if (isBetter(corpus[other] as CorpusEntry, corpus[best] as CorpusEntry)) best = other
+      if (isBetter(corpus[other], corpus[best])) best = other
     }
     return best
   }
@@ -164,14 +164,14 @@ export class GuidedWalker {
     const corpus = this.#corpus
     const position = this.#positions.get(found.place)
     if (position !== undefined) {
-      const { picked, steps } = corpus[position] as CorpusEntry
+      const { picked, steps } = corpus[position]
       if (found.steps < steps) corpus[position] = { ...found, picked }
       return
     }
     let free = corpus.length
     if (free === MAX_CORPUS) {
       free = this.#pick(found.place, (one, other) => one.picked > other.picked)
-      this.#positions.delete((corpus[free] as CorpusEntry).place)
+      this.#positions.delete(corpus[free].place)
     }
     corpus[free] = found
     this.#positions.set(found.place, free)

@@ -125,7 +125,7 @@ export class LassoFinder {
     })
     const course = this.#walker.lastPath
     const candidates = this.#candidates(course, ends)
-      .map((one) => ({ ...one, from: fingerprints.indexOf(fingerprints[one.end]!, one.from) }))
+      .map((one) => ({ ...one, from: fingerprints.indexOf(fingerprints[one.end], one.from) }))
     const records = this.#records(course, candidates)
     let rejected = 0
     for (const { end, from, property } of candidates) {
@@ -153,7 +153,7 @@ export class LassoFinder {
   /** Whether no fair step is enabled. */
   #isIdle({ changes, isFault, open }: ChoicePoint): boolean {
     const { instances } = this.#walker.transitions
-    return !open.some((instance) => instances[instance]!.isFair && changes(instance) && !isFault(instance))
+    return !open.some((instance) => instances[instance].isFair && changes(instance) && !isFault(instance))
   }
 
   /** Evaluates the predicates along the walk, and keeps the ends at which a goal is outstanding; earliest first. */
@@ -192,12 +192,12 @@ export class LassoFinder {
       let mayRecur = true
       for (const instance of open) {
         const isTaken = instance === taken[at]
-        if (!isTaken && !transitions.instances[instance]!.isFair) continue
+        if (!isTaken && !transitions.instances[instance].isFair) continue
         const outcome = transitions.outcome(instance, words, base)
         if (outcome === DISABLED) continue
         const number = obligations.roleOf(instance, outcome, changes(instance), words, base)
         if (number === NO_ROLE) continue
-        const role = obligations.roles[number]!
+        const role = obligations.roles[number]
         for (const obligation of role.enables) enabled.add(obligation)
         if (isTaken) mayRecur = role.mayRecur
         if (!role.mayRecur || (!isTaken && changes(instance))) continue
@@ -215,14 +215,14 @@ export class LassoFinder {
     from: number,
     end: number,
   ): number | undefined {
-    if (records[end]!.enabled.size === 0) return end
+    if (records[end].enabled.size === 0) return end
     // Under a view, a step may fulfil an obligation by renaming it. Only full validation sees that, so be lenient here.
     const isStrict = this.#model.numbers === undefined
     const kept = new Set<number>()
     /** The unfulfilled obligations, each with the number of states in which it is enabled. */
     const unfulfilled = new Map<number, number>()
-    for (let loop = end - 1; loop >= from && records[loop]!.mayRecur; loop--) {
-      const { fulfilled, enabled } = records[loop]!
+    for (let loop = end - 1; loop >= from && records[loop].mayRecur; loop--) {
+      const { fulfilled, enabled } = records[loop]
       for (const obligation of fulfilled.keys()) {
         kept.add(obligation)
         unfulfilled.delete(obligation)
@@ -230,7 +230,7 @@ export class LassoFinder {
       for (const one of enabled) if (!kept.has(one)) unfulfilled.set(one, (unfulfilled.get(one) ?? 0) + 1)
       if (fingerprints[loop] !== fingerprints[end]) continue
       const isUnfair = unfulfilled.entries().some(([obligation, states]) =>
-        states === end - loop || (isStrict && this.#obligations.all[obligation]!.strength === "strong")
+        states === end - loop || (isStrict && this.#obligations.all[obligation].strength === "strong")
       )
       if (!isUnfair) return loop
     }
@@ -240,17 +240,17 @@ export class LassoFinder {
   #validated(course: WalkPath, loop: number, property: string): FoundLasso | undefined {
     const model = this.#model
     const trace = { ...this.#walker.follow(course).trace, loop }
-    const { violation } = validateLasso({ ...model, properties: { [property]: model.properties[property]! } }, trace)
+    const { violation } = validateLasso({ ...model, properties: { [property]: model.properties[property] } }, trace)
     return violation && { violation, course, trace }
   }
 
   #fairness(records: ReadonlyArray<FairnessRecord>, loop: number, end: number): ReadonlyArray<FairnessWitness> {
     const cycle = records.slice(loop, end)
     return [...new Set(cycle.flatMap(({ enabled }) => [...enabled]))].map((number) => {
-      const { purpose: _, ...obligation } = this.#obligations.all[number]!
+      const { purpose: _, ...obligation } = this.#obligations.all[number]
       const at = cycle.findIndex(({ fulfilled }) => fulfilled.has(number))
       const [kept, step] = at >= 0
-        ? [cycle[at]!.fulfilled.get(number)!, at + 1]
+        ? [cycle[at].fulfilled.get(number)!, at + 1]
         : ["disabled" as const, cycle.findIndex(({ enabled }) => !enabled.has(number))]
       return { ...obligation, kept, step: loop + step }
     })

@@ -8,7 +8,7 @@ import type { Liveness } from "../../../src/model/properties/liveness.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { fairSteps } from "../liveness/fair-steps.ts"
-import { Obligations, type Role } from "../liveness/obligations.ts"
+import { Obligations } from "../liveness/obligations.ts"
 import { bind, type Bound } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
 import { abstractionOf, type Evaluate, evaluator } from "../step/evaluator.ts"
@@ -42,11 +42,9 @@ const compiledStates = (compiled: CompiledModel, { steps }: Trace): ReadonlyArra
  */
 const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>): string | undefined => {
   const obligations = new Obligations(compiled.model, compiled.transitions)
-  const roleOf = ({ role }: { readonly role: number }) => obligations.roles[role] as Role
+  const roleOf = ({ role }: { readonly role: number }) => obligations.roles[role]
   const states = cycle.map((state, index) => {
-    const [here, next] = [state, cycle[(index + 1) % cycle.length] as CompiledState].map((one) =>
-      compiled.fingerprint(one)
-    )
+    const [here, next] = [state, cycle[(index + 1) % cycle.length]].map((one) => compiled.fingerprint(one))
     const { enables, steps } = fairSteps(compiled, obligations, state)
     return {
       owes: enables,
@@ -140,7 +138,7 @@ export const validateLasso = (model: Model<any>, trace: Trace): LassoVerdict => 
   const differs = (reason: string): LassoVerdict => ({ violation: undefined, difference: { step: last, reason } })
   if (
     loop > last ||
-    compiled.fingerprint(states[loop] as CompiledState) !== compiled.fingerprint(states[last] as CompiledState)
+    compiled.fingerprint(states[loop]) !== compiled.fingerprint(states[last])
   ) {
     return differs(`it does not lead back to step ${loop}`)
   }

@@ -62,7 +62,7 @@ export class NoveltyArchive<P extends Distance> {
     let best: FeatureEntry<P> | undefined
     for (let round = 0; round < TOURNAMENT_SIZE && layer.length > 0;) {
       const at = draw(seed, round, layer.length)
-      const known = layer[at] as FeatureEntry<P>
+      const known = layer[at]
       if (known.nearest.bursts < bursts) {
         layer[at] = layer.at(-1) as FeatureEntry<P>
         layer.pop()

@@ -56,9 +56,9 @@ export class ProfileScheduler {
     this.#walker = walker
     this.#processes = processes
     // A timeout is a fault if it is a wrong suspicion.
-    this.#faults = names.filter((name) => actions[name]!.fault === "alone" || name === "timeout")
-    this.#crashesInStep = names.filter((name) => actions[name]!.fault === "in a step")
-    this.#inputs = names.filter((name) => actions[name]!.fault === undefined && !scheduled.has(name))
+    this.#faults = names.filter((name) => actions[name].fault === "alone" || name === "timeout")
+    this.#crashesInStep = names.filter((name) => actions[name].fault === "in a step")
+    this.#inputs = names.filter((name) => actions[name].fault === undefined && !scheduled.has(name))
     this.#kinds = new Map(this.#inputs.map((name) => [name, hashOf("input", name.replace(/\d+/g, ""))]))
   }
 
@@ -68,7 +68,7 @@ export class ProfileScheduler {
     const deliver = this.#network(random, profile)
     const preference = (input: string, round: number): number =>
       draw(profile.inputSeed ^ this.#kinds.get(input)!, round, OFFSETS)
-    const isDue = (input: string): boolean => random.chance(INPUT_RATES[preference(input, 0) % INPUT_RATES.length]!)
+    const isDue = (input: string): boolean => random.chance(INPUT_RATES[preference(input, 0) % INPUT_RATES.length])
     const input = (names: ReadonlyArray<string>): boolean =>
       this.#any(
         random,
@@ -184,7 +184,7 @@ export class ProfileScheduler {
     const untried = [...actions]
     while (untried.length > 0) {
       const at = random.below(untried.length)
-      if (this.#first(untried[at]!, startOf(untried[at]!), isFault)) return true
+      if (this.#first(untried[at], startOf(untried[at]), isFault)) return true
       untried[at] = untried.at(-1)!
       untried.pop()
     }

@@ -37,6 +37,6 @@ export class Random {
 
   /** One of the options; one that is listed twice is twice as likely. */
   oneOf<const A>(options: ReadonlyArray<A>): A {
-    return options[this.below(options.length)]!
+    return options[this.below(options.length)]
   }
 }

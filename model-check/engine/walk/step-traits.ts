@@ -61,12 +61,12 @@ export class StepTraits {
     // All instances are read, so that the count of alternatives does not depend on which were asked for before.
     const { length } = this.#transitions.instances
     while (this.#traits.length < length) this.#traits.push(this.#read(this.#traits.length))
-    return this.#traits[instance]!
+    return this.#traits[instance]
   }
 
   #read(instance: number): Traits {
     const { action, isFair, members, question: { asked: { name, parameters } } } = this.#transitions
-      .instances[instance]!
+      .instances[instance]
     const owner = name.includes(".")
       ? name.split(".")[0]
       : Object.values(parameters).find((one) => typeof one === "string")

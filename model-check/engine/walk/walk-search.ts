@@ -5,7 +5,7 @@
  * @module
  */
 import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
-import type { Model, Property } from "../../../src/model/model.ts"
+import type { Model } from "../../../src/model/model.ts"
 import { oneOf } from "../../../src/model/validation/definition.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { shrinkList } from "../../../src/model/values/shrink.ts"
@@ -136,7 +136,7 @@ export class WalkSearch implements Search {
     try {
       do {
         if (this.#shortenings.length > 0) {
-          if (this.#shortenings[0]!.next().done === true) this.#shortenings.shift()
+          if (this.#shortenings[0].next().done === true) this.#shortenings.shift()
         } else if (this.#isDone()) this.stop(this.#isDecided() ? "violation" : "max-walks")
         else this.#walk()
       } while (!this.#over && performance.now() - startedAt < milliseconds)
@@ -234,7 +234,7 @@ export class WalkSearch implements Search {
   /** Shortens a walk that decides a property, one trial at a time, and then records the result. */
   *#shorten(property: string, path: WalkPath): Generator<void> {
     const walker = this.#walkers.current
-    const { sought } = this.#model.properties[property]!
+    const { sought } = this.#model.properties[property]
     let effort = (this.#options.scheduler === "profiles" ? LONG_WALK_EFFORT : EFFORT)[sought]
     const shrunk = this.#profiles && (yield* this.#profiles.shrink(property))
     const { start, taken } = shrunk ?? path
@@ -271,7 +271,7 @@ export class WalkSearch implements Search {
   #record(property: string, course: WalkPath): void {
     const walker = this.#walkers.current
     const { trace, violation } = walker.follow(course)
-    const { about, kind, sought } = this.#model.properties[property] as Property
+    const { about, kind, sought } = this.#model.properties[property]
     const isExample = sought === "example"
     if (!isExample && violation?.property !== property) {
       throw new Error(`internal error: the walk that violates ${property} cannot be replayed`)

@@ -28,10 +28,9 @@ import { key } from "../state/fingerprint.ts"
 import { type Frontier, PagedFrontier } from "../state/frontier.ts"
 import type { VaryingLocations } from "../state/varying-locations.ts"
 import type { Observer } from "../step/observer.ts"
-import type { Written } from "../step/outcomes.ts"
 import { kindOf } from "../step/step-kind.ts"
 import type { Choice, Chosen } from "../step/successors.ts"
-import type { Instance, Transitions } from "../step/transitions.ts"
+import type { Transitions } from "../step/transitions.ts"
 import { WALKER_BYTES, WALKER_OUTCOMES } from "../thresholds.ts"
 
 /**
@@ -307,7 +306,7 @@ export class Walker {
     this.#transitions.layout.settle()
     const { words } = this.#frontier.current
     return [...this.#transitions.instances.keys()].filter((instance) => {
-      const { name, parameters } = (this.#transitions.instances[instance] as Instance).question.asked
+      const { name, parameters } = this.#transitions.instances[instance].question.asked
       return isWanted(name, parameters) && this.#transitions.outcome(instance, words, HEADER) !== DISABLED
     })
   }
@@ -348,7 +347,7 @@ export class Walker {
     this.#choose = (open, count, words, base) => {
       visit?.(this.#choicePoint(open, count, words, base), this.#taken.length)
       for (; next < taken.length; next++) {
-        const instance = taken[next] as number
+        const instance = taken[next]
         const place = open.indexOf(instance)
         if (place < 0 || place >= count) continue
         const outcome = this.#transitions.outcome(instance, words, base)
@@ -368,8 +367,8 @@ export class Walker {
       open: open.subarray(0, count),
       words,
       base,
-      fingerprint: (words[base - HEADER + HI]! >>> 11) * 2 ** 32 + (words[base - HEADER + LO]! >>> 0),
-      hashOf: (instance) => this.#hashes[instance] as number,
+      fingerprint: (words[base - HEADER + HI] >>> 11) * 2 ** 32 + (words[base - HEADER + LO] >>> 0),
+      hashOf: (instance) => this.#hashes[instance],
       isEnabled: (instance) => this.#mayTake(instance, this.#stutters, words, base),
       changes: (instance) => this.#mayTake(instance, false, words, base),
       isFault: (instance) => this.#isFault(instance, words, base),
@@ -434,16 +433,16 @@ export class Walker {
   #kinds(open: Int32Array, count: number, words: Int32Array, base: number): number {
     let kinds = 0
     for (let index = 0; index < count && (kinds & CHANGE) === 0; index++) {
-      const outcome = this.#transitions.outcome(open[index] as number, words, base)
+      const outcome = this.#transitions.outcome(open[index], words, base)
       if (outcome !== DISABLED) {
-        kinds |= kindOf(this.#changes(outcome, words, base), this.#transitions.faults[outcome] as boolean)
+        kinds |= kindOf(this.#changes(outcome, words, base), this.#transitions.faults[outcome])
       }
     }
     return kinds
   }
 
   #isFault(instance: number, words: Int32Array, base: number): boolean {
-    return this.#transitions.faults[this.#transitions.outcome(instance, words, base)] as boolean
+    return this.#transitions.faults[this.#transitions.outcome(instance, words, base)]
   }
 
   /** The instance of highest rank that may be taken, or -1. */
@@ -453,12 +452,12 @@ export class Walker {
     let best = -1
     let highest = -Infinity
     for (const instance of open) {
-      const uniform = (mix(choice, this.#hashes[instance] as number) + 1) / 2 ** 32
+      const uniform = (mix(choice, this.#hashes[instance]) + 1) / 2 ** 32
       // `uniform - 1` is a cheap upper bound on the rank, so instances that cannot win are skipped.
       if (uniform - 1 <= highest) continue
       // An exponential race: the probability of the highest rank is inversely proportional to the rarity.
-      const rank = Math.log(uniform) * (this.#rarities[(instances[instance] as Instance).action] as number) *
-        rarityOf(this.#slow, this.#hashes[instance] as number)
+      const rank = Math.log(uniform) * this.#rarities[instances[instance].action] *
+        rarityOf(this.#slow, this.#hashes[instance])
       if (rank <= highest || !mayTake(instance)) continue
       best = instance
       highest = rank
@@ -469,7 +468,7 @@ export class Walker {
   #hashInstances(): void {
     const { instances } = this.#transitions
     for (let number = this.#hashes.length; number < instances.length; number++) {
-      const { name, parameters } = (instances[number] as Instance).question.asked
+      const { name, parameters } = instances[number].question.asked
       this.#hashes.push(hashOf(name, parameters))
     }
   }
@@ -480,9 +479,9 @@ export class Walker {
   }
 
   #changes(outcome: number, words: Int32Array, base: number): boolean {
-    const writes = this.#transitions.outcomes[outcome] as Written
+    const writes = this.#transitions.outcomes[outcome]
     for (let at = 0; at < writes.length; at += 2) {
-      if (this.#transitions.layout.get(words, base, writes[at] as number) !== writes[at + 1]) return true
+      if (this.#transitions.layout.get(words, base, writes[at]) !== writes[at + 1]) return true
     }
     return false
   }

@@ -113,7 +113,7 @@ export const parseEdn = (written: WrittenValue, limit = Infinity): ReadonlyArray
     if (sign !== "{") return parts
     if (parts.length % 2 === 1) fail(within.at, "this map has a key without a value")
     const map = new Map<EdnValue, EdnValue>()
-    for (let key = 0; key < parts.length; key += 2) map.set(parts[key] as EdnValue, parts[key + 1] as EdnValue)
+    for (let key = 0; key < parts.length; key += 2) map.set(parts[key], parts[key + 1])
     return map
   }
   /** Parses the string literal that starts at `at`. */
@@ -133,7 +133,7 @@ export const parseEdn = (written: WrittenValue, limit = Infinity): ReadonlyArray
           : String.fromCharCode(Number.parseInt(code, 16)))
   }
   const valueOf = (token: string): EdnValue => {
-    if (Object.hasOwn(LITERALS, token)) return LITERALS[token] as EdnValue
+    if (Object.hasOwn(LITERALS, token)) return LITERALS[token]
     if (INTEGER.test(token)) {
       const exact = BigInt(token.replace(/^\+|N$/g, ""))
       return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact
@@ -142,7 +142,7 @@ export const parseEdn = (written: WrittenValue, limit = Infinity): ReadonlyArray
     return ednWord(token)
   }
   for (let at = next; at < text.length && found.length < limit; at = next) {
-    const first = text[at] as string
+    const first = text[at]
     next = at + 1
     switch (first) {
       case " ":

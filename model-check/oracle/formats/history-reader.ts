@@ -95,7 +95,7 @@ export class HistoryReader extends RecordingReader {
     const operations = super.end(options)
     if (!operations.some(({ operation }) => operation._tag === "Drain")) return operations
     const all = operations.flatMap((recorded, index) => {
-      const line = super.lines[index] as number
+      const line = super.lines[index]
       if (recorded.operation._tag !== "Drain") return [{ recorded, line }]
       const taken = dequeues(recorded)
       if (taken === undefined) {

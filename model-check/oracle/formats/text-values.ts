@@ -28,10 +28,10 @@ export const positionsIn = ({ column, line, text }: WrittenValue) => {
     let [before, after] = [0, starts.length]
     while (after - before > 1) {
       const middle = (before + after) >> 1
-      if (starts[middle] as number <= offset) before = middle
+      if (starts[middle] <= offset) before = middle
       else after = middle
     }
-    return { line: line + before, column: offset - (starts[before] as number) + 1 }
+    return { line: line + before, column: offset - starts[before] + 1 }
   }
 }
 
@@ -160,7 +160,7 @@ export class TextValues {
       this.#error = new UnreadableHistory({ line: this.#line, column: at - lineStart + 1, reason })
     }
     for (let at = 0; at < chunk.length && this.#error === undefined; at++) {
-      const character = chunk[at] as string
+      const character = chunk[at]
       if (this.#isComment) this.#isComment = character !== "\n" && character !== "\r"
       else if (this.#isEscaped) this.#isEscaped = false
       else if (this.#isQuoted) {

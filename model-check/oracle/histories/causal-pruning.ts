@@ -71,7 +71,7 @@ export class IsolatedReplica {
   }
 
   *#next({ from, own, state }: ReplicaPosition): Generator<ReplicaPosition> {
-    const entry = this.#threads[this.#process]?.[own] as Entry
+    const entry = this.#threads[this.#process]?.[own]
     const answered = this.#after(state, entry)
     for (const state of answered) yield { from, own: own + 1, state }
     // A matching query is taken greedily, because nothing depends on it.
@@ -79,8 +79,8 @@ export class IsolatedReplica {
     if (entry.answer === undefined) yield { from, own: own + 1, state }
     for (const [process, thread] of this.#threads.entries()) {
       if (process === this.#process) continue
-      for (let at = from[process] as number; at < thread.length; at++) {
-        const change = thread[at] as Entry
+      for (let at = from[process]; at < thread.length; at++) {
+        const change = thread[at]
         if (this.#isQuery(change)) continue
         const later = from.with(process, at + 1)
         for (const after of this.#after(state, { operation: change.operation, answer: undefined })) {
@@ -98,7 +98,7 @@ export class IsolatedReplica {
     return next.some((entry, at) =>
       entry.answer !== undefined && this.#transitions.isTooLate(state, this.#transitions.kindOf(entry)) &&
       !this.#overwriting(entry).some(({ index, process }) =>
-        process === this.#process ? own <= index && index < own + at : (from[process] as number) <= index
+        process === this.#process ? own <= index && index < own + at : from[process] <= index
       )
     )
   }

@@ -105,9 +105,9 @@ export class CausalSearch {
   get stuck(): ReadonlyArray<number> {
     return this.#threads.flatMap((thread, process) => {
       const next = thread.findIndex(({ answer }, index) =>
-        index >= (this.#best.finished[process] as number) && answer !== undefined
+        index >= this.#best.finished[process] && answer !== undefined
       )
-      return next < 0 ? [] : [(this.#offsets[process] as number) + next]
+      return next < 0 ? [] : [this.#offsets[process] + next]
     })
   }
 
@@ -162,12 +162,10 @@ export class CausalSearch {
     const { changed, changes, finished, replicas } = node
     let isKnown = true
     for (const process of changed) {
-      const { applied, state } = replicas[process] as Replica
-      const from = applied.map((count, of) =>
-        of === process ? 0 : changes[of]?.[count]?.index ?? finished[of] as number
-      )
-      const answer = (this.#pruners[process] as IsolatedReplica).canFinish({
-        own: finished[process] as number,
+      const { applied, state } = replicas[process]
+      const from = applied.map((count, of) => of === process ? 0 : changes[of]?.[count]?.index ?? finished[of])
+      const answer = this.#pruners[process].canFinish({
+        own: finished[process],
         from,
         state,
       })
@@ -190,7 +188,7 @@ export class CausalSearch {
       const entry = this.#nextOf(node, process)
       if (
         entry?.answer !== undefined && this.#isQuery(entry) &&
-        this.#after(node.replicas[process]?.state as number, entry).length > 0
+        this.#after(node.replicas[process]?.state, entry).length > 0
       ) {
         yield this.#execute(node, process, undefined)
         return
@@ -200,7 +198,7 @@ export class CausalSearch {
       const entry = this.#nextOf(node, process)
       if (entry === undefined) continue
       if (!this.#isQuery(entry)) {
-        for (const state of this.#after(node.replicas[process]?.state as number, entry)) {
+        for (const state of this.#after(node.replicas[process]?.state, entry)) {
           yield this.#execute(node, process, state)
         }
       }
@@ -210,7 +208,7 @@ export class CausalSearch {
       const entry = this.#nextOf(node, process)
       if (entry === undefined) continue
       const reached = this.#deliveries(node, process)
-      const isEnabled = (next: Node): boolean => this.#after(next.replicas[process]?.state as number, entry).length > 0
+      const isEnabled = (next: Node): boolean => this.#after(next.replicas[process]?.state, entry).length > 0
       // Try first the updates that enable the process's next operation.
       yield* reached.filter(isEnabled)
       yield* reached.filter((next) => !isEnabled(next))
@@ -218,7 +216,7 @@ export class CausalSearch {
   }
 
   #nextOf({ finished }: Node, process: number): Entry | undefined {
-    return this.#threads[process]?.[finished[process] as number]
+    return this.#threads[process]?.[finished[process]]
   }
 
   #isQuery(entry: Entry): boolean {
@@ -228,10 +226,10 @@ export class CausalSearch {
   /** The node after a process's next operation. `state` is the new state if the operation took effect as an update. */
   #execute(node: Node, process: number, state: number | undefined): Node {
     const { changes, left, made, finished, replicas } = node
-    const index = finished[process] as number
+    const index = finished[process]
     const entry = this.#nextOf(node, process) as Entry
-    const { applied } = replicas[process] as Replica
-    const own = changes[process] as ReadonlyArray<Update>
+    const { applied } = replicas[process]
+    const own = changes[process]
     const isChange = state !== undefined
     return {
       finished: finished.with(process, index + 1),
@@ -251,18 +249,18 @@ export class CausalSearch {
       turn: undefined,
       changed: [process],
       left: entry.answer === undefined ? left : left - 1,
-      entry: isChange || entry.answer !== undefined ? (this.#offsets[process] as number) + index : undefined,
+      entry: isChange || entry.answer !== undefined ? this.#offsets[process] + index : undefined,
       before: node,
     }
   }
 
   /** The nodes that result from delivering one causally ready remote update to a process's replica. */
   #deliveries(node: Node, process: number): ReadonlyArray<Node> {
-    const { applied, state } = node.replicas[process] as Replica
+    const { applied, state } = node.replicas[process]
     return node.changes.flatMap((made, other) => {
-      const change = made[applied[other] as number]
-      if (change === undefined || change.after.some((count, of) => count > (applied[of] as number))) return []
-      const reached = applied.with(other, (applied[other] as number) + 1)
+      const change = made[applied[other]]
+      if (change === undefined || change.after.some((count, of) => count > applied[of])) return []
+      const reached = applied.with(other, applied[other] + 1)
       return this.#after(state, change.recorded).map((state): Node => ({
         ...node,
         replicas: node.replicas.with(process, { state, applied: reached }),

@@ -68,7 +68,7 @@ export const coreOf = <Operation, Result>(
    * The first `count` results, and the operations that can affect them: under real-time order, those invoked by then.
    */
   const until = (count: number) => {
-    const last = criterion.isRealTime ? completedAt(answered[count - 1] as RecordedOperation) : Infinity
+    const last = criterion.isRealTime ? completedAt(answered[count - 1]) : Infinity
     return { answers: answered.slice(0, count), among: operations.filter(({ invoked }) => invoked <= last) }
   }
   let [right, wrong] = [0, answered.length]

@@ -42,7 +42,7 @@ export const findHolder = <Operation, Result>(
   const recorded = (entry: number) => threads.recorded[entry] as RecordedOperation<Operation, Result>
   type Candidate = { readonly state: unknown; readonly by: number | undefined }
   const candidates = search.longest.reduce<ReadonlyArray<Candidate>>((candidates, entry) => {
-    const { answer, during, operation } = entries[entry] as typeof entries[number]
+    const { answer, during, operation } = entries[entry]
     return candidates.flatMap(({ by, state }) =>
       step(state, operation, answer, during).map((next): Candidate => ({
         state: next,

@@ -58,7 +58,7 @@ const slipOf = <Operation, Result>(
     schemas,
     operations.map(({ operation, outcome }) => ({ operation, answer: outcome._tag === "Ok" ? outcome : undefined })),
   )
-  return found && { recorded: operations[found.index] as RecordedOperation<Operation, Result>, reason: found.reason }
+  return found && { recorded: operations[found.index], reason: found.reason }
 }
 
 type Search = ReturnType<Criterion["search"]>
@@ -81,7 +81,7 @@ const scheduleRound = <Part extends { readonly search: Search | undefined }>(
 ): ReadonlyArray<Part> => {
   if (parts.length < 2) return parts
   const explained = parts.map(({ search }) => search?.longest.length ?? 0)
-  const least = parts[explained.indexOf(minimum(explained))] as Part
+  const least = parts[explained.indexOf(minimum(explained))]
   return [...parts.map(() => least), ...parts]
 }
 

@@ -77,6 +77,6 @@ export const withoutTies = ({ recorded, threads }: Threads, { by, places }: List
     if (returned < Infinity) events.push([returned, ranks.returned[entry], entry, "returned"])
   }
   events.sort((one, other) => one[0] - other[0] || one[1] - other[1])
-  for (const [time, [, , entry, side]] of events.entries()) entries[entry]![side] = time
+  for (const [time, [, , entry, side]] of events.entries()) entries[entry][side] = time
   return entries
 }

@@ -12,7 +12,7 @@ import { WitnessSearch } from "../../../src/history/witness.ts"
 import { checkByZones, type ZoneVerdict } from "../../../src/history/zones.ts"
 import type { Criterion, Threads } from "./consistency.ts"
 import { keepsProgramOrder, type Listing, listingsOf, withoutTies } from "./program-order.ts"
-import { completedAt, type RecordedOperation } from "./recorded-operation.ts"
+import { completedAt } from "./recorded-operation.ts"
 
 /** The base step limit for trying real-time order when the consistency model does not require it. */
 const REAL_TIME_STEPS = 20_000
@@ -22,7 +22,7 @@ const realTimeOrder = (transitions: Transitions, { recorded, threads }: Threads)
   let at = 0
   const inTime = threads.map((thread) =>
     thread.map((entry) => {
-      const operation = recorded[at++] as RecordedOperation
+      const operation = recorded[at++]
       return { ...entry, invoked: operation.invoked, returned: completedAt(operation) }
     })
   )
@@ -65,8 +65,7 @@ export const quickVerdict = (
   if (!byPart) return undefined
   const entries = threads.threads.flat()
   const following = followingIn(threads.threads)
-  const takeTime = (entry: number): boolean =>
-    (entries[entry]?.returned as number) > (entries[entry]?.invoked as number)
+  const takeTime = (entry: number): boolean => (entries[entry]?.returned) > (entries[entry]?.invoked)
   const hasBatches = [...following].some(takeTime)
   if (hasBatches && !("queued" in object)) return undefined
   const byTimes = (entries: Threads["threads"][number], follows: (entry: number) => boolean) => {

@@ -104,7 +104,7 @@ export const timeLine = <Operation, Result>(
   const left = Math.ceil(maximum([0, ...names.map((name) => name.length)]) * CHARACTER) + 20
 
   const labels = new Map(shown.map((one) => [one, truncate(recordedText(one), MAX_LABEL_LENGTH)]))
-  const width = (one: RecordedOperation): number => (labels.get(one as never) ?? "").length * CHARACTER + 14
+  const width = (one: RecordedOperation): number => (labels.get(one) ?? "").length * CHARACTER + 14
   const times = [...new Set(shown.flatMap((one) => [one.invoked, completedAt(one)]))]
     .filter((time) => time !== Infinity).toSorted((one, other) => one - other)
   const ending = Map.groupBy(shown, completedAt)

@@ -63,8 +63,8 @@ export const twoHolders = (
       else high = middle
     }
     const found = open.filter(({ invoked }) => invoked <= until)
-    for (let at = low - 1; at >= 0 && (latestCompletion[at] as number) >= from; at--) {
-      const one = others[at] as RecordedOperation<any, any>
+    for (let at = low - 1; at >= 0 && latestCompletion[at] >= from; at--) {
+      const one = others[at]
       if (isCompleted(one) && completedAt(one) >= from) found.push(one)
     }
     return found

@@ -57,7 +57,7 @@ export const unfairness = (
   const total = sum === 0 ? 1 : sum
   let worst: Unfairness = { backend: Object.keys(weights)[0] ?? "", excess: 0, from: 0, to: 0 }
   for (const backend of new Set([...Object.keys(weights), ...choices])) {
-    const weight = Object.hasOwn(weights, backend) ? weights[backend] as number : 0
+    const weight = Object.hasOwn(weights, backend) ? weights[backend] : 0
     // The cumulative excess. The excess in a window is the difference between its ends.
     let excess = 0
     let [highest, lowest] = [{ excess: 0, at: 0 }, { excess: 0, at: 0 }]

@@ -32,7 +32,7 @@ class DifferenceConstraints {
 
   /** The least time that a point can have. */
   least(point: number): number {
-    return this.#least[point] as number
+    return this.#least[point]
   }
 
   /**
@@ -44,8 +44,8 @@ class DifferenceConstraints {
     const raised = [than]
     for (const from of raised) {
       for (const [to, by] of this.#later[from] as ReadonlyArray<readonly [number, number]>) {
-        const least = this.#least[from] as number + by
-        if (least <= (this.#least[to] as number)) continue
+        const least = this.#least[from] + by
+        if (least <= this.#least[to]) continue
         if (to === than) return false
         this.#least[to] = least
         raised.push(to)

@@ -182,7 +182,7 @@ const argumentDomain = ({ variables }: Model<any>, parameter: unknown): Domain |
   if (!isEach(parameter)) return parameter as Domain
   const { keys = [], variable } = parameter
   const within = (of: any, key: string | number) => of.kind === "record" ? of.of : of.fields[key]
-  return keys.reduce(within, variables[variable] as any).elements
+  return keys.reduce(within, variables[variable]).elements
 }
 
 const isStringArray = (value: unknown): boolean =>

@@ -9,7 +9,6 @@
  * @module
  */
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
-import type { Written } from "../../engine/step/outcomes.ts"
 import type { Instance } from "../../engine/step/transitions.ts"
 import type { Expected } from "./expected-event.ts"
 import { type Explanation, stepsOf } from "./explanation.ts"
@@ -135,13 +134,13 @@ export class LogInterleaving {
       )
     const steps = done.map((): ReadonlyArray<Explanation> => [])
     for (const { expected, log } of events) {
-      const further = { done: done.with(log, (done[log] as number) + 1), left: 0, before: explanation }
+      const further = { done: done.with(log, done[log] + 1), left: 0, before: explanation }
       steps[log] = stepsOf(this.#compiled, state, expected, enabled).map((step) => ({ ...further, ...step }))
     }
     // Advance the log with the fewest matching steps. Break ties by the lowest Lamport clock, so that causes come
     // first.
     const clockOf = (log: number): number => {
-      const clock = this.#events.after(log, done[log] as number)?.event.clock
+      const clock = this.#events.after(log, done[log])?.event.clock
       return typeof clock === "object" ? 0 : Number(clock ?? 0)
     }
     const [first] = [...steps.keys()].filter((log) => steps[log]?.length !== 0)
@@ -166,7 +165,7 @@ export class LogInterleaving {
   #ownOf(node: Node): ReadonlyArray<Footprint> {
     if (node.own === undefined) {
       node.own = this.#footprintsOf(node.explanation)
-      node.own.forEach((footprint, log) => add(node.all[log] as Footprint, footprint))
+      node.own.forEach((footprint, log) => add(node.all[log], footprint))
     }
     return node.own
   }
@@ -184,18 +183,18 @@ export class LogInterleaving {
     const node = this.#path.at(-1)
     if (node === undefined) return
     node.tried.push([state, later])
-    later.forEach((footprint, log) => add(node.all[log] as Footprint, footprint))
+    later.forEach((footprint, log) => add(node.all[log], footprint))
   }
 
   /** Extends the backtrack set with the logs whose later events depend on the one just explored. */
   #addBacktrackPoints(node: Node): void {
     const { all, explanation: { done, state }, log, logs, steps } = node
     const own = this.#ownOf(node)
-    const taken = logs[log] as number
+    const taken = logs[log]
     const isEnabled = (other: number) => steps[other]?.length !== 0
     const others = [...steps.keys()].filter((other) =>
       other !== taken && !logs.includes(other) &&
-      this.#isDependent(state, done, [taken, own[taken] as Footprint], [other, all[other] as Footprint])
+      this.#isDependent(state, done, [taken, own[taken]], [other, all[other]])
     )
     // If a dependent log is blocked here, any enabled log may unblock it, so try them all.
     const further = others.every(isEnabled) ? others : [...steps.keys()].filter(isEnabled)
@@ -213,7 +212,7 @@ export class LogInterleaving {
     if ((now.reads.has(ALL) && hasChanged) || (later.reads.has(ALL) && now.writes.size + now.takes.size > 0)) {
       return true
     }
-    const event = this.#events.after(log, done[log] as number) as Expected
+    const event = this.#events.after(log, done[log]) as Expected
     const written = now.writes.union(now.takes)
     const writtenLater = later.writes.union(later.takes)
     // An absent member cannot be removed earlier, unless another step adds it first.
@@ -222,9 +221,7 @@ export class LogInterleaving {
       now.reads.intersection(later.takes).values().some(isPresent) ||
       written.intersection(later.reads).size > 0 ||
       written.intersection(later.writes).size > 0 ||
-      written.values().some((field) =>
-        isPresent(field) && this.#isAwaited(field, other, done[other] as number, later.until)
-      ) ||
+      written.values().some((field) => isPresent(field) && this.#isAwaited(field, other, done[other], later.until)) ||
       writtenLater.values().some((field) => this.#isAbout(field, event))
   }
 
@@ -239,7 +236,7 @@ export class LogInterleaving {
       if ((one[field] ?? 0) === (other[field] ?? 0)) continue
       const isSeen = later.some(({ reads, takes, until, writes }, log) =>
         reads.has(ALL) || reads.has(field) || writes.has(field) || takes.has(field) ||
-        this.#isAwaited(field, log, done[log] as number, until)
+        this.#isAwaited(field, log, done[log], until)
       )
       if (isSeen) return true
     }
@@ -258,7 +255,7 @@ export class LogInterleaving {
   #isAbout(field: number, event: Expected): boolean {
     const { instances } = this.#compiled.transitions
     for (; this.#bound < instances.length; this.#bound++) {
-      const instance = instances[this.#bound] as Instance
+      const instance = instances[this.#bound]
       for (const member of instance.members) {
         const about = this.#instancesByMember.get(member) ?? []
         this.#instancesByMember.set(member, about)
@@ -280,7 +277,7 @@ export class LogInterleaving {
       for (const { path } of expected.parts) {
         layout.slots.forEach((slot, number) => {
           if (path.some((key, at) => at < slot.path.length && key !== String(slot.path[at]))) return
-          const field = layout.valueField[number] as number
+          const field = layout.valueField[number]
           // A set may have undiscovered members, so reading it counts as reading all fields.
           own[log]?.reads.add(field < 0 ? ALL : field)
         })
@@ -306,7 +303,7 @@ export class LogInterleaving {
     const { layout, transitions } = this.#compiled
     const { instances, words } = this.#compiled.look(state)
     for (const number of instances) {
-      const { members, question: { asked, tree } } = transitions.instances[number] as Instance
+      const { members, question: { asked, tree } } = transitions.instances[number]
       const concerned = events.filter(({ expected }) => expected.isAction(asked.name, asked.parameters))
       if (concerned.length === 0) continue
       const { reads, takes, until, writes } = footprint()
@@ -318,13 +315,13 @@ export class LogInterleaving {
       const mark = (): void => void reads.add(ALL)
       // The read set of an unmemoised call is unknown.
       if (transitions.questions.trees.retrace(tree, { read, mark }) !== outcome) reads.add(ALL)
-      const written = transitions.outcomes[outcome] as Written
+      const written = transitions.outcomes[outcome]
       for (let at = 0; at < written.length; at += 2) {
-        const field = written[at] as number
+        const field = written[at]
         if (members.includes(field) && written[at + 1] === 0) takes.add(field)
         else writes.add(field)
       }
-      for (const { log } of concerned) add(own[log] as Footprint, { reads, takes, until, writes })
+      for (const { log } of concerned) add(own[log], { reads, takes, until, writes })
     }
   }
 }

@@ -38,9 +38,7 @@ interface Prefix {
 const isWithin = (one: LogicalClock, other: LogicalClock): boolean =>
   typeof one !== "object" || typeof other !== "object"
     ? one <= other
-    : Object.entries(one).every(([process, events]) =>
-      events <= (Object.hasOwn(other, process) ? other[process] as number : 0)
-    )
+    : Object.entries(one).every(([process, events]) => events <= (Object.hasOwn(other, process) ? other[process] : 0))
 
 const isBefore = (one: LogicalClock, other: LogicalClock): boolean => isWithin(one, other) && !isWithin(other, one)
 
@@ -79,11 +77,11 @@ const clockOrder = (logs: Logs): ReadonlyArray<ReadonlyArray<ReadonlyArray<Prefi
     return events.map(({ clock }) =>
       typeof clock !== "object" ? [] : clocked.flatMap((others, other) => {
         if (other === log) return []
-        const before = known[other] as number
+        const before = known[other]
         let count = before
-        while (count < others.length && isBefore((others[count] as typeof others[number]).clock, clock)) count++
+        while (count < others.length && isBefore(others[count].clock, clock)) count++
         known[other] = count
-        return count === before ? [] : [{ log: other, count: (others[count - 1]?.event as number) + 1 }]
+        return count === before ? [] : [{ log: other, count: (others[count - 1]?.event) + 1 }]
       })
     )
   })
@@ -104,12 +102,12 @@ const lamportOrder = (logs: Logs) => {
   const observed = logs.map((): ObservedClock => ({ clock: -Infinity, event: 0 }))
   const sent = new Map<string, ObservedClock>()
   return (log: number, event: number): void => {
-    const { clock, receives = [], sends = [] } = (logs[log] as ReadonlyArray<TraceEvent>)[event] as TraceEvent
+    const { clock, receives = [], sends = [] } = logs[log][event]
     for (const message of receives) {
       const { clock = -Infinity } = sent.get(message) ?? {}
-      if (clock > (observed[log] as ObservedClock).clock) observed[log] = { clock, message, event }
+      if (clock > observed[log].clock) observed[log] = { clock, message, event }
     }
-    const last = observed[log] as ObservedClock
+    const last = observed[log]
     if (clock !== undefined && typeof clock !== "object") {
       if (clock < last.clock) {
         throw new InvalidOrder({
@@ -120,7 +118,7 @@ const lamportOrder = (logs: Logs) => {
       }
       observed[log] = { clock, event }
     }
-    for (const message of sends) sent.set(message, observed[log] as ObservedClock)
+    for (const message of sends) sent.set(message, observed[log])
   }
 }
 
@@ -163,17 +161,17 @@ export const logOrder = (logs: Logs): ReadonlyArray<ReadonlyArray<ReadonlyArray<
   )
   const done = logs.map(() => 0)
   const isNext = (log: number): boolean =>
-    order[log]?.[done[log] as number]?.every(({ count, log: other }) => (done[other] as number) >= count) === true
+    order[log]?.[done[log]]?.every(({ count, log: other }) => done[other] >= count) === true
   const validateClock = lamportOrder(logs)
   for (let log = logs.findIndex((_, log) => isNext(log)); log >= 0; log = logs.findIndex((_, log) => isNext(log))) {
-    for (; isNext(log); (done[log] as number)++) validateClock(log, done[log] as number)
+    for (; isNext(log); done[log]++) validateClock(log, done[log])
   }
   // Clocks alone cannot form a cycle, so if the logs are stuck, one of them is waiting for a message.
   for (const [log, events] of logs.entries()) {
-    const event = done[log] as number
+    const event = done[log]
     const message = events[event]?.receives?.find((message) => {
       const { count = 0, log = 0 } = sent.get(message) ?? {}
-      return (done[log] as number) < count
+      return done[log] < count
     })
     if (message === undefined) continue
     throw new InvalidOrder({ log, event, reason: `${message} is received before it can have been sent` })

@@ -67,7 +67,7 @@ export class LoggedEvents {
 
   /** Per log, how many of the retained events are explained. */
   since(done: Done): Done {
-    return done.map((count, log) => count - (this.first[log] as number))
+    return done.map((count, log) => count - this.first[log])
   }
 
   /** Whether all are explained. */
@@ -77,14 +77,14 @@ export class LoggedEvents {
 
   /** The event of a log at this index. */
   after(log: number, count: number): Expected | undefined {
-    return this.#logs[log]?.[count - (this.first[log] as number)]
+    return this.#logs[log]?.[count - this.first[log]]
   }
 
   /** The events that may be next. */
   next(done: Done): ReadonlyArray<NextEvent> {
     return done.flatMap((at, log) => {
       const expected = this.after(log, at)
-      const isLate = this.#order[log]?.[at]?.some(({ count, log }) => (done[log] as number) < count) === true
+      const isLate = this.#order[log]?.[at]?.some(({ count, log }) => done[log] < count) === true
       return expected === undefined || isLate ? [] : [{ log, expected }]
     })
   }
@@ -98,7 +98,7 @@ export class LoggedEvents {
       )
       if (next === undefined) return
       yield next
-      done = done.with(next.log, (done[next.log] as number) + 1)
+      done = done.with(next.log, done[next.log] + 1)
     }
   }
 
@@ -110,7 +110,7 @@ export class LoggedEvents {
 
   /** Drops events that are explained. */
   drop(done: Done): void {
-    this.#logs.forEach((events, log) => events.splice(0, (done[log] as number) - (this.first[log] as number)))
+    this.#logs.forEach((events, log) => events.splice(0, done[log] - this.first[log]))
     this.first = done
   }
 

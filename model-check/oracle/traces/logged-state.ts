@@ -30,7 +30,7 @@ const slotsByPath = (layout: Layout): ReadonlyMap<string, number> => {
 
 /** The field that holds a clock's reading. */
 export const readField = ({ layout }: CompiledModel, { path }: Reading): number =>
-  layout.valueField[slotsByPath(layout).get(JSON.stringify(path)) as number] as number
+  layout.valueField[slotsByPath(layout).get(JSON.stringify(path)) as number]
 
 /** The state with its clock set to the logged reading. */
 export const withReading = (
@@ -51,9 +51,9 @@ const partTest = ({ layout }: CompiledModel, slot: number, matches: (value: unkn
     cache.set(what, known)
     return known
   }
-  const field = layout.valueField[slot] as number
+  const field = layout.valueField[slot]
   if (field >= 0) {
-    return (state) => memoised(state[field] as number, () => layout.value(field, state[field] as number))
+    return (state) => memoised(state[field], () => layout.value(field, state[field]))
   }
   return (state) => {
     const members = (layout.elementFields[slot] as ReadonlyArray<number>)

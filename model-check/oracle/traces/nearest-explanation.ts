@@ -3,7 +3,6 @@
  *
  * @module
  */
-import type { Action } from "../../../src/model/actions/action.ts"
 import { isEach } from "../../../src/model/validation/definition.ts"
 import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/step/compiled-model.ts"
 import type { Instance } from "../../engine/step/transitions.ts"
@@ -37,7 +36,7 @@ export const nearestExplanation = (
     next: events.next(explanation.done).map(({ expected, log }) => ({
       event: expected.event,
       log,
-      index: explanation.done[log] as number,
+      index: explanation.done[log],
       ...whyNot(compiled, state, expected),
     })),
   }
@@ -61,8 +60,8 @@ const reasonsOf = (compiled: CompiledModel, state: CompiledState, expected: Expe
       const { name, parameters } = candidate.question.asked
       const absent = candidate.members.find((field) => (state[field] ?? 0) === 0)
       const read = absent === undefined
-        ? readOf(model, name, plain, (view) => (model.actions[name] as Action<any>).run(view, parameters))
-        : `${compiled.layout.slots[compiled.layout.slotOf[absent] as number]?.name} has no ${
+        ? readOf(model, name, plain, (view) => model.actions[name].run(view, parameters))
+        : `${compiled.layout.slots[compiled.layout.slotOf[absent]]?.name} has no ${
           showValue(compiled.layout.elementOf(absent))
         }`
       return [showAction(name, parameters), read]

@@ -16,7 +16,6 @@ import { DISABLED } from "../../engine/abi.ts"
 import type { SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
 import type { Written } from "../../engine/step/outcomes.ts"
-import type { Instance } from "../../engine/step/transitions.ts"
 import type { Expected } from "./expected-event.ts"
 import { StepKinds } from "./step-kinds.ts"
 
@@ -111,7 +110,7 @@ export class ParikhBounds {
     return runs.some(({ open }) => open.values().some(isNeeded)) ||
       isSum(
         Array.from(Map.groupBy(runs.keys(), (name) => own.get(name)), ([own = new Map(), names]) => ({
-          counts: names.map((name) => (runs[name] as Runs).counts),
+          counts: names.map((name) => runs[name].counts),
           own,
         })),
         common,
@@ -128,12 +127,12 @@ export class ParikhBounds {
     const shared = this.#facts.names.names.length
     const [lo, hi] = [new Int32Array(shared + 1), new Int32Array(shared + 1)]
     for (let field = 0; field < state.length; field++) {
-      const number = state[field] as number
+      const number = state[field]
       const about = this.#facts.namesInFact(field, number)
       if (about.length > 1) continue
-      const [name = shared, key] = [about[0], (keyBase[field] as number) + number]
-      ;(lo[name] as number) ^= keyLo[key] as number
-      ;(hi[name] as number) ^= keyHi[key] as number
+      const [name = shared, key] = [about[0], keyBase[field] + number]
+      lo[name] ^= keyLo[key]
+      hi[name] ^= keyHi[key]
     }
     return Array.from(lo, (lo, name) => `${lo},${hi[name]}`)
   }
@@ -149,7 +148,7 @@ export class ParikhBounds {
     const { instances, words } = this.#compiled.look(state)
     const steps: Array<Step> = []
     for (const number of instances) {
-      const instance = transitions.instances[number] as Instance
+      const instance = transitions.instances[number]
       const found = this.#kinds.ofInstance(number)
       if (found === "changed") {
         this.#invalidate()
@@ -174,7 +173,7 @@ export class ParikhBounds {
         return [{ action: ALL, isOpen: true, writes }]
       }
       for (let at = 0; at < writes.length; at += 2) {
-        const [field, after] = [writes[at] as number, writes[at + 1] as number]
+        const [field, after] = [writes[at], writes[at + 1]]
         const before = state[field] ?? 0
         changes ||= before !== after
         for (const about of [this.#facts.namesInFact(field, before), this.#facts.namesInFact(field, after)]) {

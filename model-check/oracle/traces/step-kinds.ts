@@ -9,7 +9,6 @@
 import { encode } from "../../../src/model/values/encoding.ts"
 import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
 import type { CompiledModel } from "../../engine/step/compiled-model.ts"
-import type { Instance } from "../../engine/step/transitions.ts"
 import { json } from "./agreement.ts"
 import type { Expected } from "./expected-event.ts"
 import { hasWildcard } from "./wildcards.ts"
@@ -80,7 +79,7 @@ export class StepKinds {
   ofInstance(number: number): StepKind | "changed" | undefined {
     const known = this.#known[number]
     if (known !== undefined) return known === -1 ? undefined : known
-    const { question: { asked: { name, parameters } } } = this.#compiled.transitions.instances[number] as Instance
+    const { question: { asked: { name, parameters } } } = this.#compiled.transitions.instances[number]
     const whole = this.#kindOf(name)
     if (this.#coarse.has(whole.kind)) return this.#known[number] = whole
     const matching = [...this.#patterns.get(name)?.values() ?? []]

@@ -84,7 +84,7 @@ export class Symmetry {
     const areExchangeable = (one: number, other: number): boolean =>
       isOwner[one] === isOwner[other] && (isOwner[one] !== true || texts[one] === texts[other]) &&
       unlogged.every((action) => {
-        const exchanged = (name: number) => names[name === one ? other : name === other ? one : name] as string
+        const exchanged = (name: number) => names[name === one ? other : name === other ? one : name]
         return actions.has(model.names.substitute(action, exchanged) as string)
       })
     this.#first = names.map((_, name) =>
@@ -97,10 +97,9 @@ export class Symmetry {
     const { length } = this.#first
     const apart = Int32Array.from(
       this.#first,
-      (first, name) =>
-        this.#until[name]?.some(([log, count]) => (done[log] as number) < count) === true ? length + name : first,
+      (first, name) => this.#until[name]?.some(([log, count]) => done[log] < count) === true ? length + name : first,
     )
-    const others = this.#others.map((logs) => logs.map((log) => done[log] as number).toSorted((a, b) => a - b))
+    const others = this.#others.map((logs) => logs.map((log) => done[log]).toSorted((a, b) => a - b))
     if (this.#own.every(({ length }) => length === 0)) return `${this.#model.orbit(state, apart)}|${others.join(";")}`
     // Permuting names also permutes the logs that they own.
     const own = this.#own.map((logs, name) => `${apart[name]}:${logs.map((log) => done[log]).join()}`)

@@ -99,7 +99,7 @@ export const traceResult = (
     nearest: verdict.nearest.map(({ next, trace }) => ({
       trace: asJson.trace(modelOf(model, next[0]?.event), trace),
       next: next.map(({ event, index, instead, log, reasons }) => ({
-        file: about.files[log] as string,
+        file: about.files[log],
         line: lineOf(log, index),
         event: json(event),
         instead: instead.map(({ action, differences, parameters }) => ({

@@ -325,7 +325,7 @@ export class TraceSearch {
   #next(explanation: Explanation): ReadonlyArray<Explanation> {
     const { done, left, state } = explanation
     const explained = this.#events.next(done).flatMap(({ expected, log }): ReadonlyArray<Explanation> => {
-      const further = { done: done.with(log, (done[log] as number) + 1), left: this.#unlogged, before: explanation }
+      const further = { done: done.with(log, done[log] + 1), left: this.#unlogged, before: explanation }
       return stepsOf(this.#compiled, state, expected).map((step) => ({ ...further, ...step }))
     })
     const unlogged = left === 0
@@ -400,7 +400,7 @@ export class TraceSearch {
       )
     }
     const hard = sum(this.#events.since(this.#nearest[0]?.done ?? this.#events.first)) + 1
-    const isEarly = this.#events.isSingle && hard < (this.#events.retained[0] as ReadonlyArray<Expected>).length
+    const isEarly = this.#events.isSingle && hard < this.#events.retained[0].length
     if (isEarly) this.#deferred = [...this.#events.defer(hard), ...this.#deferred]
     if (this.#names !== undefined && !this.#weakenEvents() && (isFirst || isEarly)) this.#resetSymmetry()
   }

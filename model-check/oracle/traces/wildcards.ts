@@ -46,14 +46,14 @@ export const withWildcards = (
   names: SymmetricNames,
   fixed: ReadonlySet<number>,
 ): WeakenedEvent | undefined => {
-  const openLike = (name: number) => (names.group[name] as ReadonlyArray<number>).filter((other) => !fixed.has(other))
+  const openLike = (name: number) => names.group[name].filter((other) => !fixed.has(other))
   const isOpen = (name: number) => !fixed.has(name)
   let isNamed = false
   const general = (value: unknown): unknown => {
     const name = typeof value === "string" ? names.indices.get(value) : undefined
     if (name !== undefined && isOpen(name)) {
       isNamed = true
-      const wildcard: Wildcard = { anyLike: names.group[name]?.[0] as number }
+      const wildcard: Wildcard = { anyLike: names.group[name]?.[0] }
       matchedNames.set(wildcard, new Set(openLike(name).map((other) => names.names[other])))
       return wildcard
     }
@@ -66,7 +66,7 @@ export const withWildcards = (
   const [name, ...others] = names.occurringIn(action)
   const actions = name === undefined || others.length > 0 || !isOpen(name)
     ? undefined
-    : new Set(openLike(name).map((other) => names.substitute(action, () => names.names[other] as string) as string))
+    : new Set(openLike(name).map((other) => names.substitute(action, () => names.names[other]) as string))
   isNamed ||= actions !== undefined || state.length < Object.keys(event.state ?? {}).length
   return isNamed ? { event: { ...event, parameters, state: Object.fromEntries(state) }, actions } : undefined
 }

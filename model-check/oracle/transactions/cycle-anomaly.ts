@@ -86,7 +86,7 @@ export const cycleAnomaly = (
   return {
     name: nameOf(cycle, phenomenon),
     phenomenon: cycle.some(({ kind }) => kind === "real-time") ? `${phenomenon}-realtime` : phenomenon,
-    transactions: cycle.map(({ from }) => transactions[from] as RecordedTransaction),
+    transactions: cycle.map(({ from }) => transactions[from]),
     explanation: cycle.map((dependency) => dependencyText(dependency, false)).join("; "),
   }
 }

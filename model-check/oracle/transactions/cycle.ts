@@ -17,15 +17,15 @@ export interface Digraph {
 /** Builds a graph from its arcs, given as flat triples of source, target and label. */
 export const digraph = (nodes: number, arcs: ReadonlyArray<number>): Digraph => {
   const first = new Int32Array(nodes + 1)
-  for (let arc = 0; arc < arcs.length; arc += 3) (first[(arcs[arc] as number) + 1] as number)++
-  for (let node = 0; node < nodes; node++) (first[node + 1] as number) += first[node] as number
+  for (let arc = 0; arc < arcs.length; arc += 3) first[arcs[arc] + 1]++
+  for (let node = 0; node < nodes; node++) first[node + 1] += first[node]
   const free = first.slice()
   const head = new Int32Array(arcs.length / 3)
   const label = new Int32Array(arcs.length / 3)
   for (let arc = 0; arc < arcs.length; arc += 3) {
-    const at = (free[arcs[arc] as number] as number)++
-    head[at] = arcs[arc + 1] as number
-    label[at] = arcs[arc + 2] as number
+    const at = free[arcs[arc]]++
+    head[at] = arcs[arc + 1]
+    label[at] = arcs[arc + 2]
   }
   return { first, head, label }
 }
@@ -62,30 +62,30 @@ export const components = (
     open[opened++] = root
     index[root] = low[root] = ++visited
     while (depth >= 0) {
-      const node = path[depth] as number
-      const at = arc[node] as number
-      if (at < (first[node + 1] as number)) {
+      const node = path[depth]
+      const at = arc[node]
+      if (at < first[node + 1]) {
         arc[node] = at + 1
-        const next = head[at] as number
+        const next = head[at]
         if (index[next] === 0) {
           path[++depth] = next
           open[opened++] = next
           index[next] = low[next] = ++visited
-        } else if (of[next] === -1) low[node] = Math.min(low[node] as number, index[next] as number)
+        } else if (of[next] === -1) low[node] = Math.min(low[node], index[next])
         continue
       }
       if (low[node] === index[node]) {
         let member: number
         do {
-          member = open[--opened] as number
+          member = open[--opened]
           of[member] = count
         } while (member !== node)
         count++
       }
       depth--
       if (depth >= 0) {
-        const parent = path[depth] as number
-        low[parent] = Math.min(low[parent] as number, low[node] as number)
+        const parent = path[depth]
+        low[parent] = Math.min(low[parent], low[node])
       }
     }
   }
@@ -108,10 +108,10 @@ export const shortCycles = (
   if (count === nodes) return []
   const { first, head, label } = graph
   const size = new Int32Array(count)
-  for (const component of of) (size[component] as number)++
+  for (const component of of) size[component]++
   const starts = Map.groupBy(
-    Array.from(of.keys()).filter((node) => (size[of[node] as number] as number) > 1 && !isJunction(node)),
-    (node) => of[node] as number,
+    Array.from(of.keys()).filter((node) => size[of[node]] > 1 && !isJunction(node)),
+    (node) => of[node],
   )
   /**
    * Breadth-first search state per node: the last start that reached it, its distance, its parent arc and its parent.
@@ -128,17 +128,17 @@ export const shortCycles = (
     distance[start] = 0
     const queue = [start]
     for (const node of queue) {
-      const next = (distance[node] as number) + 1
+      const next = distance[node] + 1
       const passed = [node]
       for (let tail = passed.pop(); tail !== undefined; tail = passed.pop()) {
-        for (let arc = first[tail] as number; arc < (first[tail + 1] as number); arc++) {
+        for (let arc = first[tail]; arc < first[tail + 1]; arc++) {
           left--
-          const to = head[arc] as number
+          const to = head[arc]
           if (to === start) {
             const [arcs, tails] = [[arc], [tail]]
-            for (let back = tail; back !== start; back = tailOf[back] as number) {
-              arcs.push(arcTo[back] as number)
-              tails.push(tailOf[back] as number)
+            for (let back = tail; back !== start; back = tailOf[back]) {
+              arcs.push(arcTo[back])
+              tails.push(tailOf[back])
             }
             return { length: next, arcs: arcs.toReversed(), tails }
           }
@@ -164,5 +164,5 @@ export const shortCycles = (
       for (const node of tails) taken[node] = 1
       return true
     })
-    .map(({ arcs }) => arcs.map((arc) => label[arc] as number))
+    .map(({ arcs }) => arcs.map((arc) => label[arc]))
 }

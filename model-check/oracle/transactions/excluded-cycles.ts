@@ -52,7 +52,7 @@ export const excludedCycles = (
   graph: DependencyGraph,
 ): ReadonlyArray<ReadonlyArray<Dependency>> =>
   shortCycles(excludedGraph(level, graph), (node) => node >= copies(level) * graph.transactions)
-    .map((labels) => labels.map((label) => graph.dependencies[label] as Dependency))
+    .map((labels) => labels.map((label) => graph.dependencies[label]))
 
 /**
  * A topological order of the transactions, as a rank for each; undefined if there is a prohibited cycle.
@@ -70,5 +70,5 @@ export const topologicalRanks = (
   const { count, of } = components(excludedGraph(level, graph), roots)
   return count < of.length
     ? undefined
-    : Array.from({ length: graph.transactions }, (_, transaction) => -(of[each * transaction] as number))
+    : Array.from({ length: graph.transactions }, (_, transaction) => -of[each * transaction])
 }

@@ -27,7 +27,7 @@ import { type Version, versionedKeys } from "./version.ts"
 /** The transactions in reverse order of commit time, or of invocation time if no commit was acknowledged. */
 const latestFirst = (transactions: ReadonlyArray<RecordedTransaction>): ReadonlyArray<number> => {
   const ends = transactions.map(({ invoked, outcome }) => outcome._tag === "Ok" ? outcome.at : invoked)
-  return Array.from(ends.keys()).toSorted((one, other) => (ends[other] as number) - (ends[one] as number))
+  return Array.from(ends.keys()).toSorted((one, other) => ends[other] - ends[one])
 }
 
 /**

@@ -102,11 +102,11 @@ export const cycleInAnyOrder = (
       continue
     }
     if (orders.length === 0) return []
-    const rankOf = ({ writer }: Version): number => ranks[writer] as number
+    const rankOf = ({ writer }: Version): number => ranks[writer]
     const knownAfter = Map.groupBy(known.keys(), ({ last }) => last)
     const hypotheses = orders.flatMap(({ others }) => {
       const chains = others.toSorted((one, other) => rankOf(one) - rankOf(other))
-      return chains.slice(1).map((first, at) => ({ last: lastOf(chains[at] as Version), first, otherwise: undefined }))
+      return chains.slice(1).map((first, at) => ({ last: lastOf(chains[at]), first, otherwise: undefined }))
     }).filter(({ first, last }) => knownAfter.get(last)?.some((other) => other.first === first) !== true)
     const attempts = excludedCycles(level, withAll([...known.keys(), ...hypotheses]))
     if (attempts.length === 0) return []

@@ -58,7 +58,7 @@ export const observe = (
     anomalies.set(name, {
       name,
       phenomenon: phenomena[name],
-      transactions: involved.map((index) => transactions[index] as RecordedTransaction),
+      transactions: involved.map((index) => transactions[index]),
       explanation,
     })
   }
@@ -199,7 +199,7 @@ export const observe = (
   const observeWriter = (version: Version, updates: Map<Version, Version>): void => {
     const { key, ownBefore, reads, value, writer } = version
     for (let at = reads - 1; key.reads[at]?.reader === writer; at--) {
-      const read = key.reads[at] as VersionRead
+      const read = key.reads[at]
       const isSeen = key.isList ? version.place >= 0 && version.place < read.values.length : read.version === version
       if (!isSeen) continue
       report(

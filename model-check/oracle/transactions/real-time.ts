@@ -26,7 +26,7 @@ const addRealTime = (
   const depend = (kind: Dependency["kind"], from: number, to: number): void => {
     dependencies.push({ kind, from, to, before: undefined, after: undefined })
   }
-  const of = (index: number): RecordedTransaction => transactions[index] as RecordedTransaction
+  const of = (index: number): RecordedTransaction => transactions[index]
   const ends = numbers.flatMap((index) => {
     const { outcome } = of(index)
     return outcome._tag === "Ok" ? [{ at: outcome.at, index }] : []

@@ -76,7 +76,7 @@ class ElleSteps {
       }
       const at = invoked.findIndex((step, index) => !isSameRequest(step, steps[index]))
       if (at >= 0) {
-        const [request, response] = [invoked, steps].map((all) => requestOf(all[at] as ElleStep))
+        const [request, response] = [invoked, steps].map((all) => requestOf(all[at]))
         reject("value", `step ${at + 1} was invoked as "${request}", but completed as "${response}"`)
       }
     }

@@ -48,11 +48,11 @@ export const compareWithEngine = (translation: Translation, instance: ProofInsta
   }
   // In reachable states every statement is true. Mixing the parts of two states gives some in which a few are false.
   for (let index = 0; index < seen.length; index += 3) {
-    const [one, other] = [seen[index]!, seen[(index * 7 + 3) % seen.length]!]
+    const [one, other] = [seen[index], seen[(index * 7 + 3) % seen.length]]
     const local = Object.entries(one.state).map((
       [name, state],
       at,
-    ) => [name, at % 2 === index % 2 ? state : other.state[name]!])
+    ) => [name, at % 2 === index % 2 ? state : other.state[name]])
     const mixed = { ...one, state: Object.fromEntries(local), ghosts: other.ghosts }
     agreement.checkStatements({ ...other, state: one.state }, mixed)
     comparison.states++

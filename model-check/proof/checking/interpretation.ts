@@ -95,14 +95,14 @@ export const encodeSnapshot = ({ space }: Translation, snapshot: Snapshot, table
     if (layout.kind !== "union") return
     const index = layout.variants.findIndex((variant) => fits(variant, value))
     for (const [other, flag] of layout.flags.entries()) put(flag, key, other === index)
-    store(layout.variants[index]!, key, value)
+    store(layout.variants[index], key, value)
   }
   for (const [process, state] of Object.entries(snapshot.state)) {
     const role = roleOfProcess(space.roles, process)
     const [key, layout] = [keyOf(role, process), space.layoutOf(role)]
     store(layout.state, key, state)
-    for (const [name, ghost] of Object.entries(layout.ghosts)) store(ghost, key, snapshot.ghosts[process]![name])
-    if (Object.hasOwn(snapshot.clocks, process)) put(space.clock(role), key, snapshot.clocks[process]!)
+    for (const [name, ghost] of Object.entries(layout.ghosts)) store(ghost, key, snapshot.ghosts[process][name])
+    if (Object.hasOwn(snapshot.clocks, process)) put(space.clock(role), key, snapshot.clocks[process])
     const routes = [...space.routes.values()].filter(({ sender }) => sender === role)
     for (const { from, message, to } of snapshot.messages) {
       if (from === process && space.focus?.messages.includes(message._tag) !== false) add(routes, key, { message, to })

@@ -73,7 +73,7 @@ export const advance = (instance: ProofInstance, snapshot: Snapshot, occurrence:
   const { duplication = true, ghosts = {} } = instance.system
   const process = processesOf(instance).get(name)!
   const isRestart = event._tag === "Restart"
-  const before = isRestart ? afterCrash(process, snapshot.state[name]!, lost) : snapshot.state[name]
+  const before = isRestart ? afterCrash(process, snapshot.state[name], lost) : snapshot.state[name]
   const reaction = react(name, process, before, event, {
     now: snapshot.clocks[name] ?? 0,
     isDue: (timer) =>
@@ -92,9 +92,9 @@ export const advance = (instance: ProofInstance, snapshot: Snapshot, occurrence:
     timers: snapshot.timers.filter((timer) => !isUsedUp(timer)),
   }
   if (reaction._tag !== "Next") return after
-  const own = Object.entries(snapshot.ghosts[name]!).map((
+  const own = Object.entries(snapshot.ghosts[name]).map((
     [ghost, value],
-  ) => [ghost, ghosts[ghost]!.next(value, { before, event, reaction })])
+  ) => [ghost, ghosts[ghost].next(value, { before, event, reaction })])
   const withGhosts = { ...after, ghosts: { ...snapshot.ghosts, [name]: Object.fromEntries(own) } }
   return withCommands(instance, withGhosts, name, reaction.commands)
 }
@@ -104,11 +104,11 @@ export const evaluatorOf = (instance: ProofInstance): (name: string, before: Sna
   const views = viewsOf(instance.system)
   const view = ({ clocks, ghosts, messages, state, timers }: Snapshot) =>
     views({
-      state: (process) => state[process]!,
-      ghost: (process, ghost) => ghosts[process]![ghost],
+      state: (process) => state[process],
+      ghost: (process, ghost) => ghosts[process][ghost],
       envelopes: (tag) => messages.filter(({ message }) => message._tag === tag),
       isArmed: (process, timer) => timers.some((set) => set.process === process && set.timer === timer),
-      now: (process) => clocks[process]!,
+      now: (process) => clocks[process],
     })
-  return (name, before, after = before) => statementHolds(name, instance.statements[name]!, view(before), view(after))
+  return (name, before, after = before) => statementHolds(name, instance.statements[name], view(before), view(after))
 }

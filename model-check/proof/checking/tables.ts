@@ -97,7 +97,7 @@ export class Tables {
     for (const [{ has, values }, holes] of rows) {
       const key = holes.slice(0, holes.length - values.length)
       this.put(has.name, [address, ...key], true)
-      values.forEach(({ name }, index) => this.put(name, [address, ...key], holes[key.length + index]!))
+      values.forEach(({ name }, index) => this.put(name, [address, ...key], holes[key.length + index]))
     }
     return [address]
   }
@@ -113,7 +113,7 @@ export class Tables {
 /** Reads the values of templates from a structure. Arrays come out as sorted sets. */
 export const loaderOf = ({ elements, tuples, value }: Structure): Load => {
   const load: Load = (template, holes) =>
-    fill(template, ({ heap }, index) => heap instanceof CollectionHeap ? contents(heap, holes[index]!) : holes[index])
+    fill(template, ({ heap }, index) => heap instanceof CollectionHeap ? contents(heap, holes[index]) : holes[index])
   const contents = ({ columns, kind, length }: CollectionHeap, address: Value): unknown => {
     if (length !== undefined) {
       return columns.flatMap((group) =>

@@ -147,9 +147,9 @@ export class Walker {
     const name = crash.parameters["process"] as string
     const losses = this.#model.enabled(crash.state, (action) => action === "loseUnforced")
     const { state: down } = this.#choose([crash, ...losses])!
-    const [was, is] = [before, down].map((state) => this.#snapshot(state).state[name]!)
+    const [was, is] = [before, down].map((state) => this.#snapshot(state).state[name])
     const { unforced } = this.#instance.system.processes.find((entry) => entry.name === name)!.process
-    const lost = Object.keys(unforced).filter((field) => was![field] !== is![field])
+    const lost = Object.keys(unforced).filter((field) => was[field] !== is[field])
     return {
       state: this.#model.step(down, "restart", { process: name })!,
       occurrence: { process: name, event: { _tag: "Restart" }, ...(lost.length > 0 && { lost }) },

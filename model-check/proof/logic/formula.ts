@@ -64,7 +64,7 @@ export const not = (formula: Formula): Formula => {
     case "false":
       return TRUE
     case "not":
-      return formula.operands[0]!
+      return formula.operands[0]
     case "and":
       return or(...formula.operands.map(not))
     case "or":
@@ -88,7 +88,7 @@ export const less = (one: Formula, other: Formula): Formula => one.text === othe
 export const plus = (one: Formula, other: Formula): Formula => {
   for (const [offset, rest] of [[one, other], [other, one]] as const) {
     if (offset.text === "0") return rest
-    if (rest.operator === "-" && rest.operands[1]?.text === offset.text) return rest.operands[0]!
+    if (rest.operator === "-" && rest.operands[1]?.text === offset.text) return rest.operands[0]
   }
   return apply("+", one, other)
 }
@@ -143,11 +143,11 @@ export const rebuild = (formula: Formula, operands: ReadonlyArray<Formula>): For
     case "or":
       return join(formula.operator, operands)
     case "not":
-      return not(operands[0]!)
+      return not(operands[0])
     case "=":
-      return equal(operands[0]!, operands[1]!)
+      return equal(operands[0], operands[1])
     case "exists":
-      return exists(formula.bound, operands[0]!)
+      return exists(formula.bound, operands[0])
     default:
       return apply(formula.operator, ...operands)
   }
@@ -167,7 +167,7 @@ export const substitute = (formula: Formula, variable: string, term: Formula): F
 /** The other side of an equation that determines a variable. */
 export const solvedFor = (variable: string, { operands: [left, right], operator }: Formula): Formula | undefined => {
   if (operator !== "=") return undefined
-  const other = left!.text === variable ? right : right!.text === variable ? left : undefined
+  const other = left.text === variable ? right : right.text === variable ? left : undefined
   return other !== undefined && occurrences(other, variable) === 0 ? other : undefined
 }
 

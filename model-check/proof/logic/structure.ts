@@ -29,7 +29,7 @@ export const product = <A>(factors: ReadonlyArray<ReadonlyArray<A>>): ReadonlyAr
   )
 
 export const assignment = (variables: ReadonlyArray<Variable>, values: Tuple): Environment =>
-  Object.fromEntries(variables.map(({ name }, index) => [name, values[index]!]))
+  Object.fromEntries(variables.map(({ name }, index) => [name, values[index]]))
 
 /** The operators of SMT-LIB on integers. Its `div` and `mod` are Euclidean, and are only used with positive divisors. */
 const ARITHMETIC: { readonly [operator: string]: (one: number, other: number) => Value } = {
@@ -56,7 +56,7 @@ export const candidates = (
     if (tuples === undefined) continue
     const others = everyValue(variables.filter((variable) => !fixed.includes(variable)))
     return tuples.flatMap((tuple) => {
-      const known = assignment(fixed, fixed.map((variable) => tuple[position(variable)]!))
+      const known = assignment(fixed, fixed.map((variable) => tuple[position(variable)]))
       return others.map((other) => ({ ...other, ...known }))
     })
   }
@@ -76,18 +76,18 @@ export const evaluate = (formula: Formula, structure: Structure, environment: En
     case "or":
       return operands.some(of)
     case "not":
-      return !of(operands[0]!)
+      return !of(operands[0])
     case "ite":
-      return of(operands[of(operands[0]!) ? 1 : 2]!)
+      return of(operands[of(operands[0]) ? 1 : 2])
     case "=":
-      return of(operands[0]!) === of(operands[1]!)
+      return of(operands[0]) === of(operands[1])
     case "exists":
-      return candidates(bound, operands[0]!, structure)
-        .some((values) => evaluate(operands[0]!, structure, { ...environment, ...values }))
+      return candidates(bound, operands[0], structure)
+        .some((values) => evaluate(operands[0], structure, { ...environment, ...values }))
   }
-  if (Object.hasOwn(environment, operator)) return environment[operator]!
+  if (Object.hasOwn(environment, operator)) return environment[operator]
   if (/^\d/.test(operator)) return Number(operator)
   if (!Object.hasOwn(ARITHMETIC, operator)) return structure.value(operator, operands.map(of))
   const [one, other] = operands.map(of) as ReadonlyArray<number>
-  return other === undefined ? 0 - one! : ARITHMETIC[operator]!(one!, other)
+  return other === undefined ? 0 - one : ARITHMETIC[operator](one, other)
 }

@@ -155,12 +155,12 @@ export class Vocabulary {
     const over = (...names: ReadonlyArray<string>) => names.map((name) => ({ name, sort: sort.name }))
 
     const count = { ...structural("count", [], INT, size, (count) => [less(numeral(0), count())])(), counts: sort }
-    const index = structural("index", [sort], INT, (values, [name]) => elements(values).indexOf(name!), (index) => [
+    const index = structural("index", [sort], INT, (values, [name]) => elements(values).indexOf(name), (index) => [
       forall(over("i"), within(index(i), numeral(0), count)),
       forall(over("i", "j"), implies(equal(index(i), index(j)), equal(i, j))),
     ])
     const member = structural("member", [INT], sort, (values, [at]) => elements(values)[at as number] ?? `${prefix}1`)
-    const precedes = structural("precedes", [sort, sort], BOOL, (_, [one, other]) => one! < other!, (precedes) => [
+    const precedes = structural("precedes", [sort, sort], BOOL, (_, [one, other]) => one < other, (precedes) => [
       forall(over("i"), not(precedes(i, i))),
       forall(over("i", "j"), or(precedes(i, j), equal(i, j), precedes(j, i))),
       forall(over("i", "j", "k"), implies(and(precedes(i, j), precedes(j, k)), precedes(i, k))),
@@ -169,7 +169,7 @@ export class Vocabulary {
       "in.majority",
       [majorities, sort],
       BOOL,
-      (values, [number, name]) => allMajorities(values)[number as number]!.includes(name!),
+      (values, [number, name]) => allMajorities(values)[number as number].includes(name),
       (has) => [intersection(sort, [majorities, has], [majorities, has])],
     )
     return Object.assign(sort, { prefix, count, index, member, precedes, majorities, isInMajority })

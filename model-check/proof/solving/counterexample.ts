@@ -88,7 +88,7 @@ const simpler = function*(snapshot: Snapshot, initial: Snapshot): Generator<Snap
   for (const timer of snapshot.timers) yield { ...snapshot, timers: snapshot.timers.filter((other) => other !== timer) }
   for (const part of ["state", "ghosts"] as const) {
     for (const [process, fields] of Object.entries(snapshot[part])) {
-      for (const [field, value] of Object.entries(initial[part][process]!)) {
+      for (const [field, value] of Object.entries(initial[part][process])) {
         if (isSameValue(fields[field], value)) continue
         yield { ...snapshot, [part]: { ...snapshot[part], [process]: { ...fields, [field]: value } } }
       }
@@ -116,8 +116,8 @@ const completed = (
   const processes = new Map(system.processes.map(({ name, process }) => [name, process]))
   const messageTo = (to: string, message: Tagged) => withExamples(processes.get(to)!.messages.ast, message) as Tagged
   const state = Object.fromEntries(Array.from(processes, ([name, process]) => {
-    const tracked = Object.entries(before.state[name]!).filter(([, value]) => value !== HIDDEN)
-      .map(([field, value]) => [field, withExamples(fieldsOf(process)[field]!.ast, value)])
+    const tracked = Object.entries(before.state[name]).filter(([, value]) => value !== HIDDEN)
+      .map(([field, value]) => [field, withExamples(fieldsOf(process)[field].ast, value)])
     return [name, { ...process.start.state, ...Object.fromEntries(tracked) }]
   }))
   const messages = before.messages.map((sent) => ({ ...sent, message: messageTo(sent.to, sent.message) }))
@@ -152,7 +152,7 @@ const refuteWithin = (
   const values = { ...bounds.sizes, ...translation.valuesIn(model.structure) }
   if (transition !== undefined && translation.starts.includes(transition)) {
     // The instance may be impossible to build: that is the failure.
-    return { obligation, instance: { ...instantiate(define, {}), values }, failure: paths[0]!.failure! }
+    return { obligation, instance: { ...instantiate(define, {}), values }, failure: paths[0].failure! }
   }
   const instance = instantiate(define, values)
   if (condition.step.isInitial) {
@@ -186,7 +186,7 @@ export const refute = (
     if (found === undefined) continue
     for (const prefix of Object.keys(sizes)) {
       while (sizes[prefix] !== 1) {
-        const fewer = { ...sizes, [prefix]: sizes[prefix]! - 1 }
+        const fewer = { ...sizes, [prefix]: sizes[prefix] - 1 }
         const smaller = refuteWithin(prover, define, obligation, { sizes: fewer, integers, isExact: true })
         if (smaller === undefined) break
         sizes = fewer

@@ -62,12 +62,12 @@ export class FiniteQuery {
 
   #ground(formula: Formula, values: { readonly [variable: string]: string } = {}): string {
     const { bound, operands, operator } = formula
-    if (Object.hasOwn(values, operator)) return values[operator]!
+    if (Object.hasOwn(values, operator)) return values[operator]
     if (operator !== "exists") return call(operator, operands.map((operand) => this.#ground(operand, values)))
     const instances = this.#tuples(bound.map(({ sort }) => sort)).map((tuple) =>
-      this.#ground(operands[0]!, {
+      this.#ground(operands[0], {
         ...values,
-        ...Object.fromEntries(bound.map(({ name }, index) => [name, tuple[index]!])),
+        ...Object.fromEntries(bound.map(({ name }, index) => [name, tuple[index]])),
       })
     )
     return call("or", instances)
@@ -109,7 +109,7 @@ export class FiniteQuery {
       vocabulary.sorts.find((finite) => finite === sort)?.elements(sizes) ?? positions
     return rigid.filter(({ isStructural }) => isStructural).flatMap(({ meaning, name, parameters, result }) =>
       product(parameters.map(elements)).map((args) => {
-        const application = call(name, args.map((arg, index) => literal(parameters[index]!, arg)))
+        const application = call(name, args.map((arg, index) => literal(parameters[index], arg)))
         return `(= ${application} ${literal(result, meaning(sizes, args))})`
       })
     )
@@ -168,7 +168,7 @@ export class FiniteQuery {
       const sorts = parameters.map((sort) => sort.name)
       const values = valuesOf(this.#tuples(sorts).map((args) => call(name, args)))
       const rows = product(sorts.map((sort) => elements.get(sort)!))
-      return [name, new Map(rows.map((args, index) => [args.join(), values[index]!]))]
+      return [name, new Map(rows.map((args, index) => [args.join(), values[index]]))]
     }))
     const constants = valuesOf(step.constants.map(({ name }) => name))
     return {
@@ -177,7 +177,7 @@ export class FiniteQuery {
         value: (symbol, args) => tables.get(symbol)!.get(args.join())!,
         tuples: () => undefined,
       },
-      constants: Object.fromEntries(step.constants.map(({ name }, index) => [name, constants[index]!])),
+      constants: Object.fromEntries(step.constants.map(({ name }, index) => [name, constants[index]])),
     }
   }
 }

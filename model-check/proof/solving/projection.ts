@@ -52,7 +52,7 @@ export class Projections {
     if (formula.operands.length === 0) return formula
     const operands = formula.operands.map((operand) => this.apply(operand))
     if (formula.operator !== "exists") return rebuild(formula, operands)
-    const body = operands[0]!
+    const body = operands[0]
     const isLoose = ({ text }: Formula): boolean =>
       formula.bound.some(({ name }) => name === text) && occurrences(body, text) === 1
     const conjuncts = partsOf("and", body).map((atom) => {

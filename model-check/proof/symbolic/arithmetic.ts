@@ -45,7 +45,7 @@ const add = (one: unknown, other: unknown): object => {
   const sum = [left, right].flatMap(lengthsIn).length > 0 ? apply("+", left, right) : plus(left, right)
   for (const [offset, multiple] of [[left, right], [right, left]] as const) {
     if (multiple.operator !== "roundUp" || lengthsIn(offset).length > 0) continue
-    const divisor = multiple.operands[1]!
+    const divisor = multiple.operands[1]
     const isResidue = and(within(offset, ZERO, divisor), not(less(sum, ZERO)))
     noteFact(implies(isResidue, equal(apply("remainder", sum, divisor), offset)))
   }

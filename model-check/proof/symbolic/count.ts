@@ -39,7 +39,7 @@ const hasAtLeast = ([part, ...others]: ReadonlyArray<Part>, count: number): Form
 const hasMajority = (sort: NameSort, contains: Contains): Formula =>
   bind(
     [sort.majorities],
-    ([majority]) => not(bind([sort], ([name]) => and(sort.isInMajority(majority!, name!), not(contains([name!]))))),
+    ([majority]) => not(bind([sort], ([name]) => and(sort.isInMajority(majority, name), not(contains([name]))))),
   )
 
 /** The formula "the set has at least `surplus` more names than the smallest majority". */
@@ -101,7 +101,7 @@ const nameCountsIn = (formula: Formula): ReadonlyArray<NameCount> =>
 
 /** The formula `value > 0`, for a term with one length; nothing if it is not a comparison that can be expressed. */
 const isPositive = (value: Formula): Formula | undefined => {
-  const { exact, parts } = lengthsIn(value)[0]!
+  const { exact, parts } = lengthsIn(value)[0]
   const [[factor, half, whenEven], [, , whenOdd]] = [linear(value, 0), linear(value, 1)]
   if (factor < 0) {
     const opposite = isPositive(apply("-", numeral(1), value))

@@ -107,7 +107,7 @@ export const effectFunction = (callee: unknown): Wrapper | undefined =>
 const made = (ast: SchemaAST.AST, value: unknown): unknown => {
   if (isPrimitive(value) || termOf(value) !== undefined) return value
   if (ast._tag === "Arrays" && ast.elements.length === 0 && ast.rest.length === 1) {
-    return list(map(partsOf(value), (element) => made(ast.rest[0]!, element)))
+    return list(map(partsOf(value), (element) => made(ast.rest[0], element)))
   }
   const [only, ...others] = ast._tag === "Union" ? ast.types.filter(({ _tag }) => _tag !== "Null") : []
   if (only !== undefined && others.length === 0) return made(only, value)

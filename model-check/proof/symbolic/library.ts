@@ -41,7 +41,7 @@ const grouped = (items?: unknown, keyOf?: unknown): object => {
     return !has(key) ? undefined : list(
       shuffled(pairs).map((part, index): Part => ({
         ...part,
-        sample: () => sampleOf(partsOf(items)[index]!),
+        sample: () => sampleOf(partsOf(items)[index]),
         pick: (variables) => {
           const pair = part.pick(variables)
           return Array.isArray(pair) && operate("===", pair[0], key) ? pair[1] : ABSENT
@@ -75,7 +75,7 @@ export const replaceLibrary = ({ andThen, majority, untyped: { next } }: Library
     const sort = nameSortOf(members, "majority")
     const quorums = list([{
       sorts: [sort.majorities],
-      pick: ([quorum]) => list([subset(sort, (name) => sort.isInMajority(quorum!, name))]),
+      pick: ([quorum]) => list([subset(sort, (name) => sort.isInMajority(quorum, name))]),
     }])
     return { members, phase1: quorums, phase2: quorums }
   })

@@ -60,7 +60,7 @@ const sliced = (parts: Parts, start: unknown = 0, end?: unknown): object => {
   }
   const trimsEnds = isNear(start) && start >= 0 && (end === undefined || (isNear(end) && end < 0))
   return trimsEnds && extentOf(parts) === undefined
-    ? list(drop(drop(parts, "first", start), "last", -(end as number | undefined ?? 0)))
+    ? list(drop(drop(parts, "first", start), "last", -(end ?? 0)))
     : slice(parts, start, end)
 }
 
@@ -102,7 +102,7 @@ export const callOnList = (parts: Parts, method: string, args: ReadonlyArray<unk
       rewriteOf(method) ?? `use one of: ${Object.keys(METHODS).join(", ")}`,
     )
   }
-  const [arity, implementation] = METHODS[method]!
+  const [arity, implementation] = METHODS[method]
   if (args.length > arity) {
     refuse(`${method} with ${args.length} argument${args.length === 1 ? "" : "s"}`, "omit the last")
   }

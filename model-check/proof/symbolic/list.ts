@@ -60,11 +60,11 @@ const minimalLength = (parts: Parts): number =>
 /** The length of a list that has all names but one, such as the peers of a process. */
 const lengthOfPeers = ([part, ...others]: Parts): Formula | undefined => {
   const [sort, ...more] = part?.sorts ?? []
-  if (others.length + more.length > 0 || sort === undefined || !isNameSort(sort) || part!.requireDistinct) {
+  if (others.length + more.length > 0 || sort === undefined || !isNameSort(sort) || part.requireDistinct) {
     return undefined
   }
-  const [[name], isMissing] = merge([sort], (variables) => truth(part!.pick(variables) === ABSENT))
-  return solvedFor(name!.name, isMissing) && apply("-", sort.count, numeral(1))
+  const [[name], isMissing] = merge([sort], (variables) => truth(part.pick(variables) === ABSENT))
+  return solvedFor(name.name, isMissing) && apply("-", sort.count, numeral(1))
 }
 
 /** The `length` of a list. */
@@ -164,15 +164,15 @@ export const flatten = (elements: ReadonlyArray<unknown>): object =>
 /** The part with every name of a sort. */
 export const allNames = (sort: NameSort): Part => ({
   sorts: [sort],
-  pick: ([name]) => term(sort, name!),
+  pick: ([name]) => term(sort, name),
   extent: sort,
-  rank: ([name]) => [term(INT, sort.index(name!))],
+  rank: ([name]) => [term(INT, sort.index(name))],
 })
 
 /** The part with the values of a sort that satisfy a condition. */
 export const subset = (sort: Sort, has: (value: Formula) => Formula): Part => ({
   sorts: [sort],
-  pick: ([value]) => branch(has(value!)) ? term(sort, value!) : ABSENT,
+  pick: ([value]) => branch(has(value)) ? term(sort, value) : ABSENT,
 })
 
 /** The integers from `start` up to, but not including, `end`. */
@@ -185,7 +185,7 @@ export const interval = (start: unknown, end: unknown): object => {
       index: (number) => minus(number, low),
       member: (at) => plus(low, at),
     },
-    rank: ([number]) => [term(INT, number!)],
+    rank: ([number]) => [term(INT, number)],
   }])
 }
 
@@ -213,10 +213,10 @@ export const gatherFrom = <A>(
 }
 
 const positionOf = (parts: Parts, number: number, [name]: ReadonlyArray<Formula>): unknown => {
-  const [offset, { extent }] = [extentOf(parts.slice(0, number)), parts[number]!]
+  const [offset, { extent }] = [extentOf(parts.slice(0, number)), parts[number]]
   if (offset === undefined || extent === undefined) return opaque({ kind: "position", within: parts })
   if (parts.slice(0, number + 1).every((part) => part.extent === 1)) return number
-  return term(INT, extent === 1 ? offset : plus(offset, extent.index(name!)), minimalLength(parts.slice(0, number)))
+  return term(INT, extent === 1 ? offset : plus(offset, extent.index(name)), minimalLength(parts.slice(0, number)))
 }
 
 /** Calls a callback as an array method does: with the element, its position and the list. */
@@ -409,4 +409,4 @@ export const includes = (parts: Parts, sought: unknown): boolean =>
 
 /** The formula "the terms are pairwise equal". */
 export const allEqual = (some: ReadonlyArray<Formula>, others: ReadonlyArray<Formula>): Formula =>
-  and(...some.map((one, index) => equal(one, others[index]!)))
+  and(...some.map((one, index) => equal(one, others[index])))

@@ -48,7 +48,7 @@ export const isFresh = (given: AnyNode): boolean => {
     return node.properties.every((part) => !("kind" in part) || part.kind === "init")
   }
   if (node.type === "ArrayExpression" || node.type === "NewExpression" || CREATORS.has(methodOf(node))) return true
-  return CHAINABLE.has(methodOf(node)) && isFresh(childrenOf(childrenOf(node)[0]!)[0]!)
+  return CHAINABLE.has(methodOf(node)) && isFresh(childrenOf(childrenOf(node)[0])[0])
 }
 
 /** The expression that a node assigns to or deletes; for a mutating call, the method. */
@@ -173,7 +173,7 @@ export class Locals {
         return false
       }
       const around = this.ancestors(node)
-      const parent = around[0]!
+      const parent = around[0]
       if (parent.type === "VariableDeclarator" && parent.id === node) return false
       if (parent.type === "MemberExpression" && parent.property === node && !parent.computed) return false
       if (parent.type === "Property" && parent.key === node && !parent.computed && !parent.shorthand) return false
@@ -217,7 +217,7 @@ export class Locals {
         this.#usesBefore(binding, this.#lastPosition(loop, binding.scope))
           .some((use) => contains(loop, use) || this.ancestors(use).find(isFunction) !== own)
       const kinds = new Set(changes.map(accumulationOf))
-      return [[binding.name, isRead || kinds.size > 1 ? undefined : accumulationOf(changes[0]!)] as const]
+      return [[binding.name, isRead || kinds.size > 1 ? undefined : accumulationOf(changes[0])] as const]
     })
   }
 }

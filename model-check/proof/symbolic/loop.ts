@@ -66,7 +66,7 @@ export const loopOver = (
   const start = variables.map(({ accumulates, get }) =>
     accumulates === undefined ? get() : accumulates === "count" ? 0 : []
   )
-  const plain = (values: ReadonlyArray<unknown>) => values.filter((_, index) => !variables[index]!.accumulates)
+  const plain = (values: ReadonlyArray<unknown>) => values.filter((_, index) => !variables[index].accumulates)
   const hasEffect = (from: ReadonlyArray<unknown>, { exit, values }: Iteration): boolean =>
     exit !== undefined || !isSame(plain(from), plain(values))
   const contentsOf = ({ exit, values }: Iteration) => [...values, !exit, !exit?.returned, ...exit?.returned ?? []]
@@ -102,8 +102,8 @@ export const loopOver = (
   const effective = partsOf(filter(parts, (element) => hasEffect(start, iterate(start, element))))
   if (isEmpty(effective)) return undefined
   // If the effect does not depend on the element, no witness is needed, and so the loop may be in a statement.
-  const isUniform = possible.map(contentsOf).every((own, _, [first]) => own.every(isPrimitive) && isSame(own, first!))
-  const { exit, values: changed } = isUniform ? possible[0]! : iterate(start, elementAtEnd(effective, "first"))
+  const isUniform = possible.map(contentsOf).every((own, _, [first]) => own.every(isPrimitive) && isSame(own, first))
+  const { exit, values: changed } = isUniform ? possible[0] : iterate(start, elementAtEnd(effective, "first"))
   const values = changed.map((value, index) => value === ABSENT ? start[index] : value)
   // This tries the earlier elements again, so a failure here need not be one of the real loop.
   const later = exit === undefined ? attempt(() => effects(values)) : []
@@ -119,8 +119,8 @@ export const countUp = (counter: Local, test: () => boolean): void => {
   const stopsAt = (value: unknown): boolean => iterate([value], undefined).exit !== undefined
   const start = term(INT, integerOf(counter.get()))
   const [end] = witness([INT], ([value]) => {
-    const end = term(INT, value!)
+    const end = term(INT, value)
     return truth(!isLess(end, start) && stopsAt(end) && !some(partsOf(interval(start, end)), stopsAt))
   })
-  assign(counter, term(INT, end!))
+  assign(counter, term(INT, end))
 }

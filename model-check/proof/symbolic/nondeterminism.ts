@@ -57,7 +57,7 @@ export const guess = (refusal: () => Refusal): boolean => {
 
 /** One of some values; there must be at least one. */
 export const oneOf = <A>(options: ReadonlyArray<A>): A =>
-  options[options.findIndex((_, index) => index === options.length - 1 || guess(untrackedRefusal))]!
+  options[options.findIndex((_, index) => index === options.length - 1 || guess(untrackedRefusal))]
 
 /**
  * The results of `body` for all guesses. It must have no side effects.

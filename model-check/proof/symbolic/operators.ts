@@ -61,7 +61,7 @@ const compare = (one: unknown, relation: Relation, other: unknown): boolean => {
     if (one === other) return relation === "==="
     const [left, right] = [one, other].map((value) => symbolicOf(value) === undefined ? value : 0)
     if ([left, right].some((value) => value === Infinity || value === -Infinity)) {
-      return NATIVE[relation]!(left, right) as boolean
+      return NATIVE[relation](left, right) as boolean
     }
     return compareCounts(operandOf(one), relation, operandOf(other)) ??
       compare(term(INT, integerOf(one)), relation, term(INT, integerOf(other)))
@@ -82,7 +82,7 @@ const compareWithQuotient = (one: unknown, relation: Relation, { dividend, divis
 /** Applies a binary operator. */
 export const operate = (operator: string, left: unknown, right: unknown): unknown => {
   const [one, other] = [resolved(left), resolved(right)]
-  if (!isSymbolic() || (isPrimitive(one) && isPrimitive(other))) return NATIVE[operator]!(one, other)
+  if (!isSymbolic() || (isPrimitive(one) && isPrimitive(other))) return NATIVE[operator](one, other)
   if (isArbitrary(one) || isArbitrary(other)) {
     return /^(?:[<>]=?|[=!]==?|in|instanceof)$/.test(operator) ? guessFor(one, other) : [one, other].find(isArbitrary)
   }
@@ -96,7 +96,7 @@ export const operate = (operator: string, left: unknown, right: unknown): unknow
   }
   // A missing key gives undefined, and then the result is the same for every number.
   const isNaN = [one, other].some((value) => value === undefined || Number.isNaN(value))
-  if (isNaN && [one, other].some(isInteger) && /^(?:[<>]=?|[-+*/%])$/.test(operator)) return NATIVE[operator]!(NaN, 0)
+  if (isNaN && [one, other].some(isInteger) && /^(?:[<>]=?|[-+*/%])$/.test(operator)) return NATIVE[operator](NaN, 0)
   switch (operator) {
     case "<":
     case ">":

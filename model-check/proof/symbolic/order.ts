@@ -92,8 +92,8 @@ const sortKeyOf = (parts: Parts, compare: Callback): (element: unknown) => unkno
   const keyOf = (element: unknown): Formula => difference(element, element)?.operands[0] ?? FALSE
   const sign = [1, -1].find((sign) =>
     product([parts, parts]).map(([first, second]) =>
-      someIn(first!, (one) =>
-        someIn(second!, (other) => {
+      someIn(first, (one) =>
+        someIn(second, (other) => {
           const keys = (sign > 0 ? [one, other] : [other, one]).map(keyOf)
           return truth(difference(one, other)?.text !== apply("-", ...keys).text)
         }))
@@ -110,7 +110,7 @@ export const sorted = (parts: Parts, compare?: Callback): Parts => {
     : sortKeyOf(parts, deferred(compare))
   return shuffled(parts).map((part, index) => ({
     ...part,
-    rank: (variables) => [keyOf(elementOf([part, variables])), ...rankOf(parts[index]!, variables)],
+    rank: (variables) => [keyOf(elementOf([part, variables])), ...rankOf(parts[index], variables)],
   }))
 }
 

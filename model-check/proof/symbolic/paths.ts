@@ -81,7 +81,7 @@ export const decided = (condition: Formula): boolean | undefined => {
 
 /** Forks the run on a condition. */
 export const branch = (condition: Formula): boolean => {
-  if (condition.operator === "not") return !branch(condition.operands[0]!)
+  if (condition.operator === "not") return !branch(condition.operands[0])
   const known = decided(condition)
   if (known !== undefined) return known
   if (run === undefined) return refuse("a symbolic value outside of a proof")
@@ -135,7 +135,7 @@ export const explore = <A>(body: () => A, join: (condition: Formula, yes: A, no:
     }
     if (decisions.length < script.length) refuse("code that behaves differently when it is run again")
     for (let index = decisions.length - 1; index >= script.length; index--) {
-      const { condition } = decisions[index]!
+      const { condition } = decisions[index]
       result = join(condition, result, from([...decisions.slice(0, index), { condition, answer: false }]))
     }
     return result
@@ -213,12 +213,12 @@ export const merge = (sorts: ReadonlyArray<Sort>, test: Predicate): readonly [Re
       if (result === UNREACHABLE) return [FALSE, FALSE, FALSE]
       failure ??= result
       return [FALSE, TRUE, assumed()]
-    }, (condition, yes, no) => yes.map((formula, index) => cases(condition, formula, no[index]!)))
+    }, (condition, yes, no) => yes.map((formula, index) => cases(condition, formula, no[index])))
     return [variables, merged] as const
   })
-  assume(forall(variables, given!))
-  if (branch(exists(variables, fails!))) throw failure
-  return [variables, holds!]
+  assume(forall(variables, given))
+  if (branch(exists(variables, fails))) throw failure
+  return [variables, holds]
 }
 
 /** The formula "there are values for which `test` holds". */
@@ -238,7 +238,7 @@ export const deferred = <Args extends ReadonlyArray<unknown>, A>(
   const assignments = run?.assignments ?? []
   const values = (): ReadonlyArray<unknown> => assignments.map(({ variable }) => variable.get())
   const restore = (saved: ReadonlyArray<unknown>): void =>
-    saved.forEach((value, index) => assignments[index]!.variable.set(value))
+    saved.forEach((value, index) => assignments[index].variable.set(value))
   const captured = values()
   return (...args) => {
     const current = values()

@@ -325,7 +325,7 @@ class Rewriter {
     this.#write(`{ const ${RUNTIME}Exit = ${RUNTIME}.${"left" in node ? "loop(" : "repeat(() => "}(`)
     this.#operand("left" in node ? node.right : node.test)
     this.#write(`), [${variables.join()}], (`)
-    if ("left" in node) this.#loopPattern(childrenOf(childrenOf(node.left)[0]!)[0]!)
+    if ("left" in node) this.#loopPattern(childrenOf(childrenOf(node.left)[0])[0])
     this.#write(") => {")
     this.#loops.add(node)
     this.#operand(node.body)
@@ -385,7 +385,7 @@ class Rewriter {
     )
     // The keys move behind the value, so they must be simple, and must not use the variables of the pattern.
     const isStuck = properties.some(({ computed }, index) =>
-      computed && (!/^[\w$.\s]+$/.test(keys[index]!) || namesIn(id).includes(keys[index]!.split(".")[0]!.trim()))
+      computed && (!/^[\w$.\s]+$/.test(keys[index]) || namesIn(id).includes(keys[index].split(".")[0].trim()))
     )
     if (isStuck || (id.type === "ObjectPattern" && !hasRest && !properties.some(isComputed))) return false
     this.#write("[")

@@ -170,7 +170,7 @@ export const runtime = {
         return approximateLoop([undefined], iteration, variables)
       }
       if (isCounting && isSymbolic() && decided(quantify([], () => truth(holds()))) === undefined) {
-        return void countUp(variables[0]!, holds)
+        return void countUp(variables[0], holds)
       }
       const exit = iteration()
       if (exit !== undefined) return exit

@@ -108,4 +108,4 @@ export const fill = (
 
 /** The symbolic value of a template with these terms in its holes. */
 export const instanceOf = (template: Template, terms: ReadonlyArray<Formula>): unknown =>
-  fill(template, ({ heap, sort }, index) => heap?.at(terms[index]!) ?? term(sort, terms[index]!), UNTRACKED)
+  fill(template, ({ heap, sort }, index) => heap?.at(terms[index]) ?? term(sort, terms[index]), UNTRACKED)

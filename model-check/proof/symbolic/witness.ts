@@ -55,7 +55,7 @@ export const witness = (
     const symbol = vocabulary.witnesses.get(key) ?? {
       name: vocabulary.fresh("witness"),
       parameters: free.map(({ sort }) => ({ name: sort })),
-      result: sorts[index]!,
+      result: sorts[index],
       free,
       variables,
       variable,
@@ -64,6 +64,6 @@ export const witness = (
     vocabulary.witnesses.set(key, symbol)
     return apply(symbol.name, ...termsOf(free))
   })
-  assume(variables.reduce((formula, { name }, index) => substitute(formula, name, terms[index]!), property))
+  assume(variables.reduce((formula, { name }, index) => substitute(formula, name, terms[index]), property))
   return terms
 }

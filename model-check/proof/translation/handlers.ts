@@ -195,7 +195,7 @@ export class Handlers {
       writes.write(layout.state, reaction.state, path)
       if (!isInitial) this.#requireWrittenOnce(role, process, before as object, reaction.state as object)
       for (const [name, ghost] of Object.entries(role.ghosts)) {
-        const own = layout.ghosts[name]!
+        const own = layout.ghosts[name]
         const value = isInitial
           ? ghost.initial
           : call(ghost.next, [read(this.#space, own, role), { before, event, reaction }])
@@ -260,7 +260,7 @@ export class Handlers {
             choices.map((
               choice,
               index,
-            ) => [names[index]!, "sort" in choice ? unknown(`m${index}`, choice.sort) : choice.value]),
+            ) => [names[index], "sort" in choice ? unknown(`m${index}`, choice.sort) : choice.value]),
           )
         const trigger: Trigger = {
           variables: choices.flatMap((choice, index) =>
@@ -270,7 +270,7 @@ export class Handlers {
         }
         return this.#transition(role, handlerNames.input(role.name, input), trigger, (process, before) => {
           const args = argsWith((name, sort) => term(sort, apply(name)))
-          const { on, parameters: domains } = process.inputs[input]!
+          const { on, parameters: domains } = process.inputs[input]
           const isOutside = (name: string): boolean =>
             (symbolicOf(domains[name]) ?? termOf(args[name])) !== undefined &&
             !callOnList(partsOf(domains[name]), "includes", [args[name]])
@@ -307,7 +307,7 @@ export class Handlers {
         const trigger: Trigger = {
           variables,
           occurrence: (values, load) => ({
-            event: eventOf(load(template, variables.map(({ name }) => values[name]!))),
+            event: eventOf(load(template, variables.map(({ name }) => values[name]))),
             from: HIDDEN,
           }),
         }
@@ -375,7 +375,7 @@ export class Handlers {
   #delivery({ cell, sender, template }: Route): Transition {
     type Addressed = Pick<Envelope, "message" | "to">
     const symbolic = (variables: ReadonlyArray<Variable>) => ({
-      from: sender.sort === undefined ? sender.name : term(sender.sort, apply(variables[0]!.name)),
+      from: sender.sort === undefined ? sender.name : term(sender.sort, apply(variables[0].name)),
       ...instanceOf(template, termsOf(variables.slice(cell.keyLength))) as Addressed,
     })
     // The message is built from the current columns of the heaps.
@@ -392,7 +392,7 @@ export class Handlers {
       variables: all.filter(({ name }) => name !== SELF.text),
       guard: apply(cell.name, ...tuple),
       occurrence: (values, load) => {
-        const holes = all.map(({ name }) => values[name]!)
+        const holes = all.map(({ name }) => values[name])
         const { message } = load(template, holes.slice(cell.keyLength)) as Addressed
         return {
           event: { _tag: "Message", message },
@@ -402,7 +402,7 @@ export class Handlers {
     }
     // Only asked where the receiver's role sends on this same route: the message is then its own if it is the sender.
     const delivered: Contains = (other) =>
-      and(...receiver.key.map((self) => equal(self, tuple[0]!)), allEqual(tuple.slice(cell.keyLength), other))
+      and(...receiver.key.map((self) => equal(self, tuple[0])), allEqual(tuple.slice(cell.keyLength), other))
     return this.#transition(receiver, handlerNames.message(receiver.name, message._tag), trigger, (process, before) => {
       const handler = handlerIn(process.receive, message._tag, "message")
       return {

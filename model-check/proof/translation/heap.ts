@@ -87,8 +87,8 @@ export class CollectionHeap implements Heap {
     const columns = templates.map((template): Column => {
       const [key, value] = (template as Extract<Template, { kind: "struct" }>).fields.map(([, field]) => field)
       const cell = (result: Sort, name: unknown): Cell =>
-        this.#context.cell(`${this.name}.${keyOf(template)}.${name}`, [INT, ...holesOf(key!)], result)
-      return { template, key: key!, has: cell(BOOL, "has"), values: holesOf(value!).map(cell) }
+        this.#context.cell(`${this.name}.${keyOf(template)}.${name}`, [INT, ...holesOf(key)], result)
+      return { template, key: key, has: cell(BOOL, "has"), values: holesOf(value).map(cell) }
     })
     this.columns = [...Map.groupBy(columns, ({ key }) => keyOf(key)).values()]
     this.#isCounted = isCounted
@@ -96,7 +96,7 @@ export class CollectionHeap implements Heap {
 
   at(address: Formula): object {
     const parts = this.columns.map((group): Part => ({
-      sorts: holesOf(group[0]!.key),
+      sorts: holesOf(group[0].key),
       pick: (holes) => {
         const read = ({ name }: Cell): Formula => apply(name, address, ...holes)
         const column = group.find((column) => this.#isDefault(column) || branch(read(column.has)))
@@ -112,7 +112,7 @@ export class CollectionHeap implements Heap {
   }
 
   #isDefault(column: Column): boolean {
-    return this.kind === "sequence" && column === this.columns[0]!.at(-1)
+    return this.kind === "sequence" && column === this.columns[0].at(-1)
   }
 
   #collection(address: Formula, parts: ReadonlyArray<Part>): object {
@@ -124,9 +124,9 @@ export class CollectionHeap implements Heap {
     const count = nonNegative(apply(this.length.name, address))
     return list(parts.map(({ pick, sorts }) => ({
       sorts,
-      pick: ([index]) => branch(within(index!, numeral(0), count)) ? pick([index!]) : ABSENT,
+      pick: ([index]) => branch(within(index, numeral(0), count)) ? pick([index]) : ABSENT,
       extent: { count, index: (index) => index, member: (index) => index },
-      rank: ([index]) => [term(INT, index!)],
+      rank: ([index]) => [term(INT, index)],
     })))
   }
 
@@ -176,8 +176,8 @@ export class CollectionHeap implements Heap {
     }
     return witness([INT], ([address]) =>
       and(
-        this.length === undefined ? TRUE : equal(apply(this.length.name, address!), extentOf(entries)!),
-        ...this.columns.flat().map((column) => not(differs(address!, column))),
-      ))[0]!
+        this.length === undefined ? TRUE : equal(apply(this.length.name, address), extentOf(entries)!),
+        ...this.columns.flat().map((column) => not(differs(address, column))),
+      ))[0]
   }
 }

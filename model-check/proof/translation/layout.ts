@@ -111,7 +111,7 @@ export const structOf = (
   })
   // Optional fields make a union of structs, which share the cells of their fields.
   const structs = product(choices).map((row): Layout => ({ kind: "struct", path, fields: row.flat() }))
-  if (structs.length === 1) return structs[0]!
+  if (structs.length === 1) return structs[0]
   const variants = structs.filter(isInhabited)
   const flags = variants.slice(0, -1).map((struct) => context.cell(`${path}.with${structs.indexOf(struct)}?`, [], BOOL))
   return {

@@ -83,7 +83,7 @@ export const read = (space: StateSpace, layout: Layout, at: Location): unknown =
       return symbolicSet(layout.members.map((members) => membersAt(members, at)))
     case "union": {
       const { flags, path, variants } = layout
-      const variant = variants.find((_, index) => index === flags.length || branch(cellAt(flags[index]!, at)))
+      const variant = variants.find((_, index) => index === flags.length || branch(cellAt(flags[index], at)))
       return variant === undefined ? fail(`it reads ${showPath(path)}, which has no value`) : read(space, variant, at)
     }
   }
@@ -186,7 +186,7 @@ export class Writes {
     if (index >= 0) {
       // The later flags are not read while this one is true.
       for (const [other, flag] of flags.slice(0, index + 1).entries()) this.set(flag, truth(other === index))
-      return this.write(variants[index]!, value, path)
+      return this.write(variants[index], value, path)
     }
     // A new string is a discovery, so the round is repeated with a layout in which the value fits.
     const sort = termOf(value)?.sort

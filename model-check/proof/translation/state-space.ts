@@ -196,7 +196,7 @@ export class StateSpace {
     if (!this.timers.has(path)) {
       this.#discovered(template, this.timers.size / this.roles.length)
       const [cell, due] = [path, `${path}.due`].map((path) => this.#cell(role, path, holesOf(template), BOOL))
-      this.timers.set(path, { role, template, cell: cell!, due: due! })
+      this.timers.set(path, { role, template, cell: cell, due: due })
     }
     return this.timers.get(path)!
   }

@@ -45,7 +45,7 @@ const sentOn = ({ cell, sender, template }: Route, isAfter: boolean, ends: Ends)
   pick: (tuple) => {
     if (!branch(cellAt(cell, { key: [], isAfter }, ...tuple))) return ABSENT
     const { message, to } = instanceOf(template, tuple.slice(cell.keyLength)) as Addressed
-    const from = sender.sort === undefined ? sender.name : term(sender.sort, tuple[0]!)
+    const from = sender.sort === undefined ? sender.name : term(sender.sort, tuple[0])
     rejectEnvelopeFields(message)
     const isWanted = (!("from" in ends) || isEqual(ends.from, from)) && (!("to" in ends) || isEqual(ends.to, to))
     return isWanted ? { ...message, from, to } : ABSENT
@@ -103,7 +103,7 @@ const viewOf = (
     ghost: (name: unknown, ghost: string) => {
       const [role, at] = locate(name)
       const { ghosts } = space.layoutOf(role)
-      return read(space, ghosts[declared(`ghost of ${role.name}`, ghost, Object.keys(ghosts))]!, at)
+      return read(space, ghosts[declared(`ghost of ${role.name}`, ghost, Object.keys(ghosts))], at)
     },
     now: (name: unknown) => {
       const [role, at] = locate(name)

@@ -55,7 +55,7 @@ export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabula
       parameters: [keys],
       result,
       isStructural: false,
-      meaning: (values, [key]) => (values[name] as { readonly [key: string]: Value })[key as string]!,
+      meaning: (values, [key]) => (values[name] as { readonly [key: string]: Value })[key as string],
       axioms: (symbol) => [forall([{ name: "i", sort: keys.name }], bounded(symbol(apply("i")), least))],
     })
     readers.set(
@@ -109,7 +109,7 @@ export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabula
         `${name}.${phase}`,
         (values) => range(0, (given(values) ?? members.elements(values)).length - 1),
       )
-      const meaning = (values: Values, [number, member]: Tuple) => given(values)![number as number]!.includes(member!)
+      const meaning = (values: Values, [number, member]: Tuple) => given(values)![number as number].includes(member)
       return { sort, signature: { parameters: [sort, members], result: BOOL, isStructural: false, meaning } }
     }
     const [first, second] = [phaseOf("phase1"), phaseOf("phase2")]
@@ -128,7 +128,7 @@ export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabula
       return { phase1, phase2 }
     })
     const [phase1, phase2] = phases.map(([sort, has]) =>
-      list([{ sorts: [sort], pick: ([quorum]) => list([subset(members, (member) => has(quorum!, member))]) }])
+      list([{ sorts: [sort], pick: ([quorum]) => list([subset(members, (member) => has(quorum, member))]) }])
     )
     return { members: names, phase1, phase2 }
   }
@@ -162,7 +162,7 @@ export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabula
   })
   const statements = onEveryPath("a definition", () => call(define, [any])) as SymbolicDefinition["statements"]
   return {
-    system: systems.length === 1 ? systems[0]! : refuse("a definition that does not call system exactly once"),
+    system: systems.length === 1 ? systems[0] : refuse("a definition that does not call system exactly once"),
     statements,
     valuesIn: (model) => Object.fromEntries(Array.from(readers, ([name, read]) => [name, read(model)])),
   }

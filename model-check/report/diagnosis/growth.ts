@@ -119,7 +119,7 @@ const evidenceIn = (
   const levels = [...new Map(samples.map(({ depth, discovered }) => [depth, discovered]))]
     .toSorted(([one], [other]) => one - other)
   const upTo = (share: number) => levels.filter(([depth]) => depth <= share * deepest).map(([, found]) => found)
-  const slots = shownSlots(model, (samples[0] as Sample).state).filter(({ kind }) => kind !== "bag")
+  const slots = shownSlots(model, samples[0].state).filter(({ kind }) => kind !== "bag")
   const recordsBy = (share: number): ReadonlyMap<string, number> => {
     const records = new Map<string, number>()
     for (const { name, path } of slots) {

@@ -52,7 +52,7 @@ const isFinite = (declared: Declared): boolean => {
   if (Array.isArray(declared)) return declared.length <= MAX_VALUES
   const schema = SchemaAST.isAST(declared) ? Schema.make<Schema.Schema<unknown>>(declared) : declared
   if (Schema.isSchema(schema)) {
-    return Result.isSuccess(values(schema as Schema.Schema<unknown>, { maxSize: MAX_VALUES }))
+    return Result.isSuccess(values(schema, { maxSize: MAX_VALUES }))
   }
   const { items } = (declared ?? {}) as { readonly items?: Variable }
   return items !== undefined && isFinite(items)

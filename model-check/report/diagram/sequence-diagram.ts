@@ -93,7 +93,7 @@ export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): stri
   /** Participants are identified by index, since their names may be arbitrary text. */
   const line = (of: Participant): string => of === NETWORK ? "network" : `p${processes.indexOf(of)}`
   const over = (of: string, text: string): string => `Note over ${line(of)}: ${sequenceText(text)}`
-  const all = [...new Set([processes[0] as string, processes.at(-1) as string])].map(line).join()
+  const all = [...new Set([processes[0], processes.at(-1) as string])].map(line).join()
   const overAll = (text: string): string => `Note over ${all}: ${sequenceText(text)}`
   const arrow = (from: Participant, head: keyof typeof HEADS, to: Participant, text: string): string =>
     `${line(from)}${HEADS[head]}${line(to)}: ${sequenceText(text)}`

@@ -6,7 +6,7 @@
  */
 import { maximum } from "../../../src/model/values/extremes.ts"
 import { escaped } from "../text/markup.ts"
-import type { CellValue, Message, Row, SpaceTime } from "./space-time.ts"
+import type { CellValue, Message, SpaceTime } from "./space-time.ts"
 import { THEME, withColours } from "./theme.ts"
 
 /** A position: horizontally in per cent, vertically in rows. */
@@ -55,7 +55,7 @@ const line = (kind: string, row: number, [x1, y1]: Point, [x2, y2]: Point): stri
 const messageIn = (diagram: SpaceTime, row: number) => (message: Message): string => {
   const points = polylineOf(diagram, message)
   return points.slice(1).map((to, index) => {
-    const part = within(row, points[index] as Point, to)
+    const part = within(row, points[index], to)
     if (part === undefined) return ""
     const ends = index === points.length - 2 && to[1] <= row + 1 ? " ends" : ""
     return line(`message ${message.how}${ends}`, row, ...part)
@@ -130,7 +130,7 @@ const truncate = (text: string, maxLength: number): string => {
 /** The SVG elements of a row. */
 const marksIn = (diagram: SpaceTime, labels: ReadonlyArray<Label>, row: number): string => {
   const { lanes, messages, rows } = diagram
-  const { isFault, lanes: concerned, looks } = rows[row] as Row
+  const { isFault, lanes: concerned, looks } = rows[row]
   const passing = messages.filter((message) => {
     const [start, end] = [middle(message.sentAt), polylineOf(diagram, message).at(-1)?.[1] ?? 0]
     return start < row + 1 && end > row
@@ -160,9 +160,7 @@ const namesOf = (diagram: SpaceTime): { readonly height: number; readonly marks:
   const { lanes } = diagram
   const gap = Math.max(2.5, NARROW / Math.max(1, lanes.length))
   const fits = (lines: number): boolean =>
-    lanes.slice(lines).every((name, lane) =>
-      (name.length + (lanes[lane] as string).length) / 2 * CHARACTER < gap * lines
-    )
+    lanes.slice(lines).every((name, lane) => (name.length + lanes[lane].length) / 2 * CHARACTER < gap * lines)
   const lines = [1, 2, 3].find(fits)
   const maxLength = lines === undefined ? Math.floor(gap * 3 / CHARACTER) : 18
   const levels = lines ?? 3
@@ -384,7 +382,7 @@ export const traceSvg = (diagram: SpaceTime): string => {
         `<svg y="${top + at * ROW}" width="${rail}" height="${ROW}" overflow="visible">${
           marksIn(diagram, labels, at)
         }</svg>`,
-        `<text class="says" x="${rail + 12}" y="${top + at * ROW + ROW / 2 + 5}">${escaped(says[at] as string)}${
+        `<text class="says" x="${rail + 12}" y="${top + at * ROW + ROW / 2 + 5}">${escaped(says[at])}${
           says[at] === row.says ? "" : `<title>${escaped(row.says)}</title>`
         }</text>`,
         ...at > loop

@@ -115,7 +115,7 @@ export const affectedProcesses = (
   { steps }: Trace,
   at: number,
 ): ReadonlyArray<string> => {
-  const [before, step] = [steps[at - 1]?.state, steps[at] as TraceStep]
+  const [before, step] = [steps[at - 1]?.state, steps[at]]
   if (before === undefined) {
     return processes.filter((process) =>
       flights.some(({ envelope, sentAt }) => sentAt === 0 && envelope.from === process)

@@ -5,7 +5,6 @@
  * @module
  */
 import type { Model } from "../../../src/model/model.ts"
-import type { PlainState } from "../../../src/model/trace.ts"
 import { withAffectedMessage } from "../../../src/system/part.ts"
 import type { StateGraph } from "../../engine/report.ts"
 import { showAction } from "../text/value.ts"
@@ -29,7 +28,7 @@ export const labelGraph = (model: Model<any>, { edges, initial, states }: StateG
   const first = initial.map((index) => new Set(whole[index]))
   const between = new Map<string, { readonly from: number; readonly to: number; readonly steps: Array<string> }>()
   for (const { action, from, parameters, to } of edges) {
-    const step = showAction(action, withAffectedMessage(states[from] as PlainState, { action, parameters }))
+    const step = showAction(action, withAffectedMessage(states[from], { action, parameters }))
     const edge = between.get(`${from} ${to}`)
     if (edge === undefined) between.set(`${from} ${to}`, { from, to, steps: [step] })
     else edge.steps.push(step)

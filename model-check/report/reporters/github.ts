@@ -56,9 +56,9 @@ const groupedByError = (reported: ReadonlyArray<Reported>): Iterable<ReadonlyArr
 export const annotations = (reported: ReadonlyArray<Reported>, untested: ReadonlyArray<string>): string => {
   const all = [
     ...Array.from(groupedByError(reported.filter(({ outcome }) => !isAsExpected(outcome))), ([one, ...others]) => {
-      const { error, outcome } = one as Reported
+      const { error, outcome } = one
       const name = `${nameOf(outcome)}${others.length === 0 ? "" : ` and ${others.length} more`}`
-      const title = `${name}: ${failureSummary(one as Reported)}`
+      const title = `${name}: ${failureSummary(one)}`
       return { name, text: annotation({ ...locationOf(outcome), title }, error ?? renderedText(outcome, plain)) }
     }),
     ...untested.map((text) => ({ name: text, text: annotation({ title: "never exercised" }, text) })),

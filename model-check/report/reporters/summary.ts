@@ -37,8 +37,8 @@ const fitted = (given: ReadonlyArray<Column>, width: number): ReadonlyArray<stri
   const ends = given.map((_, index) =>
     given.slice(0, index + 1).reduce((end, column) => end + 2 + Math.max(...column.map((cell) => cell.length)), -2)
   )
-  const shown = given.filter((_, index) => index === 0 || (ends[index] as number) <= width)
-  const [head = [], ...rows] = (given[0] as Column).map((_, row) => shown.map((column) => column[row] as string))
+  const shown = given.filter((_, index) => index === 0 || ends[index] <= width)
+  const [head = [], ...rows] = given[0].map((_, row) => shown.map((column) => column[row]))
   return columns(head, rows).split("\n")
 }
 
@@ -57,7 +57,7 @@ const configurationLines = (outcomes: ReadonlyArray<SummaryOutcome>, width: numb
   return [
     head,
     ...rows.flatMap((row, index) => {
-      const { suite } = outcomes[index] as SummaryOutcome
+      const { suite } = outcomes[index]
       return suite === outcomes[index - 1]?.suite ? [row] : [suite, row]
     }),
   ]

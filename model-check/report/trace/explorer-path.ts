@@ -109,7 +109,7 @@ export interface FollowedPath {
 
 /** Indexes the enabled steps of a state by name. */
 export const stepsBy = (steps: ReadonlyArray<CompiledStep>): ReadonlyMap<string, CompiledStep> =>
-  new Map(namesOf(steps).map((name, index) => [name, steps[index] as CompiledStep]))
+  new Map(namesOf(steps).map((name, index) => [name, steps[index]]))
 
 /**
  * Follows a path as far as possible.

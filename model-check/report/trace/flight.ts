@@ -45,9 +45,8 @@ export const isAlive = (state: PlainState, process: string): boolean =>
 /** The incarnation number of a process at a step of a trace, starting at 1. */
 export const incarnationOf = ({ steps }: Trace, process: string, at: number): number =>
   1 +
-  steps.slice(1, at + 1).filter(({ state }, index) =>
-    isAlive(state, process) && !isAlive((steps[index] as Trace["steps"][number]).state, process)
-  ).length
+  steps.slice(1, at + 1).filter(({ state }, index) => isAlive(state, process) && !isAlive(steps[index].state, process))
+    .length
 
 /** The messages in flight in a state. */
 const envelopesIn = (

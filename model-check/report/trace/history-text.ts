@@ -28,7 +28,7 @@ const showAfter = (after: CompletedCounts, client: string): string => {
 /** The operations of a client in invocation order, each with its result, or marked as pending or abandoned. */
 export const operationsOf = (history: History, client: string): ReadonlyArray<string> => {
   if (!Object.hasOwn(history, client)) return []
-  const { abandoned = [], completed, pending } = history[client] as ClientHistory
+  const { abandoned = [], completed, pending } = history[client]
   const format = ({ after, operation }: Pending, status: string) =>
     `${showValue(operation)}${showAfter(after, client)} ${status}`
   const formatCompleted = (operation: Completed) => format(operation, `returned ${showValue(operation.result)}`)

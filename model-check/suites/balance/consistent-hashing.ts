@@ -106,7 +106,7 @@ export const consistentHashingSuite: Suite = suite({
         choose: (state, request) => {
           const loads = Object.values(state.connections)
           const capacity = Math.ceil(loads.reduce((sum, load) => sum + load, 0) / loads.length)
-          const candidates = request.candidates.filter(({ name }) => (state.connections[name] as number) < capacity)
+          const candidates = request.candidates.filter(({ name }) => state.connections[name] < capacity)
           return choose(state, { ...request, candidates }, null)
         },
       }),
@@ -123,7 +123,7 @@ export const consistentHashingSuite: Suite = suite({
             backend,
             state: {
               ...next,
-              connections: { ...state.connections, [backend]: state.connections[backend] as number + 1 },
+              connections: { ...state.connections, [backend]: state.connections[backend] + 1 },
             },
           }
         },

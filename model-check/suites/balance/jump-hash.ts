@@ -118,7 +118,7 @@ export const jumpHashSuite: Suite = suite({
           state,
           backend: candidates.length === 0
             ? null
-            : state.members[jumpHash(BigInt(hashOf(key)), state.members.length)] as string,
+            : state.members[jumpHash(BigInt(hashOf(key)), state.members.length)],
         }),
       },
     })),

@@ -104,7 +104,7 @@ export const maglevSuite: Suite = suite({
           const { backend, state: next } = choose(state, request, null)
           const table = next.table.map((): string | undefined => undefined)
           next.table.forEach((_, turn) => {
-            const name = next.candidates[turn % next.candidates.length] as string
+            const name = next.candidates[turn % next.candidates.length]
             let slot = hashOf(name) % table.length
             while (table[slot] !== undefined) slot = (slot + 1) % table.length
             table[slot] = name

@@ -55,7 +55,7 @@ const totalOfAll = (balancer: Balancer<State, null>, total: number): Partial<Bal
     const unhealthyWeight = total - request.candidates.reduce((sum, { weight }) => sum + weight, 0)
     return {
       backend,
-      state: { members, current: { ...current, [backend]: current[backend] as number - unhealthyWeight } },
+      state: { members, current: { ...current, [backend]: current[backend] - unhealthyWeight } },
     }
   },
 })
@@ -110,7 +110,7 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
         ...roundRobin,
         choose: ({ members, next }, { candidates }) => {
           const inTurn = candidates.flatMap(({ name, weight }) => range(1, weight).map(() => name))
-          return { state: { members, next: (next + 1) % inTurn.length }, backend: inTurn[next] as string }
+          return { state: { members, next: (next + 1) % inTurn.length }, backend: inTurn[next] }
         },
       },
     }),

@@ -405,7 +405,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     }, { ...unreliable, asks: 1 }),
     // A leader that abandons its ballot decides to commit.
     broken("sabotage-hopeful-leader", { participants: 2, F: 0 }, "truthful", 5, "l", ({ receive, timers }, from) => ({
-      timers: { ...timers, ballot: (state) => receive["Commit"]!(state, { _tag: "Commit" }, { now: 0, from }) },
+      timers: { ...timers, ballot: (state) => receive["Commit"](state, { _tag: "Commit" }, { now: 0, from }) },
     }), preemption("p1", 3)),
     broken("sabotage-forgotten-vote", { participants: 1, F: 1 }, "truthful", 8, "p", { forgets: ["vote"] }, {
       ...unreliable,

@@ -260,7 +260,7 @@ const erasesAndStabilizes = erased.claiming(
     Object.keys(life).every((name) => life[name] !== "open" || phase[name] === "forgotten")
   ),
   atomicCommitment,
-  (system) => ({ erasesOnlyDecided: erasing(system)["erasesOnlyDecided"]! }),
+  (system) => ({ erasesOnlyDecided: erasing(system)["erasesOnlyDecided"] }),
 )
 
 const isErased = ({ life }: AnyState): boolean => life === "forgotten"

@@ -140,7 +140,7 @@ const totalFailure = claiming(allFail, ...afterRecovery, clientNotified, decidin
 })
 
 /** The only property that is violated. */
-const agreement: PropertySet = (system) => ({ agreement: atomicCommitment(system)["agreement"]! })
+const agreement: PropertySet = (system) => ({ agreement: atomicCommitment(system)["agreement"] })
 
 const partitioned = (network: Network) => claiming({ network, detector: "failStop" }, agreement)
 
@@ -240,7 +240,7 @@ export const threePhaseCommitSuite: Suite = suite({
         Yes: (state, message, context) =>
           state.phase === "voting" && state.awaited.length === 1
             ? restart({ ...state, decision: "committed" }, context)
-            : receive["Yes"]!(state, message, context),
+            : receive["Yes"](state, message, context),
       },
     })),
     // The coordinator commits after the first acknowledgement.

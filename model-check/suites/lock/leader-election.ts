@@ -148,7 +148,7 @@ const reelection = (change: (process: AnyProcess) => Partial<AnyProcess>) => (co
     if (name !== "c2") return process
     const { receive } = process
     const Conflict: typeof receive[string] = (state, message, context) =>
-      receive["Conflict"]!({ ...state, updates: 0 }, message, context)
+      receive["Conflict"]({ ...state, updates: 0 }, message, context)
     return { ...process, receive: { ...receive, Conflict }, ...change(process) }
   })
   return system.model({ electsAgain: electsAgain(system, "c1", "c2") })

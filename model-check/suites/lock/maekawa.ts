@@ -46,8 +46,8 @@ const allProperties = (system: ReturnType<typeof nodes>, { requestSets }: Consta
   const { exclusive, p1MayHold, p2MayHold } = mutualExclusion(system)
   return {
     exclusive,
-    p1MayHold: p1MayHold!,
-    p2MayHold: p2MayHold!,
+    p1MayHold: p1MayHold,
+    p2MayHold: p2MayHold,
     ...requestSetPermissions(system, SETS[requestSets]),
     noDeadlock: noDeadlock(system),
     nodesEnd: endsIn(system, names("p", SETS[requestSets].length), {

@@ -62,10 +62,8 @@ const competing = (rivalsRepeat: boolean) => (constants: Constants): Model<any> 
     ...process,
     receive: {
       ...receive,
-      Refused: (state, message, context) =>
-        receive["Refused"]!(state, { ...message, attempt: 0 } as typeof message, context),
-      Written: (state, message, context) =>
-        receive["Written"]!(state, { ...message, attempt: 0 } as typeof message, context),
+      Refused: (state, message, context) => receive["Refused"](state, { ...message, attempt: 0 }, context),
+      Written: (state, message, context) => receive["Written"](state, { ...message, attempt: 0 }, context),
     },
   })
   const looping = ({ receive, ...process }: AnyProcess): AnyProcess => ({

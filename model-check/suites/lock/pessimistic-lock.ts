@@ -124,7 +124,7 @@ const starves = (constants: Constants): Model<any> => {
   const system = sabotaged({ definition }, "asked for again and again", (process, name) =>
     name === "server"
       ? process
-      : reusingNumbers({ ...process, inputs: { ...process.inputs, acquire: due(process.inputs["acquire"]!) } }))
+      : reusingNumbers({ ...process, inputs: { ...process.inputs, acquire: due(process.inputs["acquire"]) } }))
   return system.model({ starvationFree: starvationFree(system) })
 }
 

@@ -155,14 +155,14 @@ const retryingAfter = (after: ReadonlyArray<number>) => ({ clients, nodes }: Con
   })
   /** A client that requests the lock at startup, and retries after each failure. */
   const retrying = ({ inputs, start, timers, ...process }: AnyProcess, ticks: number): AnyProcess => {
-    const ask = (state: any) => inputs["acquire"]!.on(state, {}, { now: 0 })
+    const ask = (state: any) => inputs["acquire"].on(state, {}, { now: 0 })
     return afterEachStep((state) =>
       state.phase === "idle" ? next({ ...state, requests: 0 }, setTimer("retry", ticks)) : ignore
     )({ ...process, inputs: {}, start: andThen(start, ask) as typeof start, timers: { ...timers, retry: ask } })
   }
   const system = sabotaged({ definition }, "asked for again and again", (process, name) => {
     if (name === `n${nodes}`) return { ...process, receive: { ...process.receive, Set: () => ignore } }
-    return name.startsWith("n") ? process : retrying(process, after[Number(name.slice(1)) - 1]!)
+    return name.startsWith("n") ? process : retrying(process, after[Number(name.slice(1)) - 1])
   })
   return system.model({
     somebodyHolds: system.eventually((s) => names("c", clients).some((c) => s.phase[c] === "holding")),

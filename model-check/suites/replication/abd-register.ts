@@ -116,7 +116,7 @@ const asSoleWriter = (process: AnyProcess, self: string, all: ReadonlyArray<stri
   abdClient({
     self,
     quorums: majority(all.filter((name) => name.startsWith("r"))),
-    operations: process.inputs["ask"]!.parameters["operation"] as ReadonlyArray<RegisterOperation>,
+    operations: process.inputs["ask"].parameters["operation"] as ReadonlyArray<RegisterOperation>,
     requests: 1,
     isSoleWriter: true,
   })

@@ -22,7 +22,6 @@ import {
   type Model,
   names,
   type Network,
-  type Properties,
   range,
   register,
   type StateOf,
@@ -131,9 +130,9 @@ const safe: PropertySet = (system, { reads, writes }, { readers = 1 }) =>
 
 /** For a deposed leader that receives another read, which it cannot answer. */
 const unanswered: PropertySet = (system, constants, scenario) => {
-  const { mayAnswerAll: _, ...others } = safe(system, constants, scenario) as Properties
+  const { mayAnswerAll: _, ...others } = safe(system, constants, scenario)
   const mayBeAskedAgain = system.reachable(({ state }) => {
-    const { role } = state["s1"] as Server
+    const { role } = state["s1"]
     return role._tag === "Leader" && role.asked === 2
   })
   return { ...others, mayBeAskedAgain }
@@ -179,7 +178,7 @@ const oldest: PropertySet = ({ deadlockFree }) => ({
 
 /** Linearizability alone, for a scenario in which not all reads complete. */
 const linearizable: PropertySet = (system, constants, scenario) => ({
-  linearizable: (safe(system, constants, scenario) as Properties)["linearizable"]!,
+  linearizable: safe(system, constants, scenario)["linearizable"],
 })
 
 /** Two rounds with reads can be in flight together. */
@@ -190,7 +189,7 @@ const overlapping: PropertySet = ({ reachable }) => ({
 /** s1 can hold a lease while s3, which granted it, is down and s2 campaigns. */
 const contested: PropertySet = ({ reachable }) => ({
   leaseMayOutliveCrash: reachable(({ state, status }) => {
-    const [{ role }, rival] = [state["s1"] as Server, state["s2"] as Server]
+    const [{ role }, rival] = [state["s1"], state["s2"]]
     return role._tag === "Leader" && role.lease === "held" && rival.role._tag === "PreCandidate" &&
       status["s3"] === "down"
   }),
@@ -225,7 +224,7 @@ const writeInTurn = (model: Model<any>): Model<any> => {
   return variant(leased, leased.name, () => ({
     assumption: "c2 sends requests only while s2 leads",
     actions: {
-      "c2.ask": { ...ask!, run: (s: any, args: any) => s.state.s2.role._tag === "Leader" && ask!.run(s, args) },
+      "c2.ask": { ...ask, run: (s: any, args: any) => s.state.s2.role._tag === "Leader" && ask.run(s, args) },
     },
   }))
 }

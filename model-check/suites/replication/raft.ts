@@ -37,7 +37,7 @@ const without = (
     return variant(
       raft,
       `${raft.name} without ${rule}`,
-      () => ({ properties: { [property]: raft.properties[property]! } }),
+      () => ({ properties: { [property]: raft.properties[property] } }),
     )
   }
   return violated(name, given, model, property, steps)
@@ -63,9 +63,7 @@ const rivalChanges = (constants: Constants, missing?: RaftRule): Model<any> => {
       rivalChangeCommitted: reachable(({ committed, log }) =>
         committed.some(({ members, term }) => members !== null && term === 2) &&
         servers.some((server) =>
-          log[server]!.some(({ members, term }, index) =>
-            members !== null && term === 1 && committed[index]?.term === 2
-          )
+          log[server].some(({ members, term }, index) => members !== null && term === 1 && committed[index]?.term === 2)
         )
       ),
     },

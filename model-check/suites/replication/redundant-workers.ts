@@ -7,7 +7,7 @@
 import { Schema } from "effect"
 import { doneOnce, supervised, taskEventuallyDone } from "../../../spec/replication/index.ts"
 import { type Budget, ignore, names, unordered, view } from "../../../src/index.ts"
-import { type KeyOf, redundantWorkers } from "../../../src/replication/index.ts"
+import { redundantWorkers } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
@@ -39,7 +39,7 @@ const task = (
 ) =>
   redundantWorkers({
     workers,
-    keyOf: keyOf as KeyOf,
+    keyOf: keyOf,
     attempts: given,
     network: unordered({ duplication, loss }),
     faults: { crashRecovery: crashes },

@@ -66,7 +66,7 @@ const fOthers = (self: string, all: ReadonlyArray<string>): ReadonlyArray<string
 const withoutRound = (process: AnyProcess, self: string, all: ReadonlyArray<string>): AnyProcess => {
   const receiveFrom = (other: string) => (state: any) =>
     state.status._tag === "ViewChange"
-      ? process.receive["StartViewChange"]!(state, { view: state.view }, { now: 0, from: other })
+      ? process.receive["StartViewChange"](state, { view: state.view }, { now: 0, from: other })
       : ignore
   const withoutWaiting: HandlerOverride = (usual) => andThen(usual(), ...fOthers(self, all).map(receiveFrom))
   return changed(process, {

@@ -45,7 +45,7 @@ export const ordersOf = (
   { hasOneItem = false, hasPivot = false, isPatient = false, isStuck = false, throws = false }: ShopVariant = {},
 ): Sagas => {
   const all = SERVICES.slice(0, steps).map((service, index): SagaStep<number> => ({
-    name: ["charge", "take", "ship"][index] as string,
+    name: ["charge", "take", "ship"][index],
     service,
     does: (count, saga) => {
       const isSoldOut = service === "stock" &&

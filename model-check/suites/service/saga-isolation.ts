@@ -145,7 +145,7 @@ export const sagaIsolationSuite: Suite = suite({
       claiming(
         {
           ...crossed,
-          sagas: { ...crossed.sagas, order3: crossed.sagas["order1"]! },
+          sagas: { ...crossed.sagas, order3: crossed.sagas["order1"] },
           deadline: true,
           network: unordered({ loss: 2, duplication: 2 }),
           faults: { crashRecovery: 2 },

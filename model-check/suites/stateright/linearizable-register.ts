@@ -32,7 +32,7 @@ const answersIgnored = (given: Constants): Model<any> =>
       ...server,
       receive: {
         ...server.receive,
-        AckQuery: (state, message, context) => AckQuery!(state, { ...message, known }, context),
+        AckQuery: (state, message, context) => AckQuery(state, { ...message, known }, context),
       },
     }
   })

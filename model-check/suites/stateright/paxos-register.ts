@@ -24,7 +24,7 @@ const acceptedIgnored = ({ clients }: Constants): Model<any> =>
       ...server,
       receive: {
         ...server.receive,
-        Prepared: (state, message, context) => Prepared!(state, { ...message, accepted: null }, context),
+        Prepared: (state, message, context) => Prepared(state, { ...message, accepted: null }, context),
       },
     }
   })
@@ -38,7 +38,7 @@ const promiseBroken = ({ clients }: Constants): Model<any> =>
       ...server,
       receive: {
         ...server.receive,
-        Accept: (state, message, context) => Accept!({ ...state, ballot: { round: 0, leader: 0 } }, message, context),
+        Accept: (state, message, context) => Accept({ ...state, ballot: { round: 0, leader: 0 } }, message, context),
       },
     }
   })

@@ -5,7 +5,7 @@
  * @module
  */
 import { type ACP, ACP_NB, ACP_NB_WRONG, ACP_SB, type ACPConstants } from "../../../spec/tla/acp.ts"
-import { type Model, names, type Property, variant } from "../../../src/index.ts"
+import { type Model, names, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
@@ -14,7 +14,7 @@ import { acpPage } from "./acp/page.ts"
 /** The simple broadcast, checked for the property that every live participant decides. */
 const blocking = (constants: ACPConstants): Model<ACP> =>
   variant(ACP_SB(constants), "ACP_SB, with AC5", () => ({
-    properties: { AC5: ACP_NB(constants).properties["AC5"] as Property },
+    properties: { AC5: ACP_NB(constants).properties["AC5"] },
   }))
 
 /** The simple broadcast, checked for the property that a state without crashes leads to a decision. */

@@ -8,7 +8,7 @@ import {
   DistributedReplicatedLog,
   type DistributedReplicatedLogConstants,
 } from "../../../spec/tla/distributed-replicated-log.ts"
-import { type Action, type Model, type Properties, type Property, variant } from "../../../src/index.ts"
+import { type Action, type Model, type Properties, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
@@ -17,7 +17,7 @@ import { distributedReplicatedLogPage } from "./distributed-replicated-log/page.
 /** The log with the properties that hold. */
 const growing = (constants: DistributedReplicatedLogConstants): Model<DistributedReplicatedLog> => {
   const log = DistributedReplicatedLog(constants)
-  const { AllExtending, BoundedLag } = log.properties as { readonly [name: string]: Property }
+  const { AllExtending, BoundedLag } = log.properties
   return variant(log, "DistributedReplicatedLog, whose logs may differ", () => ({
     properties: { AllExtending, BoundedLag } as Properties,
   }))

@@ -14,7 +14,7 @@ import { paxosPage } from "./paxos/page.ts"
 
 /** Checks only agreement, because the inductive invariant would be violated first. */
 const agreement = ({ properties }: Model<Paxos>) => ({
-  agreement: properties["agreement"] as Model<Paxos>["properties"][string],
+  agreement: properties["agreement"],
 })
 
 const domains = ({ acceptors, ballots, values }: ConsensusConstants) => ({

@@ -13,7 +13,7 @@ import { petersonPage } from "./peterson/page.ts"
 
 /** Checks only mutual exclusion, because the other invariants depend on the usual meaning of the labels. */
 const mutualExclusion = ({ properties }: Model<Peterson>) => ({
-  mutualExclusion: properties["mutualExclusion"] as Model<Peterson>["properties"][string],
+  mutualExclusion: properties["mutualExclusion"],
 })
 
 /** A process gives away the turn before it sets its flag. */

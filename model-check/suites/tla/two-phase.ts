@@ -17,7 +17,7 @@ type Constants = ConstantsOf<typeof constants>
 
 /** Checks only the invariant, because a step that is merely premature would violate the refinement first. */
 const consistent = ({ properties }: Model<TwoPhase>) => ({
-  consistent: properties["consistent"] as Model<TwoPhase>["properties"][string],
+  consistent: properties["consistent"],
 })
 
 /** The TM commits although the message of one RM is missing. */

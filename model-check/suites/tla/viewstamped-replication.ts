@@ -16,7 +16,7 @@ import { viewstampedReplicationSpecificationPage } from "./viewstamped-replicati
  */
 const startsEarly = (constants: VRConstants): Model<VR_INC_RESEND> => {
   const model = VR_INC_RESEND(constants)
-  const timer = model.actions["TimerSendSVC"]!
+  const timer = model.actions["TimerSendSVC"]
   return variant(model, `${model.name}, whose last replica begins early`, () => ({
     actions: {
       TimerSendSVC: {
@@ -32,9 +32,9 @@ const alone = (constants: VRConstants): Model<VR_INC_RESEND> =>
   variant(VR_INC_RESEND(constants), "VR_INC_RESEND, whose primary does not wait", ({ action }) => ({
     actions: {
       ExecuteOp: action((s) => {
-        const entry = s.rep_log[1]![s.rep_commit_number[1]!]
+        const entry = s.rep_log[1][s.rep_commit_number[1]]
         return entry !== undefined &&
-          { rep_commit_number: { 1: s.rep_commit_number[1]! + 1 }, aux_client_acked: add(entry.operation) }
+          { rep_commit_number: { 1: s.rep_commit_number[1] + 1 }, aux_client_acked: add(entry.operation) }
       }),
     },
   }))

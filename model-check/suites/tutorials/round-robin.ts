@@ -65,7 +65,7 @@ const noHealthCheck = (constants: Constants): Model<any> => {
     name: "a round robin without a health check",
     choose: ({ members, next }) => ({
       state: { members, next: (next + 1) % members.length },
-      backend: members[next] as string,
+      backend: members[next],
     }),
   }
   const balanced = among(constants, balancer, ["fail"])

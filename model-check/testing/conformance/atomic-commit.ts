@@ -108,7 +108,7 @@ const scenarioOf =
     const participants = world.cluster<object>(
       "p",
       votes.length,
-      (context) => subject.participant({ ...context, vote: votes[context.id]!, coordinator: coordinator.remote }),
+      (context) => subject.participant({ ...context, vote: votes[context.id], coordinator: coordinator.remote }),
     )
     const states = votes.map((): CommitState => "working")
     const firstTo: { [Key in Decision]?: string } = {}
@@ -127,7 +127,7 @@ const scenarioOf =
     // Only `state` can throw here.
     world.invariant("noUncaughtError", () => {
       for (const [id, { instance, name }] of participants.entries()) {
-        const state = instance === undefined ? states[id]! : subject.state(instance)
+        const state = instance === undefined ? states[id] : subject.state(instance)
         if (state === states[id]) continue
         checkOneOf(`state of checkAtomicCommit for ${name}`, state, STATES)
         states[id] = state

@@ -141,7 +141,7 @@ const scenarioOf =
       const proposers = starts.map(async (start, id) => {
         // Every quorum needs a proposer.
         if (start !== null || hasTurns) {
-          await sleep((start ?? 0) * spread / 8).then(() => proposeWithRetries(nodes[id]!, () => isFaulty))
+          await sleep((start ?? 0) * spread / 8).then(() => proposeWithRetries(nodes[id], () => isFaulty))
         }
         active--
       })
@@ -153,7 +153,7 @@ const scenarioOf =
       const live = recover(world, nodes, recovery)
       for (const node of live) {
         // Only one node decides a second time: asking all again would take half of the budget.
-        const decided = proposers[nodes.indexOf(node)]!.then(() =>
+        const decided = proposers[nodes.indexOf(node)].then(() =>
           proposeWithRetries(node, () => !deciders.has(node) || node === live[0])
         ).then(() => true)
         if (await within(settings.timeout + MAX_FAULTY_TIME, decided)) continue

@@ -14,7 +14,7 @@ export const excerptOf = (diagram: SpaceTime, kept = 600): SpaceTime => {
   if (omitted <= 1) return diagram
   const rowOf = (row: number): number => row < kept ? row : Math.max(kept, row - omitted + 1)
   const gap = {
-    ...rows[kept + omitted - 1]!,
+    ...rows[kept + omitted - 1],
     says: `… ${count(omitted, "step")}`,
     changes: [],
     lanes: [],

@@ -148,7 +148,7 @@ class Host {
         continue
       }
       const input = Object.keys(inputs).find((input) =>
-        this.#step({ _tag: "Input", input, args: inputs[input]! }) === "Next"
+        this.#step({ _tag: "Input", input, args: inputs[input] }) === "Next"
       )
       if (input === undefined) return
       if (++taken > MAX_INPUTS) {

@@ -98,7 +98,7 @@ const scenarioOf = (
   )
   for (const id of tolerance?.reliable ?? []) makeReliable(nodes[id])
   const clients = new Clients(world)
-  const nodeOf = (node: number | "leader"): SimulatedNode<Replica> => node === "leader" ? clients.leader! : nodes[node]!
+  const nodeOf = (node: number | "leader"): SimulatedNode<Replica> => node === "leader" ? clients.leader! : nodes[node]
   let election = 0
   /** When the faults of the network ended. */
   let faultyTime = 0

@@ -12,7 +12,7 @@ import type { Client, ClientMessage, ClientSettings, FaultHappened } from "./cli
 import { Gates } from "./gates.ts"
 import { HistoryFile } from "./history-file.ts"
 
-const settings = JSON.parse(process.argv[2] as string) as ClientSettings
+const settings = JSON.parse(process.argv[2]) as ClientSettings
 const { operationTimeout, client, due, hasWords, owned, plainAnswers, servers, turns } = settings
 const name = `client ${client}`
 

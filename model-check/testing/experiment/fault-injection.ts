@@ -90,7 +90,7 @@ export const faultInjection = Effect.fnUntraced(function*(
   return {
     happened,
     inject: (number, client) => {
-      const fault = faults[number] as InjectedFault
+      const fault = faults[number]
       const onStarted = Effect.sync(() => client?.resume(number))
       // Several clients may reach the same trigger; only the first injects the fault.
       if (happened.has(number)) return void run(onStarted)

@@ -71,8 +71,8 @@ export const runOf = <Operation, Result>(
   for (const { milliseconds } of events) times.push(Math.max(milliseconds, (times.at(-1) ?? -1) + 1e-6))
   const operations = operationsOf<Operation, Result>(events).map(({ invoked, outcome, ...operation }) => ({
     ...operation,
-    invoked: times[invoked] as number,
-    outcome: outcome._tag === "Unknown" ? outcome : { ...outcome, at: times[outcome.at] as number },
+    invoked: times[invoked],
+    outcome: outcome._tag === "Unknown" ? outcome : { ...outcome, at: times[outcome.at] },
   }))
   const durations = operations.map(({ milliseconds: { at = 0, invoked = 0 } = {}, outcome }) =>
     outcome._tag === "Ok" ? at - invoked : 0

@@ -128,7 +128,7 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
     const walk = this.#walk(random.nextInt(0, 2 ** 32 - 1))
     const walker = this.#walkers.current
     const value = this.#valueOf(walker, walk, { at: 0, size: Math.ceil(walk.length / 2) })
-    for (const property of value.value.reached) this.reachedBy[property]!++
+    for (const property of value.value.reached) this.reachedBy[property]++
     return value
   }
 

@@ -89,7 +89,7 @@ export const commands = <V extends Variables, A, S>(
         toString: () => showAction(action!, parameters),
       }))
       return {
-        initial: steps[0]!.state as Plain<V>,
+        initial: steps[0].state as Plain<V>,
         [Symbol.iterator]: () => sequence.values(),
         [fc.toStringMethod]: () => String(behaviour),
       }

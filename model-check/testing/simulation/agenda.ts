@@ -89,7 +89,7 @@ export class Agenda {
   add(event: PendingEvent): void {
     const events = event.kind === "connection" ? this.hazards : this.events
     let index = events.length
-    for (; index > 0 && precedes(event, events[index - 1]!); index--) events[index] = events[index - 1]!
+    for (; index > 0 && precedes(event, events[index - 1]); index--) events[index] = events[index - 1]!
     events[index] = event
     event.lane?.push(event)
   }
@@ -191,7 +191,7 @@ export class Agenda {
     // A late request whose connection breaks is the exception: it can be overtaken within the same instant.
     const mayStray = budgets.late > 0 && this.hazards.length > 0 && budgets.lost > 0
     for (let index = 0; index < (this.#delaysAnyEvent || mayStray ? due : 1); index++) {
-      const { event } = choices[index]!
+      const { event } = choices[index]
       if (event === undefined || event.actor.isReliable) continue
       const { actor, held, kind, message } = event
       if (index > 0 && !this.#delaysAnyEvent && kind !== "request") continue
@@ -207,13 +207,13 @@ export class Agenda {
       choices.slice(1, due).some(({ actor, event }) => actor === callee && isPausable(event!))
     ) choices.push({ action: "pause", actor: callee })
     for (let index = 0; index < due; index++) {
-      const { event } = choices[index]!
+      const { event } = choices[index]
       if (event?.held?.extension !== undefined && event.held.until === now) {
         choices.push({ action: "prolong", event, actor: event.actor })
       }
     }
     for (let index = 0; index < steps; index++) {
-      const { event } = choices[index]!
+      const { event } = choices[index]
       if (event?.message?.lose === undefined) continue
       const { actor } = event
       if (mayBeUnsent(event)) choices.push({ action: "drop", event, actor })

@@ -35,7 +35,7 @@ export const evaluateSimulation = async (
   const { passed, result } = await explore(scenario, options, signal)
   const { diagram, report, verdict, violation, warning, warnings = [] } = result
   if (diagram !== undefined) {
-    const page = (): string => tracePage("A simulation", report, diagram, violation!.message.split("\n", 1)[0]!)
+    const page = (): string => tracePage("A simulation", report, diagram, violation!.message.split("\n", 1)[0])
     return { result, failure: [report, ...writeFailurePage("simulation", report, page)].join("\n") }
   }
   if (verdict === "holds" || (allowIncomplete && passed > 0)) {

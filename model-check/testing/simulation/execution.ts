@@ -499,7 +499,7 @@ export class Execution implements Controller {
     this.fresh = []
     this.#watchdog.stepped()
     this.#realTime.stepped()
-    this.#take(choices[index]!)
+    this.#take(choices[index])
     return undefined
   }
 

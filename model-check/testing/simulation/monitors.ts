@@ -38,9 +38,9 @@ export class Monitors {
       }
     }
     for (let index = this.waiters.length - 1; index >= 0; index--) {
-      const result = this.waiters[index]!.condition()
+      const result = this.waiters[index].condition()
       if (isThenable(result)) throw invalid("the condition of world.until returns a promise; it must be synchronous")
-      if (result) this.waiters.splice(index, 1)[0]!.wake()
+      if (result) this.waiters.splice(index, 1)[0].wake()
     }
     return undefined
   }

@@ -55,7 +55,7 @@ export class RandomStream {
   }
 
   pick<A>(values: ReadonlyArray<A>): A {
-    return values[this.below(values.length)]!
+    return values[this.below(values.length)]
   }
 }
 
@@ -112,6 +112,6 @@ export class Sample {
     this.generated.set(seed, arbitrary)
     // An arbitrary that depends on an earlier choice may have lost the path when that choice shrank.
     const shrunk = this.#generate(arbitrary, seed, this.plan.shrinks.get(seed) ?? [])
-    return (shrunk.length > 0 ? shrunk : this.#generate(arbitrary, seed, []))[0]!
+    return (shrunk.length > 0 ? shrunk : this.#generate(arbitrary, seed, []))[0]
   }
 }

@@ -31,7 +31,7 @@ export const steeringOf = (controller: Controller): Steering => {
       expect(Array.isArray(values) || stream !== undefined, `the arbitrary for ${name} needs { search: "swarm" }`)
       const value = "generate" in values
         ? sample!.valueFrom(stream!, values)
-        : values[stream?.below(values.length) ?? controller.pick(values.length)]!
+        : values[stream?.below(values.length) ?? controller.pick(values.length)]
       controller.trace?.chose(() => `${name} = ${shown(value)}`)
       return value
     },

@@ -65,8 +65,8 @@ const fold =
     for (const [key, [first, ...rest]] of Map.groupBy(foldable, keyOf)) {
       if (key === undefined || rest.length < least) continue
       for (const line of rest) {
-        first!.times += line.times
-        first!.until = Math.max(first!.until, line.until)
+        first.times += line.times
+        first.until = Math.max(first.until, line.until)
         folded.add(line)
       }
     }

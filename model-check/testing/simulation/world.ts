@@ -238,7 +238,7 @@ export class Population {
       throw invalid("every process is a daemon, so the execution would wait for none; add one that is not")
     }
     for (const actor of this.processes) {
-      if (this.#definitions[actor.order]!.probe) this.#probes.push(actor)
+      if (this.#definitions[actor.order].probe) this.#probes.push(actor)
       else this.#scheduleStart(actor)
     }
   }
@@ -315,7 +315,7 @@ export class Population {
 
   #scheduleStart(actor: Actor): void {
     const network = this.#network
-    const { body } = this.#definitions[actor.order]!
+    const { body } = this.#definitions[actor.order]
     network.schedule({
       kind: "start",
       actor,

@@ -35,7 +35,7 @@ import { Acceptances, inBallot, PaxosCommitMessage, type PaxosCommitRoles, Value
  */
 export const paxosCommitAcceptor = (roles: PaxosCommitRoles) => {
   const { leaders, participants } = knownOptions("paxosCommitAcceptor", roles, ["leaders", "acceptors", "participants"])
-  const first = leaders[0] as string
+  const first = leaders[0]
   const { next, process, send } = machine({
     durable: {
       /** The highest ballot that it has promised, for all instances. */

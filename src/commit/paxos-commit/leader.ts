@@ -52,7 +52,7 @@ export const paxosCommitLeader = (
   const [first] = leaders
   const majority = Math.floor(acceptors.length / 2) + 1
   const others = leaders.filter((name) => name !== self)
-  const watched = self === first ? participants : [first as string]
+  const watched = self === first ? participants : [first]
   const leader = machine({
     durable: {
       /** The latest ballot that it has started. */

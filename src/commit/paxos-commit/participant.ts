@@ -37,7 +37,7 @@ export const paxosCommitParticipant = (
   maxDecisionRequests: Budget = Infinity,
 ) => {
   const { acceptors, leaders } = knownOptions("paxosCommitParticipant", roles, ["leaders", "acceptors", "participants"])
-  const first = leaders[0] as string
+  const first = leaders[0]
   const participant = machine({
     durable: participantLog,
     volatile: participantMemory,

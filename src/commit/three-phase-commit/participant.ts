@@ -43,7 +43,7 @@ export const threePhaseParticipant = (
   const rank = succession.indexOf(self)
   const successors = succession.slice(rank + 1)
   const others = succession.filter((name) => name !== self)
-  const nameAt = (position: number) => succession[position] as string
+  const nameAt = (position: number) => succession[position]
 
   const participant = machine({
     durable: {

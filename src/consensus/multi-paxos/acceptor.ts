@@ -49,7 +49,7 @@ export const acceptor = (sendsNacks: boolean, batchBytes: number): MachineRole<t
         if (batch.length === votes.length) return next(after, send(from, { _tag: "Promise", ballot, votes }))
         return next(
           after,
-          send(from, { _tag: "PartialPromise", ballot, votes: batch, slot: votes[batch.length]!.slot }),
+          send(from, { _tag: "PartialPromise", ballot, votes: batch, slot: votes[batch.length].slot }),
         )
       },
       /**

@@ -75,7 +75,7 @@ export const combinedObjects = <O extends { readonly [name: string]: AnyObject }
     }
   }
   const nameOf = ({ _tag }: { readonly _tag: string }): string => owners.get(_tag) as string
-  const objectOf = (operation: { readonly _tag: string }): AnyObject => objects[nameOf(operation)] as AnyObject
+  const objectOf = (operation: { readonly _tag: string }): AnyObject => objects[nameOf(operation)]
   const timed = Object.values(objects).flatMap((object) => "step" in object ? object.timed ?? [] : [])[0]
   const combined: NondeterministicObject<CombinedObjectState, any, any> = {
     initial: null,
@@ -87,7 +87,7 @@ export const combinedObjects = <O extends { readonly [name: string]: AnyObject }
     ...(timed !== undefined && { timed }),
     owned: {
       by: (one) => {
-        const object = one === null ? undefined : objects[one.object] as AnyObject
+        const object = one === null ? undefined : objects[one.object]
         return object !== undefined && "step" in object ? object.owned?.by(one?.state) ?? null : null
       },
       lost: (one) => one,

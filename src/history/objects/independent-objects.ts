@@ -69,7 +69,7 @@ export const independentObjects = <S, Operation, Result>(
     return true
   }
   const stateOf = (states: ObjectStates<S>, { object }: OnObject<Operation>): S =>
-    Object.hasOwn(states, object) ? states[object] as S : one.initial
+    Object.hasOwn(states, object) ? states[object] : one.initial
   const call = <A extends Outcome>(
     method: Method,
     of: (state: S, operation: Operation) => A,

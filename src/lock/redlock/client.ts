@@ -80,7 +80,7 @@ export const redlockClient = (
   const tryNextNode = (state: State) =>
     next(
       { ...state, asked: state.asked + 1 },
-      send(nodes[state.asked]!, { _tag: "Set", request: state.requests }),
+      send(nodes[state.asked], { _tag: "Set", request: state.requests }),
       setTimer("next", timeout),
     )
   /** The last node rejected the request or timed out. Tries the next one if a quorum is still possible. */

@@ -80,7 +80,7 @@ const validateGroup = (model: string, known: Actions<any>, name: string, group: 
       throw invalid(`lists the unknown action ${show(action)}; expected one of: ${Object.keys(known).join(", ")}`)
     }
     if (actions.indexOf(action) !== index) throw invalid(`lists ${action} twice; list each action once`)
-    const { fault, parameters } = known[action]!
+    const { fault, parameters } = known[action]
     // A fault discharges no obligation, so the group would force its other actions where `WF(A \/ Fault)` does not.
     if (fault !== undefined) throw invalid(`lists the fault ${action}, but faults are optional; remove it`)
     const missing = each.findIndex((parameter) => !Object.hasOwn(parameters, parameter))

@@ -90,11 +90,11 @@ const unstretched = (stretch: Trial["stretch"], number: number): number | undefi
  * once, and a function that compares the numbers of two owners is noticed.
  */
 const renumberingOf = (trial: number, { multiplesOf = 1, per }: CounterAbstraction): Renumbering => {
-  const { mask } = TRIALS[trial] as Trial
+  const { mask } = TRIALS[trial]
   const owners = per?.owners.length ?? 0
   const rounds = Math.floor(owners / TRIALS.length)
   const byOwner = Array.from({ length: 1 + owners }, (_, owner) => {
-    const { shift, stretch } = TRIALS[(trial + owner) % TRIALS.length] as Trial
+    const { shift, stretch } = TRIALS[(trial + owner) % TRIALS.length]
     // Owners that share a trial get different offsets, ascending in even trials and descending in odd ones.
     const round = Math.floor(owner / TRIALS.length)
     const offset = 7 * (trial % 2 === 0 ? round : rounds - round)
@@ -102,7 +102,7 @@ const renumberingOf = (trial: number, { multiplesOf = 1, per }: CounterAbstracti
   })
   return {
     to: (number, scope) => {
-      const { shift, stretch } = byOwner[scope.requireOwner()]!
+      const { shift, stretch } = byOwner[scope.requireOwner()]
       return scope.kind === "order"
         ? stretch(number)
         : scope.kind === "nothing"
@@ -110,7 +110,7 @@ const renumberingOf = (trial: number, { multiplesOf = 1, per }: CounterAbstracti
         : number + shift
     },
     from: (number, scope) => {
-      const { shift, stretch } = byOwner[scope.requireOwner()]!
+      const { shift, stretch } = byOwner[scope.requireOwner()]
       if (scope.kind === "order") return unstretched(stretch, number)
       return scope.kind === "nothing" ? number ^ mask(scope.place) : number - shift
     },
@@ -138,7 +138,7 @@ const resolveUpdate = (update: unknown, s: unknown, path: Array<string> = []): u
   if (!isPlain(update)) return update
   let copy: { [name: string]: unknown } | undefined = FAULT in update ? { ...update, fault: true } : undefined
   for (const name of Object.keys(update)) {
-    const part = (update as { readonly [name: string]: unknown })[name]
+    const part = update[name]
     path.push(name)
     const plain = resolveUpdate(part, s, path)
     path.pop()
@@ -328,12 +328,12 @@ export const underView = (model: Model<any>): Viewed => {
     Object.assign((...args: ReadonlyArray<any>) => {
       const result = run(...args)
       const plain = typeof result === "object" ? resolveUpdate(result, args[0]) : result
-      for (let index = 0; index < states; index++) sources[index]!.load(args[index])
+      for (let index = 0; index < states; index++) sources[index].load(args[index])
       for (const lens of lenses) {
         const before = lens.uses
         let repeated: unknown
         try {
-          repeated = run(...args.map((one, index) => index < states ? lens.state(sources[index]!) : lens.value(one)))
+          repeated = run(...args.map((one, index) => index < states ? lens.state(sources[index]) : lens.value(one)))
         } catch (cause) {
           throw cause instanceof Unowned ? cause : new ViewMismatch(`after renumbering it throws ${String(cause)}`)
         }

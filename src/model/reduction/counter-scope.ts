@@ -124,7 +124,7 @@ export class Scope {
     const { per } = this.numbers
     if (per?.fields === undefined) return this
     for (const field of per.fields) {
-      const named = 1 + per.owners.indexOf((object as { readonly [field: string]: string })[field] as string)
+      const named = 1 + per.owners.indexOf((object as { readonly [field: string]: string })[field])
       if (named > 0) return this.#byOwner[named] ??= new Scope(this.numbers, this.path, named)
     }
     return this

@@ -122,7 +122,7 @@ export class Lens {
   /** The view of a record or a struct with these cells. */
   #record(cells: ReadonlyArray<Cell>, depth: number): AnyState {
     const shown = {}
-    for (const [name, below] of Map.groupBy(cells, ({ leaf }) => leaf.scope.path[depth] as string)) {
+    for (const [name, below] of Map.groupBy(cells, ({ leaf }) => leaf.scope.path[depth])) {
       const [cell] = below as [Cell]
       const part = cell.leaf.scope.path.length > depth + 1 ? this.#record(below, depth + 1) : undefined
       Object.defineProperty(shown, name, {

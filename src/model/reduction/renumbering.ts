@@ -21,8 +21,6 @@ export interface Leaf {
   readonly isValue: boolean
 }
 
-type Fields = { readonly [name: string]: unknown }
-
 /** The properties of record and struct domains, for inspecting a variable of unknown kind. */
 interface Composite {
   readonly kind?: unknown
@@ -54,7 +52,7 @@ export const renumbered = (value: unknown, to: Renumbering["to"], scope: Scope):
   const inside = scope.inside(value)
   let copy: { [name: string]: unknown } | undefined
   for (const name of Object.keys(value)) {
-    const part = (value as Fields)[name]
+    const part = value[name]
     const other = typeof part === "string" ? part : renumbered(part, to, inside.below(name))
     if (other !== part) (copy ??= { ...value })[name] = other
   }
@@ -74,7 +72,7 @@ export const isRenumbered = (value: unknown, other: unknown, to: Renumbering["to
   return names.length === Object.keys(other).length &&
     names.every((name) =>
       Object.hasOwn(other, name) &&
-      isRenumbered((value as Fields)[name], (other as Fields)[name], to, inside.below(name))
+      isRenumbered(value[name], other[name], to, inside.below(name))
     )
 }
 

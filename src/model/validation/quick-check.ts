@@ -62,7 +62,7 @@ const arrayCheck = (ast: SchemaAST.Arrays): QuickCheck => {
   return memoized((value) => {
     if (!Array.isArray(value) || value.length < elements.length) return false
     for (let at = 0; at < value.length; at++) {
-      if (!(at < elements.length ? elements[at]! : rest)(value[at])) return false
+      if (!(at < elements.length ? elements[at] : rest)(value[at])) return false
     }
     return true
   })

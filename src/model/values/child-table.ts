@@ -25,7 +25,7 @@ export class ChildTable {
     const entries = this.#entries
     for (let slot = this.#hash(node, value);; slot = (slot + 1) & this.#mask) {
       const at = 3 * slot
-      if (entries[at] === node && entries[at + 1] === value) return entries[at + 2] as number
+      if (entries[at] === node && entries[at + 1] === value) return entries[at + 2]
       if (entries[at] === 0) return 0
     }
   }
@@ -58,7 +58,7 @@ export class ChildTable {
   keep(isInUse: (node: number) => boolean): void {
     const old = this.#entries
     let count = 0
-    for (let at = 0; at < old.length; at += 3) if (old[at] !== 0 && isInUse(old[at] as number)) count++
+    for (let at = 0; at < old.length; at += 3) if (old[at] !== 0 && isInUse(old[at])) count++
     if (count === this.#count) return
     let size = MIN_SLOTS
     while (2 * count > size) size *= 2
@@ -76,8 +76,8 @@ export class ChildTable {
     this.#mask = size - 1
     this.#count = 0
     for (let at = 0; at < old.length; at += 3) {
-      const node = old[at] as number
-      if (node !== 0 && isInUse(node)) this.set(node, old[at + 1] as number, old[at + 2] as number)
+      const node = old[at]
+      if (node !== 0 && isInUse(node)) this.set(node, old[at + 1], old[at + 2])
     }
     this.#memory.free(old)
   }

@@ -29,9 +29,9 @@ const FEW_KEYS = 16
 const sort = (keys: Array<string>): ReadonlyArray<string> => {
   if (keys.length > FEW_KEYS) return keys.toSorted()
   for (let from = 1; from < keys.length; from++) {
-    const key = keys[from]!
+    const key = keys[from]
     let to = from
-    for (; to > 0 && keys[to - 1]! > key; to--) keys[to] = keys[to - 1]!
+    for (; to > 0 && keys[to - 1] > key; to--) keys[to] = keys[to - 1]!
     keys[to] = key
   }
   return keys

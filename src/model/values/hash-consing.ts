@@ -92,9 +92,9 @@ export class HashConser {
       const id = this.#intern(key, encode)
       const part = this.#intern((value as { readonly [key: string]: unknown })[key], encode)
       let at = parts.length
-      for (; at > 1 && (parts[at - 2] as number) > id; at -= 2) {
-        parts[at] = parts[at - 2] as number
-        parts[at + 1] = parts[at - 1] as number
+      for (; at > 1 && parts[at - 2] > id; at -= 2) {
+        parts[at] = parts[at - 2]
+        parts[at + 1] = parts[at - 1]
       }
       parts[at] = id
       parts[at + 1] = part

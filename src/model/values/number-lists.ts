@@ -47,16 +47,16 @@ export class NumberLists {
     let slot = hash & mask
     for (; tags[slot] !== 0; slot = (slot + 1) & mask) {
       if (tags[slot] !== tag) continue
-      const list = this.#table[slot] as number
+      const list = this.#table[slot]
       let at = 0
       while (at < length && this.#lists[list + 2 + at] === items[at]) at++
-      if (at === length && this.#lists[list + 1] === length) return this.#lists[list] as number
+      if (at === length && this.#lists[list + 1] === length) return this.#lists[list]
     }
     const list = this.#used
     this.#lists = this.#memory.grown(this.#lists, list + 2 + length)
     this.#lists[list] = next
     this.#lists[list + 1] = length
-    for (let at = 0; at < length; at++) this.#lists[list + 2 + at] = items[at] as number
+    for (let at = 0; at < length; at++) this.#lists[list + 2 + at] = items[at]
     this.#used += 2 + length
     this.#table[slot] = list
     tags[slot] = tag
@@ -73,7 +73,7 @@ export class NumberLists {
     const [table, tags] = this.#allocate(2 * this.#tags.length)
     const mask = tags.length - 1
     for (let list = 1; list < this.#used;) {
-      const length = this.#lists[list + 1] as number
+      const length = this.#lists[list + 1]
       const hash = hashOf(this.#lists, list + 2, length)
       let slot = hash & mask
       while (tags[slot] !== 0) slot = (slot + 1) & mask
@@ -92,7 +92,7 @@ const tagOf = (hash: number): number => (hash >>> 24) || 1
 const hashOf = (items: ArrayLike<number>, from: number, length: number): number => {
   let hash = length
   for (let at = from; at < from + length; at++) {
-    hash = Math.imul(hash ^ (items[at] as number), 0x85ebca6b)
+    hash = Math.imul(hash ^ items[at], 0x85ebca6b)
     hash ^= hash >>> 15
   }
   return hash

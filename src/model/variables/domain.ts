@@ -49,7 +49,7 @@ const bounds = (checks: ReadonlyArray<Check>): { minimum: number; maximum: numbe
     const { maximum, minimum, number } = (check.annotations?.arbitraryConstraint ?? {}) as {
       readonly [constraint: string]: unknown
     }
-    const inner = check._tag === "FilterGroup" ? bounds(check.checks as ReadonlyArray<Check>) : undefined
+    const inner = check._tag === "FilterGroup" ? bounds(check.checks) : undefined
     range.minimum = Math.max(
       range.minimum,
       inner?.minimum ?? -Infinity,
@@ -194,7 +194,7 @@ const candidates = (ast: SchemaAST.AST, maxSize: number, unfolded = 0): Readonly
       if (typeof domains === "string") return domains
       const rows = product(
         ast.propertySignatures.map(({ type }, index) => {
-          const present = domains[index] as ReadonlyArray<unknown>
+          const present = domains[index]
           return SchemaAST.isOptional(type) ? [ABSENT, ...present] : present
         }),
         maxSize,
@@ -403,7 +403,7 @@ export const subsets = <A>(
     size <= 0
       ? [[]]
       : range(from, members.length - size).flatMap((index) =>
-        choose(size - 1, index + 1).map((rest) => [members[index] as A, ...rest])
+        choose(size - 1, index + 1).map((rest) => [members[index], ...rest])
       )
   return choose(size, 0)
 }

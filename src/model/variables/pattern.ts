@@ -119,7 +119,7 @@ export const patternValidator = (
     known ??= {
       shapes: Schema.isSchema(elements)
         ? shapesOf(SchemaAST.toType(elements.ast))
-        : union((elements as ReadonlyArray<unknown>).map(shapeOf)),
+        : union(elements.map(shapeOf)),
     }
     return known.shapes && patternError(known.shapes, pattern)
   }

@@ -190,7 +190,7 @@ const flatten = (variable: Variable, path: ReadonlyArray<string | number>): Read
       })
     }
     rejectForeignSchema(variable, `the variable ${name}`)
-    return [{ path, name, kind: "value", ...domain(variable as Schema.Schema<unknown>, name) }]
+    return [{ path, name, kind: "value", ...domain(variable, name) }]
   }
   switch (variable.kind) {
     case "record":

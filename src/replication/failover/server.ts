@@ -157,7 +157,7 @@ export const failoverServer = (
     if (enabled.waitsForManager) return requested
     // Without the safeguard, a suspected replica is treated as if it had confirmed.
     const copied = { _tag: "Copied", view: state.view.number, count: state.count }
-    return andThen<State>(requested, (state) => receive["Copied"]!(state, copied, { now: 0, from: server }))
+    return andThen<State>(requested, (state) => receive["Copied"](state, copied, { now: 0, from: server }))
   }
 
   const inherited = Object.fromEntries(
@@ -180,9 +180,9 @@ export const failoverServer = (
     // It has joined, and the primary's State is still to come.
     if (view.members.indexOf(self) > 0 && !view.complete.includes(self)) return ignore
     if (state.sessions === null && view.members[0] === self && !enabled.leadsWithState) {
-      return inherited["NewView"]!({ ...state, sessions: { object: null, answers: {} } }, announcement, context)
+      return inherited["NewView"]({ ...state, sessions: { object: null, answers: {} } }, announcement, context)
     }
-    return inherited["NewView"]!(state, announcement, context)
+    return inherited["NewView"](state, announcement, context)
   }
 
   const rules = process({
@@ -196,7 +196,7 @@ export const failoverServer = (
       ...inherited,
       /** As in primary-backup: apply it, send `Copy`, and respond once all replicas have confirmed. */
       Request: (state, request, context) => {
-        const reaction = receive["Request"]!(state, request, context)
+        const reaction = receive["Request"](state, request, context)
         return enabled.waitsForCopies ? reaction : andThen(reaction, (state) => respondImmediately(state, context.from))
       },
       /** As in primary-backup: apply the next request of the current view, and reply `Copied`. Count it as a heartbeat. */
@@ -204,13 +204,13 @@ export const failoverServer = (
         copy.view < state.view.number && !enabled.fences
           ? next(state, send(context.from, { _tag: "Copied", view: copy.view, count: copy.count }))
           : andThen<State>(
-            receive["Copy"]!(state, copy, context),
+            receive["Copy"](state, copy, context),
             (after) => dataCountsAsHeartbeat ? heard(after, context.from) : ignore,
           ),
       // The manager may already have announced this view, so a state transfer for the current view is accepted too.
       /** Unless the view is older, adopt it with `sessions` and `count`, reply `Copied`, and monitor its primary. */
       State: (state, transfer, context) =>
-        inherited["State"]!({ ...state, view: { ...state.view, number: state.view.number - 1 } }, transfer, context),
+        inherited["State"]({ ...state, view: { ...state.view, number: state.view.number - 1 } }, transfer, context),
       /**
        * As a replica with a state, adopt a newer view, and monitor its primary. As a joining member, wait for `State`.
        * Otherwise lead the view or send `Join`, as in primary-backup. Clear `beatsUnanswered`.

@@ -192,7 +192,7 @@ export const raftClient = (
       retry: (state) => {
         // A hint does not change the turn, or a deposed leader and its follower could keep the client between them.
         const tried = servers.indexOf(state.redirectedBy ?? state.server)
-        return state.waiting ? transmit({ ...state, server: servers[(tried + 1) % servers.length]! }) : ignore
+        return state.waiting ? transmit({ ...state, server: servers[(tried + 1) % servers.length] }) : ignore
       },
     },
   })

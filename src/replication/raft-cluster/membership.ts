@@ -90,7 +90,7 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
     const { currentTerm, role } = state
     if (role._tag !== "Leader" || term !== currentTerm || role.learner?.server !== from) return ignore
     const { isActive, isSlow, round, target } = role.learner
-    const matched = role.matchIndex[from]!
+    const matched = role.matchIndex[from]
     // The round continues, or the promotion has to wait for another change.
     if (matched < target || !mayChange(state)) {
       return isActive ? ignore : next({ ...state, role: { ...role, learner: { ...role.learner, isActive: true } } })

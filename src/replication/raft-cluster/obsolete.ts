@@ -29,7 +29,7 @@ export const obsoleteAtRaftServer =
         if (message.term !== currentTerm) return message.term < currentTerm
         if (role._tag !== "Leader") return role._tag !== "Candidate"
         // Check-quorum counts even a duplicate.
-        return role.active === undefined && !usesDuplicates && message.index <= role.matchIndex[from]!
+        return role.active === undefined && !usesDuplicates && message.index <= role.matchIndex[from]
       case "Confirmed":
       case "ChunkReceived":
         return message.term < currentTerm

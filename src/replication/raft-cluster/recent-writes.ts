@@ -17,7 +17,7 @@ export const withWrites = <V>(
   const merged = new Map<string, V | Schema.Json>(Object.entries(store))
   for (const [key, values] of Object.values(writes).flatMap((bucket) => Object.entries(bucket))) {
     if (values.length === 0) merged.delete(key)
-    else merged.set(key, values[0]!)
+    else merged.set(key, values[0])
   }
   return Object.fromEntries(merged)
 }

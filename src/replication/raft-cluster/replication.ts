@@ -48,7 +48,7 @@ const commit = (settings: Settings, state: State): Step => {
   const { self, servers } = settings
   const { commitIndex, currentTerm, role } = state
   if (role._tag !== "Leader") return next(state)
-  const storing = (index: number) => servers.filter((name) => name === self || role.matchIndex[name]! >= index)
+  const storing = (index: number) => servers.filter((name) => name === self || role.matchIndex[name] >= index)
   // An entry of an earlier term can be overwritten even if a majority stores it (figure 8). So it is committed only
   // indirectly, by a later entry of the leader's own term.
   const last = range(commitIndex + 1, lastIndex(state)).findLast((index) =>

@@ -31,7 +31,7 @@ const baseOf = (sessions: Sessions): Sessions => unmerged.get(sessions) ?? sessi
 /** The part of a store that an operation on this key can see. */
 const partOf = ({ recentWrites, sessions }: State, key: string): Store => {
   const [recent = {}, store] = [recentWrites?.[bucketOf(key)], baseOf(sessions).object as Store]
-  const values = Object.hasOwn(recent, key) ? recent[key]! : Object.hasOwn(store, key) ? [store[key]!] : []
+  const values = Object.hasOwn(recent, key) ? recent[key] : Object.hasOwn(store, key) ? [store[key]!] : []
   return Object.fromEntries(values.map((value) => [key, value]))
 }
 

@@ -189,7 +189,7 @@ export const viewstampedReplica = (
   type Commands = ReadonlyArray<MachineCommand<typeof constructors>>
   type Step = Next<State, MachineCommand<typeof constructors>>
 
-  const primaryOf = (view: number): string => viewstampedView(replicas, view).members[0]!
+  const primaryOf = (view: number): string => viewstampedView(replicas, view).members[0]
 
   /** Restarts the timer for the primary of a view, and cancels those for all other replicas. */
   const monitorPrimary = (view: number, timeout = heartbeats?.timeout): Commands =>

@@ -110,7 +110,7 @@ export const loadBalancer = (
     }) as { readonly unfinished: typeof unfinished },
     volatile: {
       /** The state of the balancing algorithm. */
-      balancing: balancer.state as Schema.Schema<any> as Schema.Top,
+      balancing: balancer.state as Schema.Top,
       ...(releases && {
         /** The requests that the algorithm counts, once for each time that it has routed them. */
         active,
@@ -138,7 +138,7 @@ export const loadBalancer = (
     const { unfinished: before = [] } = state
     const moved = before.filter(hasRecoveriesLeft).map((open) => ({
       ...open,
-      server: servers[(servers.indexOf(open.server) + 1) % servers.length]!,
+      server: servers[(servers.indexOf(open.server) + 1) % servers.length],
       recoveries: maxRecoveries === Infinity ? 0 : open.recoveries + 1,
     }))
     const unfinished = renews

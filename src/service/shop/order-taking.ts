@@ -208,7 +208,7 @@ export const orderTaking = (
        */
       Routed: (state, { client, key, request }) => {
         const id = idOf({ client, key })
-        if (Object.hasOwn(state.told, id)) return next(state, report({ client, key }, state.told[id]!))
+        if (Object.hasOwn(state.told, id)) return next(state, report({ client, key }, state.told[id]))
         if (state.working !== null) return idOf(state.working) === id ? ignore : defer
         return startStep(state, { client, key, order: request as ShopOrder, step: "look" })
       },

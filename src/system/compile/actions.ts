@@ -24,7 +24,7 @@ import type { Timer } from "../environment/clock.ts"
 import { disconnected } from "../environment/connection.ts"
 import { retainsDelivered } from "../environment/delivery-tracking.ts"
 import { ageOf, type InFlight, unqueued } from "../environment/in-flight.ts"
-import { type Channel, channelName, type Envelope } from "../environment/network.ts"
+import { type Channel, channelName } from "../environment/network.ts"
 import type { Fault } from "../faults/fault.ts"
 import { type AnyProcess, ignore } from "../process/process.ts"
 import type { CrashInStep, SystemSteps } from "./step.ts"
@@ -174,7 +174,7 @@ export class SystemActions {
 
   #inputActions(language: Language<any>): ReadonlyArray<Actions<any>> {
     return this.#blueprint.definition.processes.flatMap(({ name, process }) =>
-      Object.entries((process as AnyProcess).inputs).map(([input, { isDue = false, parameters }]) => {
+      Object.entries(process.inputs).map(([input, { isDue = false, parameters }]) => {
         const chosen = this.#reactions(language, `${name}.${input}`, parameters, (s, args, crash) => {
           if (!this.#steps.isUp(s, name)) return false
           const event = { _tag: "Input", input, args } as const
@@ -191,7 +191,7 @@ export class SystemActions {
           )
         }, [name])
         const action = `${name}.${input}`
-        return isDue ? { ...chosen, [action]: fair(chosen[action] as Action<any>, "weak", []) } : chosen
+        return isDue ? { ...chosen, [action]: fair(chosen[action], "weak", []) } : chosen
       })
     )
   }
@@ -223,7 +223,7 @@ export class SystemActions {
     const redeliver = (s: AnyState, args: any, crash?: CrashInStep): Update | false => {
       const spent = this.#steps.spend(s, "duplication")
       const update = spent && deliver(true)(s, args, crash)
-      return update && merged(update, spent as Update)
+      return update && merged(update, spent)
     }
     const keeps = retainsDelivered(network)
     return {
@@ -233,7 +233,7 @@ export class SystemActions {
         lose: action(parameters, (s: AnyState, args: any) => {
           const envelope = envelopeAt(s, args)
           const spent = envelope !== undefined && this.#steps.spend(s, "loss")
-          return spent && merged(spent, this.#steps.without(s, envelope as Envelope)) as {}
+          return spent && merged(spent, this.#steps.without(s, envelope)) as never
         }),
       }),
     }
@@ -241,9 +241,7 @@ export class SystemActions {
 
   #timerActions(language: Language<any>): Actions<any> {
     if (
-      this.#blueprint.definition.processes.every(({ process }) =>
-        Object.keys((process as AnyProcess).timers).length === 0
-      )
+      this.#blueprint.definition.processes.every(({ process }) => Object.keys(process.timers).length === 0)
     ) {
       return {}
     }
@@ -268,7 +266,7 @@ export class SystemActions {
     const hit = (kind: Fault, processes: ReadonlyArray<string>, then: (s: AnyState, process: string) => Update) =>
       action({ process: processes }, (s: AnyState, { process }) => {
         const spent = this.#steps.isUp(s, process) && this.#steps.spend(s, kind, process)
-        return spent && merged(spent, then(s, process)) as {}
+        return spent && merged(spent, then(s, process)) as never
       })
     return {
       ...(crashing !== undefined && {
@@ -278,7 +276,7 @@ export class SystemActions {
           const up = this.#steps.up(s, process)
           const event = { _tag: "Restart" } as const
           const reaction = this.#steps.react(s, process, event)
-          return reaction._tag !== "Next" ? up : this.#steps.step(s, process, event, reaction, [], up) as {}
+          return (reaction._tag !== "Next" ? up : this.#steps.step(s, process, event, reaction, [], up)) as never
         }),
       }),
       ...(stopping !== undefined && {
@@ -352,7 +350,7 @@ export class SystemActions {
     return {
       cut: action({ side: bipartitions(this.#blueprint.names) }, (s: AnyState, { side }) => {
         const spent = s.cut === null && this.#steps.spend(s, "partitions")
-        return spent && merged(spent, { cut: side }) as {}
+        return spent && merged(spent, { cut: side }) as never
       }),
       heal: action((s: AnyState) => s.cut !== null && { cut: null }),
     }
@@ -367,7 +365,7 @@ export class SystemActions {
       cutLink: action({ link }, (s: AnyState, { link }) => {
         const name = channelName(link)
         const spent = !s.cutLinks.includes(name) && this.#steps.spend(s, "links")
-        return spent && merged(spent, { cutLinks: [...s.cutLinks, name].toSorted() }) as {}
+        return spent && merged(spent, { cutLinks: [...s.cutLinks, name].toSorted() }) as never
       }),
       healLink: action({ link }, (s: AnyState, { link }) => {
         const name = channelName(link)
@@ -396,7 +394,7 @@ export class SystemActions {
         disconnect: language.action({ ends: pairs }, (s: AnyState, { ends: [one, other] }) => {
           const areBothAlive = !this.#steps.isDown(s, one) && !this.#steps.isDown(s, other)
           const spent = areBothAlive && this.#steps.spend(s, "disconnects")
-          return spent && merged(spent, disconnected(one, other)) as {}
+          return spent && merged(spent, disconnected(one, other)) as never
         }),
       }),
       ...this.#reactions(language, "closed", { end: language.each("broken") }, closed, withClosedHandler),

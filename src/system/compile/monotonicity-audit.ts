@@ -68,7 +68,7 @@ export class MonotonicityAudit {
   property(name: string, property: Property): Property {
     // In a terminal state, a dead message is left only behind a deferred one, so it changes no absence test.
     if (property.about === "ends") {
-      return { ...property, mayEnd: (s) => this.#results(s, () => property.mayEnd(s))[0]! }
+      return { ...property, mayEnd: (s) => this.#results(s, () => property.mayEnd(s))[0] }
     }
     if (property.about !== "states") return property
     const original: Predicate = property.holds
@@ -78,7 +78,7 @@ export class MonotonicityAudit {
       if (!isDecisive(results[0]) && results.some(isDecisive)) {
         this.#report({ property: name, text: `any message in flight can decide ${name}` })
       }
-      return results[0]!
+      return results[0]
     }
     const premise = original[PREMISE]
     const mayApply: Predicate = (s, args) => this.#results(s, () => premise!(s, args)).includes(true)

@@ -50,7 +50,7 @@ export class TimeActions {
       ...(jumps.total !== 0 && {
         jump: action({ process: names, by: jumps.by }, (s: AnyState, { by, process }) => {
           const spent = this.#steps.spend(s, "jumps")
-          return spent && merged(spent, moved(s, process, by)) as {}
+          return spent && merged(spent, moved(s, process, by)) as never
         }),
       }),
     }
@@ -102,7 +102,7 @@ export class TimeActions {
       const least = 0 - late
       const sooner = (timer: Timer): Timer => ({
         ...timer,
-        at: Math.max(timer.at as number - (elapsed[timer.process] as number), least),
+        at: Math.max(timer.at as number - elapsed[timer.process], least),
       })
       return { timers: Array.from<Timer>(s.timers).map(sooner) }
     }

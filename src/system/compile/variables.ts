@@ -51,7 +51,7 @@ const observedOf = ({ definition }: Blueprint): { readonly [field: string]: Stru
       {
         ...struct(Object.fromEntries(
           processes.filter(({ process }) => (process.observed as ReadonlyArray<string>).includes(field))
-            .map(({ name, process }) => [name, fieldsOf(process)[field] as Schema.Top]),
+            .map(({ name, process }) => [name, fieldsOf(process)[field]]),
         )),
         copyOf: { variable: "state", field },
       },

@@ -266,7 +266,7 @@ const compose = <R extends ProcessRoles>(
     throw new InvalidDefinition({ reason: `mayIgnore lists ${unwired}, which has no wire; expected one of: ${known}` })
   }
   const rolesByTag = listeners(all)
-  const of = (role: string) => roles[role] as AnyProcess
+  const of = (role: string) => roles[role]
   const prefixed = (role: string, things: object) =>
     Object.fromEntries(Object.entries(things).map(([name, thing]) => [`${role}.${name}`, thing]))
   const fields = new Map(all.map(([role, process]) => [role, Object.keys(fieldsOf(process))]))

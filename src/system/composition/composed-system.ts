@@ -241,7 +241,7 @@ export const composedSystem = <
   const own = plan(definition.faults ?? {}, all.map(({ name }) => name))
   const detector = composedDetector(definition.detector, subsystems)
   const recording = definition.recording ?? recordingOf(subsystems)
-  return system({
+  return system<ComposedProcesses<L, S>, N, C, R, G>({
     ...definition,
     processes: all as ComposedProcesses<L, S>,
     faults: mergeFaults([...subsystems.flatMap(({ faults }) => faults), ...own]),
@@ -264,5 +264,5 @@ export const composedSystem = <
       ),
       ...definition.obligations ?? [],
     ],
-  } as SystemDefinition<ComposedProcesses<L, S>, N, C, R, G>)
+  })
 }

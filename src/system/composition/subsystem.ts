@@ -103,7 +103,7 @@ export const subsystem = <const N extends string, const L extends Processes, con
 ): Subsystem<N, L, P> => {
   const { detector, faults, names } = blueprint(definition)
   const outside = new Map(
-    names.map((inner) => [inner, Object.hasOwn(players, inner) ? players[inner]! : `${name}.${inner}`]),
+    names.map((inner) => [inner, Object.hasOwn(players, inner) ? players[inner] : `${name}.${inner}`]),
   )
   const inside = new Map(Array.from(outside, ([inner, outer]) => [outer, inner]))
   const unknown = Object.keys(players).find((inner) => !outside.has(inner))

@@ -47,7 +47,7 @@ const pairOf = (fault: LinkFault, given: unknown): Pair => {
   if (!Array.isArray(given) || given.length !== 2 || !given.every(isSide)) {
     throw invalid("which is not a pair; write of: [[\"a\", \"b\"]], with a name or an array of names on each side")
   }
-  const [from, to] = [[given[0]!].flat(), [given[1]!].flat()]
+  const [from, to] = [[given[0]].flat(), [given[1]].flat()]
   if (!from.some((one) => to.some((other) => one !== other))) {
     throw invalid("which does not pair two different processes; name a process on each side, or remove the pair")
   }

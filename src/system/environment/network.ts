@@ -292,7 +292,7 @@ interface Searchable {
 
 /** `Object.values` would read every channel first. */
 const areEmpty = (channels: Traffic["channels"] = {}): boolean =>
-  Object.keys(channels).every((name) => channels[name]!.length === 0)
+  Object.keys(channels).every((name) => channels[name].length === 0)
 
 /**
  * Tests whether the network is quiescent: no message is in flight, and every broken connection has been noticed. It

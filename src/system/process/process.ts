@@ -426,7 +426,7 @@ export const resettable = <S extends object>(
   initial: S,
 ): S => {
   const persistent = { ...durable, ...unforced }
-  const isOptional = (field: string): boolean => Object.hasOwn(persistent, field) && isOptionalField(persistent[field]!)
+  const isOptional = (field: string): boolean => Object.hasOwn(persistent, field) && isOptionalField(persistent[field])
   return Object.fromEntries(Object.entries(initial).filter(([field]) => !isOptional(field))) as S
 }
 

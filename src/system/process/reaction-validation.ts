@@ -16,7 +16,7 @@ import { type ValidChange, validChange } from "./valid-change.ts"
 export const lenientValidatorOf = (schema: Schema.Top): Validator => {
   const isValid = quickCheck(schema)
   const is = Schema.is(schema)
-  const validate = validatorOf(schema as Schema.Schema<unknown>)
+  const validate = validatorOf(schema)
   return (value) => isValid(value) || is(value) ? undefined : validate(value)
 }
 

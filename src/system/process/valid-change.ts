@@ -41,7 +41,7 @@ const changeOf = (ast: SchemaAST.AST): ValidChange => {
   // A check may relate the parts to each other.
   if (ast.checks !== undefined) return () => false
   if (ast._tag === "Arrays" && ast.elements.length === 0 && ast.rest.length === 1) {
-    const element = partOf(ast.rest[0]!)
+    const element = partOf(ast.rest[0])
     return (before, after) => {
       if (!Array.isArray(before) || !Array.isArray(after)) return false
       for (let at = 0; at < after.length; at++) {

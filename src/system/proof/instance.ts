@@ -124,7 +124,7 @@ export const instantiate = (define: ProofDefinition, given: InstanceValues, defa
       (entries) => keys.map((key) => check(`${name} of ${key}`, entries[key])),
     )
     return (key) => {
-      if (keys.includes(key)) return entries[key]!
+      if (keys.includes(key)) return entries[key]
       throw invalid(`${name} has no value for ${show(key)}; expected one of: ${keys.join(", ")}`)
     }
   }
@@ -163,7 +163,7 @@ export const instantiate = (define: ProofDefinition, given: InstanceValues, defa
       return value
     },
     choice: (name, keys, options) =>
-      table(name, `any ${name} for each`, keys, (index) => options[index % options.length]!, (entry, value) => {
+      table(name, `any ${name} for each`, keys, (index) => options[index % options.length], (entry, value) => {
         if (value !== undefined && options.includes(value)) return
         throw invalid(`${entry} is ${show(value)}; expected one of: ${options.join(", ")}`)
       }),
@@ -195,5 +195,5 @@ export const instantiate = (define: ProofDefinition, given: InstanceValues, defa
   const statements = checkedStatements(define(any))
   if (systems.length !== 1) throw invalid(`a proof must call system once, but calls it ${systems.length} times`)
   withKnownKeys("the instance of a proof", chosen, [...values.keys()])
-  return { values: Object.fromEntries(values), unknowns, fixed, system: systems[0]!, statements }
+  return { values: Object.fromEntries(values), unknowns, fixed, system: systems[0], statements }
 }

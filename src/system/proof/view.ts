@@ -73,7 +73,7 @@ export const viewsOf = (system: ProofSystem): (concrete: ConcreteState) => Proof
     },
     armed: (process: string, timer: string) => concrete.isArmed(known(process), declared("timer", timer, timers)),
     ghost: (process: string, ghost: string) => {
-      const { of } = ghosts[declared("ghost", ghost, Object.keys(ghosts))]!
+      const { of } = ghosts[declared("ghost", ghost, Object.keys(ghosts))]
       return concrete.ghost(declared(`owner of the ghost ${ghost}`, process, of), ghost)
     },
     now: (process: string) => {

@@ -31,7 +31,7 @@ export type NodeEvent =
   | { readonly _tag: "Ready" }
   | { readonly _tag: "Decided"; readonly transaction: string; readonly outcome: TransactionOutcome }
 
-const { database, directory, name, peers } = JSON.parse(process.argv[2] as string) as NodeSettings
+const { database, directory, name, peers } = JSON.parse(process.argv[2]) as NodeSettings
 const notify = (event: NodeEvent): void => void process.send?.(event)
 
 let crashCountdown = Infinity

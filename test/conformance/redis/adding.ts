@@ -10,7 +10,7 @@ import { Lock } from "./lock.ts"
 import type { Scenario } from "./sleeper.ts"
 
 export default async ({ call, servers: { redis: address } }: Client) => {
-  const redis = await createClient({ socket: { host: "127.0.0.1", port: address?.port as number } }).connect()
+  const redis = await createClient({ socket: { host: "127.0.0.1", port: address?.port } }).connect()
   const { kind, milliseconds } = JSON.parse(await redis.get("story") as string) as Scenario
   const lock = new Lock(redis, kind, milliseconds)
   await call({ _tag: "Lock" }, async () => {

@@ -10,7 +10,7 @@ import type { Client } from "../../../model-check/testing/experiment/index.ts"
 const connected = (port: number) => createClient({ socket: { host: "127.0.0.1", port } }).connect()
 
 export default async ({ call, client, servers: { primary, sentinel } }: Client) => {
-  const first = primary?.port as number
+  const first = primary?.port
   if (client === 0) {
     const redis = await connected(first)
     redis.on("error", () => {})
@@ -26,7 +26,7 @@ export default async ({ call, client, servers: { primary, sentinel } }: Client) 
     })
     redis.destroy()
   } else {
-    const watcher = await connected(sentinel?.port as number)
+    const watcher = await connected(sentinel?.port)
     let port = first
     while (port === first) {
       await pause(20)

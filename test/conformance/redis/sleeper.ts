@@ -22,7 +22,7 @@ export interface Scenario {
 }
 
 export default async ({ call, client, servers: { redis: address } }: Client) => {
-  const redis = createClient({ socket: { host: "127.0.0.1", port: address?.port as number } })
+  const redis = createClient({ socket: { host: "127.0.0.1", port: address?.port } })
   await redis.connect()
   const { kind, milliseconds, wakesInTime = false } = JSON.parse(await redis.get("story") as string) as Scenario
   const lock = new Lock(redis, kind, milliseconds)

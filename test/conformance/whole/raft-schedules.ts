@@ -62,7 +62,7 @@ const store = (
       ...isBroken && mistake,
     })
     const processes = definition.processes.map(({ name, process }) => {
-      const server = contacts[Number(name.slice(1)) - 1] as string
+      const server = contacts[Number(name.slice(1)) - 1]
       const own = name.startsWith("c")
         ? raftClient({ operations, requests: "unbounded", servers: [server] })
         : process

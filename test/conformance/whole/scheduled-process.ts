@@ -61,7 +61,7 @@ const startNode = async ({ acceptDataLoss, directory, isBroken, name, schedule }
     environment({}),
   )
   const started = Effect.gen(function*() {
-    const { system } = schedules[schedule]!
+    const { system } = schedules[schedule]
     const own = start(system(isBroken), { name, milliseconds: TICK, trace: false, acceptDataLoss })
     return yield* Effect.provideContext(own, yield* Layer.build(ports))
   })

@@ -20,7 +20,7 @@ beforeAll(async () => {
 afterAll(() => hosts[Symbol.asyncDispose]())
 
 const judged = async (schedule: string, isBroken: boolean): Promise<HistoryVerdict<any, any>> => {
-  const { script, object, processes } = schedules[schedule]!
+  const { script, object, processes } = schedules[schedule]
   const timeout = isBroken ? TIMEOUTS.broken : TIMEOUTS.kept
   await using run = await ScheduledRun.start(hosts, { schedule, isBroken, processes, timeout })
   // Without the bug, the schedule ends at the first step that the correct protocol prevents.

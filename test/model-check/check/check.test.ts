@@ -398,7 +398,7 @@ describe("a check that ends early", () => {
     const seen: Array<Report> = []
     const found = { ...endless, properties: { ...endless.properties, small: integers.always((s) => s.n < 3) } }
     await run(found, { keepGoing: true, maxSeconds: 0.3, onProgress: (_, report) => seen.push(report()) })
-    expect(property(seen[0] as Report, "small")).toMatchObject({ verdict: "violated", steps: 3 })
+    expect(property(seen[0], "small")).toMatchObject({ verdict: "violated", steps: 3 })
     expect(seen.at(-1)?.properties.find(({ name }) => name === "small")?.trace).toBe(
       seen[0]?.properties.find(({ name }) => name === "small")?.trace,
     )

@@ -32,7 +32,7 @@ const TRAITS: { readonly [trait in Trait]: readonly [label: string, options?: ()
   obsolete: ["`obsolete`", () => ({ obsolete: true })],
   threads: ["threads", () => ({ threads: { count: 2, module: new URL("ballots.ts", import.meta.url) } })],
   checkpoint: ["checkpoint", () => ({ checkpoint: { folder: mkdtempSync(join(root, "run-")) } })],
-  cluster: ["cluster", () => ({ cluster: runnersInMemory(1)[0]! })],
+  cluster: ["cluster", () => ({ cluster: runnersInMemory(1)[0] })],
 }
 const traits = Object.keys(TRAITS) as ReadonlyArray<Trait>
 

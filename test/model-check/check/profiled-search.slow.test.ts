@@ -66,9 +66,9 @@ describe("a profile", () => {
     ])
     expect(profile.reduce((sum, { calls }) => sum + calls, 0)).toBe(userCalls)
     const [first, second] = profile
-    expect(first!.seconds).toBeCloseTo(0.003 * first!.calls)
-    expect(first!.share).toBeCloseTo(first!.seconds / seconds)
-    expect(second!.readsPerCall).toBe(1)
+    expect(first.seconds).toBeCloseTo(0.003 * first.calls)
+    expect(first.share).toBeCloseTo(first.seconds / seconds)
+    expect(second.readsPerCall).toBe(1)
   })
 
   it("has the reads of a function whose tree was abandoned", () => {
@@ -127,8 +127,8 @@ describe("a profile", () => {
     fc.assert(
       fc.property(soundDescription, (description) => {
         const [on, off] = [true, false].map((profile) => checked(randomModel(description), { profile, maxStates: 200 }))
-        expect(rest(on!)).toEqual(rest(off!))
-        expect([on!.profile === undefined, off!.profile]).toEqual([false, undefined])
+        expect(rest(on)).toEqual(rest(off))
+        expect([on.profile === undefined, off.profile]).toEqual([false, undefined])
       }),
       { numRuns: models(10), ...replay },
     )

@@ -60,15 +60,15 @@ describe("authentication", () => {
     ["a foreign certificate", { tls: ours }, { tls: { ...theirs, ca: ours.ca } }, "not trusted", "may not trust this"],
   ])("rejects a runner with %s, and both sides report why", async (_, right, wrong, rejection, complaint) => {
     const runners = await addresses(2)
-    const first = await joined({ runners, self: runners[0]!, ...right })
-    const stranger = await joined({ runners, self: runners[1]!, ...wrong })
+    const first = await joined({ runners, self: runners[0], ...right })
+    const stranger = await joined({ runners, self: runners[1], ...wrong })
     void stranger.exchange(["stranger", "stranger"]).catch(() => {})
     await notices(first, rejection)
     await notices(stranger, complaint)
     const exchange = first.exchange(["first", "first"])
     await notices(first, `waiting for ${runners[1]}`)
     await stranger.leave()
-    const second = await joined({ runners, self: runners[1]!, ...right })
+    const second = await joined({ runners, self: runners[1], ...right })
     const both = await Promise.all([exchange, second.exchange(["second", "second"])])
     expect(both).toEqual([["first", "second"], ["first", "second"]])
     expect(await Promise.all([first, second].map(checked))).toEqual([12, 12])
@@ -81,8 +81,8 @@ describe("authentication", () => {
     writeFileSync(file, `${secret}\n`)
     const command = ["cluster", "two-phase/3-rms", "--json", "--runners", runners.join(), "--as"]
     const runs = await Promise.all([
-      touchstone(...command, runners[0]!, "--secret-file", file),
-      touchstoneWith({ TOUCHSTONE_SECRET: secret }, ...command, runners[1]!),
+      touchstone(...command, runners[0], "--secret-file", file),
+      touchstoneWith({ TOUCHSTONE_SECRET: secret }, ...command, runners[1]),
     ])
     expect(runs.map(({ status, stdout }) => [status, JSON.parse(stdout).distinct])).toEqual([[0, 288], [0, 288]])
   })
@@ -95,7 +95,7 @@ describe("authentication", () => {
     [["--listen", "a b"], "\"a b\" is not a valid listen address"],
   ])("rejects the flags %j", async (flags, message) => {
     const [self] = await addresses(1)
-    const { status, stderr } = await run("cluster", "two-phase/3-rms", "--runners", self!, "--as", self!, ...flags)
+    const { status, stderr } = await run("cluster", "two-phase/3-rms", "--runners", self, "--as", self, ...flags)
     expect([status, stderr]).toEqual([2, expect.stringContaining(message)])
   })
 })
@@ -146,8 +146,8 @@ long("resends a message whose connection went silent in an outage", async () => 
     if (Buffer.from(options?.body as Uint8Array ?? []).includes("delayed") && ++attempts === 1) isDown = true
     return isDown ? new Promise(() => {}) : fetch(url, options)
   })
-  const exchanges = Promise.all([both[0]!.exchange(["own", "delayed"]), both[1]!.exchange(["other", "own"])])
-  await notices(both[0]!, "which is not responding")
+  const exchanges = Promise.all([both[0].exchange(["own", "delayed"]), both[1].exchange(["other", "own"])])
+  await notices(both[0], "which is not responding")
   isDown = false
   expect([await exchanges, attempts]).toEqual([[["own", "other"], ["delayed", "own"]], 2])
 })
@@ -164,25 +164,25 @@ describe("a runner that dies at the end", () => {
     )
     const isLast = ([{ message }]: ReadonlyArray<any>) => message?.isOpen === false && "paths" in message
     const losing: Runners["exchange"] = (all) =>
-      dying!.exchange(isLast(all) ? all.with(2, "a lost letter" as never) : all)
+      dying.exchange(isLast(all) ? all.with(2, "a lost letter" as never) : all)
     const dies: Runners["exchange"] = async (all) => {
-      const answers = await first!.exchange(all)
+      const answers = await first.exchange(all)
       if (isLast(all)) died.resolve()
       return answers
     }
     const died = Promise.withResolvers<void>()
-    const reports = [checked({ ...first!, exchange: dies }).finally(first!.leave), checked(third!)]
-    void checked({ ...dying!, exchange: losing }).catch(() => {})
+    const reports = [checked({ ...first, exchange: dies }).finally(first.leave), checked(third)]
+    void checked({ ...dying, exchange: losing }).catch(() => {})
     await died.promise
-    await dying!.leave()
-    reports.push(checked(await joined({ runners, self: runners[1]! })))
+    await dying.leave()
+    reports.push(checked(await joined({ runners, self: runners[1] })))
     expect(await Promise.all(reports)).toEqual([12, 12, 12])
   })
 
   it("does not block runners that have the result", async () => {
     const runners = await addresses(2)
     const [first, dying] = await Promise.all(runners.map((self) => joined({ runners, self })))
-    const reports = [checked(first!), checked({ ...dying!, finish: dying!.leave })]
+    const reports = [checked(first), checked({ ...dying, finish: dying.leave })]
     await reports[1]
     // Fast-forward the clock past the wait for the silent runner.
     const now = performance.now.bind(performance)

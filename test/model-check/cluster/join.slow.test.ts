@@ -23,13 +23,13 @@ it("delivers each message to its receiver, and restarts all runners when one is 
   const runners = await addresses(3)
   const notices: Array<string> = []
   const runner = (self: number) =>
-    joined({ runners, self: runners[self]!, onNotice: (notice) => self === 0 && notices.push(notice) })
+    joined({ runners, self: runners[self], onNotice: (notice) => self === 0 && notices.push(notice) })
   const all = await Promise.all([0, 1, 2].map(runner))
-  const send = (round: number, from: number) => all[from]!.exchange([0, 1, 2].map((to) => `${round}: ${from} to ${to}`))
+  const send = (round: number, from: number) => all[from].exchange([0, 1, 2].map((to) => `${round}: ${from} to ${to}`))
   const expectedIn = (round: number) => [0, 1, 2].map((to) => [0, 1, 2].map((from) => `${round}: ${from} to ${to}`))
   expect(await Promise.all([0, 1, 2].map((from) => send(1, from)))).toEqual(expectedIn(1))
 
-  await all[2]!.leave()
+  await all[2].leave()
   const aborted = [0, 1].map((from) => send(2, from).catch((error) => error))
   all[2] = await runner(2)
   const early = send(3, 2)
@@ -44,7 +44,7 @@ it("starts although fetch reuses a dead connection to the previous runner on its
   const runners = await addresses(1)
   const cause = Object.assign(new Error("other side closed"), { code: "UND_ERR_SOCKET" })
   using fetching = vi.spyOn(globalThis, "fetch").mockRejectedValueOnce(new TypeError("fetch failed", { cause }))
-  const { exchange } = await joined({ runners, self: runners[0]! })
+  const { exchange } = await joined({ runners, self: runners[0] })
   expect(fetching).toHaveBeenCalled()
   expect(await exchange(["own"])).toEqual(["own"])
 })
@@ -76,14 +76,14 @@ describe("rejects", () => {
 
   it("a port that is in use", async () => {
     const runners = await addresses(1)
-    await joined({ runners, self: runners[0]! })
-    await expect(joined({ runners, self: runners[0]! })).rejects.toThrow("address already in use")
+    await joined({ runners, self: runners[0] })
+    await expect(joined({ runners, self: runners[0] })).rejects.toThrow("address already in use")
   })
 
   it("a runner with another list", async () => {
     const runners = await addresses(2)
-    const first = await joined({ runners, self: runners[0]! })
-    await joined({ runners: runners.toReversed(), self: runners[1]! })
+    const first = await joined({ runners, self: runners[0] })
+    await joined({ runners: runners.toReversed(), self: runners[1] })
     await expect(first.exchange([0, 0])).rejects.toThrow("all runners need the same list, in the same order")
   })
 
@@ -92,7 +92,7 @@ describe("rejects", () => {
     [{ threads: { count: 2, module: "" } }, "a runner is single-threaded; start one runner per core"],
   ])("a check with %j", async (options, reason) => {
     const runners = await addresses(1)
-    const cluster = await joined({ runners, self: runners[0]! })
+    const cluster = await joined({ runners, self: runners[0] })
     await expect(Effect.runPromise(check(TwoPhase({ rms: 2 }), { ...options, cluster }))).rejects.toThrow(
       `this search cannot run on a cluster: ${reason}`,
     )

@@ -28,7 +28,7 @@ const generator = <A>(
         const size = agree(modelOf(description), choices, most)
         // A tiny model, or one that both reject, is compared too, but does not count as a run.
         fc.pre(size !== undefined && size > 5)
-        onSize(size as number)
+        onSize(size)
       }),
       { numRuns: runs, ...replay },
     ),

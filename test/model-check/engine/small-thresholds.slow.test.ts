@@ -60,7 +60,7 @@ it.each([
           lower(thresholds)
           const size = agree(modelOf(), choices, 150)
           fc.pre(size !== undefined)
-          most = Math.max(most, size as number)
+          most = Math.max(most, size)
         },
       ),
       { numRuns: models(12), ...replay },
@@ -138,7 +138,7 @@ it("chooses the same canonical counterexamples, and takes the same walks, under 
         }
       })
       expect(lowered).toEqual(usual)
-      violations += usual!.violated.length
+      violations += usual.violated.length
     }),
     { numRuns: runs, ...replay },
   )

@@ -202,7 +202,7 @@ describe("a configuration with a specification page", () => {
     const explorer = narrated({ Prepare: ({ after }) => after.missing.field })
     const [first] = explorer.sceneAt([]).next
     expect(first?.sentence).toBeUndefined()
-    expect(explorer.sceneAt([first!.name]).trace).toContain(first!.says)
+    expect(explorer.sceneAt([first.name]).trace).toContain(first.says)
   })
 })
 

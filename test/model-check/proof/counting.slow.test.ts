@@ -5,7 +5,7 @@ import { type ProofResult, proofText } from "../../../model-check/proof/index.ts
 import { proofsOf } from "./modules.ts"
 import { resultOf } from "./solver.ts"
 
-const resultFor = async (text: string): Promise<ProofResult> => resultOf((await proofsOf(text))[0]!)
+const resultFor = async (text: string): Promise<ProofResult> => resultOf((await proofsOf(text))[0])
 
 const checked = async (text: string) => Effect.runPromise(check((await proofsOf(text))[0].model(1)))
 

@@ -45,7 +45,7 @@ export const handlersOf = ({ handlers, ...row }: (typeof SUBSET)[string]): Reado
 /** A handler and a claim. */
 export const code: fc.Arbitrary<{ readonly handler: string; readonly claim: string }> = choices.map((pick) => {
   const selects = pick([true, false])
-  const commands = [templatesOf("command", true), SUBSET["timers"]!.command!].map(pick)
+  const commands = [templatesOf("command", true), SUBSET["timers"].command!].map(pick)
   const reaction = `next({ ...s, ${pick(templatesOf("update", true))} }, ${commands.join()})`
   const test = `((from, isDue) => ${pick(templatesOf("bool", false))})(m.from, () => v.armed(self, 't'))`
   return {

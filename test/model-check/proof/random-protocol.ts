@@ -14,7 +14,7 @@ export type Chooser = <A>(options: ReadonlyArray<A>) => A
 
 /** A source of random choices. */
 export const choices: fc.Arbitrary<Chooser> = fc.noBias(fc.infiniteStream(fc.nat()))
-  .map((numbers) => (options) => options[numbers.next().value % options.length]!)
+  .map((numbers) => (options) => options[numbers.next().value % options.length])
 
 /** Everything about the node `p` in the view `s`. Claims leave out the timer, which the engine drops at a crash. */
 const ATOMS = [
@@ -42,7 +42,7 @@ type Kind = keyof typeof SHORTCUTS
 /** Nodes send requests to a hub, which acknowledges them. Returns the text of a proof, given that of its statements. */
 const protocol = (pick: Chooser, kind: Kind, duplication: boolean): (statements: string) => string => {
   // Without duplication, a process that forgets or retries would have a message in flight twice.
-  const ifRepeatable = (options: ReadonlyArray<string>): string => duplication ? pick(options) : options[0]!
+  const ifRepeatable = (options: ReadonlyArray<string>): string => duplication ? pick(options) : options[0]
   const text = `
 const messages = Schema.TaggedUnion({ Request: {}, Ack: {} })
 const H = machine({ ${pick(["durable", "volatile"])}: { seen: Schema.Array(Schema.String) }, messages })
@@ -85,10 +85,10 @@ export const random = proof({ name: "random", module: import.meta.url }, (any) =
 
 /** The values that the atoms of a node can have together, with two nodes and no missing message. */
 const reachableVectors = async (text: (statements: string) => string): Promise<ReadonlyArray<number>> => {
-  const { define, module } = (await proofsOf(text(`vector: always("", (s) => ((p) => ${VECTOR})("p1"))`)))[0]!
+  const { define, module } = (await proofsOf(text(`vector: always("", (s) => ((p) => ${VECTOR})("p1"))`)))[0]
   const vectors = new Set<number>()
   const recording = proof({ name: "recording", module }, (any) => {
-    const vector = define(any)["vector"]!
+    const vector = define(any)["vector"]
     return { recorded: { ...vector, holds: (s) => vectors.add(Number(vector.holds(s, s))).size > 0 } }
   })
   await Effect.runPromise(check(recording.model(2)))

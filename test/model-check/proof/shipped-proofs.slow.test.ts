@@ -31,9 +31,9 @@ describe.each(proofs)("$name", (proof) => {
     const safety = suites.find(({ name }) => name === proof.name)!.configurations
       .flatMap(({ constants, model }) => Object.entries(model(constants).properties))
       .filter(([, { kind }]) => ["always", "step", "refines"].includes(kind))
-      .map(([name]) => name.split(" ")[0]!)
+      .map(([name]) => name.split(" ")[0])
     expect(proved).toEqual(new Set(claimsOf(proof)))
-    const others = row.endsWith("| all others |") ? [] : safety.filter((name) => !proved!.has(name))
+    const others = row.endsWith("| all others |") ? [] : safety.filter((name) => !proved.has(name))
     expect(unproved).toEqual(new Set(others))
   })
 })
@@ -103,7 +103,7 @@ describe("a seeded bug that violates a proved claim", () => {
 const withText = async (proof: Proof, files: ReadonlyArray<string>, changed: string, text: string): Promise<Proof> => {
   const own = `spec/${proof.name}-proof.ts`
   const copies = [own, ...files].map((path) => [path, relocated(path, path === changed ? text : sourceOf(path), files)])
-  return (await proofsAt(new URL(own, written(Object.fromEntries(copies)))))[0]!
+  return (await proofsAt(new URL(own, written(Object.fromEntries(copies)))))[0]
 }
 
 describe("a setting that is known to be unsafe", () => {
@@ -127,7 +127,7 @@ const SHARED = new Map([["commit/two-phase-commit", ["src/commit/participant.ts"
 const isRejected = (proof: Proof): boolean => {
   try {
     const model = proof.model(2)
-    const claims = Object.fromEntries(claimsOf(proof).map((name) => [name, model.properties[name]!]))
+    const claims = Object.fromEntries(claimsOf(proof).map((name) => [name, model.properties[name]]))
     return Effect.runSync(check(model.withProperties!(claims), { maxStates: 3_000 })).verdict === "violated"
   } catch {
     return false
@@ -154,7 +154,7 @@ describe.each(all ? ["a mutant for which the model checker violates a proved cla
     const count = Math.min(mutants.length, models(1_000))
     const some = fc.shuffledSubarray(mutants, { minLength: count, maxLength: count })
     const verdicts: Array<readonly [mutant: string, verdict: string]> = []
-    for (const { mutant: { file, name, text }, proof } of fc.sample(some, { seed: replay.seed, numRuns: 1 })[0]!) {
+    for (const { mutant: { file, name, text }, proof } of fc.sample(some, { seed: replay.seed, numRuns: 1 })[0]) {
       const mutated = await withText(proof, filesOf(proof), file, text).catch(() => undefined)
       if (mutated === undefined || !isRejected(mutated)) continue
       verdicts.push([`${file}: ${name}`, (await resultOf(mutated, { maxStates: 1 })).verdict])

@@ -40,7 +40,7 @@ const checked = async (proof: Proof, size: number, scope: string): Promise<strin
   // The engine resets volatile state at the crash, and a proof at the restart.
   const isDown = (s: AnyState): boolean =>
     faults.includes("crash-recovery") && given.processes.some(({ name }) => s.status[name] === "down")
-  const { holds, kind } = statements["claim"]!
+  const { holds, kind } = statements["claim"]
   const test = (s: AnyState, t: AnyState): boolean => isDown(s) || isDown(t) || holds(view(s), view(t))
   const whole = model({ claim: kind === "step" ? step(test) : always((s: AnyState) => test(s, s)) })
   const actions = Object.entries(whole.actions).filter(([name]) => !isBetweenSteps || !/AndCrash|loseUnsent/.test(name))
@@ -79,7 +79,7 @@ describe("a proved claim holds in the explicit checker at sizes 1 to 5, with the
     const reports: Array<string> = []
     for (const pick of fc.sample(choices, { seed: replay.seed + name.length, numRuns: models(8) })) {
       const text = await generate(pick)
-      const proof = (await proofsOf(text))[0]!
+      const proof = (await proofsOf(text))[0]
       const result = await resultOf(proof, { maxStates: 1 })
       const { scope } = proof.summary()
       const withAllFaults = await failureOf(proof, scope)

@@ -29,7 +29,7 @@ const compare = async (
   return fc.sample(states, { seed, numRuns }).flatMap((before, index) => {
     const instance = instantiate(real.define, { p: Object.keys(before.state).length, k: 1 + index % 3 })
     const agreement = new Agreement(translation, instance)
-    const { from, message, to } = before.messages[Number(index % 8 === 7)]!
+    const { from, message, to } = before.messages[Number(index % 8 === 7)]
     const occurrence: Occurrence = { process: to, from, event: { _tag: "Message", message } }
     const after = advance(instance, before, occurrence)
     const [, { failure }] = agreement.checkStep(before, occurrence, after)
@@ -52,7 +52,7 @@ describe("the subset table of the guide", () => {
     "%s: each example is translated, and agrees with plain evaluation",
     async (_, row) => {
       const [pick] = fc.sample(choices, { seed: replay.seed, numRuns: 1 })
-      const handlers = handlersOf(row).map((template) => expand(template, 0, pick!))
+      const handlers = handlersOf(row).map((template) => expand(template, 0, pick))
       const proofs = await proofsOf(handlers.map((handler, index) => nodeProof(`r${index}`, handler)).join(""))
       for (const proof of proofs) {
         const handler = handlers[Number(proof.name.slice(1))]
@@ -103,7 +103,7 @@ describe("the translation of random code", () => {
     ["a claim", "next(s)", "next(s)", "s.b || !s.b"],
   ])("notices formulas that are wrong about %s", async (_, handler, other, claim) => {
     const [one, two] = await proofsOf(nodeProof("a", handler, "s.b") + nodeProof("b", other, claim))
-    await expect(compare(one!, two!, 1, 40)).rejects.toBeInstanceOf(Mismatch)
+    await expect(compare(one, two, 1, 40)).rejects.toBeInstanceOf(Mismatch)
   })
 })
 
@@ -189,6 +189,6 @@ describe("code outside the subset", () => {
     const [proof] = await proofsOf(
       nodeProof("a", "next(s, s.xs.map((x) => x === from ? setTimer('t') : cancelTimer('t')))"),
     )
-    expect(await refusalsOf(proof!)).toMatchObject([{ message: expect.stringContaining("timers in an unknown order") }])
+    expect(await refusalsOf(proof)).toMatchObject([{ message: expect.stringContaining("timers in an unknown order") }])
   })
 })

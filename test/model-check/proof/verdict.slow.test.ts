@@ -9,7 +9,7 @@ import { fencedLeaseProcesses } from "../../../src/lock/fenced-lease.ts"
 import { nodeProof, proofsOf } from "./modules.ts"
 import { resultOf, solver } from "./solver.ts"
 
-const resultFor = async (text: string): Promise<ProofResult> => resultOf((await proofsOf(text))[0]!)
+const resultFor = async (text: string): Promise<ProofResult> => resultOf((await proofsOf(text))[0])
 
 /** Each voter votes once. A candidate leads when it has counted a majority. */
 const election = ({
@@ -159,7 +159,7 @@ export const limited = proof({ name: "limited", module: import.meta.url }, (any)
   })
 
   it("rejects any other value in an instance", async () => {
-    const { model } = (await proofsOf(limited(shared, "0")))[0]!
+    const { model } = (await proofsOf(limited(shared, "0")))[0]
     expect(() => model({ limit: -1 })).toThrow(`limit, unless it is "unbounded", must be an integer from 0, but is -1`)
   })
 })

@@ -62,7 +62,7 @@ const suiteOf = (configurations: ReadonlyArray<Row<Constants>>, excluded: Pairwi
   })
 
 const reportOf = (row: Row<Constants>, constants = row.constants) => {
-  const { expected, model } = suiteOf([row]).configurations[0]!
+  const { expected, model } = suiteOf([row]).configurations[0]
   return Effect.runSync(check(model(constants), optionsFor(expected)))
 }
 

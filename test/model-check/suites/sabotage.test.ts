@@ -39,7 +39,7 @@ const sabotaged = (given: Partial<Sabotage>): ReadonlyArray<AnyProcess> => {
   })
   return found
 }
-const one = (change: Change) => sabotaged({ who: "q", change })[2] as AnyProcess
+const one = (change: Change) => sabotaged({ who: "q", change })[2]
 const add = { _tag: "Message", message: { _tag: "Add", n: 1 } } as const
 const context = { now: 0, from: "p1" }
 

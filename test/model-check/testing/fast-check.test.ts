@@ -83,7 +83,7 @@ describe("behaviours", () => {
         const used = behaviours(random, { depth: 15 })
         const last = fc.sample(used, { numRuns: 4, seed }).at(-1)!
         const [alone] = fc.sample(behaviours(random, { depth: 15 }), { numRuns: 1, seed, path: "3" })
-        expect(encode(alone!.steps)).toBe(encode(last.steps))
+        expect(encode(alone.steps)).toBe(encode(last.steps))
         expect(naiveReplay(random, { steps: last.steps }, "")).toBe("there is no ")
         expect(last.steps.length).toBeLessThanOrEqual(16)
         steps += last.steps.length - 1

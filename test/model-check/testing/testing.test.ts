@@ -163,7 +163,7 @@ describe("checkSuite", () => {
     const model = () => {
       throw new Error("no such counter")
     }
-    expect(failureOf(checkSuite({ ...counters(3), configurations: [{ ...broken!, model }] }))).toBe(
+    expect(failureOf(checkSuite({ ...counters(3), configurations: [{ ...broken, model }] }))).toBe(
       "counters/two: its model cannot be built: no such counter",
     )
   })

@@ -43,7 +43,7 @@ describe("a version 0.2 trace with in-flight messages to a stopped process", () 
       ],
     ] as const,
   )("is replayed without those messages: %j", (network, lost, inFlight) => {
-    const model = modelOf(network as ReturnType<typeof unordered>)
+    const model = modelOf(network)
     const none = { p: 0, q: 0 }
     const stateOf = (n: number, loss: number, stops: number, traffic: object) => ({
       state: { p: { n }, q: { n: 0 } },
@@ -80,7 +80,7 @@ describe("a version 0.2 trace with in-flight messages to a stopped process", () 
     expect(violation?.property).toBe("few")
     expect(trace.steps.map(({ action }) => action)).toEqual([null, "stop", "p.more", "p.more"])
     // A real difference is still reported at its original step number.
-    const odd = { ...steps[4]!, state: stateOf(7, 0, 0, inFlight(2, 3)) }
+    const odd = { ...steps[4], state: stateOf(7, 0, 0, inFlight(2, 3)) }
     expect(replay(model, { steps: [...steps.slice(0, 4), odd] }).difference?.step).toBe(4)
   })
 })

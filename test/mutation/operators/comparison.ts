@@ -42,7 +42,7 @@ export const comparison: Operator = (node, types) => {
   if (order !== undefined) {
     return [...order.others.map((other) => compared(other)), compared(node.operatorToken.getText(), ` ${order.shift}`)]
   }
-  const { negated, orders } = EQUALITIES[kind] as typeof EQUALITIES[number]
+  const { negated, orders } = EQUALITIES[kind]
   const areNumbers = [left, right].every((operand) => isNumber(types.getTypeAtLocation(operand)))
   return [negated, ...areNumbers && !isEmptinessTest(node) ? orders : []].map((operator) => compared(operator))
 }

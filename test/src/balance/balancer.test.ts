@@ -95,7 +95,7 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
 
   it("selects no backend if no candidate has a positive weight", () => {
     const noBackend = [{ state, backend: null, probability: { numerator: 1, denominator: 1 } }]
-    expect(outcomes({ ...all[0]![1], choose, chances }, state, { key: "k", candidates: [] })).toEqual(noBackend)
+    expect(outcomes({ ...all[0][1], choose, chances }, state, { key: "k", candidates: [] })).toEqual(noBackend)
     expect(choose(state, { key: "k", candidates: backends({ a: 0, c: 0 }) }, choice)).toEqual({ state, backend: null })
     expect(chances(state, { key: "k", candidates: backends({ b: 0 }) })).toEqual([])
   })
@@ -108,7 +108,7 @@ describe.each(all)("%s", (_, { choose, chances, join, leave, release, start }) =
       const names = ["a", "b", "c", "d", "e"]
       let state = start(backends(Object.fromEntries(names.map((name) => [name, 1]))))
       for (const { dice, key, weights } of asked) {
-        const candidates = backends(Object.fromEntries(names.map((name, index) => [name, weights[index] as number])))
+        const candidates = backends(Object.fromEntries(names.map((name, index) => [name, weights[index]])))
         const request = { key, candidates }
         const possible = chances(state, request)
         const taking = candidates.filter(({ weight }) => weight > 0).map(({ name }) => name)

@@ -19,7 +19,7 @@ const isListed = (freedom: number): freedom is keyof typeof chiSquaredDistributi
  */
 export const fits = (observed: ReadonlyArray<number>, expected: ReadonlyArray<number>): boolean => {
   const statistic = observed.reduce((sum, count, index) => {
-    const due = expected[index] as number
+    const due = expected[index]
     return sum + (count - due) ** 2 / due
   }, 0)
   const freedom = observed.length - 1

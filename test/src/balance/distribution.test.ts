@@ -57,7 +57,7 @@ const expectedMaxLoad = (balancer: Balancer<any, any>, n: number): Fraction => {
     for (const { bins, probability, state } of reached) {
       for (const outcome of outcomes(balancer, state, { key: "k", candidates })) {
         const backend = outcome.backend as string
-        const filled = { ...bins, [backend]: bins[backend] as number + 1 }
+        const filled = { ...bins, [backend]: bins[backend] + 1 }
         const { denominator, numerator } = outcome.probability
         const likely = probability.mul(new Fraction(numerator, denominator))
         const key = encode(filled)
@@ -86,10 +86,10 @@ const bruteForceMaxLoad = (n: number, choices: 1 | 2): Fraction => {
     }
     for (let one = 0; one < n; one++) {
       for (let other = 0; other < (choices === 2 ? n : 1); other++) {
-        const into = choices === 2 && (bins[other] as number) < (bins[one] as number) ? other : one
-        bins[into] = bins[into] as number + 1
+        const into = choices === 2 && bins[other] < bins[one] ? other : one
+        bins[into] = bins[into] + 1
         throwing(bins, left - 1)
-        bins[into] = bins[into] as number - 1
+        bins[into] = bins[into] - 1
       }
     }
   }
@@ -158,7 +158,7 @@ describe("a chi-squared test (significance 0.005, 20,000 requests, seed 7)", () 
     const random = seededRandom(7)
     for (let request = 0; request < requests; request++) {
       const bin = Math.floor(random() * 256) % 20
-      counts[bin] = counts[bin] as number + 1
+      counts[bin] = counts[bin] + 1
     }
     expect(fits(counts, Array(20).fill(requests / 20))).toBe(false)
   })

@@ -56,7 +56,7 @@ describe("Envoy's health check", () => {
     const read: { readonly [result: string]: ProbeResult } = { "+": "success", "-": "failure", "!": "unexpected" }
     let health = start
     return [...results].map((result) => {
-      health = probed(health, read[result]!)
+      health = probed(health, read[result])
       return health.healthy ? "+" : "-"
     }).join("")
   }

@@ -15,5 +15,5 @@ it("participants that erase their records are symmetric", () => {
   const model = system.model(atomicCommitment(system))
   const [all, reduced] = [false, true].map((symmetry) => Effect.runSync(check(model, { symmetry })))
   expect([all?.verdict, reduced?.verdict]).toEqual(["holds", "holds"])
-  expect(reduced?.distinct).toBeLessThan(all!.distinct)
+  expect(reduced?.distinct).toBeLessThan(all.distinct)
 })

@@ -107,7 +107,7 @@ describe("Multi-Paxos", () => {
     run.settle()
     expect(run.replies).toEqual([{ from: "c1", value: 1 }])
     const again = { slot: 1, entry: operation("c1") }
-    run.dispatch("s3", { _tag: "Message", message: { _tag: "Chosen", ...again } as never }, "s2")
+    run.dispatch("s3", { _tag: "Message", message: { _tag: "Chosen", ...again } }, "s2")
     expect(log(run, "s3").length).toBe(2)
     expect(run.states.get("s3").applied.object).toBe(1)
   })

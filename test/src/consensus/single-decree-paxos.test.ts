@@ -136,7 +136,7 @@ describe("single-decree Paxos", () => {
       }
       for (const from of order) {
         const promise = { _tag: "Promise", ballot: 0, vote: votes[from] }
-        run.dispatch("p1", { _tag: "Message", message: promise as never }, from)
+        run.dispatch("p1", { _tag: "Message", message: promise }, from)
       }
       expect(run.inTransit[0]?.message).toEqual({ _tag: "Accept", ballot: 0, value: "high" })
     },

@@ -21,7 +21,7 @@ const threads = fc.array(step, { minLength: 5, maxLength: 12, size: "max" }).map
   const threads = [0, 1, 2, 3].map((): Array<Entry> => [])
   const written: Record<string, Array<string | null>> = { x: [null], y: [null] }
   for (const [index, { age, isOld, key, process, writes }] of steps.entries()) {
-    const values = written[key] as Array<string | null>
+    const values = written[key]
     const value = isOld ? values.at(-1) : `${index}`
     const [operation, result] = writes === undefined
       ? [{ _tag: "Get", key }, { _tag: "GetOk", value: values.at(-1 - age % values.length) }]
@@ -51,7 +51,7 @@ it("agrees with the causal search, and orders every completed operation exactly 
       yes++
       const entries = threads.flat()
       const places = entries.map((_, entry) => found.order.indexOf(entry))
-      const isComplete = entries.every(({ answer }, entry) => answer === undefined || (places[entry] as number) >= 0)
+      const isComplete = entries.every(({ answer }, entry) => answer === undefined || places[entry] >= 0)
       return search.ending === "found" && isComplete && new Set(found.order).size === found.order.length
     }),
     { numRuns: models(1_000), ...replay },

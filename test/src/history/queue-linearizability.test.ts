@@ -39,7 +39,7 @@ const entries = fc.record({
     ...taken.filter((value) => value < puts.length).map((value, index) => {
       // Most values are dequeued soon after their enqueue, so that many histories are linearizable.
       const { invoked = 0, lasts = 0 } = takes[index] ?? {}
-      const since = index % 2 === 0 ? (puts[value]?.when.invoked as number) + (invoked >> 2) : invoked
+      const since = index % 2 === 0 ? (puts[value]?.when.invoked) + (invoked >> 2) : invoked
       return entry({ _tag: "Dequeue" }, { invoked: since, lasts }, { _tag: "DequeueOk", value })
     }),
     ...empty.map((when) => entry({ _tag: "Dequeue" }, when, { _tag: "Empty" })),
@@ -69,7 +69,7 @@ it("the queue fast path agrees with the search, and returns a linearization or a
       }
       yes++
       // The order must respect real time, and be a valid sequential history.
-      const inOrder = found.order.map((index) => entries[index] as Entry)
+      const inOrder = found.order.map((index) => entries[index])
       const inTime = inOrder.every((one, at) =>
         inOrder.slice(at + 1).every(({ answer, returned }) => answer === undefined || returned >= one.invoked)
       )

@@ -229,7 +229,7 @@ describe.each(objects)("a witness of $name", ({ object, recorded }) => {
           search.run()
           expect(search.ending).toBe(expected ? "found" : "none")
           // The order must be a valid sequential history, and a witness must include every completed operation.
-          const order = search.order.map((entry) => search.entries[entry] as Entry)
+          const order = search.order.map((entry) => search.entries[entry])
           expect(hasWitness(object, [order])).toBe(true)
           const left = search.entries.filter((entry) => !order.includes(entry))
           expect(expected && left.some(({ answer }) => answer !== undefined)).toBe(false)

@@ -41,7 +41,7 @@ it("the zone check agrees with the search, and returns a valid linearization", (
       }
       yes++
       // The order must respect real time, and be a valid sequential history.
-      const inOrder = found.order.map((index) => entries[index] as Entry)
+      const inOrder = found.order.map((index) => entries[index])
       const inTime = inOrder.every((one, at) =>
         inOrder.slice(at + 1).every(({ answer, returned }) => answer === undefined || returned >= one.invoked)
       )

@@ -66,7 +66,7 @@ describe("Maekawa's algorithm", () => {
         const holding = all.filter((name) => phases(run, name)[0] === "holding")
         expect(holding).toHaveLength(1)
         holders.push(...holding)
-        choose(run, holding[0]!, "release")
+        choose(run, holding[0], "release")
       }
       settle(run, sent)
       expect(new Set(holders).size).toBe(all.length)

@@ -9,7 +9,7 @@ const request = (fencing: Fencing, message: typeof ResourceMessage.Type) => {
   const reaction = react("r", resource(fencing), { value: 7, token: 34 }, { _tag: "Message", message }, {
     now: 0,
     from: "c1",
-  } as { readonly now: number })
+  })
   if (reaction._tag !== "Next") throw new Error("a resource answers")
   return [reaction.state, ...reaction.commands.map((command) => command._tag === "Send" ? command.message : command)]
 }

@@ -172,13 +172,13 @@ describe("ABD register", () => {
     ask("c1", READ)
     run.deliver()
     const [answer] = run.inTransit
-    run.inTransit = [answer!, answer!]
+    run.inTransit = [answer, answer]
     run.deliver()
     expect(run.inTransit).toEqual([])
     run.crash("c1")
     run.restart("c1")
     ask("c1", READ)
-    run.inTransit = [answer!, { ...answer!, from: "r2" }]
+    run.inTransit = [answer, { ...answer, from: "r2" }]
     run.deliver()
     expect(run.inTransit).toEqual([])
     expect(run.replies).toEqual([])

@@ -166,7 +166,7 @@ describe("chain replication", () => {
 
     it("resends its sent list in order to a new successor", () => {
       const without = { number: 4, members: ["s1", "s3"], complete: ["s1", "s3"] }
-      expect(deliver(state, { _tag: "NewView", view: without } as Message, "views")).toMatchObject({
+      expect(deliver(state, { _tag: "NewView", view: without }, "views")).toMatchObject({
         sent: [["s3", { _tag: "Update", count: 4 }], ["s3", { _tag: "Update", count: 5 }]],
       })
     })
@@ -185,7 +185,7 @@ describe("chain replication", () => {
     })
 
     it("ignores a duplicate NewView", () => {
-      expect(deliver(state, { _tag: "NewView", view } as Message, "views")).toBe("Ignored")
+      expect(deliver(state, { _tag: "NewView", view }, "views")).toBe("Ignored")
     })
 
     it("ignores a History of its current or an earlier view", () => {
@@ -197,7 +197,7 @@ describe("chain replication", () => {
 
     it("rejoins if it has lost the state but the view lists it as complete", () => {
       const next = { ...view, number: 4 }
-      expect(deliver({ sessions: null }, { _tag: "NewView", view: next } as Message, "views")).toMatchObject({
+      expect(deliver({ sessions: null }, { _tag: "NewView", view: next }, "views")).toMatchObject({
         sent: [["views", { _tag: "Join", view: 4 }]],
       })
     })

@@ -122,7 +122,7 @@ describe("primary-backup replication", () => {
     ask("c2", write("v2"))
     run.deliver()
     const [first, second] = [1, 2].map((count) => ({ _tag: "Copied", view: 1, count }))
-    for (const message of [second!, first!]) run.dispatch("s1", { _tag: "Message", message }, "s2")
+    for (const message of [second, first]) run.dispatch("s1", { _tag: "Message", message }, "s2")
     run.inTransit = []
     const again = { _tag: "Request", view: 1, sequence: 1, operation: write("v2") }
     run.dispatch("s1", { _tag: "Message", message: again }, "c2")

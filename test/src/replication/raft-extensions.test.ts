@@ -286,9 +286,9 @@ describe("the replicated store", () => {
             fire("s1", "election")
             continue
           }
-          const [after, result] = object.apply(expected, step as KeyValueOperation)
+          const [after, result] = object.apply(expected, step)
           expected = after
-          ask("c1", step as KeyValueOperation)
+          ask("c1", step)
           run.settle()
           expect(run.answers.at(-1)).toEqual(result)
           expect(new Map(Object.entries(raftObject(state("s1"))!))).toEqual(new Map(Object.entries(expected)))

@@ -52,14 +52,14 @@ it("a Raft cluster continues from the logs of release 0.3.0", async () => {
   for (const [name, store] of released()) kept.set(name, store)
   await simulated(Effect.gen(function*() {
     const [s1, , c1] = yield* Effect.forEach(kept.keys(), (name) => run(name, {}, { milliseconds: timesOf(name) }))
-    expect(yield* s1!.state()).toMatchObject({
+    expect(yield* s1.state()).toMatchObject({
       currentTerm: 1,
       snapshot: { lastIncludedIndex: 2, sessions: { object: 1 } },
       log: [{ members: ["s1", "s2"] }, { request: { sequence: 2 } }],
     })
-    expect(yield* request(c1!, READ)).toEqual({ _tag: "ReadOk", value: 2 })
-    yield* request(c1!, write(1))
-    expect(yield* request(c1!, READ)).toEqual({ _tag: "ReadOk", value: 1 })
+    expect(yield* request(c1, READ)).toEqual({ _tag: "ReadOk", value: 2 })
+    yield* request(c1, write(1))
+    expect(yield* request(c1, READ)).toEqual({ _tag: "ReadOk", value: 1 })
   }))
 })
 
@@ -93,11 +93,11 @@ it("an oversized request is rejected immediately, and the largest accepted one c
           Effect.provide(Layer.mergeAll(limited, inMemoryStore(), environment({}))),
         ),
     )
-    const { message } = yield* Effect.flip(client!.request("ask", { operation: write("x".repeat(9_000)) }))
+    const { message } = yield* Effect.flip(client.request("ask", { operation: write("x".repeat(9_000)) }))
     const [, bytes, limit] =
       /^c1 rejects the input ask: its message Request to s1 has (\d+) bytes, and the limit is (\d+); send less, or raise messageBytes on all processes$/
         .exec(message)!
     const largest = 9_000 - (Number(bytes) - Number(limit))
-    expect(yield* request(client!, write("x".repeat(largest)))).toEqual({ _tag: "WriteOk" })
+    expect(yield* request(client, write("x".repeat(largest)))).toEqual({ _tag: "WriteOk" })
   })))
 })

@@ -147,7 +147,7 @@ describe("Raft's flow control", () => {
     const limits = { batchBytes: 90 }
     const { ask, link, run } = cluster({ object: { initial: {}, apply }, limits, takesSnapshots: true })
     run.crash("s3")
-    for (const [at, key] of ["b", "c", "a"].entries()) ask(clients[at]!, key)
+    for (const [at, key] of ["b", "c", "a"].entries()) ask(clients[at], key)
     run.run(50)
     run.input("s1", "compact")
     run.restart("s3")

@@ -91,7 +91,7 @@ describe("redundant workers", () => {
       waits.push(step.commands.flatMap((command) => command._tag === "SetTimer" ? [command.after] : []))
       const next = react("w1", worker, step.state, { _tag: "Timer", timer: "restart" }, { now: 0 })
       if (next._tag !== "Next") throw new Error("it gives up")
-      step = next as typeof step
+      step = next
     }
     expect(waits).toEqual([[10], [20], [40], [60], [60]])
   })

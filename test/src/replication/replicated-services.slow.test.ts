@@ -131,13 +131,13 @@ it.each(SERVICES)(
           return Effect.tap(run(name, {}, { milliseconds, acceptDataLoss, trace: false }), (node) => node.begin())
         }
         const nodes = yield* Effect.all(Object.fromEntries(processes.map(({ name }) => [name, begin(name)])))
-        const write = (client = nodes["c1"]!) => Effect.raceFirst(client.request("ask", { operation: "x=1" }), pass(40))
+        const write = (client = nodes["c1"]) => Effect.raceFirst(client.request("ask", { operation: "x=1" }), pass(40))
         expect(yield* write()).toBe(1)
-        yield* nodes["s1"]!.crash
+        yield* nodes["s1"].crash
         expect(yield* write()).toBe(2)
         // An announcement that the client has not acknowledged yet would be sent again.
         yield* pass(5)
-        yield* nodes["c1"]!.crash
+        yield* nodes["c1"].crash
         kept.set("c1", new Map())
         // The new log must have a later wall-clock time than the lost one.
         yield* Effect.promise(() => new Promise((resolve) => setTimeout(resolve, 5)))
@@ -163,9 +163,9 @@ describe.each(["primary-backup", "failover", "chain"] as const)("%s", (service) 
             return Effect.tap(run(name, {}, { milliseconds, acceptDataLoss, trace: false }), (node) => node.begin())
           }
           const nodes = yield* Effect.all(Object.fromEntries(processes.map(({ name }) => [name, begin(name)])))
-          const write = Effect.raceFirst(nodes["c1"]!.request("ask", { operation: "x=1" }), pass(40))
+          const write = Effect.raceFirst(nodes["c1"].request("ask", { operation: "x=1" }), pass(40))
           expect(yield* write).toBe(1)
-          yield* nodes[replaced]!.crash
+          yield* nodes[replaced].crash
           expect(yield* write).toBe(2)
           kept.set(replaced, new Map())
           // The new log must have a later wall-clock time than the lost one.

@@ -35,7 +35,7 @@ const writeCounter: SequentialObject<{ writes: number; values: object }, string,
     const [key, value] = operation.split("=")
     if (value === undefined) throw new RangeError("no value")
     if (key === "return") return [{ values, writes }, SPECIAL[value]]
-    return [{ writes: writes + 1, values: { ...values, [key!]: key === "store" ? SPECIAL[value] : value } }, writes + 1]
+    return [{ writes: writes + 1, values: { ...values, [key]: key === "store" ? SPECIAL[value] : value } }, writes + 1]
   },
 }
 

@@ -99,7 +99,7 @@ describe.each(services(1))("with one session, %s", (_, definition) => {
     const [request] = run.inTransit
     run.deliverAll(({ to }) => to === "c1")
     expect(completes(run, "c2")).toBe(3)
-    run.inTransit.push(request!)
+    run.inTransit.push(request)
     run.settle()
     expect(run.answers.at(-1)).toEqual({ _tag: "SessionExpired" })
     expect(completes(run, "c1")).toBe(4)
@@ -126,7 +126,7 @@ describe("the session table", () => {
     let expiries = 0
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 2 }), fc.array(step, { minLength: 80, maxLength: 120 }), (limit, steps) => {
-        const run = new HandDriven(services(limit)[0]![1])
+        const run = new HandDriven(services(limit)[0][1])
         for (const [id, [kind, choice]] of steps.entries()) {
           const client = `c${choice % 3 + 1}`
           if (kind === "ask") ask(run, client, id)

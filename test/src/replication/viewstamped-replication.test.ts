@@ -40,7 +40,7 @@ const service = (replicas: number, recovery?: ViewstampedRecovery) => {
   return { ask, at, restart, run, answer: () => run.answers.at(-1) }
 }
 
-const tagOf = ({ message }: Envelope) => (message as { readonly _tag: string })._tag
+const tagOf = ({ message }: Envelope) => message._tag
 
 describe("Viewstamped Replication", () => {
   it.each([3, 5])("costs 2 n messages, 4 delays and no forced write per request, with %i replicas", (replicas) => {

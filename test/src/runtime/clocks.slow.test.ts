@@ -58,7 +58,7 @@ const paid = (
   const names = ["service", "c1", "c2"]
   return simulated(Effect.gen(function*() {
     yield* TestClock.setTime(TODAY)
-    const { run } = running(system, () => [0, 1, 1, 2][Math.floor(random() * 4)] as number)
+    const { run } = running(system, () => [0, 1, 1, 2][Math.floor(random() * 4)])
     const startNode = (name: string) =>
       Effect.tap(
         withClock(clocks[name] ?? ((now) => now), late, run(name, {}, { milliseconds: 100 })),

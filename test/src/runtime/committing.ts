@@ -7,7 +7,7 @@
 import { run } from "../../../src/runtime/index.ts"
 import { transfer } from "./transfer.ts"
 
-const [name, directory, peers] = JSON.parse(process.argv[2] as string)
+const [name, directory, peers] = JSON.parse(process.argv[2])
 const notifyParent = (message: unknown): void => void process.send?.(message)
 
 const node = await run(transfer, {

@@ -82,7 +82,7 @@ describe("a message arrives", () => {
           const [behind, portOfA] = yield* Effect.promise(() => freePorts(2))
           let captured = ""
           yield* mock(createServer((socket) => {
-            const onwards = drained(connect(behind!, "127.0.0.1"))
+            const onwards = drained(connect(behind, "127.0.0.1"))
             drained(socket).on("data", (bytes) => captured += bytes.toString("latin1")).pipe(onwards).pipe(socket)
           }))
           const b = yield* node("b", { ...ofB, peers: { a: `127.0.0.1:${portOfA}`, b: `127.0.0.1:${behind}` } })

@@ -122,7 +122,7 @@ it("reads back the state and the messages that were written, for random Schemas"
       reached.marks += Number([...kept.values()].some((text) => text.startsWith("~")))
       const absent = Object.keys(fields).filter((field) => states.some((state) => !(field in state)))
       reached.clones += Number([...kept.values()].some((text) => text.startsWith("!")))
-      reached.absentLists += Number(absent.some((field) => fields[field]!.ast._tag === "Arrays"))
+      reached.absentLists += Number(absent.some((field) => fields[field].ast._tag === "Arrays"))
       reached.droppedFields += Number(absent.some((field) => field in states[0]))
     }),
     { ...replay, numRuns: models(400) },

@@ -29,7 +29,7 @@ describe("forgetful processes", () => {
       const random = seededRandom(seed)
       const transactions = ["t1", "t2", "t3"]
       const applied = new Map(transactions.map((id) => [id, new Map<string, Set<boolean>>()]))
-      const { kept, run } = running(commit, () => [0, 1, 1, 1, 1, 2][Math.floor(random() * 6)] as number)
+      const { kept, run } = running(commit, () => [0, 1, 1, 1, 1, 2][Math.floor(random() * 6)])
       const traces = await simulated(Effect.gen(function*() {
         const nodes = new Map<string, Effect.Success<ReturnType<typeof run>>>()
         const restart = Effect.fnUntraced(function*(name: string) {
@@ -47,7 +47,7 @@ describe("forgetful processes", () => {
         for (let moment = 0; moment < 20; moment++) {
           const id = transactions[moment / 4]
           if (id !== undefined) yield* Effect.forEach(nodes.values(), ({ begin }) => begin(id))
-          if (random() < 0.3) yield* restart(all[Math.floor(random() * all.length)] as string)
+          if (random() < 0.3) yield* restart(all[Math.floor(random() * all.length)])
           yield* pass()
         }
         while (leftOver(kept).some((key) => key.startsWith("state/"))) yield* pass(5)
@@ -77,7 +77,7 @@ describe("forgetful processes", () => {
       const coordinator = yield* run("coordinator", { inputs: { forget } }, options)
       for (const id of ["t1", "t2", "t3"]) {
         for (const { begin } of participants) yield* begin(id)
-        expect((yield* Effect.flip(participants[0]!.begin("more"))).message).toContain("p1 has 1 open instances")
+        expect((yield* Effect.flip(participants[0].begin("more"))).message).toContain("p1 has 1 open instances")
         expect(yield* coordinator.request("open", {}, id)).toBe("committed")
         yield* until(Effect.sync(() => leftOver(kept).length === 0))
         expect(yield* coordinator.state(id)).toBeUndefined()

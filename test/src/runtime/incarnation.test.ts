@@ -128,7 +128,7 @@ describe.each([fifo(), unordered({ loss: "unbounded" })])("on a network with los
       const delaying = (send: Send): Send => (...frame) =>
         Effect.suspend(() => {
           held.push(frame)
-          const again = held[Math.floor(random() * held.length)] as Parameters<Send>
+          const again = held[Math.floor(random() * held.length)]
           return Effect.andThen(
             random() < 0.3 ? Effect.void : send(...frame),
             random() < 0.5 ? send(...again) : Effect.void,
@@ -161,7 +161,7 @@ it("an acknowledgement for an earlier store acknowledges nothing of a new one", 
       if (_tag === "Taken") acknowledgements.push(frame)
       // The first copy of the second message is lost, and the old acknowledgement of the same number arrives again.
       return message?.n === 2 && acknowledgements.length === 1
-        ? send(...acknowledgements[acknowledgements.push(frame) - 2] as Parameters<Send>)
+        ? send(...acknowledgements[acknowledgements.push(frame) - 2])
         : send(...frame)
     })
   const { result } = await withReceiver(

@@ -41,7 +41,7 @@ describe("a running process", () => {
       const random = seededRandom(seed)
       const transactions = ["t1", "t2", "t3"]
       const traces = await simulated(Effect.gen(function*() {
-        const { run } = running(transfer, () => [0, 1, 1, 1, 2][Math.floor(random() * 5)] as number)
+        const { run } = running(transfer, () => [0, 1, 1, 1, 2][Math.floor(random() * 5)])
         const nodes = new Map<string, Effect.Success<ReturnType<typeof run>>>()
         const begin = (name: string) =>
           Effect.map(

@@ -62,7 +62,7 @@ describe("a lease that may outlast an election timeout", () => {
   })
 
   it("is rejected in a role of a composed process", () =>
-    expect(started(alone(composedProcess({ store: raft(1).definition.processes[0]!.process })), 500)).rejects
+    expect(started(alone(composedProcess({ store: raft(1).definition.processes[0].process })), 500)).rejects
       .toThrow("make store.lease shorter than store.election"))
 
   it("is rejected if the timeout is a peer's, whichever starts first", async () => {

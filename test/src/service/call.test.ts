@@ -57,7 +57,7 @@ describe("a caller", () => {
 
   it("makes one call at a time, up to its budget", () => {
     const ann = caller({ self: "ann", to: "orders", calls: 1 })
-    const { on } = ann.inputs["call"]!
+    const { on } = ann.inputs["call"]
     expect(on({ id: 0, waits: true }, { request: null }, { now: 0 })).toBe(ignore)
     expect(on({ id: 1, waits: false }, { request: null }, { now: 0 })).toBe(ignore)
     const told = (id: number, state: { readonly id: number; readonly waits: boolean }) =>

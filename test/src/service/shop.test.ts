@@ -41,7 +41,7 @@ const stores = (stock: number, money: number) => {
       const [command] = reaction.commands as ReadonlyArray<any>
       if (command._tag === "Send") return { asked, told: command.message.result }
       const { operation, store } = command.value as { store: "inventory" | "payment"; operation: Reservation }
-      const [after, result] = objects[store].apply(states[store]!, operation)
+      const [after, result] = objects[store].apply(states[store], operation)
       states[store] = after
       asked.push(`${operation._tag} ${store}`)
       reaction = react(self, service, reaction.state, { _tag: "Input", input: "answered", args: { result } }, {
@@ -50,11 +50,11 @@ const stores = (stock: number, money: number) => {
     }
     return { asked, told: undefined }
   }
-  const stateOf = () => ["inventory", "payment"].map((store) => states[store]!.transactions["[\"c1\",\"k\"]"]?.state)
+  const stateOf = () => ["inventory", "payment"].map((store) => states[store].transactions["[\"c1\",\"k\"]"]?.state)
   return {
     take,
     stateOf,
-    left: () => [states["inventory"]!.items["book"]?.left, states["payment"]!.items["Ann's"]?.left],
+    left: () => [states["inventory"].items["book"]?.left, states["payment"].items["Ann's"]?.left],
   }
 }
 

@@ -58,7 +58,7 @@ const unmatchedSteps = ({ added = "", larger, smaller }: Pair): ReadonlyArray<st
     const following = [...(keepsCopies ? [from] : []), ...steps(from).map(({ to }) => to)]
       .map((to) => [named(to), to] as const)
     return (graph.steps[index] ?? []).flatMap(({ args, event, to }) => {
-      const after = lifted(graph.states[to] as Core)
+      const after = lifted(graph.states[to])
       const isMatched = following.some(([name, others]) =>
         name === named(after) && (!keepsCopies || isWithin(after, others))
       )

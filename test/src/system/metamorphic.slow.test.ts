@@ -124,7 +124,7 @@ it("independence: neither another property nor an unrelated subsystem changes a 
       expect(together.verdicts["refines"], "a refinement of `eventually`").toBe(together.verdicts["eventually"])
 
       const entries = Object.entries(properties)
-      for (const [name, property] of new Map([entries[pick % entries.length]!, ["refines", properties.refines]])) {
+      for (const [name, property] of new Map([entries[pick % entries.length], ["refines", properties.refines]])) {
         const alone = resultsOf(modelOf(described, own, { [name]: property }))
         if (!alone.isComplete) continue
         expect(alone.verdicts[name], `${name} alone`).toBe(together.verdicts[name])

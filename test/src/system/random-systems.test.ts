@@ -2,14 +2,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { TooLarge } from "../../../model-check/engine/explore/graph.ts"
-import {
-  isLinearizable,
-  isSequentiallyConsistent,
-  type Model,
-  type Property,
-  register,
-  variant,
-} from "../../../src/index.ts"
+import { isLinearizable, isSequentiallyConsistent, type Model, register, variant } from "../../../src/index.ts"
 import { agree, choices } from "../../support/agreement.ts"
 import { explore } from "../../support/explore.ts"
 import {
@@ -45,7 +38,7 @@ const stepsOf = (model: Model<any>): ReadonlyMap<string, ReadonlySet<string>> =>
   const texts = states.map(textOf)
   const steps = new Map(texts.map((state) => [state, new Set<string>()]))
   for (const { action, from, parameters, to } of edges) {
-    steps.get(texts[from] as string)?.add(`${action}${text(parameters)} to ${texts[to] as string}`)
+    steps.get(texts[from])?.add(`${action}${text(parameters)} to ${texts[to]}`)
   }
   return steps
 }
@@ -60,7 +53,7 @@ const verdictsOf = (description: SystemDescription, { depths, states, steps, tex
   const { goesOn, variables } = simulator(systemOf(description).definition, restartDefaults(description), true)
   const names = namesOf(description)
   const depthsWhere = (holds: (s: Core, index: number) => boolean) =>
-    depths.filter((_, index) => holds(states[index] as Core, index))
+    depths.filter((_, index) => holds(states[index], index))
   const kept = (s: Core, name: string) => s.state[name]?.["kept"] as number
   const violated = (lengths: ReadonlyArray<number>) =>
     lengths.length === 0 ? { verdict: "holds" } : { verdict: "violated", steps: shortest(lengths) }
@@ -81,9 +74,8 @@ const verdictsOf = (description: SystemDescription, { depths, states, steps, tex
       ),
     ),
     keeps: violated(
-      depthsWhere((s, index) =>
-        changes(index).some(({ to }) => names.some((of) => kept(s, of) > kept(states[to] as Core, of)))
-      ).map((depth) => depth + 1),
+      depthsWhere((s, index) => changes(index).some(({ to }) => names.some((of) => kept(s, of) > kept(states[to], of))))
+        .map((depth) => depth + 1),
     ),
     rings: found(depthsWhere((s) => s.timers.some(({ process }) => s.replies.some(({ from }) => from === process)))),
     quiet: found(depthsWhere((s) => s.replies.length > 1 && s.timers.length === 0)),
@@ -183,7 +175,7 @@ it("adding faults never hides a deadlock", () => {
   const verdictOf = (description: SystemDescription, property: string, maxStates: number) => {
     const model = randomSystem(description)
     const { [property]: selected } = model.properties
-    const search = new ExplicitSearch(model.withProperties?.({ [property]: selected as Property }) ?? model, {
+    const search = new ExplicitSearch(model.withProperties?.({ [property]: selected }) ?? model, {
       maxStates,
     })
     while (!search.run(60_000));

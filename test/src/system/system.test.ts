@@ -267,7 +267,7 @@ describe("a system", () => {
     })
     const server = process({
       initial: { read: 0 },
-      receive: { Ask: (state, { n }, { from }) => next(state, send(from, Answer.make({ n: answers[n] as number }))) },
+      receive: { Ask: (state, { n }, { from }) => next(state, send(from, Answer.make({ n: answers[n] }))) },
     })
     const reading = system({
       name: "reading",

@@ -46,10 +46,10 @@ export class CarrierMasks {
       if (carrier === undefined || carrier.from < 0 || carrier.to < 0) continue
       this.ends[2 * field] = carrier.from
       this.ends[2 * field + 1] = carrier.to
-      this.masks[carrier.from * stride + word[field]!]! |= mask[field]! << shift[field]!
-      this.masks[carrier.to * stride + word[field]!]! |= mask[field]! << shift[field]!
-      const first = (word[field]! << 5) + shift[field]!
-      this.fields.fill(field, first, first + 32 - Math.clz32(mask[field]!))
+      this.masks[carrier.from * stride + word[field]] |= mask[field] << shift[field]
+      this.masks[carrier.to * stride + word[field]] |= mask[field] << shift[field]
+      const first = (word[field] << 5) + shift[field]
+      this.fields.fill(field, first, first + 32 - Math.clz32(mask[field]))
     }
     this.#settled = settled
   }

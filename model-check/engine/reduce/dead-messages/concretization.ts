@@ -85,7 +85,7 @@ export class Concretization {
       }
       const node = next.value
       const key = `${node.position} ${compiled.fingerprint(node.state)}`
-      if (visited.has(key) || !this.#covers(node.state, targets[node.position]!)) continue
+      if (visited.has(key) || !this.#covers(node.state, targets[node.position])) continue
       visited.add(key)
       const step = steps[node.position + 1]
       if (step === undefined && goal(() => this.#trace(node), () => this.#kinds(node.state))) return this.#trace(node)
@@ -118,7 +118,7 @@ export class Concretization {
   #covers(state: CompiledState, target: CompiledState): boolean {
     for (let field = 0; field < this.#compiled.layout.fieldCount; field++) {
       const [actual, wanted] = [state[field] ?? 0, target[field] ?? 0]
-      if (actual === wanted || this.#frozen.has(this.#compiled.layout.slotOf[field]!)) continue
+      if (actual === wanted || this.#frozen.has(this.#compiled.layout.slotOf[field])) continue
       const carrier = this.#index.carrier(field)
       if (carrier === undefined || (!carrier.isQueue && actual < wanted)) return false
       const { messages } = this.#index.contents(carrier, wanted)

@@ -31,7 +31,7 @@ export class Footprints {
 
   /** The offset of an outcome's footprint. It may replace the pool. */
   of(outcome: number): number {
-    return (outcome < this.#offsets.length && this.#offsets[outcome]!) || this.#add(outcome)
+    return (outcome < this.#offsets.length && this.#offsets[outcome]) || this.#add(outcome)
   }
 
   /** The kernel's image of the footprints. */
@@ -45,14 +45,14 @@ export class Footprints {
 
   #add(outcome: number): number {
     const { faults, layout: { memory }, outcomes } = this.#transitions
-    const writes = outcomes[outcome]!
+    const writes = outcomes[outcome]
     const offset = this.#used
     this.#offsets = memory.grown(this.#offsets, outcome + 1)
     const pool = this.pool = memory.grown(this.pool, offset + FOOTPRINT_HEADER + 2 * writes.length)
     let end = offset + FOOTPRINT_HEADER
     let process = -1
     for (let at = 0; at < writes.length; at += 2) {
-      const field = writes[at]!
+      const field = writes[at]
       const carrier = this.#index.carrier(field)
       if (carrier === undefined) process = this.#processes.get(field) ?? process
       else {

@@ -81,19 +81,19 @@ export class LocalGraphs {
     this.#facts = prover && FactPermutation.of(layout, prover.names)
     this.#ids = new NumberLists(layout.memory)
     this.fields = [...messaging.processes.values()]
-      .map((paths) => paths.map((path) => layout.valueField[slotAt(layout, path)]!))
+      .map((paths) => paths.map((path) => layout.valueField[slotAt(layout, path)]))
   }
 
   /** The local state with these numbers in its fields. Later items of the array are overwritten. */
   local(process: number, numbers: Array<number>): LocalState {
-    const { length } = this.fields[process]!
+    const { length } = this.fields[process]
     numbers[length] = process
     const id = this.#ids.number(numbers, length + 1, this.locals.length)
     if (id === this.locals.length) {
       this.locals.push({ id, process, numbers: numbers.slice(0, length), successors: new Set(), futures: [] })
       this.#calls.layout.memory.take(NODE)
     }
-    return this.locals[id]!
+    return this.locals[id]
   }
 
   /** Records a step of a process. */
@@ -200,7 +200,7 @@ export class LocalGraphs {
     const { layout } = this.#calls
     const { carrier, from, item, number, to } = message
     const asked: ModelCall = { kind: "action", name: "deliver", parameters: { from, to, message: item } }
-    const fields = [carrier.field, ...this.fields[process]!]
+    const fields = [carrier.field, ...this.fields[process]]
     const call = new HypotheticalCall(this.#calls, asked, fields, [number, ...numbers])
     const stored = (content: any): StoredMessage => ({ from, to, item: carrier.isQueue ? content[0] : content })
     const checks = this.#purityChecks.get(message) ?? 0
@@ -248,9 +248,9 @@ export class LocalGraphs {
     const facts = this.#facts!
     const image = this.#permuted(message, permutation)
     const permuted: Array<number> = []
-    this.fields[process]!.forEach((field, at) => {
-      const position = this.fields[image.carrier.to]!.indexOf(facts.field(field, permutation))
-      permuted[position] = facts.number(field, numbers[at]!, permutation)
+    this.fields[process].forEach((field, at) => {
+      const position = this.fields[image.carrier.to].indexOf(facts.field(field, permutation))
+      permuted[position] = facts.number(field, numbers[at], permutation)
     })
     return this.#future(this.local(image.carrier.to, permuted), image)
   }

@@ -56,7 +56,7 @@ export class MessageIndex {
     this.#layout = layout
     this.#names = [...processes.keys()]
     this.#columns = this.#names.map(() => 0)
-    this.queues = channels.map((channel) => this.#add(layout.valueField[slotAt(layout, channel.path)]!, channel, true))
+    this.queues = channels.map((channel) => this.#add(layout.valueField[slotAt(layout, channel.path)], channel, true))
     this.slot = network === undefined ? -1 : slotAt(layout, network)
     const add = (field: number) => this.#add(field, layout.elementOf(field) as StoredMessage, false)
     layout.elementFields[this.slot]?.forEach(add)
@@ -84,7 +84,7 @@ export class MessageIndex {
 
   /** The message that a field holds if it has this number. */
   message(field: number, number: number): Message {
-    return this.contents(this.carrier(field)!, number).messages[0]!
+    return this.contents(this.carrier(field)!, number).messages[0]
   }
 
   /** A reply to a message, given its stored form. */
@@ -111,7 +111,7 @@ export class MessageIndex {
     const messages = this.#items(carrier, number).map((item): Message => {
       const alone = isQueue ? this.#layout.number(field, [item]) : 1
       if (alone !== number) return this.message(field, alone)
-      return { from: this.#names[from]!, to: this.#names[to]!, item, carrier, number, column: this.#columns[to]!++ }
+      return { from: this.#names[from], to: this.#names[to], item, carrier, number, column: this.#columns[to]++ }
     })
     while (contents.length < number) contents.push(undefined)
     return contents[number] = { messages, without: [] }

@@ -50,7 +50,7 @@ export class MessageReaders implements Watcher {
     // A search also reads the absence of every matching message that is sent later.
     layout.onElement((slot, field, element) => {
       if (slot !== index.slot) return
-      if (this.#searches.values().some((search) => recorder.searches[search]!.matches(element))) this.fields.add(field)
+      if (this.#searches.values().some((search) => recorder.searches[search].matches(element))) this.fields.add(field)
     })
     const { actions, properties } = messaging.model
     for (const [name, { parameters }] of Object.entries(actions)) {
@@ -68,7 +68,7 @@ export class MessageReaders implements Watcher {
 
   search(search: number): void {
     const reader = this.#calls.running!
-    const { fields, pattern, slot } = this.#calls.recorder.searches[search]!
+    const { fields, pattern, slot } = this.#calls.recorder.searches[search]
     if (slot !== this.#index.slot && !this.#tainted.has(slot)) return
     if (this.#messaging.isTrusted(reader.kind === "action")) return
     if (this.#tainted.has(slot) || matchesAll(pattern)) return this.#depend(reader, slot)
@@ -83,7 +83,7 @@ export class MessageReaders implements Watcher {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
     // The elements of a tainted set may never be interned. A function can return `each` of any variable.
     for (const slot of this.#tainted) {
-      const { kind, path: [variable] } = this.#calls.layout.slots[slot]!
+      const { kind, path: [variable] } = this.#calls.layout.slots[slot]
       const mayRange = Object.values(parameters)
         .some((domain) =>
           isEach(domain) ? domain.variable === variable : typeof domain === "function" && !isParameter(domain)
@@ -96,7 +96,7 @@ export class MessageReaders implements Watcher {
   }
 
   #read(field: number, reader: Reader): void {
-    const slot = this.#calls.layout.slotOf[field]!
+    const slot = this.#calls.layout.slotOf[field]
     if (this.#tainted.has(slot)) this.#depend(reader, slot)
     else if (this.#index.carrier(field) !== undefined) {
       this.fields.add(field)
@@ -105,7 +105,7 @@ export class MessageReaders implements Watcher {
   }
 
   #depend(reader: Reader, slot: number): void {
-    const text = `${this.#nameOf(reader)} reads s.${this.#calls.layout.slots[slot]!.path.join(".")}`
+    const text = `${this.#nameOf(reader)} reads s.${this.#calls.layout.slots[slot].path.join(".")}`
     if (this.dependences.some((known) => known.text === text)) return
     this.dependences.push({ property: this.#propertyOf(reader), text })
   }

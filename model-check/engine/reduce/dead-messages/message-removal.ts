@@ -105,10 +105,10 @@ export class MessageRemoval {
     this.#words = words
     this.#base = base
     for (let process = 0; process < this.#locals.length; process++) {
-      const fields = this.#graphs.fields[process]!
+      const fields = this.#graphs.fields[process]
       let node = LOCALS_ROOT
       for (let at = 0; at < fields.length; at++) {
-        const key = layout.keyBase[fields[at]!]! + layout.get(words, base, fields[at]!)
+        const key = layout.keyBase[fields[at]] + layout.get(words, base, fields[at])
         node = this.#ids.get(node, key) || this.#addId(node, key, process, at)
       }
       this.#locals[process] = node - 1
@@ -118,11 +118,11 @@ export class MessageRemoval {
   /** Records a step from the loaded state in the local graphs, and returns whether it changes a local state. */
   step(outcome: number): boolean {
     const footprint = this.#footprints.of(outcome)
-    const process = this.#footprints.pool[footprint + FOOTPRINT_PROCESS]!
+    const process = this.#footprints.pool[footprint + FOOTPRINT_PROCESS]
     this.#outcome = outcome
     this.#next = -1
     if (process < 0) return false
-    const before = this.#locals[process]!
+    const before = this.#locals[process]
     const next = (this.#edges.get(outcome, before) || this.#addEdge(outcome, before)) - 1
     if (next !== before) this.#next = next
     return next !== before
@@ -132,19 +132,19 @@ export class MessageRemoval {
   remove(): boolean {
     const footprint = this.#footprints.of(this.#outcome)
     const { pool } = this.#footprints
-    const process = pool[footprint + FOOTPRINT_PROCESS]!
+    const process = pool[footprint + FOOTPRINT_PROCESS]
     const first = footprint + FOOTPRINT_HEADER
-    const end = pool[footprint + FOOTPRINT_END]!
-    const before = this.#next < 0 ? -1 : this.#locals[process]!
+    const end = pool[footprint + FOOTPRINT_END]
+    const before = this.#next < 0 ? -1 : this.#locals[process]
     this.lo = this.hi = this.#removed = 0
     if (before >= 0) {
       this.#locals[process] = this.#next
       this.#cleanOwn(process, first, end)
     }
     for (let at = first; at < end; at += CARRIED) {
-      const field = pool[at + CARRIED_FIELD]!
-      const number = after(this.#layout.get(this.#words, this.#base, field), pool[at + CARRIED_NUMBER]!)
-      if (number !== 0) this.#clean(field, number, pool[at + CARRIED_FROM]!, pool[at + CARRIED_TO]!)
+      const field = pool[at + CARRIED_FIELD]
+      const number = after(this.#layout.get(this.#words, this.#base, field), pool[at + CARRIED_NUMBER])
+      if (number !== 0) this.#clean(field, number, pool[at + CARRIED_FROM], pool[at + CARRIED_TO])
     }
     if (before >= 0) this.#locals[process] = before
     return this.#removed > 0
@@ -154,9 +154,9 @@ export class MessageRemoval {
   outcome(): number {
     let outcome = this.#outcome
     for (let at = 0; at < this.#removed; at += 2) {
-      const field = this.#removals[at]!
-      const number = this.#removals[at + 1]!
-      const key = this.#layout.keyBase[field]! + number
+      const field = this.#removals[at]
+      const number = this.#removals[at + 1]
+      const key = this.#layout.keyBase[field] + number
       outcome = this.#extended.get(outcome, key) || this.#extend(outcome, key, field, number)
     }
     return outcome
@@ -197,35 +197,35 @@ export class MessageRemoval {
     const layout = this.#layout
     const { stride } = layout
     for (let word = 0; word < stride; word++) {
-      for (let bits = this.#words[this.#base + word]! & masks[process * stride + word]!; bits !== 0;) {
-        const field = fields[(word << 5) + 31 - Math.clz32(bits)]!
-        bits &= ~(layout.mask[field]! << layout.shift[field]!)
+      for (let bits = this.#words[this.#base + word] & masks[process * stride + word]; bits !== 0;) {
+        const field = fields[(word << 5) + 31 - Math.clz32(bits)]
+        bits &= ~(layout.mask[field] << layout.shift[field])
         let written = first
         while (written < end && pool[written + CARRIED_FIELD] !== field) written += CARRIED
         if (written < end) continue
-        this.#clean(field, layout.get(this.#words, this.#base, field), ends[2 * field]!, ends[2 * field + 1]!)
+        this.#clean(field, layout.get(this.#words, this.#base, field), ends[2 * field], ends[2 * field + 1])
       }
     }
   }
 
   /** Removes the dead messages from a carrier that has this number after the step. */
   #clean(field: number, number: number, from: number, to: number): void {
-    const key = this.#layout.keyBase[field]! + number
-    const receiver = this.#locals[to]!
+    const key = this.#layout.keyBase[field] + number
+    const receiver = this.#locals[to]
     const entry = this.#received.get(receiver + 1, key) || this.#addReceived(field, number, receiver)
     if (entry === ALL_LIVE) return
-    const cleaned = (this.#cleaned.get(entry, this.#locals[from]!) || this.#addCleaned(entry, field, number)) - 1
+    const cleaned = (this.#cleaned.get(entry, this.#locals[from]) || this.#addCleaned(entry, field, number)) - 1
     if (cleaned === number) return
     this.#removals[this.#removed++] = field
     this.#removals[this.#removed++] = cleaned
     const { keyBase, keyHi, keyLo } = this.#layout
-    const keys = keyBase[field]!
-    this.lo ^= keyLo[keys + number]! ^ keyLo[keys + cleaned]!
-    this.hi ^= keyHi[keys + number]! ^ keyHi[keys + cleaned]!
+    const keys = keyBase[field]
+    this.lo ^= keyLo[keys + number] ^ keyLo[keys + cleaned]
+    this.hi ^= keyHi[keys + number] ^ keyHi[keys + cleaned]
   }
 
   #addId(node: number, key: number, process: number, position: number): number {
-    const fields = this.#graphs.fields[process]!
+    const fields = this.#graphs.fields[process]
     const numbers = fields.map((field) => this.#layout.get(this.#words, this.#base, field))
     const child = position < fields.length - 1 ? ++this.#node : this.#graphs.local(process, numbers).id + 1
     this.#ids.set(node, key, child)
@@ -233,12 +233,12 @@ export class MessageRemoval {
   }
 
   #addEdge(outcome: number, from: number): number {
-    const before = this.#graphs.locals[from]!
-    const fields = this.#graphs.fields[before.process]!
-    const writes = this.#transitions.outcomes[outcome]!
+    const before = this.#graphs.locals[from]
+    const fields = this.#graphs.fields[before.process]
+    const writes = this.#transitions.outcomes[outcome]
     const numbers = [...before.numbers]
     for (let at = 0; at < writes.length; at += 2) {
-      const position = fields.indexOf(writes[at]!)
+      const position = fields.indexOf(writes[at])
       if (position >= 0) numbers[position] = writes[at + 1]!
     }
     const next = this.#graphs.local(before.process, numbers)
@@ -249,22 +249,22 @@ export class MessageRemoval {
   }
 
   #addReceived(field: number, number: number, receiver: number): number {
-    const local = this.#graphs.locals[receiver]!
+    const local = this.#graphs.locals[receiver]
     const { messages } = this.#index.contents(this.#index.carrier(field)!, number)
     const entry = messages.every((message) => this.#graphs.isLive(message, local)) ? ALL_LIVE : ++this.#node
     this.novelty++
-    this.#received.set(receiver + 1, this.#layout.keyBase[field]! + number, entry)
+    this.#received.set(receiver + 1, this.#layout.keyBase[field] + number, entry)
     return entry
   }
 
   #addCleaned(entry: number, field: number, number: number): number {
     const carrier = this.#index.carrier(field)!
     const { messages } = this.#index.contents(carrier, number)
-    const receiver = this.#graphs.locals[this.#locals[carrier.to]!]!
-    const sender = this.#graphs.locals[this.#locals[carrier.from]!]!
+    const receiver = this.#graphs.locals[this.#locals[carrier.to]]
+    const sender = this.#graphs.locals[this.#locals[carrier.from]]
     let cleaned = number
     for (let at = messages.length - 1; at >= 0; at--) {
-      if (this.#graphs.isDead(messages[at]!, receiver, sender)) cleaned = this.#index.without(carrier, cleaned, at)
+      if (this.#graphs.isDead(messages[at], receiver, sender)) cleaned = this.#index.without(carrier, cleaned, at)
     }
     this.novelty++
     this.#cleaned.set(entry, sender.id, cleaned + 1)
@@ -273,10 +273,10 @@ export class MessageRemoval {
 
   #extend(outcome: number, key: number, field: number, number: number): number {
     const writes = this.#writes.clear()
-    const own = this.#transitions.outcomes[outcome]!
-    for (let at = 0; at < own.length; at += 2) writes.set(own[at]!, own[at + 1]!)
+    const own = this.#transitions.outcomes[outcome]
+    for (let at = 0; at < own.length; at += 2) writes.set(own[at], own[at + 1])
     writes.set(field, number)
-    const extended = this.#transitions.outcomeOf(writes, this.#transitions.faults[outcome]!)
+    const extended = this.#transitions.outcomeOf(writes, this.#transitions.faults[outcome])
     this.#extended.set(outcome, key, extended)
     return extended
   }

@@ -27,7 +27,7 @@ const rules: Rules<StateOf<ReturnType<typeof multiPaxosServer>>> = {
 
 const modelOf = (options: Options, rule: string, bug?: Sabotage) => (given: ConstantsOf<typeof constants>) => {
   const definition = definitionOf(given, majority)
-  const checked = { [rule]: rules[rule]! }
+  const checked = { [rule]: rules[rule] }
   const plain = withSlotVotes(multiPaxos({ ...definition, ...options }), definition)
   const conduct = ruleViolations(definition.quorums.members, checked)
   const service = system({ ...plain.definition, ghosts: { ...plain.definition.ghosts!, conduct } })

@@ -288,7 +288,7 @@ export const ownContacts: PropertySet = (service, { contacts, quorums }) => ({
   askingTheirOwn: service.always(
     { c: names("c", contacts.length), s: quorums.members },
     (state, { c, s }) =>
-      contacts[Number(c.slice(1)) - 1]!.some((contact) => contact === s) ||
+      contacts[Number(c.slice(1)) - 1].some((contact) => contact === s) ||
       !state.network.some({ _tag: "Envelope", from: c, to: s }),
   ),
 })

@@ -123,7 +123,7 @@ const modelOf = (given: Scenario, witnesses: Witnesses, ...omitted: ReadonlyArra
 
 /** The operator replaces a server's disk once all others know of its removal. Its messages may still be in flight. */
 const wipingRemoved = (model: Model<any>): Model<any> => {
-  const { parameters, run } = model.actions["wipe"]!
+  const { parameters, run } = model.actions["wipe"]
   const servers = model.processes!.filter((name) => name.startsWith("s"))
   const isRemoved = (s: AnyState, server: string): boolean =>
     convergedTerm(s, servers.filter((name) => name !== server)) !== false &&

@@ -33,6 +33,6 @@ export const progress = (before: any, after: any): boolean => {
   const earlier = serversIn(before)
   return completed(after) > completed(before) ||
     serversIn(after).some(({ commitIndex, role }, at) =>
-      role._tag === "Leader" && commitIndex > earlier[at]!.commitIndex
+      role._tag === "Leader" && commitIndex > earlier[at].commitIndex
     )
 }

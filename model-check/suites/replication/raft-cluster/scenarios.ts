@@ -82,7 +82,7 @@ export const deafLeader: Scenario = {
           "term 1 or as the leader; periodic heartbeats are left out",
         (s, { process, timer }) =>
           timer === "election" && isQuiet(s) &&
-          (process === "s1" || (!leads(s, "s1") && !leads(s, "s2") && (s.state["s1"] as any).currentTerm > 0)),
+          (process === "s1" || (!leads(s, "s1") && !leads(s, "s2") && s.state["s1"].currentTerm > 0)),
       ),
       "after its election, s1 receives nothing from other servers",
       ({ state: { s1 } }, { from, to }) =>

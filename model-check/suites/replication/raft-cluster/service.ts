@@ -33,7 +33,6 @@ import {
   type Model,
   names,
   type Network,
-  type Properties,
   range,
   type StateOf,
   system,
@@ -250,13 +249,13 @@ export const simulates: PropertySet = (system, constants) => {
 
 /** The safety properties that also hold if clients crash or sessions expire: then some logged requests are skipped. */
 export const safeIfSkipped: PropertySet = (system, constants) => {
-  const { runsOnce: _, ...others } = safe(system, constants, {}) as Properties
+  const { runsOnce: _, ...others } = safe(system, constants, {})
   return others
 }
 
 /** Safety and the lemmas, for a cluster in which some requests never complete. */
 export const fuzzable: PropertySet = (system, constants) => {
-  const { mayAnswerAll: _, ...others } = safeIfSkipped(system, constants, {}) as Properties
+  const { mayAnswerAll: _, ...others } = safeIfSkipped(system, constants, {})
   return { ...others, ...raftLemmas(system, serversOf(constants)) }
 }
 
@@ -268,14 +267,14 @@ export const served: PropertySet = (system, { clients }) => ({
 /** The first leader is never deposed. */
 export const stable: PropertySet = ({ step }) => ({
   leaderStays: step((before, after) =>
-    (before.state["s1"] as Server).role._tag !== "Leader" || (after.state["s1"] as Server).role._tag === "Leader"
+    before.state["s1"].role._tag !== "Leader" || after.state["s1"].role._tag === "Leader"
   ),
 })
 
 /** Split votes end before the terms run out. */
 export const elects: PropertySet = ({ always }, constants) => ({
   splitVotesEnd: always(({ state }) =>
-    Object.entries(termsOf(constants)).every(([name, last]) => (state[name] as Server).currentTerm < last)
+    Object.entries(termsOf(constants)).every(([name, last]) => state[name].currentTerm < last)
   ),
 })
 
@@ -286,18 +285,18 @@ export const bounded: PropertySet = (system, _, { bounds }) =>
 /** While s1 leads, its members catch up and its learner is promoted. Unlike `makesProgress`, this rules out livelock. */
 export const followersCatchUp: PropertySet = (system, constants) => ({
   catchUp: catchUp(system, { leader: "s1", servers: serversOf(constants) }),
-  learningEnds: system.infinitelyOften(({ state }) => !("learner" in (state["s1"] as Server).role)),
+  learningEnds: system.infinitelyOften(({ state }) => !("learner" in state["s1"].role)),
 })
 
 /** While s2 joins, its snapshot transfer never starts again, and s1 removes no member. */
 export const joinsOnce: PropertySet = ({ step }) => ({
   transferContinues: step((before, after) => {
-    const [earlier, later] = [before, after].map(({ state }) => (state["s2"] as Server).role)
+    const [earlier, later] = [before, after].map(({ state }) => state["s2"].role)
       .map((role) => role._tag === "Follower" ? role.incoming?.lastIncludedIndex : undefined)
     return earlier === undefined || later === undefined || earlier === later
   }),
   membersStay: step((before, after) =>
-    membersOf(before.state["s1"] as Server).every((name) => membersOf(after.state["s1"] as Server).includes(name))
+    membersOf(before.state["s1"]).every((name) => membersOf(after.state["s1"]).includes(name))
   ),
 })
 
@@ -312,7 +311,7 @@ export const sendsOnce: PropertySet = ({ always }) => ({
 /** In a terminal state, a leader has applied its whole log, even if no client has written in its term. */
 export const appliesLog: PropertySet = ({ deadlockFree }, constants) => ({
   leaderAppliesLog: deadlockFree(({ state }) =>
-    serversOf(constants).map((name) => state[name] as Server)
+    serversOf(constants).map((name) => state[name])
       .every((server) => server.role._tag !== "Leader" || server.commitIndex === lastIndex(server))
   ),
 })
@@ -332,7 +331,7 @@ export const reaching = (witnesses: { readonly [name: string]: (local: any) => b
 /** A witness that the bounds are used: after all crashes, a leader of the last term has committed all requests. */
 export const usesAll: PropertySet = ({ reachable }, constants) => ({
   mayCommitInLastTerm: reachable({ server: serversOf(constants) }, ({ left, state }, { server }) => {
-    const { currentTerm, role, sessions } = state[server] as Server
+    const { currentTerm, role, sessions } = state[server]
     return left.crashRecovery === 0 && role._tag === "Leader" && currentTerm === Math.max(...constants.terms) &&
       sessions.object === constants.clients * constants.requests
   }),
@@ -425,11 +424,11 @@ export const fallingBehind = (requests: number) => (model: Model<any>): Model<an
     assumption: "s3 receives nothing from s1, and nothing else until s2 leads; only s2 compacts its log, as the leader",
     actions: {
       deliver: {
-        ...deliver!,
+        ...deliver,
         run: (s: any, args: any) => {
           const { from, to } = args.channel
-          if (to !== "s3") return deliver!.run(s, args)
-          return from === "s1" ? { channels: { "s1 → s3": [] } } : leads(s) && deliver!.run(s, args)
+          if (to !== "s3") return deliver.run(s, args)
+          return from === "s1" ? { channels: { "s1 → s3": [] } } : leads(s) && deliver.run(s, args)
         },
       },
       ...compact !== undefined && {

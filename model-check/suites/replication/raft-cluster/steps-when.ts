@@ -35,7 +35,7 @@ export const dropping = (
   assumption: string,
   isPartitioned: (s: any, channel: { readonly from: string; readonly to: string }) => boolean,
 ): Model<any> => {
-  const deliver = model.actions["deliver"]!
+  const deliver = model.actions["deliver"]
   const run = (s: any, args: any) => {
     if (!isPartitioned(s, args.channel)) return deliver.run(s, args)
     const name = `${args.channel.from} → ${args.channel.to}`

@@ -70,7 +70,7 @@ export const viewstampedReplicationPage: ProtocolPage = {
   words: {
     start: "All replicas are in view 1, whose primary is r1.",
     ask: narrateInvocation,
-    Response: serviceNarration("primary")["Response"]!,
+    Response: serviceNarration("primary")["Response"],
     Request: ({ from, process }) => `${process} logs the request of ${from} and sends Prepare.`,
     Prepare: ({ process }) => `${process} logs the request.`,
     PrepareOk: (event) =>
@@ -97,7 +97,7 @@ export const viewstampedReplicationPage: ProtocolPage = {
     Recovered: ({ from, process }) => `${process} asks ${from} again.`,
     Heartbeat: ({ from, process }) => `${process} learns that ${from} is still receiving a log.`,
     Chunk: ({ process }) => `${process} receives a part of the state.`,
-    SessionExpired: serviceNarration("primary")["SessionExpired"]!,
+    SessionExpired: serviceNarration("primary")["SessionExpired"],
   },
   claims: {
     supersedes: "once a view has started, no majority works in an earlier one",

@@ -35,7 +35,7 @@ const interceptTemporal = (interception: Interception, { Instant, Now }: Tempora
   interception.substitute(Now, "instant", instant)
   interception.substitute(Now, "zonedDateTimeISO", zoned)
   for (const part of ["DateTime", "Date", "Time"]) {
-    interception.substitute(Now, `plain${part}ISO`, (actor, args) => zoned(actor, args)[`toPlain${part}`]!())
+    interception.substitute(Now, `plain${part}ISO`, (actor, args) => zoned(actor, args)[`toPlain${part}`]())
   }
 }
 

@@ -30,8 +30,8 @@ const fill = <A extends ArrayBufferView | ArrayBuffer>(actor: Actor, target: A, 
 
 const uuid = (actor: Actor): string => {
   const bytes = fill(actor, Buffer.alloc(16))
-  bytes[6] = bytes[6]! & 0x0f | 0x40
-  bytes[8] = bytes[8]! & 0x3f | 0x80
+  bytes[6] = bytes[6] & 0x0f | 0x40
+  bytes[8] = bytes[8] & 0x3f | 0x80
   return bytes.toString("hex").replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")
 }
 

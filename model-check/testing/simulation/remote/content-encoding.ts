@@ -17,7 +17,7 @@ const DECODERS = new Map<string, Decoder>([
   ["gzip", gunzip],
   ["x-gzip", gunzip],
   // Some servers omit the zlib header, whose low four bits are 8.
-  ["deflate", (bytes) => (bytes[0]! % 16 === 8 ? zlib.inflateSync : zlib.inflateRawSync)(bytes, LENIENT)],
+  ["deflate", (bytes) => (bytes[0] % 16 === 8 ? zlib.inflateSync : zlib.inflateRawSync)(bytes, LENIENT)],
   ["br", (bytes) => zlib.brotliDecompressSync(bytes, { finishFlush: zlib.constants.BROTLI_OPERATION_FLUSH })],
   ["zstd", (bytes) => zlib.zstdDecompressSync(bytes, { finishFlush: zlib.constants.ZSTD_e_flush })],
 ])

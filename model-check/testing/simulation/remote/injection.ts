@@ -41,7 +41,7 @@ const withoutChunking = (bytes: Buffer): Buffer => {
 const parse = (bytes: Buffer): Response => {
   const end = bytes.indexOf("\r\n\r\n")
   const [first, ...lines] = bytes.toString("latin1", 0, end).split("\r\n")
-  const [, code, ...reason] = first!.split(" ")
+  const [, code, ...reason] = first.split(" ")
   const status = Number(code)
   const rest = bytes.subarray(end + 4)
   if (status < 200) return parse(rest)

@@ -190,7 +190,7 @@ class MethodCall extends Call {
   }
 
   #evaluate(): unknown {
-    this.#builder.fillUpTo(this.#chain[0]!, ({ name }) =>
+    this.#builder.fillUpTo(this.#chain[0], ({ name }) =>
       this.connection.network.assume(
         `${name} runs before later calls on the same object. If it is a call of its own, ` +
           "declare it async.",

@@ -6,7 +6,7 @@
  */
 import { addAbortListener } from "node:events"
 import { ClientRequest, type IncomingMessage, type OutgoingMessage, type ServerResponse } from "node:http"
-import type { Server, Socket } from "node:net"
+import type { Server } from "node:net"
 import { Server as TlsServer } from "node:tls"
 import { invalid } from "../simulation-error.ts"
 import { reportErrorsOf } from "./http-errors.ts"
@@ -64,7 +64,7 @@ const serve = (
     headers: request.headers.flat(),
     setDefaultHeaders: false,
     maxHeaderSize: MAX_HEADER_SIZE,
-    createConnection: () => client as unknown as Socket,
+    createConnection: () => client,
   })
   // Without an agent, the client would close the connection as soon as it has the response.
   Object.assign(outgoing, { maxHeadersCount: 0, shouldKeepAlive: true })

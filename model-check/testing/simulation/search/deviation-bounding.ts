@@ -29,7 +29,7 @@ const firstNewStep = (schedule: Schedule): number => (schedule.at(-1)?.[0] ?? -1
 function* branchesOf(runs: ReadonlyArray<Run>): Generator<Branch> {
   for (const { schedule, signatures, widths } of runs) {
     for (let step = firstNewStep(schedule); step < widths.length; step++) {
-      for (let choice = 1; choice < widths[step]!; choice++) {
+      for (let choice = 1; choice < widths[step]; choice++) {
         yield { schedule: [...schedule, [step, choice]], expected: signatures }
       }
     }
@@ -91,7 +91,7 @@ class ScheduleTree {
         if (this.#visited.size < CACHED_STATES) this.#visited.add(state)
       }
       const index = follow(choices, execution)
-      if (index && execution.agenda.budgets.late > 0) this.hasHiddenDelay ||= hidesDelay(choices, choices[index]!)
+      if (index && execution.agenda.budgets.late > 0) this.hasHiddenDelay ||= hidesDelay(choices, choices[index])
       return index
     }
   }

@@ -27,11 +27,11 @@ export const orderLast = (
   causes: ReadonlyArray<number>,
 ): { readonly past: bigint; readonly races: ReadonlyArray<number> } => {
   const races: Array<number> = []
-  let past = causes.reduce((all, cause) => all | steps[cause]!.past | bit(cause), 0n)
+  let past = causes.reduce((all, cause) => all | steps[cause].past | bit(cause), 0n)
   // The steps that use one part are totally ordered, so only the latest of them can race.
   let parts = steps.at(-1)!.footprint
   for (let position = steps.length - 2; position >= 0 && parts !== 0n; position--) {
-    const step = steps[position]!
+    const step = steps[position]
     if ((step.footprint & parts) === 0n) continue
     parts &= ~step.footprint
     if ((past & bit(position)) === 0n) races.push(position)
@@ -45,7 +45,7 @@ export const initialsOfReversal = <Step extends OrderedStep>(steps: ReadonlyArra
   const initials: Array<Step> = []
   let reversal = 0n
   for (let position = race + 1; position < steps.length; position++) {
-    const step = steps[position]!
+    const step = steps[position]
     if (position < steps.length - 1 && (step.past & bit(race)) !== 0n) continue
     if ((step.past & reversal) === 0n) initials.push(step)
     reversal |= bit(position)

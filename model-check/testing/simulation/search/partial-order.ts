@@ -106,7 +106,7 @@ class ReducedSearch {
         const node = path[step]
         if (node?.signature !== signature) return undefined
         const index = node.ids.indexOf(node.taken)
-        const choice = choices[index]!
+        const choice = choices[index]
         if (step >= known - 1) finishStep = this.#startStep(choice, execution, scheduledAt.get(choice.event) ?? -1)
         return index
       }
@@ -125,7 +125,7 @@ class ReducedSearch {
     const mandatory: Array<ChoiceId> = []
     for (const [index, choice] of choices.entries()) {
       if (isFault(choice) && faults.length >= this.#maxFaults) this.hasMoreFaults = true
-      else (isMandatory(choice, now) ? mandatory : optional).push(ids[index]!)
+      else (isMandatory(choice, now) ? mandatory : optional).push(ids[index])
     }
     const backtrack = new Set([...optional, ...mandatory.filter((id) => !sleep.has(id)).slice(0, 1)])
     const taken = nextChoice({ backtrack, sleep })
@@ -160,7 +160,7 @@ class ReducedSearch {
 
   /** Ensures that some schedule takes the last step before the one at this position. */
   #planReversal(race: number): void {
-    const { backtrack, ids, mandatory, sleep, taken } = this.#path[race]!
+    const { backtrack, ids, mandatory, sleep, taken } = this.#path[race]
     // An optional step is tried again after each step on which it depends.
     if (!mandatory.includes(taken)) return
     const initials = initialsOfReversal(this.#path, race).map((step) => step.taken).filter((id) => ids.includes(id))

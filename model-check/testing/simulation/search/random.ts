@@ -49,20 +49,20 @@ const strategyOf = (plan: Plan, prolongsDelays: boolean): Strategy => {
   const threadOf = ({ actor, event }: Choice): object => event?.thread ?? actor!
   const priorityOf = (choice: Choice): number => {
     const thread = threadOf(choice)
-    if (!priorities.has(thread)) priorities.set(thread, plan.priorities[priorities.size % THREADS]!)
+    if (!priorities.has(thread)) priorities.set(thread, plan.priorities[priorities.size % THREADS])
     return priorities.get(thread)!
   }
 
   return (choices, { now, step }) => {
     const draw = (salt: number, count: number): number =>
       plan.seed === 0 ? 0 : (mix(mix(plan.seed, step), salt) >>> 0) % count
-    if (choices[0]!.action === "choose") return draw(3, choices.length)
+    if (choices[0].action === "choose") return draw(3, choices.length)
     const withAction = (action: string): Array<Choice> => choices.filter((choice) => choice.action === action)
     for (const [index, { action, pick, step: from }] of faults.entries()) {
       const candidates = step >= from ? withAction(action) : []
       if (candidates.length === 0) continue
       faults.splice(index, 1)
-      return choices.indexOf(candidates[pick % candidates.length]!)
+      return choices.indexOf(candidates[pick % candidates.length])
     }
     const [early, due] = [true, false].map((isEarly) =>
       withAction("run").filter(({ event }) => (event!.held?.until ?? now) > now === isEarly)
@@ -73,9 +73,9 @@ const strategyOf = (plan: Plan, prolongsDelays: boolean): Strategy => {
       ...early.filter(({ event }) => !isPatient || event!.held!.stage !== "bounded"),
       ...withAction("drop"),
     ]
-    if (optional.length > 0 && draw(0, 4) === 1) return choices.indexOf(optional[draw(1, optional.length)]!)
+    if (optional.length > 0 && draw(0, 4) === 1) return choices.indexOf(optional[draw(1, optional.length)])
     if (due.length === 0) return 0
-    if (plan.isUniform) return choices.indexOf(due[draw(2, due.length)]!)
+    if (plan.isUniform) return choices.indexOf(due[draw(2, due.length)])
 
     const highest = (): Choice => due.reduce((best, choice) => priorityOf(choice) > priorityOf(best) ? choice : best)
     if (plan.changes.includes(step) || streak.steps >= STARVATION) {
@@ -85,7 +85,7 @@ const strategyOf = (plan: Plan, prolongsDelays: boolean): Strategy => {
     const thread = threadOf(highest())
     streak = { thread, steps: streak.thread === thread ? streak.steps + 1 : 1 }
     const own = due.filter((choice) => threadOf(choice) === thread)
-    return choices.indexOf(own[draw(2, own.length)]!)
+    return choices.indexOf(own[draw(2, own.length)])
   }
 }
 

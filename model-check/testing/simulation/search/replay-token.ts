@@ -78,7 +78,7 @@ const parseGranularity = (token: string): Granularity => {
 
 const parseSwarmToken = (token: string, isLegacy: boolean): Replay => {
   const [, seed = "", faults = "", paths = "", checksum = ""] = token.split(":")
-  const shrinks = new Map((paths ? paths.split("-") : []).map(decoded).map(([value, ...path]) => [value!, path]))
+  const shrinks = new Map((paths ? paths.split("-") : []).map(decoded).map(([value, ...path]) => [value, path]))
   const plan = { seed: parseInt(seed, 36), faults: decoded(faults), shrinks }
   const model = { faults: settingsOf({}).faults, prolongsDelays: false, isLegacy }
   return { model, schedule: [], checksum, granularity: COARSE, plan }
@@ -95,14 +95,14 @@ export const parseToken = (given: unknown): Replay => {
   const isWellFormed = whole !== "" && numbers(budgets).length === (whole.startsWith("1") ? 5 : 6) &&
     !(isLegacy && prolongsDelays)
   const schedule = (deviations ? deviations.split("-") : []).map((text) => numbers(text) as [number, number])
-  if (!isWellFormed || schedule.some(([step], index) => index > 0 && step <= schedule[index - 1]![0])) {
+  if (!isWellFormed || schedule.some(([step], index) => index > 0 && step <= schedule[index - 1][0])) {
     throw invalid(`replay is ${inspect(given)}; it must be a token that a report of this version printed`)
   }
   const [late = 0, lost = 0, pause = 0, crash = 0, maxDelay = 0, duplicate = 0] = numbers(budgets)
   return {
     model: { faults: { late, lost, pause, crash, duplicate, maxDelay }, prolongsDelays, isLegacy },
     schedule,
-    checksum: checksum!,
+    checksum: checksum,
     granularity: parseGranularity(token),
   }
 }

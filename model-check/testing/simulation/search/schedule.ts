@@ -82,7 +82,7 @@ export const following = (schedule: Schedule, expected: ReadonlyArray<number>, s
   let next = 0
   return (choices, { signature, step }) => {
     if (step < steps && expected[step] !== signature) return undefined
-    const choice = schedule[next]?.[0] === step ? schedule[next++]![1] : 0
+    const choice = schedule[next]?.[0] === step ? schedule[next++][1] : 0
     return choice < choices.length ? choice : undefined
   }
 }

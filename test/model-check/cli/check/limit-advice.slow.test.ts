@@ -19,6 +19,6 @@ it("names a configuration of the user's own suite by its file", async () => {
   const { stderr } = await touchstone("check", "test/model-check/fixtures/suites.ts", "--max-states", "1")
   expect(stderr).not.toContain("--reduce")
   const [, command] = /run: touchstone (.*)/.exec(stderr)!
-  const fuzzed = await touchstone(...command!.split(" "), "--walks", "1", "--json")
+  const fuzzed = await touchstone(...command.split(" "), "--walks", "1", "--json")
   expect(fuzzed.stdout.trim().split("\n").map((line) => JSON.parse(line).configuration)).toEqual([expect.any(String)])
 })

@@ -34,7 +34,7 @@ it("partitions configurations into balanced shards, and checks a suite's coverag
       const positions = shards.flatMap((shard) => shard.planned.map((one) => planned.indexOf(one)))
       expect(positions.toSorted((one, other) => one - other)).toEqual([...planned.keys()])
       expect(shardOf({ planned: planned.toReversed(), whole }, { index: 1, count }).planned.toReversed())
-        .toEqual(shards[0]!.planned)
+        .toEqual(shards[0].planned)
 
       const total = (some: typeof shards[0]["planned"]) => some.reduce((sum, one) => sum + costOf(one), 0)
       const loads = shards.map((shard) => total(shard.planned))
@@ -43,7 +43,7 @@ it("partitions configurations into balanced shards, and checks a suite's coverag
 
       for (const [at, name] of SUITES.entries()) {
         const holding = planned.filter(({ expected, suite }) => suite === name && expected.verdict === "holds")
-        const judges = shards.filter((shard) => !shard.whole[at]!.isPart)
+        const judges = shards.filter((shard) => !shard.whole[at].isPart)
         expect(judges).toEqual(shards.filter((shard) => holding.every((one) => shard.planned.includes(one))))
         expect(shards.some(({ split }) => split.includes(name))).toBe(judges.length === 0)
         if (count > 1 && holding.length > 1) seen[judges.length === 0 ? "split" : "together"]++
@@ -62,8 +62,8 @@ slow("reports a coverage gap in the shard that has the suite, and none for a sui
   const checked = runs.map(({ stdout }) => stdout.trim().split("\n").map((line) => JSON.parse(line).configuration))
   expect(checked).toEqual([["down-100", "up-2", "up-3"], ["up-100"]])
   expect(runs.map(({ status }) => status)).toEqual([1, 0])
-  expect(runs[0]!.stderr).toContain("small: down is not exercised by any configuration that holds")
-  expect(runs[1]!.stderr).toBe(
+  expect(runs[0].stderr).toContain("small: down is not exercised by any configuration that holds")
+  expect(runs[1].stderr).toBe(
     "touchstone: large is split over several shards, so it is not checked for parts that no configuration exercises\n",
   )
 })

@@ -275,7 +275,7 @@ describe("touchstone judge", () => {
   })
 
   it("exits with 2 if no operation completed, unless --allow-empty is set", async () => {
-    const open = file("open.jsonl", write[0] as string)
+    const open = file("open.jsonl", write[0])
     const { status, stderr } = await touchstone("judge", open, "--as", "register")
     expect([status, stderr]).toEqual([
       2,

@@ -10,7 +10,7 @@ const sending = model({
   name: "sending",
   initial: { n: 0, sent: [] },
   actions: {
-    send: action((s) => s.n < 4 && { n: s.n + 1, sent: { add: [["d", "c", "b", "a"][s.n] as string] } }),
+    send: action((s) => s.n < 4 && { n: s.n + 1, sent: { add: [["d", "c", "b", "a"][s.n]] } }),
   },
   properties: {
     few: always({ m: each("sent") }, (s, { m }) => s.n < 3 || m === "d"),

@@ -106,7 +106,7 @@ it.each<readonly [string, ReadonlyArray<Model<any>>]>([
     withInvariant(implies(() => true, (s) => s.n < 19)),
   ]],
 ])("rejects a model whose function %s was edited", async (name, [before, after]) => {
-  expect(await resumed(before!, after!)).toContain(`the function ${name} has changed`)
+  expect(await resumed(before, after)).toContain(`the function ${name} has changed`)
 })
 
 it("rejects a model whose variables were reordered", async () => {
@@ -136,7 +136,7 @@ it("gives the twin's result for a randomly changed graph, or rejects it", async 
       ) => [distinct, Object.values(properties).map(({ verdict }) => verdict)]
       const actual = typeof report === "string"
         ? report.includes("behaves differently")
-        : summary({ ...report, properties: verdicts(report) as never })
+        : summary({ ...report, properties: verdicts(report) })
       expect(actual).toEqual(typeof report === "string" || summary(naiveTwin(after)))
     }),
     { numRuns: models(100), ...replay },

@@ -81,7 +81,7 @@ const inCluster: Run = async (model, maxStates) => {
       })
     ),
   )
-  return first!
+  return first
 }
 
 const resumed = async (run: Run, before: Model<any>, after: Model<any>, maxStates = 10_000) => {

@@ -311,7 +311,7 @@ it("reports a corrupt state journal", async () => {
   const { folder } = checkpointAt("damaged")
   const path = join(folder, "run-1", "0.states")
   const bytes = fs.readFileSync(path)
-  bytes[20] = 1 ^ (bytes[20] as number)
+  bytes[20] = 1 ^ bytes[20]
   fs.writeFileSync(path, bytes)
   expect(await rejection(counter(), { checkpoint: { folder } })).toBe(
     `the checkpoint in ${folder} is damaged; delete it to start over`,

@@ -107,7 +107,7 @@ it("finishes a suspended level before it starts the next, so that threads keep p
   const levels: Array<ReadonlyArray<number>> = []
   vi.spyOn(LevelFrontier.prototype, "turn").mockImplementation(function(this: LevelFrontier) {
     turn.call(this)
-    levels.push([...new Set(this.waiting.map(({ words }) => words[DEPTH]!))])
+    levels.push([...new Set(this.waiting.map(({ words }) => words[DEPTH]))])
   })
   search({})
   expect(levels).toEqual(range(5, whole.depth).map((depth) => [depth]))

@@ -168,7 +168,7 @@ it("writes a checkpoint before an interrupted runner leaves, while the others wa
   const searches: Array<ClusterSearch> = []
   const all = intercepted(
     runnersInMemory(2),
-    (self) => self === 1 && ++exchanges === 150 && searches[1]!.stop("interrupted"),
+    (self) => self === 1 && ++exchanges === 150 && searches[1].stop("interrupted"),
   )
   for (const runners of all) {
     searches.push(
@@ -282,7 +282,7 @@ describe("fails", () => {
 
   it("if a runner is given the folder of another", async () => {
     await runCluster(model, { maxDepth: 3 }, runnersInMemory(2), true)
-    await expect(searchAsRunner(model, {}, runnersInMemory(2)[0] as Runners, folderOf({ self: 1 }))).rejects.toThrow(
+    await expect(searchAsRunner(model, {}, runnersInMemory(2)[0], folderOf({ self: 1 }))).rejects.toThrow(
       "the runner changed from number 2 of 2 to number 1 of 2",
     )
   })
@@ -314,7 +314,7 @@ it("terminates load balancing with no runner far above the mean", () => {
       const mean = sizes.reduce((sum, size) => sum + size) / sizes.length
       for (let moves = movesFor(sizes, [1, 700]); moves.length > 0; moves = movesFor(sizes, [1, 700])) {
         for (const { from, states, to } of moves) {
-          ;[sizes[from], sizes[to]] = [sizes[from]! - states, sizes[to]! + states]
+          ;[sizes[from], sizes[to]] = [sizes[from] - states, sizes[to] + states]
         }
       }
       expect(Math.min(...sizes)).toBeGreaterThanOrEqual(0)

@@ -138,7 +138,7 @@ describe("in random models", () => {
 
   it("no trace of the same length has fewer faults", async () => {
     const { action, always, model } = variables({ at: places })
-    const [start, end] = [places[0] as number, places.at(-1) as number]
+    const [start, end] = [places[0], places.at(-1) as number]
     const least = (
       roads: ReadonlyArray<{ readonly fault: string | undefined; readonly to: ReadonlyArray<number | null> }>,
     ) => {

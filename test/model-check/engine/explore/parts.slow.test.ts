@@ -37,7 +37,7 @@ class Unpacked implements Frontier {
     layout.onRelocate((relocate) => {
       for (const page of this.#last === undefined ? [this.current] : [this.current, this.#last]) {
         const moved = new Int32Array(this.stride)
-        for (let word = 0; word < HEADER; word++) moved[word] = page.words[word] as number
+        for (let word = 0; word < HEADER; word++) moved[word] = page.words[word]
         relocate(page.words, HEADER, moved, HEADER)
         page.words = moved
       }
@@ -91,8 +91,8 @@ const listing = (slots: ReadonlyArray<Slot>): Interner => {
   const encode = slotEncoder(slots)
   const known = slots.map((): Array<unknown> => [])
   const number = (slot: number, value: unknown): number => {
-    const { contains, expected, name } = slots[slot] as Slot
-    const values = known[slot] as Array<unknown>
+    const { contains, expected, name } = slots[slot]
+    const values = known[slot]
     const encoded = encode(slot, value)
     const found = values.findIndex((one) => encode(slot, one) === encoded)
     if (found >= 0) return found

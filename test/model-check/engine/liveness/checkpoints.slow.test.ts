@@ -86,7 +86,7 @@ it.each([["graphs", paintedGraphs, 24], ["systems", liveSystems, 8]] as const)(
         expect(resultsOf(report)).toEqual(resultsOf(whole))
         for (const { kind, name, trace } of report.properties) {
           if (trace === undefined || kind === "reachable") continue
-          const alone = { ...model, properties: { [name]: model.properties[name]! } }
+          const alone = { ...model, properties: { [name]: model.properties[name] } }
           expect(replayed(alone, trace).violation?.property).toBe(name)
           if (trace.loop !== undefined) seen.lassos++
         }

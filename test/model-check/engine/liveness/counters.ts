@@ -14,12 +14,12 @@ export const counters = (count: number, max: number): Model<any> => {
     initial: { count: () => 0 },
     actions: {
       increment: fair(
-        action({ c: all }, (s, { c }) => s.count[c]! < max && { count: { [c]: s.count[c]! + 1 } }),
+        action({ c: all }, (s, { c }) => s.count[c] < max && { count: { [c]: s.count[c] + 1 } }),
         "weak",
       ),
     },
     properties: {
-      bounded: always({ c: all }, (s, { c }) => s.count[c]! <= max),
+      bounded: always({ c: all }, (s, { c }) => s.count[c] <= max),
       completes: eventually({ c: all }, (s, { c }) => s.count[c] === max),
     },
   })

@@ -82,11 +82,11 @@ describe("a fair group", () => {
       actions: { ifUp: action({ p: ps }, () => false), ifDown: action({ p: ps }, () => false) },
     }))
     const [result] = Effect.runSync(check(stopping, { search: "walk", walks: 5 })).properties
-    expect(lassoText(result!)).toContain("then the behaviour stutters forever: no fair action is enabled there; if")
+    expect(lassoText(result)).toContain("then the behaviour stutters forever: no fair action is enabled there; if")
   })
 
   it("rules out a lasso that is fair to each of its actions", () => {
-    const { trace } = reportOf(apart).properties[0]!
+    const { trace } = reportOf(apart).properties[0]
     expect(validateLasso(apart, trace!).violation?.property).toBe("works")
     expect(validateLasso(perProcess, trace!).difference?.reason)
       .toBe("it cannot repeat forever, because the group worker is fair and none of its actions is taken")
@@ -98,7 +98,7 @@ describe("a fair group", () => {
     const refining = (of: Model<any>) =>
       variant(of, "refining", () => ({ properties: { refines: refines(abstract, mapping, { liveness: true }) } }))
     expect(verdictOf(refining(perProcess))).toBe("holds")
-    const { parameters, trace } = reportOf(refining(apart)).properties[0]!
+    const { parameters, trace } = reportOf(refining(apart)).properties[0]
     expect(parameters).toEqual({ promise: "weak fairness of worker(p: p1)" })
     expect(validateLasso(refining(apart), trace!).violation?.property).toBe("refines")
   })
@@ -211,7 +211,7 @@ describe("the identity of a search", () => {
         waving("strong"),
       ]]
     ) {
-      expect(changed(one!, other!)).toBe("the fairness of the model has changed")
+      expect(changed(one, other)).toBe("the fairness of the model has changed")
     }
     const after = (trigger: (s: { readonly flag: boolean }) => boolean) =>
       workers({}, { lasts: leadsToAlways(trigger, (s) => s.flag) })

@@ -51,7 +51,7 @@ const modelOf = ({ doFaultsEnd, edges, goal, pending }: Graph): Model<any> => {
     }),
     fairnessRules: () => ({
       refine: (declared) => [declared],
-      step: ({ action }) => edges[Number(action)] as Edge,
+      step: ({ action }) => edges[Number(action)],
       pending: (s) => pending[s.at] ?? [],
       described: [],
       descriptions: [],

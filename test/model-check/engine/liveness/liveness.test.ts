@@ -5,7 +5,7 @@ import { check, type CheckOptions } from "../../../../model-check/check/check.ts
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { PropertyResult } from "../../../../model-check/engine/report.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
-import { fair, type Fairness, fault, faultsEnd, type Model, range, variables, variant } from "../../../../src/index.ts"
+import { fair, fault, faultsEnd, type Model, range, variables, variant } from "../../../../src/index.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { shortestLasso, type SmallAction, type SmallGraph } from "./by-definition.ts"
 
@@ -49,7 +49,7 @@ const modelOf = (graph: SmallGraph & { readonly each: boolean }) => {
         (s, { to }) => steps.some(([from, at]) => from === s.at && at === to) && { at: to },
       )
       const action = isFault ? fault(step) : step
-      return [name, fairness === "none" ? action : fair(action, fairness as Fairness, each ? ["to"] : [])]
+      return [name, fairness === "none" ? action : fair(action, fairness, each ? ["to"] : [])]
     })),
     properties: { promise: propertyOf(graph) },
   })
@@ -76,7 +76,7 @@ const splitByTarget = (graph: SmallGraph): SmallGraph => ({
 })
 
 const resultOf = (model: Model<any>, options: CheckOptions = {}): PropertyResult =>
-  Effect.runSync(check(model, options)).properties[0] as PropertyResult
+  Effect.runSync(check(model, options)).properties[0]
 
 const lengthOf = ({ trace }: PropertyResult): number | undefined =>
   trace && trace.steps.length - (trace.loop === trace.steps.length - 1 ? 0 : 1)

@@ -120,7 +120,7 @@ describe("a partial graph of a random model", () => {
           for (const { name, trace, verdict } of finished(interrupted).properties) {
             expect(["incomplete", lengths(whole)[name]?.[0]]).toContain(verdict)
             if (trace?.loop === undefined) continue
-            const alone = { ...model, properties: { [name]: model.properties[name]! } }
+            const alone = { ...model, properties: { [name]: model.properties[name] } }
             expect(replayed(alone, trace).violation?.property).toBe(name)
             lassos++
           }
@@ -152,7 +152,7 @@ it.each([["graphs", paintedGraphs, 30], ["systems", liveSystems, 8]] as const)(
         expect(fast).toEqual(plain)
         for (const { type, value } of build.mock.results) if (type === "return") built += value.count
         relist.mock.results.forEach(({ type, value }, at) => {
-          if (type === "return") relisted += value.end - relist.mock.calls[at]![0]
+          if (type === "return") relisted += value.end - relist.mock.calls[at][0]
         })
         vi.clearAllMocks()
       }),
@@ -213,7 +213,7 @@ describe("a livelock in a search that never ends", () => {
     const search = new ExplicitSearch(endless(), {}, { cycles: { first: 8 } })
     const { insert } = FingerprintSet.prototype
     vi.spyOn(FingerprintSet.prototype, "insert").mockImplementation(function(this: FingerprintSet, batch) {
-      if (search.isCheckingCycles) batch.lo[0]! ^= 1
+      if (search.isCheckingCycles) batch.lo[0] ^= 1
       insert.call(this, batch)
     })
     expect(() => finished(search)).toThrow("a state had different successors when it was expanded again")
@@ -246,7 +246,7 @@ describe("when only the search for fair cycles is cut short", () => {
     const search = new ExplicitSearch(model)
     const phases = new Set<string>()
     while (search.progress().phase !== "liveness cycles" && !search.run(0)) {
-      phases.add(progressLine("m", search.progress()).split(" · ")[0] as string)
+      phases.add(progressLine("m", search.progress()).split(" · ")[0])
     }
     expect([...phases]).toEqual(["liveness graph", "liveness cycles"])
     search.stop(reason)

@@ -6,7 +6,6 @@ import { runPlan } from "../../../../model-check/check/run-plan.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { safetyModel } from "../../../../model-check/engine/explore/safety-model.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
-import type { Report } from "../../../../model-check/engine/report.ts"
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { type Model, variant } from "../../../../src/index.ts"
@@ -37,7 +36,7 @@ it("two phases agree with one search on random symmetric models, and keep the sa
 
       // Without `keepGoing`, either search may end the check.
       const [stopping, sliced] = [Infinity, 0].map((slice) => finished(phased(model, {}, firstCheck), slice))
-      expect(timeless(sliced as Report)).toEqual(timeless(stopping as Report))
+      expect(timeless(sliced)).toEqual(timeless(stopping))
       for (const { name, verdict } of stopping?.properties ?? []) {
         expect(["incomplete", lengths(whole)[name]?.[0]]).toContain(verdict)
       }
@@ -58,7 +57,7 @@ it("two phases agree with one search on random symmetric models, and keep the sa
 
 it("a long safety phase gives turns to the liveness search, whose lasso ends the check", () => {
   const long = counters(2, 60)
-  const { fairness: _, ...increment } = long.actions["increment"]!
+  const { fairness: _, ...increment } = long.actions["increment"]
   const stalling = { ...long, actions: { increment } }
   const [report, sliced] = [Infinity, 0].map((slice) => timeless(finished(phased(stalling, {}, 16), slice)))
   expect([report?.stopped, report?.properties.map(({ verdict }) => verdict)])

@@ -68,7 +68,7 @@ const modelOf = (
   { conditions, constraint, description, fairness, goesOn, isSpent, ...given }: LiveDescription,
 ): Model<any> => {
   const random = randomModel(description)
-  const is = (at: number) => (s: any): boolean => holds(s, conditions[at] as (typeof conditions)[number])
+  const is = (at: number) => (s: any): boolean => holds(s, conditions[at])
   const model = variant(
     random,
     "promising",
@@ -76,7 +76,7 @@ const modelOf = (
       fairness: groupsAmong(random.actions, given.groups),
       actions: Object.fromEntries(
         Object.entries(random.actions).map(([name, action], index) => {
-          const { each, strength } = fairness[index] as (typeof fairness)[number]
+          const { each, strength } = fairness[index]
           return [name, strength === undefined ? action : fair(action as Action<any>, strength, ...(each ? [] : [[]]))]
         }),
       ),
@@ -211,7 +211,7 @@ it("liveness verdicts agree with brute force on disjoint unions of random graphs
         }
         const parts = graphs.map((graph, g) => made([[g, graph]]))
         const expected = parts.map((part) => naiveLiveness(part, { most: 7 }))
-        const verdicts = verdictsOf(made(graphs.entries()), order, (name) => parts[parseInt(name)] as Model<any>)
+        const verdicts = verdictsOf(made(graphs.entries()), order, (name) => parts[parseInt(name)])
         expect(verdicts).toEqual(Object.assign({}, ...expected))
         for (const one of expected) for (const verdict of Object.values(one ?? {})) seen[verdict]++
       },

@@ -23,7 +23,7 @@ const modelOf = (name: string, states: ReadonlyArray<number>, actions: ReadonlyA
         { to: states },
         (s, { to }) => steps.some(([from, at]) => from === s.at && at === to) && { at: to },
       )
-      return [name, fairness === "none" ? step : fair(step, fairness as Fairness, [])]
+      return [name, fairness === "none" ? step : fair(step, fairness, [])]
     })),
     properties,
   })
@@ -50,7 +50,7 @@ describe("a refinement with liveness", () => {
           }
           const abstract = modelOf("abstract", PHASES, [{ ...fairAction, name: "owed" }, any])
           const { refines } = variables({ at: STATES })
-          const seenAs = { at: (s: { readonly at: number }) => phases[s.at] as number }
+          const seenAs = { at: (s: { readonly at: number }) => phases[s.at] }
           const refining = modelOf("refining", STATES, actions, {
             refines: refines(abstract, seenAs, { liveness: true }),
           })
@@ -64,7 +64,7 @@ describe("a refinement with liveness", () => {
             holds: [],
             after: [],
             promise: {
-              strength: fairAction.fairness as "weak",
+              strength: fairAction.fairness,
               isEnabled: (state) => changing.some(([from]) => from === phases[state]),
               isTaken: (from, to) => changing.some(([one, other]) => one === phases[from] && other === phases[to]),
             },

@@ -41,7 +41,7 @@ const useFastClock = (): void => {
 }
 
 const violationOf = (model: Model<any>, search: ExplicitSearch) =>
-  replayed(model, finished(search).properties[0]!.trace!).violation?.property
+  replayed(model, finished(search).properties[0].trace!).violation?.property
 
 it("pauses while it shortens a lasso, and keeps the violation wherever it is stopped", () => {
   useFastClock()

@@ -72,7 +72,7 @@ const answerOf = (read: Read, s: State<typeof variables>): number => {
 }
 
 const run = (program: Program, s: State<typeof variables>): number =>
-  "leaf" in program ? program.leaf : run(program.next[answerOf(program.read, s) % program.next.length] as Program, s)
+  "leaf" in program ? program.leaf : run(program.next[answerOf(program.read, s) % program.next.length], s)
 
 /** The same state as the functions see it, with plain arrays. */
 const view = ({ a, n, seen }: Plain): State<typeof variables> => {
@@ -101,7 +101,7 @@ const setUp = () => {
     const fields = seen.map((element) => layout.element(2, element))
     layout.settle()
     const words = new Int32Array(layout.stride)
-    numbers.forEach((number, slot) => layout.set(words, 0, layout.valueField[slot] as number, number))
+    numbers.forEach((number, slot) => layout.set(words, 0, layout.valueField[slot], number))
     for (const field of fields) layout.set(words, 0, field, 1)
     return words
   }

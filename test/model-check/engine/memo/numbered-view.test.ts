@@ -81,7 +81,7 @@ describe("a recorder with copy-backed views", () => {
   const recording = () => {
     const layout = new Layout(slots(variables), 0)
     const recorder = new Recorder(layout)
-    const field = layout.valueField[0] as number
+    const field = layout.valueField[0]
     const [five, six] = [5, 6].map((value) => layout.number(field, value)) as [number, number]
     layout.settle()
     const load = (number: number): void => {

@@ -183,7 +183,7 @@ it("reports a dependence under symmetry reduction", () => {
 })
 
 it("rejects the replay of a trace", () => {
-  const { steps } = Effect.runSync(check(modelOf({ properties: { p: always((s) => s.n < 5) } }))).properties[0]!.trace!
+  const { steps } = Effect.runSync(check(modelOf({ properties: { p: always((s) => s.n < 5) } }))).properties[0].trace!
   const last = steps.at(-1)!
   const granted = { ...last, action: "grant", state: { ...last.state, out: "b" } }
   const trace = { steps: [...steps, { ...last, action: "rotate" }, granted] }
@@ -196,7 +196,7 @@ it("detects a dependence when merging two threads that each saw one order", () =
     compiled.step(compiled.state({ ...initial, queue: new Set(order) }), order === "abc" ? "count" : "grant")
     return compiled.layout.orders
   })
-  expect(() => one!.merge(structuredClone(other!.portable()))).toThrow("action grant depends on the insertion order")
+  expect(() => one.merge(structuredClone(other.portable()))).toThrow("action grant depends on the insertion order")
 })
 
 it("audits a model that is derived from an exempt one", () => {

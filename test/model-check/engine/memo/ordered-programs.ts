@@ -65,12 +65,12 @@ const CARRYING: { readonly [name: string]: Operation } = {
   copy: (s) => s.a.length > 2 && { b: s.a },
   post: (s) => s.a.length > 2 && s.mail === null && { mail: s.a },
   prepare: (s, key) => key < "r" && { ready: { ...s.ready, [key]: true } },
-  least: (s) => s.a.length > 2 && { out: s.a.toSorted()[0]! },
+  least: (s) => s.a.length > 2 && { out: s.a.toSorted()[0] },
   anyReady: (s) => s.a.some((key) => s.ready[key]) && { out: "q" },
 }
 const OBSERVING: { readonly [name: string]: Operation } = {
   evict: (s) => s.a.length > 2 && { a: s.a.slice(1) },
-  second: (s) => s.b.length > 2 && { out: s.b[1]! },
+  second: (s) => s.b.length > 2 && { out: s.b[1] },
   firstReady: (s) => ({ out: s.a.find((key) => s.ready[key]) ?? "" }),
 }
 const OPERATIONS = { ...CARRYING, ...OBSERVING }
@@ -125,7 +125,7 @@ export const initialOf = ({ isFull, keys, operations }: Program): Listed => ({
 export const successor = (s: Listed, action: string, key: string): Listed | false => {
   const update = action === "deliver"
     ? s.mail !== null && { b: s.mail, mail: null }
-    : OPERATIONS[action.replace("node.", "")]!(s, key)
+    : OPERATIONS[action.replace("node.", "")](s, key)
   return update && { ...s, ...update }
 }
 
@@ -141,7 +141,7 @@ export const inJavaScript = (program: Program): { verdict: string; distinct: num
   }
   const count = (of: (s: Listed) => unknown) => new Set(states.values().map((s) => JSON.stringify(of(s)))).size
   return {
-    verdict: states.values().every((s) => INVARIANTS[invariant]!(s, keys)) ? "holds" : "violated",
+    verdict: states.values().every((s) => INVARIANTS[invariant](s, keys)) ? "holds" : "violated",
     distinct: count((s) => [s.a.toSorted(), s.b.toSorted(), s.mail?.toSorted(), s.out, s.ready]),
     varies: (["a", "b"] as const).some((name) => count((s) => s[name]) > count((s) => s[name].toSorted())),
   }
@@ -172,7 +172,7 @@ export const load = (program: Program): Model<any> => {
   const Mail = Schema.TaggedStruct("Mail", { contents: M.schema })
   const sent = ({ mail }: Partial<Listed>) => mail ? [{ _tag: "Mail" as const, contents: M.of(mail) }] : []
   const received = ({ contents }: typeof Mail.Type) => stored({ b: M.keys(contents), mail: null })
-  const holds = (s: object) => INVARIANTS[invariant]!(listed(s), keys)
+  const holds = (s: object) => INVARIANTS[invariant](listed(s), keys)
   const fields = { a: A.schema, b: B.schema, posted: Schema.Boolean, out: Schema.String }
   const initial = stored(initialOf(program))
 
@@ -181,7 +181,7 @@ export const load = (program: Program): Model<any> => {
     const { input, next, process, send } = machine({ volatile, messages: Mail })
     const inputOf = (name: string) =>
       input({ key: keys }, (s, { key }) => {
-        const update = OPERATIONS[name]!(listed(s), key)
+        const update = OPERATIONS[name](listed(s), key)
         return update ? next({ ...s, ...stored(update) }, ...sent(update).map((mail) => send("node", mail))) : ignore
       })
     const node = process({
@@ -197,7 +197,7 @@ export const load = (program: Program): Model<any> => {
   const { action, always, each, model } = variables({ ...fields, ready: record(keys, Schema.Boolean), sent: set(Mail) })
   const actionOf = (name: string) =>
     action({ key: keys }, (s, { key }) => {
-      const update = OPERATIONS[name]!(listed(s), key)
+      const update = OPERATIONS[name](listed(s), key)
       return update && { ...stored(update), sent: { add: sent(update) } }
     })
   return model({

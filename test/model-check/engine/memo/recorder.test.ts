@@ -13,7 +13,7 @@ const recording = () => {
   const layout = new Layout(slots(variables), 0)
   const recorder = new Recorder(layout)
   const [one, two, three] = [1, 2, 3].map((element) => layout.element(sent, element)) as [number, number, number]
-  const field = layout.valueField[n] as number
+  const field = layout.valueField[n]
   const five = layout.number(field, 5)
   layout.settle()
   const words = new Int32Array(layout.stride)

@@ -102,16 +102,16 @@ it("rejects an action if and only if it is asymmetric in some reachable state, h
       for (const state of states.values()) {
         for (const { state: after } of naiveSteps(base, state)) states.set(text(after), after)
       }
-      const wanted = [...states.values()][target % states.size] as State
-      const matches = (s: State, p = P[0] as string) =>
+      const wanted = [...states.values()][target % states.size]
+      const matches = (s: State, p = P[0]) =>
         probes.every(({ about, part, probe }) => {
-          const some = PARTS[parts[part % parts.length] as keyof typeof PARTS].probes
+          const some = PARTS[parts[part % parts.length]].probes
           const observe = some[probe % some.length] as (s: State, p: string, P: Names) => unknown
           const fixed = about === null ? undefined : P[about % P.length]
-          return observe(s, fixed ?? p, P) === observe(wanted, fixed ?? P[0] as string, P)
+          return observe(s, fixed ?? p, P) === observe(wanted, fixed ?? P[0], P)
         })
       const isSymmetric = P.slice(1).every((other) => {
-        const swap = (name: string) => name === other ? P[0] as string : name === P[0] ? other : name
+        const swap = (name: string) => name === other ? P[0] : name === P[0] ? other : name
         return states.values().every((s) => {
           const image = naiveState(base, JSON.parse(JSON.stringify(plain(s)).replaceAll(/p\d/g, swap)))
           return hasArgument ? P.every((p) => matches(s, p) === matches(image, swap(p))) : matches(s) === matches(image)

@@ -72,7 +72,7 @@ const canonical = (s: any, list: ReadonlyArray<string>, all: ReadonlyArray<strin
       s.cut && s.cut.includes(name) === s.cut.includes("hub"),
     ])
     return JSON.stringify([local, s.left])
-  }).toSorted()[0] as string
+  }).toSorted()[0]
 
 it("accepts symmetric systems with partitions and fault groups, and explores exactly one state per orbit", () => {
   const first = { nodes: ["n1", "n2", "n3"], order: ["n1", "n2", "n3", "hub"], partitions: 1, rack: undefined }

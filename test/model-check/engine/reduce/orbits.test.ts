@@ -38,7 +38,7 @@ it("gives all permutations of a state one fingerprint, regardless of cache conte
       const found = (by: Orbits, { count, seen, told }: typeof states[number], order: typeof ORDERS[number]) => {
         const named = (place: number) => P[order[place] as number] as string
         const values = count.map((value, place) => {
-          const field = layout.valueField[order[place] as number] as number
+          const field = layout.valueField[order[place] as number]
           return [field, layout.number(field, value)] as const
         })
         const elements = [
@@ -51,7 +51,7 @@ it("gives all permutations of a state one fingerprint, regardless of cache conte
         for (const field of elements) layout.set(words, 0, field, 1)
         const own = new Int32Array(2)
         layout.fingerprint(words, 0, own)
-        by.find(words, own[0] as number, own[1] as number)
+        by.find(words, own[0], own[1])
         return [by.lo, by.hi]
       }
       for (const one of states) {

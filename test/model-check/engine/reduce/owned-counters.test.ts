@@ -103,7 +103,7 @@ slow("explores one state per class of renumberings, and rejects functions that m
             const numbers = scale(s, c)
             const id = Math.max(...numbers) + 1
             return (kind === "order" || id - Math.min(...numbers) < 2 || !isOwned && new Set(numbers).size === 2 &&
-                s.id[c] === Math.min(...numbers)) && { id: { [c]: kind === "order" ? id : (s.id[c] as number) + 1 } }
+                s.id[c] === Math.min(...numbers)) && { id: { [c]: kind === "order" ? id : s.id[c] + 1 } }
           }),
           ...Object.fromEntries(stores.flatMap((name) => {
             const { drop, has, put } = STORES[name] as (typeof STORES)["sent"]
@@ -118,7 +118,7 @@ slow("explores one state per class of renumberings, and rejects functions that m
           })),
         },
         properties: {
-          level: always((s) => mistake !== "compares" || (s.id["c1"] as number) <= (s.id["c2"] as number)),
+          level: always((s) => mistake !== "compares" || s.id["c1"] <= s.id["c2"]),
         },
       })
       const viewed = view(unviewed, { [kind]: ["id"], ...isOwned && { per } })
@@ -164,11 +164,11 @@ slow("explores one state per class of renumberings, and rejects functions that m
   expect(Math.min(seen.owned, seen.rejected)).toBeGreaterThan(inFull(1))
 }, 7_200_000)
 
-const count = action({ c: C }, (s, { c }) => ({ id: { [c]: (s.id[c] as number) + 1 } }))
+const count = action({ c: C }, (s, { c }) => ({ id: { [c]: s.id[c] + 1 } }))
 const counting = model({ name: "counting", initial, actions: { count } })
 
 describe("a wrong declaration of owners", () => {
-  const send = action({ client: C }, (s, { client }) => ({ sent: [{ client, id: s.id[client] as number }] }))
+  const send = action({ client: C }, (s, { client }) => ({ sent: [{ client, id: s.id[client] }] }))
   const sending = model({ name: "sending", initial, actions: { count, send } })
 
   it.each<readonly [CounterAbstraction["per"], string]>([
@@ -195,7 +195,7 @@ describe("a wrong declaration of owners", () => {
   })
 
   slow("is caught by the audit if it matters only at a distance that no renumbering tries", () => {
-    const properties = { near: always((s) => (s.id["c1"] as number) - (s.id["c2"] as number) !== 9) }
+    const properties = { near: always((s) => s.id["c1"] - s.id["c2"] !== 9) }
     expect(errorOf(view({ ...counting, properties }, { difference: ["id"], per }))).toContain("without the view")
   })
 
@@ -215,13 +215,13 @@ slow("keeps counters that are not listed in `per` on one shared scale", () => {
     name: "epochs",
     initial: { id: () => 0, epoch: () => 0 },
     actions: {
-      count: action({ c: C }, (s, { c }) => ({ id: { [c]: s.id[c]! + 1 } })),
+      count: action({ c: C }, (s, { c }) => ({ id: { [c]: s.id[c] + 1 } })),
       advance: action(
         { c: C },
-        (s, { c }) => C.every((d) => s.epoch[c]! <= s.epoch[d]!) && { epoch: { [c]: s.epoch[c]! + 1 } },
+        (s, { c }) => C.every((d) => s.epoch[c] <= s.epoch[d]) && { epoch: { [c]: s.epoch[c] + 1 } },
       ),
     },
-    properties: { near: always((s) => Math.abs(s.epoch["c1"]! - s.epoch["c2"]!) <= 1) },
+    properties: { near: always((s) => Math.abs(s.epoch["c1"] - s.epoch["c2"]) <= 1) },
   })
   expect(checked(view(epochs, { difference: ["id", "epoch"], per: { owners: C, counters: ["id"] } })))
     .toMatchObject({ verdict: "holds", distinct: 3 })
@@ -237,7 +237,7 @@ slow("does not let the renumbering of one owner satisfy the fairness for the req
         serve: fair(serve, "weak"),
         // Its request, if it has one, is replaced by the next.
         count: action((s) => {
-          const id = s.id[client]! + 1
+          const id = s.id[client] + 1
           return { id: { [client]: id }, sent: [...s.sent].map((one) => one.client === client ? { client, id } : one) }
         }),
       },

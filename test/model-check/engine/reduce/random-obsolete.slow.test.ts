@@ -48,7 +48,7 @@ const declaring = (process: AnyProcess, { anyhow, belowFuel, fault, handledIn }:
   const obsolete = (state: any, { _tag }: any): boolean =>
     fault === "unstable"
       ? anyhow[3 * row(state) + TAGS.indexOf(_tag)] === true
-      : state.fuel < belowFuel[TAGS.indexOf(_tag)]!
+      : state.fuel < belowFuel[TAGS.indexOf(_tag)]
   const receive = Object.entries(process.receive).map(([tag, on]): [string, typeof on] => [
     tag,
     (state, message, context) =>
@@ -131,7 +131,7 @@ const modelOf = (given: Example): Model<any> => {
   const { definition } = systemOf(describedBy(given))
   const processes = definition.processes.map(({ name, process }, index) => ({
     name,
-    process: declaring(process, declarations[index]!),
+    process: declaring(process, declarations[index]),
   }))
   const { always, deadlockFree, each, model, reachable, step }: any = system({ ...definition, processes })
   const isUnordered = definition.network.order === "unordered"

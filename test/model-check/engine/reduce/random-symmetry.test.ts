@@ -52,7 +52,7 @@ slow("rejects parameters over the members of a set exactly if they single out a 
     fc.property(overMembersDescription, order, (description, order) => {
       const rejected = isRejected(symmetricModel(description), processesOf(description), order)
       fc.pre(rejected !== undefined)
-      expect(rejected).toBe(!["inbox", "answer"].includes(description.rules[1]?.over as string))
+      expect(rejected).toBe(!["inbox", "answer"].includes(description.rules[1]?.over))
     }),
     { numRuns: models(30), ...replay },
   )

@@ -34,7 +34,7 @@ describe("the keys of fingerprints", () => {
     const ones = Array.from({ length: 64 }, () => 0)
     for (let value = 0; value < 1_000; value++) {
       key(0, ["n"], encode(value)).forEach((lane, at) => {
-        for (let bit = 0; bit < 32; bit++) ones[32 * at + bit]! += (lane >>> bit) & 1
+        for (let bit = 0; bit < 32; bit++) ones[32 * at + bit] += (lane >>> bit) & 1
       })
     }
     for (const count of ones) expect(Math.abs(count - 500)).toBeLessThan(100)

@@ -24,7 +24,7 @@ const push = (layout: Layout, frontier: PagedFrontier, value: number): void => {
 const current = (layout: Layout, { current: { count, words }, stride }: PagedFrontier): ReadonlyArray<number> =>
   Array.from({ length: count }, (_, record) => {
     const at = record * stride
-    const value = words[at] as number
+    const value = words[at]
     expect([...words.subarray(at, at + HEADER)]).toEqual([value, ~value, value + 1, value + 2])
     expect(layout.value(0, layout.get(words, at + HEADER, 0))).toBe(value)
     return value

@@ -18,7 +18,7 @@ describe("an interner", () => {
         const interner = new LocalInterner(all, new Memory())
         const known = [new Map<string, number>(), new Map<string, number>(), new Map<string, number>()]
         for (const [slot, value] of [...values, ...values.toReversed()]) {
-          const numbers = known[slot] as Map<string, number>
+          const numbers = known[slot]
           const expected = numbers.get(encode(value)) ?? numbers.size
           numbers.set(encode(value), expected)
           const number = interner.number(slot, value)
@@ -70,7 +70,7 @@ describe("an interner", () => {
     const layouts = [0, 1].map(() => new Layout(all, 0, new Memory(), interner)) as [Layout, Layout]
     const values = [5, 3, 8, 1, 9, 2, 7, 4, 6, 0, 11, 15, 12, 19, 13, 17, 18, 14]
     const fingerprints = [values, values.toReversed()].map((order, which) => {
-      const layout = layouts[which] as Layout
+      const layout = layouts[which]
       // The first layout interns every value before the second starts.
       for (const value of order) {
         layout.number(n, value)
@@ -79,7 +79,7 @@ describe("an interner", () => {
       layout.settle()
       return values.map((value) => {
         const words = new Int32Array(layout.stride)
-        layout.set(words, 0, layout.valueField[n] as number, layout.number(layout.valueField[n] as number, value))
+        layout.set(words, 0, layout.valueField[n], layout.number(layout.valueField[n], value))
         layout.set(words, 0, layout.element(sent, value), 1)
         expect(layout.plain(words, 0)).toEqual({ n: value, any: undefined, sent: [value] })
         const out = new Int32Array(2)

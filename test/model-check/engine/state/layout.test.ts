@@ -74,13 +74,13 @@ describe("the layout", () => {
         }
         for (const operation of operations) {
           if (operation.kind === "value") {
-            const field = layout.valueField[at(operation.slot)] as number
+            const field = layout.valueField[at(operation.slot)]
             write(field, layout.number(field, valueOf(operation.slot, operation.value)))
           } else if (operation.kind === "element") {
             const element = valueOf(operation.slot, operation.value)
             write(layout.element(at(operation.slot), element), operation.present ? 1 : 0)
           } else {
-            const field = layout.valueField[at("n")] as number
+            const field = layout.valueField[at("n")]
             for (const n of range(operation.from, operation.from + operation.count)) layout.number(field, n)
           }
         }
@@ -98,11 +98,11 @@ describe("the layout", () => {
         layout.fingerprint(words, 0, before)
         let [lo, hi] = before as unknown as [number, number]
         for (const [field] of known) {
-          const number = layout.get(words, 0, field) === 0 ? Math.min(1, layout.mask[field] as number) : 0
+          const number = layout.get(words, 0, field) === 0 ? Math.min(1, layout.mask[field]) : 0
           if (layout.value(field, number) === undefined && number !== 0) continue
-          const base = layout.keyBase[field] as number
-          lo ^= (layout.keyLo[base + layout.get(words, 0, field)] as number) ^ (layout.keyLo[base + number] as number)
-          hi ^= (layout.keyHi[base + layout.get(words, 0, field)] as number) ^ (layout.keyHi[base + number] as number)
+          const base = layout.keyBase[field]
+          lo ^= layout.keyLo[base + layout.get(words, 0, field)] ^ layout.keyLo[base + number]
+          hi ^= layout.keyHi[base + layout.get(words, 0, field)] ^ layout.keyHi[base + number]
           layout.set(words, 0, field, number)
           layout.fingerprint(words, 0, after)
           expect([...after]).toEqual([lo, hi])
@@ -148,7 +148,7 @@ describe("the layout", () => {
     expect([layout.value(0, layout.get(words, 0, 0)), ...elements.map((field) => layout.get(words, 0, field))])
       .toEqual([7, ...elements.map(() => 0)])
     expect(() => layout.set(words, 0, 0, last)).toThrow("no room")
-    expect(() => layout.set(words, 0, elements[0] as number, 1)).toThrow("no room")
+    expect(() => layout.set(words, 0, elements[0], 1)).toThrow("no room")
     expect(layout.isSettled).toBe(false)
     layout.settle()
     layout.settle()
@@ -191,7 +191,7 @@ describe("the layout", () => {
     layout.settle()
     const words = new Int32Array(layout.stride)
     layout.slots.forEach((slot, index) => {
-      const field = layout.valueField[index] as number
+      const field = layout.valueField[index]
       const first = slot.values?.[0] ?? 0
       if (field >= 0) layout.set(words, 0, field, layout.number(field, first))
     })
@@ -218,7 +218,7 @@ describe("the layout", () => {
     const layout = new Layout(slots({ ...variables, none: Schema.Literals([]), large: Schema.Literals([1n, 2n]) }), 0)
     const rejection = (name: string, value: unknown): string => {
       try {
-        layout.number(layout.valueField[layout.slots.findIndex((slot) => slot.name === name)] as number, value)
+        layout.number(layout.valueField[layout.slots.findIndex((slot) => slot.name === name)], value)
         return "taken"
       } catch (error) {
         return error instanceof OutsideDomain ? error.message : "another error"
@@ -235,7 +235,7 @@ describe("the layout", () => {
 
   it("uses dense fields for small domains, and sparse fields for large ones", () => {
     const layout = new Layout(slots(variables), 0)
-    const fieldOf = (name: string) => layout.valueField[at(name)] as number
+    const fieldOf = (name: string) => layout.valueField[at(name)]
     expect(["phase", "only", "big"].map((name) => layout.bits(fieldOf(name)))).toEqual([2, 0, 7])
     expect(["phase", "only", "big", "n"].map((name) => layout.sparse[fieldOf(name)])).toEqual([0, 0, 1, 1])
   })

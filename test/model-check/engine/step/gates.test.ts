@@ -47,10 +47,10 @@ it.each(["set", "bag"] as const)("selects the instances whose element of a %s is
         const mayOpen = new Int32Array(layout.stride).fill(-1)
         for (const element of step.closed.filter((element) => step.present.includes(element))) {
           const field = layout.element(1, element)
-          const at = layout.word[field] as number
-          mayOpen[at] = (mayOpen[at] as number) & ~(1 << (layout.shift[field] as number))
+          const at = layout.word[field]
+          mayOpen[at] = mayOpen[at] & ~(1 << layout.shift[field])
         }
-        const left = [...gates.instances.slice(0, gates.scan(words, 1, { open: (word) => mayOpen[word] as number }))]
+        const left = [...gates.instances.slice(0, gates.scan(words, 1, { open: (word) => mayOpen[word] }))]
         const hidden = (gate: number | undefined) => copies === 1 && gate !== undefined && step.closed.includes(gate)
         expect(new Set(left)).toEqual(new Set(expected.flatMap(([instance, gate]) => hidden(gate) ? [] : [instance])))
       }

@@ -39,7 +39,7 @@ it("gathers different values of some fields into different numbers", () => {
           expect([...places]).toEqual(runs.map((runs) => gathered(runs, words, 2)))
           groups.forEach((group, at) => {
             const values = Array.from(group, (field) => numbers[field]).join()
-            const place = places[at] as number
+            const place = places[at]
             expect(known[at]?.get(place) ?? values).toBe(values)
             known[at]?.set(place, values)
           })

@@ -121,8 +121,8 @@ describe("on random actions", () => {
         ...Object.fromEntries(rules.map(({ guard, term, write, ...parameters }, index) => [
           `rule${index}`,
           action(parameters, (s, p) => {
-            if (!guard.every(([one, other]) => TERMS[one]!(s, p) <= TERMS[other]!(s, p))) return false
-            const value = () => TERMS[term]!(s, p)
+            if (!guard.every(([one, other]) => TERMS[one](s, p) <= TERMS[other](s, p))) return false
+            const value = () => TERMS[term](s, p)
             if (isFailing && s.x === 2 && value() === 1) throw new Error("failed")
             switch (write) {
               case "x":

@@ -50,7 +50,7 @@ describe("an observer", () => {
     let violated = 0
     fc.assert(
       fc.property(described, (modelOf) => {
-        const { constraint: _, ...model } = modelOf() as Model<any>
+        const { constraint: _, ...model } = modelOf()
         fc.pre(naiveTwin(model, { maxStates: MAX_STATES }).distinct <= MAX_STATES)
         const goal = Object.values(model.properties).find((property) =>
           property.about === "states" && Object.keys(property.parameters).length === 0

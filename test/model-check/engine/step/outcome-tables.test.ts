@@ -2,7 +2,7 @@ import { Schema } from "effect"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { OutcomeTables } from "../../../../model-check/engine/step/outcome-tables.ts"
-import { compile, type Instance } from "../../../../model-check/engine/step/transitions.ts"
+import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { range, set, variables } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
@@ -32,14 +32,12 @@ it.each([
         const { instances, layout } = transitions
         const tables = new OutcomeTables(transitions)
         walkVectors(model, transitions, choices, (words, state) => {
-          const behindGates = [...instances.keys()].filter((number) =>
-            (instances[number] as Instance).members.length > 0
-          )
+          const behindGates = [...instances.keys()].filter((number) => instances[number].members.length > 0)
           if (state % period === 0) tables.build(behindGates)
           else tables.revalidate()
           tables.enter(words, 0)
           for (const instance of behindGates) {
-            const copies = layout.get(words, 0, (instances[instance] as Instance).members[0] as number)
+            const copies = layout.get(words, 0, instances[instance].members[0])
             if (copies === 0) continue
             const cached = tables.outcome(instance, copies)
             const outcome = transitions.outcome(instance, words, 0)

@@ -69,12 +69,12 @@ it.each([
           const changing = known.filter(([instance, outcome]) => idle.get(instance) !== outcome)
           expect([enabled, idle.size]).toEqual([known.length, known.length - count])
           const kinds = known.flatMap(([instance, outcome]) => {
-            const isFault = transitions.faults[outcome as number] as boolean
-            const isFairStep = !idle.has(instance) && !isFault && instances[instance as number]?.isFair === true
+            const isFault = transitions.faults[outcome]
+            const isFairStep = !idle.has(instance) && !isFault && instances[instance]?.isFair === true
             return [2 ** (Number(!idle.has(instance)) + 2 * Number(isFault)), isFairStep ? FAIR_STEP : 0]
           })
           expect(successors.kinds).toBe([...new Set(kinds)].reduce((sum, kind) => sum + kind, 0))
-          expect(steps.toSorted(([one], [other]) => (one as number) - (other as number))).toEqual(changing)
+          expect(steps.toSorted(([one], [other]) => one - other)).toEqual(changing)
           const reached = steps.map((_, index) => successors.vector(index).slice())
           reached.forEach((vector, index) => {
             layout.fingerprint(vector, 0, fingerprint)
@@ -82,7 +82,7 @@ it.each([
             expect(vector).not.toEqual(words.subarray(HEADER, HEADER + layout.stride))
           })
           listed += count
-          if (count > 0) goTo(reached[choice % count] as Int32Array)
+          if (count > 0) goTo(reached[choice % count])
         }
       },
     ),

@@ -13,7 +13,7 @@ import { finished, smallGraphs } from "../liveness/live-models.ts"
 
 const keeping = (model: Model<any>, kept: ReadonlyArray<string>): Model<any> => ({
   ...model,
-  properties: Object.fromEntries(kept.map((name) => [name, model.properties[name]!])),
+  properties: Object.fromEntries(kept.map((name) => [name, model.properties[name]])),
 })
 
 it("exits with 0 after an exhaustive search only if every property is decided, or named as undecided", () => {
@@ -75,8 +75,8 @@ const switches = (size: number, hasConstraint: boolean): Model<any> => {
     ...hasConstraint && { constraint: () => true },
     properties: {
       typed: always({ key: keys }, (s, { key }) => typeof s.on[key] === "boolean"),
-      staysOn: step((s, next) => !s.on["s1"] || next.on["s1"]!),
-      ends: deadlockFree((s) => s.on["s1"]!),
+      staysOn: step((s, next) => !s.on["s1"] || next.on["s1"]),
+      ends: deadlockFree((s) => s.on["s1"]),
       allOn: reachable((s) => keys.every((key) => s.on[key])),
       someOff: always((s) => keys.some((key) => !s.on[key])),
       bounded: always((s) => lit(s) <= size),
@@ -101,7 +101,7 @@ it("decides the cheap properties and counts the steps, long before an expensive 
       const { coverage, properties } = search.report()
       expect(properties.map(({ verdict }) => verdict))
         .toEqual(order.map((name) => name === "someOff" ? "violated" : CHEAP.includes(name) ? "holds" : "incomplete"))
-      expect(coverage[0]!.enabled).toBe(size * 2 ** (size - 1))
+      expect(coverage[0].enabled).toBe(size * 2 ** (size - 1))
     }),
     { numRuns: models(16), ...replay },
   )

@@ -60,7 +60,7 @@ it.each(
           const alone = new ExplicitSearch(model, { ...options, maxStates: MAX_STATES })
           const one = outcome(alone)
           fc.pre(alone.stopped !== "max-states")
-          const threads = pools[more] as Threads
+          const threads = pools[more]
           const search = new ParallelSearch(model, options, parallelOptions(threads, model, given, again))
           const all = outcome(withFallback(model, options, search))
           // Without the single-threaded rerun, a remark says that the counterexample may vary.
@@ -148,12 +148,12 @@ const GRID = {
 
 it("reports a canonical counterexample that does not depend on the order in which states are found", () => {
   const model = load(GRID)
-  const advance = model.actions["advance"]!
+  const advance = model.actions["advance"]
   const reversed = { ...model, actions: { advance: { ...advance, parameters: { name: ["z", "y", "x"] } } } }
   const lastState = (model: Model<any>, canonical: boolean) => {
     const { sizes, ...rest } = parallelOptions(new Threads(0), model, GRID)
     const search = new ParallelSearch(model, {}, { ...rest, sizes: { ...sizes!, canonical } })
-    return runToEnd(search).properties[0]!.trace!.steps.at(-1)!.state
+    return runToEnd(search).properties[0].trace!.steps.at(-1)!.state
   }
   expect(lastState(reversed, false)).not.toEqual(lastState(model, false))
   expect(lastState(reversed, true)).toEqual(lastState(model, true))
@@ -162,7 +162,7 @@ it("reports a canonical counterexample that does not depend on the order in whic
 it("says that a counterexample may vary, if several threads found it and the search is too large to repeat", () => {
   const model = load(GRID)
   const remarks = (again: number) =>
-    runToEnd(new ParallelSearch(model, {}, parallelOptions(pools[0]!, model, GRID, again))).remarks
+    runToEnd(new ParallelSearch(model, {}, parallelOptions(pools[0], model, GRID, again))).remarks
   expect(remarks(0)).toEqual([expect.stringContaining("the next run may show a different one")])
   expect(remarks(Infinity)).toBeUndefined()
 })

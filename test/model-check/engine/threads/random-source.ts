@@ -95,7 +95,7 @@ const gridModel = (
     actions: {
       advance: action({ name: names }, (s, { name }) => {
         const isOpen = !blocked.includes(16 * s.x + 4 * s.y + s.z) || total(s) === 0 || name === "y"
-        const isFree = s[name] < (bounds[names.indexOf(name)] as number) && total(s) < sum
+        const isFree = s[name] < bounds[names.indexOf(name)] && total(s) < sum
         return isOpen && isFree && { [name]: s[name] + 1, ...(name === "z" && { tokens: add(s.x % 2) }) }
       }),
     },
@@ -136,7 +136,7 @@ export const everyKind = (runs: { readonly [kind in Kind]?: number }) =>
 
 /** Makes the model of a description. */
 export const load = ({ described, kind }: { readonly kind: Kind; readonly described: any }): Model<any> =>
-  kinds[kind](described) as Model<any>
+  kinds[kind](described)
 
 /** Whether threads, checkpoints and clusters can divide the search of a model. */
 export const isDivisible = (model: Model<any>): boolean =>

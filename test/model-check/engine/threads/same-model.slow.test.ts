@@ -17,7 +17,7 @@ const searchWithWorker = async (fixture: string, given?: unknown) => {
   const help = vi.spyOn(threads, "help")
   const search = new ParallelSearch(load(), {}, { threads, source: { module, model: "count", given }, sizes })
   while (help.mock.calls.length === 0) search.run(0)
-  const { words } = help.mock.calls[0]![0].shared
+  const { words } = help.mock.calls[0][0].shared
   let result: ReturnType<Threads["result"]>
   await vi.waitUntil(() => (result = threads.result(1)) ?? words.at(-1) !== 0, { timeout: 300_000 })
   if (result !== undefined) vi.spyOn(threads, "result").mockReturnValue(result)
@@ -54,7 +54,7 @@ describe("a worker thread", () => {
 describe("a cluster", () => {
   it.each([OTHERS[0], OTHERS[2]])("rejects a runner whose functions close over %j", async (given, what) => {
     const [first, second] = runnersInMemory(2)
-    const [error] = await Promise.all([searchAsRunner(load(), {}, first!), searchAsRunner(load(given), {}, second!)])
+    const [error] = await Promise.all([searchAsRunner(load(), {}, first), searchAsRunner(load(given), {}, second)])
     expect(String(error)).toContain(`r2 is running a different search: ${what} differs`)
   })
 

@@ -54,7 +54,7 @@ describe("the walks that reach a property", () => {
 
   it("include every walk if the first step reaches the property", () => {
     const started = { ...counter, properties: { started: reachable((s) => s.n > 0) } }
-    expect(fuzzed(started, { walks: 2_000, depth: 10 }).properties[0]!.reachedBy).toBe(2_000)
+    expect(fuzzed(started, { walks: 2_000, depth: 10 }).properties[0].reachedBy).toBe(2_000)
   })
 
   it("are printed, with a warning if there are none", () => {

@@ -63,7 +63,7 @@ describe("a guided walk", () => {
       const isReproduced = fc.property(described, many, (model, choices) => {
         const [walk, again] = [guidedWalks(model, { bursts: true }), walks(model)]
         for (const [index, walked] of choices.map(walk).entries()) {
-          expect(walked.length).toBeLessThanOrEqual(Math.max(0, choices[index]!.length - 1))
+          expect(walked.length).toBeLessThanOrEqual(Math.max(0, choices[index].length - 1))
           expect(seen(again(...walked.segments))).toEqual(seen(walked))
         }
       })

@@ -18,7 +18,7 @@ import { inFull, models, replay } from "../../../support/replay.ts"
 
 const fuzzed = (model: Model<any>, options: CheckOptions = { walks: 50, depth: 40 }) =>
   Effect.runSync(check(model, { search: "walk", keepGoing: true, ...options })).properties
-const resultOf = (model: Model<any>, options?: CheckOptions) => fuzzed(model, options)[0]!
+const resultOf = (model: Model<any>, options?: CheckOptions) => fuzzed(model, options)[0]
 
 describe("bounded liveness", () => {
   const { action, eventually, model } = variables({ at: ["a", "network", "b"] })
@@ -88,7 +88,7 @@ describe("bounded liveness", () => {
         const { properties, stopped } = Effect.runSync(check(live, { keepGoing: true, maxStates: 2_000 }))
         if (stopped === "max-states") return
         for (const [index, found] of fuzzed(live, { walks: 20, depth: 40 }).entries()) {
-          const { verdict } = properties[index]!
+          const { verdict } = properties[index]
           seen[verdict]++
           if (found.verdict === "incomplete") continue
           expect([found.name, found.verdict, verdict]).toEqual([found.name, "violated", "violated"])

@@ -21,7 +21,7 @@ it("a direct walk of a random system has the states and verdicts of the compiled
       const whole = randomSystem(description)
       // Only the compiled model evaluates `rings`, so every walk is replayed, which compares the final states.
       const properties = Object.fromEntries(
-        ["rings", "quiet", ...chosen].map((name) => [name, whole.properties[name]!]),
+        ["rings", "quiet", ...chosen].map((name) => [name, whole.properties[name]]),
       )
       const model = { ...whole, properties }
       const fuzzer = new ProfileFuzzer(model, new RenewingWalker(model))
@@ -63,17 +63,17 @@ describe("the scheduler profiles", () => {
   const { always, model, reachable } = counting()
 
   it("shrinks a counterexample, and gives numbers that replay it with any scheduler", () => {
-    const bounded = model({ small: always((s) => s.state["p"]!.n < 4) })
+    const bounded = model({ small: always((s) => s.state["p"].n < 4) })
     const [found] = Effect.runSync(fuzz(bounded)).properties
     expect(found?.trace?.steps.map(({ action }) => action)).toEqual([null, "p.up", "p.up", "p.up", "p.up"])
     for (const scheduler of ["swarm", "profiles"] as const) {
-      expect(Effect.runSync(fuzz(bounded, { scheduler, replay: found!.replay! })).properties).toEqual([found])
+      expect(Effect.runSync(fuzz(bounded, { scheduler, replay: found.replay! })).properties).toEqual([found])
     }
   })
 
   it("counts the walks that reach a witness, and repeats them for a seed", () => {
     const witnessed = model({
-      starts: reachable((s) => s.state["p"]!.n === 0),
+      starts: reachable((s) => s.state["p"].n === 0),
       crashes: reachable((s) => s.status["p"] === "down"),
     })
     const [first, second] = [0, 1].map(() => Effect.runSync(fuzz(witnessed, { depth: 120 })).properties)

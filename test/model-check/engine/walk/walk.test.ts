@@ -28,7 +28,7 @@ const along = (model: Model<any>, { trace: { steps } }: Walk): Model<any> => {
   const [start, ...taken] = steps
   const { action, model: make, sequence } = variables({ ...model.variables, at: Schema.Int })
   const takes = taken.map(({ action: name, parameters }, index) => {
-    const { run } = model.actions[String(name)] as (typeof model.actions)[string]
+    const { run } = model.actions[String(name)]
     const once = action((s: any) => {
       const update: unknown = s.at === index && run(s, parameters)
       return typeof update === "object" && update !== null && sequence(update as any, { at: index + 1 } as any)

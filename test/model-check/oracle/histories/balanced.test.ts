@@ -47,7 +47,7 @@ const logOf = (
   }
   for (const { dice, what, who } of events) {
     const client = `c${who}`
-    const backend = all[who % all.length]?.name as string
+    const backend = all[who % all.length]?.name
     if (what === 0) {
       const healthy = dead.delete(backend)
       if (!healthy) dead.add(backend)

@@ -50,21 +50,21 @@ it("accepts histories of replicas that apply updates in causal order", () => {
       const replicas = changes.map(() => ({ state: object.initial as unknown, applied: [0, 0, 0, 0] }))
       const history = new HistoryRecorder()
       for (const { process, reaches, what } of steps) {
-        const replica = replicas[process] as typeof replicas[number]
+        const replica = replicas[process]
         for (const other of reaches) {
-          const change = changes[other]?.[replica.applied[other] as number]
-          if (change === undefined || change.after.some((count, of) => count > (replica.applied[of] as number))) {
+          const change = changes[other]?.[replica.applied[other]]
+          if (change === undefined || change.after.some((count, of) => count > replica.applied[of])) {
             continue
           }
           replica.state = object.apply(replica.state, change.operation)[0]
-          ;(replica.applied[other] as number)++
+          replica.applied[other]++
         }
         const operation = operations[what % operations.length]
         history.record({ process: `p${process}`, _tag: "Invoked", operation })
         const [state, result] = object.apply(replica.state, operation)
         if (object.isQuery?.(operation) !== true) {
           changes[process]?.push({ operation, after: [...replica.applied] })
-          ;(replica.applied[process] as number)++
+          replica.applied[process]++
           replica.state = state
         }
         history.record({ process: `p${process}`, _tag: "Ok", result })

@@ -333,7 +333,7 @@ describe("a history", () => {
     const seen = Array.from(appended, (_, n) => `${(n * 7) % 50};`)
     const judged = (value: string) => judge(keyValueStore(), [...appended, read(value)], { bytes: 2 ** 20 }).verdict
     expect(judged(seen.join(""))).toBe("consistent")
-    expect(judged(seen.with(49, seen[48] as string).join(""))).toBe("inconsistent")
+    expect(judged(seen.with(49, seen[48]).join(""))).toBe("inconsistent")
   })
 })
 

@@ -278,7 +278,7 @@ export const randomHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<Reco
           return owner === undefined || owner === owners[number]
         })
         const possible = isOwn && own.length > 0 ? own : subject.operations
-        open.set(process, { at, operation: possible[choice % possible.length] as Tagged })
+        open.set(process, { at, operation: possible[choice % possible.length] })
       } else if ("result" in own) {
         open.delete(process)
         operations.push({
@@ -317,7 +317,7 @@ export const randomHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<Reco
       const resultsOf = (operation: Tagged) => subject.results.filter((result) => fits(operation, result))
       const operation = resultsOf(recorded.operation).length > 1
         ? recorded.operation
-        : subject.operations[lie % subject.operations.length] as Tagged
+        : subject.operations[lie % subject.operations.length]
       const possible = resultsOf(operation)
       return { ...recorded, operation, outcome: { ...recorded.outcome, result: possible[lie % possible.length] } }
     })
@@ -329,7 +329,7 @@ export const staleHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<Recor
   fc.array(fc.record({ process: fc.nat(1), choice: fc.nat(1_000), age: fc.nat(2) }), { maxLength: 5 }).map((steps) => {
     const states: Array<States> = [{}]
     return steps.flatMap(({ age, choice, process }, index) => {
-      const operation = subject.operations[choice % subject.operations.length] as Tagged
+      const operation = subject.operations[choice % subject.operations.length]
       const isReadOnly = subject.object.isQuery?.(operation) === true
       const state = isReadOnly ? (states[Math.max(0, states.length - 1 - age)] ?? {}) : (states.at(-1) ?? {})
       const possible = subject.results.filter((result) =>
@@ -337,7 +337,7 @@ export const staleHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<Recor
       )
       const result = possible[choice % Math.max(1, possible.length)]
       if (result === undefined) return []
-      if (!isReadOnly) states.push(after(subject, state, operation, { result })[0] as States)
+      if (!isReadOnly) states.push(after(subject, state, operation, { result })[0])
       return [{
         process: `p${process}`,
         operation,
@@ -354,9 +354,9 @@ export const wildHistory = (subject: Subject): fc.Arbitrary<ReadonlyArray<Record
   return fc.array(step, { minLength: 1, maxLength: 4, size: "max" }).map((steps) => {
     const over = [0, 0, 0]
     return steps.map(({ choice, lasts, process, result }, index) => {
-      const operation = subject.operations[choice % subject.operations.length] as Tagged
+      const operation = subject.operations[choice % subject.operations.length]
       const possible = subject.results.filter((result) => fits(operation, result))
-      const invoked = Math.max(index, over[process] as number) + 0.25
+      const invoked = Math.max(index, over[process]) + 0.25
       const at = invoked + lasts + 0.5
       over[process] = at
       return {

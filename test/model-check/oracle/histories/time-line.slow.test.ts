@@ -47,7 +47,7 @@ describe("the timeline", () => {
         const over = ({ outcome }: RecordedOperation): number => outcome._tag === "Unknown" ? Infinity : outcome.at
         return bars.length === shown.length && inOrder.every((one, first) =>
           inOrder.every((other, second) => {
-            const [before, after] = [bars[first] as Bar, bars[second] as Bar]
+            const [before, after] = [bars[first], bars[second]]
             const isBefore = over(one) >= other.invoked || before.end < after.begin
             const overlap = one.invoked >= other.invoked || other.invoked >= over(one) ||
               (before.begin < after.begin && before.end > after.begin)

@@ -97,7 +97,7 @@ const logged = (
   }
   const sentBy = (name: string, now: ReadonlyArray<InFlight>, before: ReadonlyArray<InFlight> = []) =>
     now.filter((one) => !before.includes(one) && one.envelope.includes(`"from":${text(name)}`)).map(({ id }) => id)
-  let state = naiveInitial(model)[0] as State
+  let state = naiveInitial(model)[0]
   let inFlight = messagesIn(state, [])
   const logs = new Map(names.map((name): [string, Array<TraceEvent>] => [
     name,
@@ -140,7 +140,7 @@ const isNaivelyExplained = (
   logs: ReadonlyArray<ReadonlyArray<TraceEvent>>,
 ) => {
   type Tried = { readonly state: State; readonly done: ReadonlyArray<number> }
-  const start: Tried = { state: naiveInitial(model)[0] as State, done: logs.map(() => 1) }
+  const start: Tried = { state: naiveInitial(model)[0], done: logs.map(() => 1) }
   const sent = (done: ReadonlyArray<number>) =>
     new Set(logs.flatMap((events, log) => events.slice(0, done[log]).flatMap(({ sends = [] }) => sends)))
   const tried = new Set<string>()
@@ -149,7 +149,7 @@ const isNaivelyExplained = (
     const key = `${done} ${text(state)}`
     if (tried.has(key)) continue
     tried.add(key)
-    const nexts = logs.map((events, log) => events[done[log] as number])
+    const nexts = logs.map((events, log) => events[done[log]])
     if (nexts.every((event) => event === undefined)) return true
     const before = sent(done)
     for (const { action, parameters, state: next } of naiveSteps(model, state) as ReadonlyArray<any>) {
@@ -157,13 +157,13 @@ const isNaivelyExplained = (
       if (["tick", "lose"].includes(action) || isEnd) left.push({ state: next, done })
       const log = names.indexOf(processOf(action, parameters) ?? "")
       const event = nexts[log]
-      if (event === undefined || event.action !== action || event.ticks !== clockOf(state, names[log] as string)) {
+      if (event === undefined || event.action !== action || event.ticks !== clockOf(state, names[log])) {
         continue
       }
       if (event.receives?.every((message) => before.has(message)) !== true) continue
       const matches = text(loggedParameters(parameters)) === text(event.parameters) &&
-        text(plain(next.state[names[log] as string])) === text((event.state as any).state[names[log] as string])
-      if (matches) left.push({ state: next, done: done.with(log, (done[log] as number) + 1) })
+        text(plain(next.state[names[log]])) === text((event.state as any).state[names[log]])
+      if (matches) left.push({ state: next, done: done.with(log, done[log] + 1) })
     }
   }
   return false
@@ -212,13 +212,13 @@ describe("clock readings", () => {
           for (let times = 0; times < 3; times++) {
             const log = choose.choose(logs.length)
             // Spare the first event: the model starts all processes simultaneously, unlike a real system.
-            const from = 1 + choose.choose((logs[log] as ReadonlyArray<TraceEvent>).length)
+            const from = 1 + choose.choose(logs[log].length)
             const by = choose.one([-1, 1, 2])
             // Shift one reading, or all readings from that event on.
             const until = choose.choose(2) === 0 ? from : Infinity
             const wrong = logs.with(
               log,
-              (logs[log] as ReadonlyArray<TraceEvent>).map((event, at) =>
+              logs[log].map((event, at) =>
                 at < from || at > until ? event : { ...event, ticks: (event.ticks as number) + by }
               ),
             )

@@ -27,7 +27,7 @@ it("accepts a lasso exactly if its last state is the start of its loop, or has a
   fc.assert(
     fc.property(fc.array(node, { maxLength: 4 }), fc.array(fc.tuple(node, node)), fc.nat(), (rest, others, number) => {
       const path = [0, ...rest]
-      const edges = [...rest.map((to, index) => [path[index] as number, to] as const), ...others]
+      const edges = [...rest.map((to, index) => [path[index], to] as const), ...others]
       const loop = number % path.length
       const [last, start] = [path.at(-1), path[loop]]
       const isClosed = last === start || edges.some(([from, to]) => from === last && to === start)

@@ -61,7 +61,7 @@ describe("the logs of several machines", () => {
         )
         expect(new Oracle(model).judge(...logs).verdict).toBe("consistent")
         const spoiled = choose.choose(machines)
-        const one = logs[spoiled] as ReadonlyArray<TraceEvent>
+        const one = logs[spoiled]
         fc.pre(one.length > 0)
         const wrong = logs.with(spoiled, corrupted(model, one, choose))
         const verdict = new Oracle(model).judge(...wrong)
@@ -120,8 +120,8 @@ describe("the logs of several machines", () => {
     })
     const verdicts = [[10, 1], [1, 10]].map(([written, read]) =>
       new Oracle(store).judge(
-        [{ action: "write", clock: clock(written as number, "a") }],
-        [{ action: "read", state: { seen: 1 }, clock: clock(read as number, "b") }],
+        [{ action: "write", clock: clock(written, "a") }],
+        [{ action: "read", state: { seen: 1 }, clock: clock(read, "b") }],
       ).verdict
     )
     expect(verdicts).toEqual(["consistent", "consistent"])
@@ -144,9 +144,9 @@ describe("the logs of several machines", () => {
       twoPhaseCommit({ participants: 16, maxDecisionRequests: 0, network: unordered() }).model(),
     )
     expect(oracle.judge(coordinator, ...logs).verdict).toBe("consistent")
-    const twice = [...logs[4] as ReadonlyArray<TraceEvent>, received("coordinator", "p5", "Commit")]
+    const twice = [...logs[4], received("coordinator", "p5", "Commit")]
     expect(oracle.judge(coordinator, ...logs.with(4, twice))).toMatchObject({ verdict: "inconsistent", explained: 64 })
-    const aborted = (logs[4] as ReadonlyArray<TraceEvent>).with(2, received("coordinator", "p5", "Abort"))
+    const aborted = logs[4].with(2, received("coordinator", "p5", "Abort"))
     expect(oracle.judge(coordinator, ...logs.with(4, aborted))).toMatchObject({
       verdict: "inconsistent",
       explained: 63,

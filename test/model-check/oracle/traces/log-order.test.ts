@@ -28,7 +28,7 @@ const run = fc.array(fc.record({ log: fc.nat(2), heard: fc.option(fc.nat(20), { 
       const vector = Object.fromEntries(
         MACHINES.map((machine, index) => [
           machine,
-          Math.max(0, ...known.map(({ vector }) => vector[machine] as number)) + (index === log ? 1 : 0),
+          Math.max(0, ...known.map(({ vector }) => vector[machine])) + (index === log ? 1 : 0),
         ]),
       )
       all.push({
@@ -57,14 +57,14 @@ const precedes = (logs: ReadonlyArray<ReadonlyArray<TraceEvent>>) => {
     const counts = logs.map((_, other) => other === log ? event : 0)
     const visit = (log: number, event: number): void => {
       for (const { count, log: other } of order[log]?.[event] ?? []) {
-        for (let at = counts[other] as number; at < count; at++) visit(other, at)
-        counts[other] = Math.max(counts[other] as number, count)
+        for (let at = counts[other]; at < count; at++) visit(other, at)
+        counts[other] = Math.max(counts[other], count)
       }
     }
     for (let at = 0; at <= event; at++) visit(log, at)
     return counts
   }
-  return (one: RunEvent, other: RunEvent): boolean => (before(other)[one.log] as number) > one.event
+  return (one: RunEvent, other: RunEvent): boolean => before(other)[one.log] > one.event
 }
 
 describe("the order of several logs", () => {

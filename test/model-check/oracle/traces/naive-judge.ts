@@ -45,15 +45,13 @@ export const naivelyExplained = (
     const next: typeof level = new Map()
     for (const { done, state } of level.values()) {
       logs.forEach((events, log) => {
-        const event = events[done[log] as number]
+        const event = events[done[log]]
         if (event === undefined) return
         const isReceived = (event.receives ?? []).every((message) =>
-          logs.every((events, log) =>
-            !events.some(({ sends = [] }, at) => sends.includes(message) && at >= (done[log] as number))
-          )
+          logs.every((events, log) => !events.some(({ sends = [] }, at) => sends.includes(message) && at >= done[log]))
         )
         if (!isReceived) return
-        const further = done.with(log, (done[log] as number) + 1)
+        const further = done.with(log, done[log] + 1)
         const reached = typeof event.action !== "string" ? [state] : naiveSteps(model, state)
           .filter(({ action, parameters }) => action === event.action && matches(parameters, event.parameters ?? {}))
           .map((step) => step.state)
@@ -73,8 +71,8 @@ export const choices = fc.noBias(fc.array(fc.nat(), { minLength: 60, maxLength: 
 /** Makes successive choices from a list of random numbers. */
 export const chooser = (choices: ReadonlyArray<number>) => {
   let at = 0
-  const choose = (bound: number): number => (choices[at++ % choices.length] as number) % bound
-  return { choose, one: <A>(items: ReadonlyArray<A>): A => items[choose(items.length)] as A }
+  const choose = (bound: number): number => choices[at++ % choices.length] % bound
+  return { choose, one: <A>(items: ReadonlyArray<A>): A => items[choose(items.length)] }
 }
 
 const some = (values: Values, choose: (bound: number) => number): Values =>
@@ -114,7 +112,7 @@ export const corrupted = (
   { choose, one }: ReturnType<typeof chooser>,
 ): ReadonlyArray<TraceEvent> => {
   const at = choose(events.length)
-  const event = events[at] as TraceEvent
+  const event = events[at]
   const next = events[at + 1]
   switch (choose(5)) {
     case 0:

@@ -77,8 +77,8 @@ describe(`a trace of ${n} two-phase commit processes with only action names`, ()
   it.each([
     ["one event too many", [...trace, { action: "deliver" }], 4 * n],
     ["a vote before any request", trace.toSpliced(0, 5), 0],
-    ["a vote too many", trace.toSpliced(16, 0, votes[2] as TraceEvent), 16],
-    ["a second vote when all is over", [...trace, votes[2] as TraceEvent], 4 * n],
+    ["a vote too many", trace.toSpliced(16, 0, votes[2]), 16],
+    ["a second vote when all is over", [...trace, votes[2]], 4 * n],
   ])("is rejected with %s", (_, events, explained) => {
     expect(judged(events)).toMatchObject({ verdict: "inconsistent", explained })
   })

@@ -39,7 +39,7 @@ export const post = (
       deliver: action({ letter: each("letters") }, (s, { letter }) => {
         const { answer, isKept, isTaken, phase, seen, to } = table[
           letter.kind * 6 + s.phase[letter.to] * 2 + s.seen
-        ] as typeof table[number]
+        ]
         const receivers = to === "all" ? names : [letter.to]
         return isTaken && {
           letters: {

@@ -42,7 +42,7 @@ const ring = (size: number): Model<any> => {
     actions: {
       light: action({ n: names }, (s, { n }) => !s.on[n] && { on: { [n]: true } }),
       pass: action({ n: names }, (s, { n }) => {
-        const next = names[(names.indexOf(n) + 1) % size] as string
+        const next = names[(names.indexOf(n) + 1) % size]
         return s.on[n] === true && !s.on[next] && { on: { [n]: false, [next]: true } }
       }),
     },
@@ -157,7 +157,7 @@ describe("interchangeable names", () => {
             advance: action({ n: names }, (s, { n }) => {
               const sum = names.reduce((sum, name) => sum + s.phase[name], 0)
               const isOdd = n === odd && s.phase[n] === at && s.phase[besides] === seen && sum >= least
-              return s.phase[n] < 3 && (!isOdd || jumps) && { phase: { [n]: isOdd ? 3 : s.phase[n] + 1 } } as {}
+              return s.phase[n] < 3 && (!isOdd || jumps) && { phase: { [n]: isOdd ? 3 : s.phase[n] + 1 } } as never
             }),
             finish: action((s) => names.every((name) => s.phase[name] === 3) && { phase: { a: 0 } }),
           },
@@ -199,7 +199,7 @@ describe("interchangeable names", () => {
             actions: {
               turn: action(
                 { lamp: lamps },
-                (s, { lamp }) => s.on[lamp] < 2 && { on: { [lamp]: s.on[lamp] + 1 } } as {},
+                (s, { lamp }) => s.on[lamp] < 2 && { on: { [lamp]: s.on[lamp] + 1 } } as never,
               ),
               ring: action((s) => {
                 const on = lamps.map((lamp) => s.on[lamp])

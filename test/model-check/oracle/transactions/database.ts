@@ -49,7 +49,7 @@ class Database {
   }
 
   get #current(): State {
-    return this.#states[0] as State
+    return this.#states[0]
   }
 
   #install(writes: ReadonlyArray<Write>): void {
@@ -67,7 +67,7 @@ class Database {
     // Use a stale snapshot if the level allows it.
     const isOld = this.#level === "snapshot-isolation" || (this.#level === "serializable" && isReader)
     const age = isOld ? choose(this.#states.length) : 0
-    return { snapshot: this.#states[age] as State, version: this.#version - age, isReader, steps: [] }
+    return { snapshot: this.#states[age], version: this.#version - age, isReader, steps: [] }
   }
 
   read(transaction: Transaction, key: string): ReadonlyArray<TransactionValue> {

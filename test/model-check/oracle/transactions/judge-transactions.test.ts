@@ -179,7 +179,7 @@ const concurrent = (
 
 /** Marks the first transaction as aborted. */
 const firstFailed = ([first, ...others]: ReadonlyArray<RecordedTransaction>): ReadonlyArray<RecordedTransaction> => [
-  { ...first as RecordedTransaction, outcome: { _tag: "Failed", at: 1 } },
+  { ...first, outcome: { _tag: "Failed", at: 1 } },
   ...others,
 ]
 
@@ -475,9 +475,9 @@ describe("a history", () => {
 
   it("treats an indeterminate transaction as committed if one of its writes was read", () => {
     const [writer, reader] = concurrent([write("x", 1), write("y", 2)], [read("x", 1), read("y", null)])
-    const history = [{ ...writer as RecordedTransaction, outcome: { _tag: "Unknown" } as const }]
+    const history = [{ ...writer, outcome: { _tag: "Unknown" } as const }]
     expect(judgeTransactions("serializable", history)).toMatchObject({ verdict: "consistent" })
-    expect(judgeTransactions("serializable", [...history, reader as RecordedTransaction])).toMatchObject({
+    expect(judgeTransactions("serializable", [...history, reader])).toMatchObject({
       anomalies: [{ name: "read skew" }],
     })
   })

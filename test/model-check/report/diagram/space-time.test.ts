@@ -128,7 +128,7 @@ describe("a space-time diagram", () => {
   it("escapes user-defined names", () => {
     const hostile = ["<img src=x onerror=alert(1)>", "</svg><script>alert(2)</script>", "\"'&amp;%s"]
     const odd = calling(hostile)
-    const diagram = spaceTimeOf(odd, naiveTrace(odd, [step("deliver", envelope(hostile[0]!, hostile[1]!))]))
+    const diagram = spaceTimeOf(odd, naiveTrace(odd, [step("deliver", envelope(hostile[0], hostile[1]))]))
     const { DOMParser } = new Window()
     for (
       const document of [
@@ -200,7 +200,7 @@ describe("a crowded diagram", () => {
       Array.from(item.matchAll(/class="what" x="[\d.]+%" y="([\d.]+)%"/g), ([, y]) => (row + Number(y) / 100) * 44)
     )
     expect(heights).toHaveLength(2)
-    expect(Math.abs(heights[0]! - heights[1]!)).toBeGreaterThanOrEqual(14)
+    expect(Math.abs(heights[0] - heights[1])).toBeGreaterThanOrEqual(14)
   })
 
   it("gives each process a row of the state table if the names are long", () => {

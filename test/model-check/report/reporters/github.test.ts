@@ -30,7 +30,7 @@ const reported = (model: Model<any>, suite: string, configuration: string): Repo
     onFailure: ({ reason, report }): Outcome => ({ ...about, report, error: reason }),
   })
   return {
-    outcome: renderOutcome(outcome, textRenderer) as TextOutcome,
+    outcome: renderOutcome(outcome, textRenderer),
     ...(outcome.error !== undefined && { error: errorText(outcome) }),
   }
 }

@@ -28,7 +28,7 @@ const outcome = (model: Model<any>, suite = "odd.ts"): Outcome => {
   })
 }
 const reported = (outcome: Outcome): Reported => ({
-  outcome: renderOutcome(outcome, textRenderer) as TextOutcome,
+  outcome: renderOutcome(outcome, textRenderer),
   ...(outcome.error !== undefined && { error: errorText(outcome) }),
 })
 

@@ -44,8 +44,8 @@ it("a TypeError is a warning, which a passing assertion prints", async () => {
   onTestFinished(() => emitWarning.mockRestore())
   const { report, warnings } = await assertLock(lock(() => Object(null).info("taken")), QUICK)
   expect(warnings).toMatchObject([{ kind: "programmingError", error: expect.any(TypeError) }])
-  expect(report).toContain(`warning: ${warnings![0]!.message}`)
-  expect(emitWarning.mock.calls).toEqual([[warnings![0]!.message, "SimulationWarning"]])
+  expect(report).toContain(`warning: ${warnings![0].message}`)
+  expect(emitWarning.mock.calls).toEqual([[warnings![0].message, "SimulationWarning"]])
 })
 
 it("a pass has the kit's limits, and only those assumptions that its user can lift", async () => {
@@ -59,7 +59,7 @@ it("a pass has the kit's limits, and only those assumptions that its user can li
     workloads: "one",
   })
   expect(result).toMatchObject({
-    limits: [...KIT.limits!, expect.stringContaining("Virtual time does not reach")],
+    limits: [...KIT.limits, expect.stringContaining("Virtual time does not reach")],
     assumptions: [expect.stringContaining("stay in order")],
   })
   expect(result.warnings).toBeUndefined()

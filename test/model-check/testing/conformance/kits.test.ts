@@ -98,7 +98,7 @@ describe("the report of a violation", () => {
     const { replay, report } = await leaseRow.check("releases unconditionally", QUICK)
     expect(report).toMatch(/^checkLock: mutualExclusion is violated. No two clients hold the lock at the same time.\n/)
     expect(report).toMatch(/a → store.put\('lease', 0, {}\).*subjects\/locks.ts:\d+\n/)
-    expect(readFileSync(/diagram: (.*)/.exec(report)![1]!, "utf8")).toContain("<svg")
+    expect(readFileSync(/diagram: (.*)/.exec(report)![1], "utf8")).toContain("<svg")
     expect(report).toContain("touchstone/src/lock/fenced-lease.ts, explained in specifications/lock-fenced-lease.html")
     expect(await leaseRow.check("releases unconditionally", { replay: replay! })).toMatchObject({
       report,
@@ -190,8 +190,8 @@ describe("a mistake in the test", () => {
           setHealth: (name, healthy) => healthy ? down.delete(name) : down.add(name),
           async pick() {
             do backends.push(backends.shift()!)
-            while (down.has(backends[0]!.name))
-            return backends[0]!.name
+            while (down.has(backends[0].name))
+            return backends[0].name
           },
         }
       },

@@ -18,8 +18,8 @@ interface Follower {
 const dictatorship: ConsensusSubject<Follower> = {
   node: ({ peers }) => {
     let chosen: string | undefined
-    expectTypeOf(peers[0]!.choose).toEqualTypeOf<(value: string) => Promise<string>>()
-    return { choose: (value) => chosen ??= value, propose: peers[0]!.choose }
+    expectTypeOf(peers[0].choose).toEqualTypeOf<(value: string) => Promise<string>>()
+    return { choose: (value) => chosen ??= value, propose: peers[0].choose }
   },
 }
 

@@ -113,7 +113,7 @@ export const raft = (seed: Seed, options?: KitOptions, nodes = 3, preVote = true
     nodes,
     node: ({ disk, id, peers }) => {
       const waiting = new Map<string, (response: any) => void>()
-      const server = hostProcess(processes[id]!, {
+      const server = hostProcess(processes[id], {
         name: `${id}`,
         disk,
         tick: 10,
@@ -251,7 +251,7 @@ export const redlock: Reference = (seed, options) => {
     lease: 1_000,
     store: () => nodes.map((name) => hostProcess(node, { name })),
     client: (stores, name) => {
-      const client = hostProcess(process, { name, send: (to, message) => stores[Number(to)]!.receive(name, message) })
+      const client = hostProcess(process, { name, send: (to, message) => stores[Number(to)].receive(name, message) })
       return { tryAcquire: () => acquired(client), release: () => client.input("release") }
     },
   }, options)

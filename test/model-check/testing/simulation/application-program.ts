@@ -88,9 +88,9 @@ const connect = ({ fetch, notify, remote, wire }: Platform, writes: Array<string
   const get = fetch(({ url }) => wire(async () => Response.json(await db.swap(new URL(url).pathname.slice(1)))))
   const routes: Record<Statement["route"], (value: string) => Promise<unknown>> = {
     direct: (value) => db.swap(value),
-    array: (value) => db.array[0]!.swap(value),
+    array: (value) => db.array[0].swap(value),
     map: (value) => db.map.get("key")!.client.swap(value),
-    set: (value) => [...db.set][0]!.swap(value),
+    set: (value) => [...db.set][0].swap(value),
     static: (value) => db.Model.swap(value),
     service,
     fetch: async (value) => (await get(`http://store.test/${value}`)).json(),
@@ -114,8 +114,8 @@ export const instantiate = (
   const logs = program.map((): Array<string> => [])
   const { db, legacy, routes } = connect(platform, writes, ordered)
   const bodies = program.map((body, process) => async () => {
-    const log = (entry: unknown): void => void logs[process]!.push(`${entry} for ${context.getStore()}`)
-    const listener = (value: string): void => void logs[process]!.push(`event ${value}`)
+    const log = (entry: unknown): void => void logs[process].push(`${entry} for ${context.getStore()}`)
+    const listener = (value: string): void => void logs[process].push(`event ${value}`)
     const actions: Record<Statement["action"], (value: string, swap: typeof routes.direct) => unknown> = {
       swap: (value, swap) => swap(value).then(log),
       twice: async (value, swap) => log(await swap(`${value}-${await swap(value)}`)),

@@ -39,7 +39,7 @@ it.each([
       }
       for (const fault of ["late", "lost", "pause", "crash"] as const) seen[fault] += faults[fault]
       if (expected.outcomes.size > 1) seen.racy++
-      if (shares || runs[1]!.executions < runs[0]!.executions) seen.reduced++
+      if (shares || runs[1].executions < runs[0].executions) seen.reduced++
     }),
     { ...replay, numRuns },
   )

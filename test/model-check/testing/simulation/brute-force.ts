@@ -43,13 +43,13 @@ interface State {
 
 export const bruteForce = (program: Program): { readonly outcomes: Set<string>; readonly canDeadlock: boolean } => {
   const isDead = (state: State, { life, process }: Packet): boolean =>
-    state.processes[process]!.life !== life || state.processes[process]!.status === "crashed"
+    state.processes[process].life !== life || state.processes[process].status === "crashed"
   const isSameLane = (one: Packet, other: Packet): boolean =>
     program.ordered && !one.isStray && !other.isStray &&
     (["process", "life", "remote", "isReply"] as const).every((key) => one[key] === other[key])
 
   const resume = (state: State, index: number): void => {
-    const process = state.processes[index]!
+    const process = state.processes[index]
     const send = (call: Call, at: number): unknown =>
       state.packets.push({
         ...call,
@@ -60,7 +60,7 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
         value: process.last + index + 1,
       })
     Object.assign(process, { status: "waiting", timer: undefined, replies: 0 })
-    for (let instruction; (instruction = program.processes[index]![++process.at]) !== undefined;) {
+    for (let instruction; (instruction = program.processes[index][++process.at]) !== undefined;) {
       if (instruction.op === "clock") process.log.push(`t${state.now}`)
       if (instruction.op === "shared") process.log.push(`s${state.shared++}`)
       if (instruction.op === "skipIfOdd") process.at += process.last % 2
@@ -86,7 +86,7 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
   const deliver = (state: State, packet: Packet): void => {
     const { at, method, remote, value } = packet
     const { registers, takers } = state
-    const process = state.processes[packet.process]!
+    const process = state.processes[packet.process]
     if (packet.isReply) {
       if (at < 0) return
       process.log.push(value)
@@ -94,13 +94,13 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
       if (at === process.at && --process.replies === 0) resume(state, packet.process)
       return
     }
-    if (method === "add") registers[remote]!++
+    if (method === "add") registers[remote]++
     if (method === "set") registers[remote] = value as number
-    if (method === "take") takers[remote]!.push(packet)
-    while (registers[remote]! > 0 && takers[remote]!.length > 0) {
-      reply(state, takers[remote]!.shift()!, registers[remote]!--)
+    if (method === "take") takers[remote].push(packet)
+    while (registers[remote] > 0 && takers[remote].length > 0) {
+      reply(state, takers[remote].shift()!, registers[remote]--)
     }
-    if (method !== "take") reply(state, packet, registers[remote]!)
+    if (method !== "take") reply(state, packet, registers[remote])
   }
 
   const outcomes = new Set<string>()
@@ -141,7 +141,7 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
       else isUrgent = true
       return since < now
     }
-    const pause = (index: number): void => step((next) => next.processes[index]!.pause = [now, now + maxDelay], "pause")
+    const pause = (index: number): void => step((next) => next.processes[index].pause = [now, now + maxDelay], "pause")
     /** Breaks the connection of a call that is running, or whose request is late. */
     const reset = (find: (next: State) => Packet): void => {
       if (isDead(state, find(state)) || find(state).isStray) return
@@ -154,10 +154,10 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
     }
     packets.forEach((packet, index) => {
       if (packets.slice(0, index).some((earlier) => isSameLane(earlier, packet))) return
-      if ((packet.isReply && processes[packet.process]!.pause) || !may(packet.late)) return
-      const take = (next: State): Packet => next.packets.splice(index, 1)[0]!
+      if ((packet.isReply && processes[packet.process].pause) || !may(packet.late)) return
+      const take = (next: State): Packet => next.packets.splice(index, 1)[0]
       step((next) => deliver(next, take(next)))
-      if (packet.late === undefined) step((next) => next.packets[index]!.late = [now, now + maxDelay], "late")
+      if (packet.late === undefined) step((next) => next.packets[index].late = [now, now + maxDelay], "late")
       if (packet.isReply && (packet.late?.[1] ?? now) <= now) pause(packet.process)
       if (packet.isStray) return
       if (isDead(state, packet)) {
@@ -169,19 +169,19 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
       const { status, timer } = process
       if (timer !== undefined && timer.due > now) instants.push(timer.due)
       if (process.pause !== undefined) {
-        if (may(process.pause)) step((next) => next.processes[index]!.pause = undefined)
+        if (may(process.pause)) step((next) => next.processes[index].pause = undefined)
       } else if (status === "new" || (timer !== undefined && timer.due <= now)) {
         isUrgent = true
         pause(index)
-        step((next) => (timer?.isTimeout && next.processes[index]!.log.push("timeout"), resume(next, index)))
+        step((next) => (timer?.isTimeout && next.processes[index].log.push("timeout"), resume(next, index)))
       }
     })
     if (!isUrgent && instants.length === 0) {
       canDeadlock = true
       continue
     }
-    state.takers.forEach((takers, remote) => takers.forEach((_, at) => reset((next) => next.takers[remote]![at]!)))
-    packets.forEach(({ isReply, late }, index) => !isReply && late && reset((next) => next.packets[index]!))
+    state.takers.forEach((takers, remote) => takers.forEach((_, at) => reset((next) => next.takers[remote][at])))
+    packets.forEach(({ isReply, late }, index) => !isReply && late && reset((next) => next.packets[index]))
     if (!isUrgent) step((next) => next.now = Math.min(...instants))
     processes.forEach(({ life, log, pause, status }, index) => {
       const isBusy = pause !== undefined || packets.some((packet) => packet.process === index && packet.life === life)

@@ -85,7 +85,7 @@ describe("the virtual clock is read by", () => {
   it("Intl.DateTimeFormat", async () => {
     const year = new Intl.DateTimeFormat("en", { year: "numeric", timeZone: "UTC" })
     const { format } = year
-    const read = () => `${year.format()} ${year.formatToParts()[0]!.value} ${year.format(0)}`
+    const read = () => `${year.format()} ${year.formatToParts()[0].value} ${year.format(0)}`
     expect(await resultsOf(read)).toEqual(["2035 2035 1970"])
     expect(year.format).toBe(format)
   })

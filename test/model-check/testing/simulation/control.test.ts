@@ -59,7 +59,7 @@ describe("virtual time", () => {
       const before = clocks()
       await wait()
       await immediate()
-      return clocks().map((time, index) => time - before[index]!)
+      return clocks().map((time, index) => time - before[index])
     })
     expect(new Set(elapsed)).toEqual(new Set([HOUR]))
   })

@@ -113,7 +113,7 @@ slow("decodes content as the real fetch does", async () => {
     ["gzip", Buffer.from("corrupt")],
   ]
   const listener: RequestListener = ({ headers, url }, response) => {
-    const [encoding, content] = contents[Number(url!.slice(1))]!
+    const [encoding, content] = contents[Number(url!.slice(1))]
     response.writeHead(200, headers["accept-encoding"], { "content-encoding": encoding }).end(content)
   }
   await using server = createServer(listener).listen(0, "127.0.0.1")

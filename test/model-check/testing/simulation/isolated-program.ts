@@ -102,7 +102,7 @@ export const isolatedScenario =
 
     processes.forEach(({ code, role }, index) => {
       const name = `p${index}`
-      const log = (entry: unknown): void => void logs[index]!.push(`${entry}@${performance.now()}`)
+      const log = (entry: unknown): void => void logs[index].push(`${entry}@${performance.now()}`)
       const body = async (): Promise<void> => {
         let last = 0
         let at = 0
@@ -134,7 +134,7 @@ export const isolatedScenario =
           skip: () => at += last % 2,
         }
         log("start")
-        for (; at < code.length; at++) await perform[code[at]![0]](code[at]![1])
+        for (; at < code.length; at++) await perform[code[at][0]](code[at][1])
         log("end")
       }
       const daemon = role === "daemon" && index > 0

@@ -138,9 +138,9 @@ describe("a cluster", () => {
         return reached
       }
       return async () => {
-        world.partition([nodes[0]!])
+        world.partition([nodes[0]])
         assert.deepEqual(await links(), ["0", "12", "12"])
-        world.partition([nodes[0]!], [nodes[2]!])
+        world.partition([nodes[0]], [nodes[2]])
         assert.deepEqual(await links(), ["01", "012", "12"])
         world.heal()
         assert.deepEqual(await links(), ["012", "012", "012"])
@@ -151,9 +151,9 @@ describe("a cluster", () => {
     const outcomes = new Set<string>()
     await simulate((world) => {
       const [first] = world.cluster("n", 2, member)
-      world.partition([first!])
+      world.partition([first])
       setTimeout(world.heal, 100)
-      world.process("test", async () => outcomes.add(`${await first!.local.reaches()} ${world.now > 100}`))
+      world.process("test", async () => outcomes.add(`${await first.local.reaches()} ${world.now > 100}`))
     }, { search: "swarm", profiles: [{ stallingPartition: 0.5 }], maxExecutions: 15 })
     expect(outcomes).toEqual(new Set(["0 false", "01 true"]))
   })

@@ -44,7 +44,7 @@ const outcomesOf = (
         (choices, execution) => {
           hasBudget = execution.agenda.budgets.lost + execution.agenda.budgets.crash > 0
           const index = strategy(choices, execution)
-          if (index !== undefined) actions.add(faultOf(choices[index]!))
+          if (index !== undefined) actions.add(faultOf(choices[index]))
           return index
         },
         undefined,

@@ -56,7 +56,7 @@ const simulated = async (program: Program, ordered: boolean, limits = {}) => {
   const { report } = await simulate((world) => {
     const platform: Platform = { remote: world.remote, fetch: world.fetch, wire: abortable, notify: (emit) => emit() }
     const { bodies, outcome } = instantiate(platform, program, ordered)
-    bodies.forEach((body, index) => world.process("ab"[index]!, body))
+    bodies.forEach((body, index) => world.process("ab"[index], body))
     return () => void outcomes.add(outcome())
   }, { maxSeconds: 500, ...limits })
   return { outcomes, report }

@@ -73,12 +73,12 @@ export const scenarioOf = ({ ordered, processes, restart }: Program, outcomes: S
   const remotes = registers.map((_, index) => {
     const takers: Array<(value: number) => void> = []
     const changed = (): number => {
-      while (registers[index]! > 0 && takers.length > 0) takers.shift()!(registers[index]!--)
-      return registers[index]!
+      while (registers[index] > 0 && takers.length > 0) takers.shift()!(registers[index]--)
+      return registers[index]
     }
     return world.remote(`r${index}`, {
-      get: async () => registers[index]!,
-      add: async () => (registers[index]!++, changed()),
+      get: async () => registers[index],
+      add: async () => (registers[index]++, changed()),
       set: async (value: number) => (registers[index] = value, changed()),
       take: () => new Promise<number>((resolve) => (takers.push(resolve), changed())),
     }, { ordered })
@@ -86,11 +86,11 @@ export const scenarioOf = ({ ordered, processes, restart }: Program, outcomes: S
   const logs = processes.map((): Array<unknown> => [])
   processes.forEach((instructions, index) =>
     world.process(`p${index}`, async () => {
-      const log = logs[index]!
+      const log = logs[index]
       let last = 0
-      const perform = ({ method, remote }: Call): Promise<number> => remotes[remote]![method](last + index + 1)
+      const perform = ({ method, remote }: Call): Promise<number> => remotes[remote][method](last + index + 1)
       for (let at = 0; at < instructions.length; at++) {
-        const instruction = instructions[at]!
+        const instruction = instructions[at]
         if (instruction.op === "clock") log.push(`t${Date.now() - start}`)
         else if (instruction.op === "shared") log.push(`s${shared++}`)
         else if (instruction.op === "skipIfOdd") at += last % 2

@@ -8,7 +8,6 @@ import { majority, singleDecreePaxos } from "../../../../src/consensus/index.ts"
 import {
   type CounterAbstraction,
   fair,
-  type Fairness,
   machine,
   type Model,
   named,
@@ -41,10 +40,10 @@ const stepOf = fc.record({
 type Step = typeof stepOf extends fc.Arbitrary<infer A> ? A : never
 
 const next = ({ gaps, one, other, phase, phases }: Step, s: { readonly [name: string]: number }) => {
-  const [a, b] = [s["one"] as number, s["other"] as number]
+  const [a, b] = [s["one"], s["other"]]
   const values = { one: a, other: b, higher: Math.max(a, b) + 1 }
   const after = { one: values[one], other: values[other], phase }
-  const isEnabled = phases.includes(s["phase"] as number) && gaps.includes(a - b)
+  const isEnabled = phases.includes(s["phase"]) && gaps.includes(a - b)
   return isEnabled && GAPS.includes(after.one - after.other) && after
 }
 
@@ -60,7 +59,7 @@ const counters = (steps: ReadonlyArray<Step>, holds: ReadonlyArray<number>, limi
     initial: { one: 0, other: 0, phase: 0 },
     actions: Object.fromEntries(steps.map((step, index) => {
       const taken = action((s) => s.one < limit && next(step, s))
-      return [`a${index}`, step.fairness === "none" ? taken : fair(taken, step.fairness as Fairness)]
+      return [`a${index}`, step.fairness === "none" ? taken : fair(taken, step.fairness)]
     })),
     properties: { eventually: eventually(is), infinitelyOften: infinitelyOften(is) },
   })
@@ -71,8 +70,7 @@ const quotient = (
   steps: ReadonlyArray<Step>,
 ): Omit<SmallGraph, "after" | "holds" | "kind"> & { readonly gaps: ReadonlyArray<number> } => {
   const states = [{ one: 0, other: 0, phase: 0 }]
-  const keyOf = (s: { readonly [name: string]: number }) =>
-    `${(s["one"] as number) - (s["other"] as number)} ${s["phase"]}`
+  const keyOf = (s: { readonly [name: string]: number }) => `${s["one"] - s["other"]} ${s["phase"]}`
   const numbers = new Map([[keyOf(states[0] as {}), 0]])
   const all = steps.map((): Array<readonly [number, number]> => [])
   for (const [from, state] of states.entries()) {
@@ -115,10 +113,10 @@ describe("a view", () => {
               ...graph,
               kind: kind as "eventually",
               after: [],
-              holds: [...gaps.keys()].filter((at) => holds.includes(gaps[at] as number)),
+              holds: [...gaps.keys()].filter((at) => holds.includes(gaps[at])),
             }
             const length = shortestLasso(small)
-            const alone = variant(model, "one", () => ({ properties: { [kind]: model.properties[kind]! } }))
+            const alone = variant(model, "one", () => ({ properties: { [kind]: model.properties[kind] } }))
             const again = trace && replayed(alone, trace).violation?.property
             const expected = length === undefined ? ["holds", undefined] : ["violated", kind]
             expect([kind, verdict, again]).toEqual([kind, ...expected])
@@ -209,7 +207,7 @@ describe("a view", () => {
         timeout: fair(
           action(
             { timer: each("timers") },
-            (s, { timer }) => s.state[timer.process as "p1"].phase._tag === "Idle" && timeout!.run(s, { timer }) as {},
+            (s, { timer }) => s.state[timer.process as "p1"].phase._tag === "Idle" && timeout.run(s, { timer }) as {},
           ),
           "weak",
         ),

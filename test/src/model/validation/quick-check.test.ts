@@ -100,7 +100,7 @@ it("examines a shared immutable part once, and a mutable one each time", () => {
 })
 
 it("does not fail on a check that throws for another member of a union", () => {
-  const first = Schema.Array(Schema.String).check(Schema.makeFilter(([name]) => name!.length > 0))
+  const first = Schema.Array(Schema.String).check(Schema.makeFilter(([name]) => name.length > 0))
   const check = quickCheck(Schema.Union([
     Schema.Tuple([first, Schema.Literal("named")]),
     Schema.Tuple([Schema.Array(Schema.String), Schema.Literal("any")]),

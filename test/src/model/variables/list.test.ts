@@ -64,7 +64,7 @@ describe("a list", () => {
             queue.at(-1),
             [...queue],
             queue.map(({ n }) => n),
-            queue.includes(queue[1] as typeof one),
+            queue.includes(queue[1]),
             queue.indexOf(two),
             Array.isArray(queue),
             Object.keys(queue),

@@ -52,7 +52,7 @@ const pair = (a: Definition, b: Definition, world: object = {}) => {
         initial: { done: false },
         receive: { Ping: nothing, Pong: nothing, Noise: nothing, ...receive },
         timers: { main: nothing, side: nothing, b: nothing, ...timers },
-      } as Whole,
+      },
     )
   return system({ name: "pair", processes: [named("a", of(a)), named("b", of(b))], network: unordered(), ...world })
 }

@@ -128,7 +128,7 @@ describe("two independent subsystems", () => {
     fc.assert(
       fc.property(independent, independent, (one, other) => {
         const [first, second] = [one, other].map((description) => sizeOf(systemOf(description).model()))
-        fc.pre(first!.distinct * second!.distinct < 4 * MAX_STATES)
+        fc.pre(first.distinct * second.distinct < 4 * MAX_STATES)
         const whole = composedSystem({
           name: "whole",
           subsystems: [subsystem("one", systemOf(one).definition), subsystem("other", systemOf(other).definition)],
@@ -136,8 +136,8 @@ describe("two independent subsystems", () => {
         })
         const { depth, distinct } = checked(whole.model())
         expect({ depth, distinct }).toEqual({
-          depth: first!.depth + second!.depth - 1,
-          distinct: first!.distinct * second!.distinct,
+          depth: first.depth + second.depth - 1,
+          distinct: first.distinct * second.distinct,
         })
       }),
       { numRuns: models(20), ...replay },
@@ -152,7 +152,7 @@ describe("two independent subsystems", () => {
     fc.assert(
       fc.property(spared, spared, (one, other) => {
         const [first, second] = [one, other].map((description) => sizeOf(systemOf(description).model()))
-        fc.pre(first!.distinct * second!.distinct < 4 * MAX_STATES)
+        fc.pre(first.distinct * second.distinct < 4 * MAX_STATES)
         const [a, b] = [
           subsystem("a", systemOf(one).definition, { p: "both" }),
           subsystem("b", systemOf(other).definition, { p: "both" }),
@@ -163,7 +163,7 @@ describe("two independent subsystems", () => {
           processes: [named("both", composedProcess({ a: a.roles.p, b: b.roles.p }))],
           network: fifo(),
         })
-        expect(checked(whole.model()).distinct).toBe(first!.distinct * second!.distinct)
+        expect(checked(whole.model()).distinct).toBe(first.distinct * second.distinct)
       }),
       { numRuns: models(20), ...replay },
     )
@@ -186,7 +186,7 @@ describe("a process whose roles have wires between them", () => {
         const isWired = command._tag === "SendReply" && (role === "a") === (command.value === "done")
         if (isWired) {
           const [input, args] = role === "a" ? ["go", {}] : ["put", { n: command.value, by: "a" }]
-          const then = step(now, other, roles[other].inputs[input]!.on(now[other], args, { now: 0 }))
+          const then = step(now, other, roles[other].inputs[input].on(now[other], args, { now: 0 }))
           if (then._tag !== "Next") continue
           now = then.state
           commands.push(...then.commands)
@@ -199,7 +199,7 @@ describe("a process whose roles have wires between them", () => {
       Object.fromEntries([...of("a", a), ...of("b", b)])
     const onMessage = (state: any, message: any, context: MessageContext) => {
       const role = context.from.startsWith("a") ? "a" : "b"
-      return step(state, role, roles[role].receive[message._tag]!(state[role], message, context))
+      return step(state, role, roles[role].receive[message._tag](state[role], message, context))
     }
     const starts = (["a", "b"] as const).map((role) => step({}, role, { ...roles[role].start }) as Next<any>)
     return {
@@ -473,7 +473,7 @@ describe("a subsystem", () => {
       const { properties } = checked(model({
         two: always((s) => stopped(s).length < 2),
         three: always((s) => stopped(s).length < 3),
-        apart: always((s) => stopped(s).length < 2 || stopped(s)[0]![0] !== stopped(s)[1]![0]),
+        apart: always((s) => stopped(s).length < 2 || stopped(s)[0][0] !== stopped(s)[1][0]),
       }))
       return Object.entries(properties).filter(([, { verdict }]) => verdict === "holds").map(([name]) => name)
     }

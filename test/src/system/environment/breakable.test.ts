@@ -60,7 +60,7 @@ describe("a fault restricted to some links", () => {
     const counts = [1, { total: 1 }, once([all, all]), once([clients, "db"])]
       .map((disconnects) => distinct(star(connections({ disconnects })).model()))
     expect(counts.slice(1, 3)).toEqual([counts[0], counts[0]])
-    expect(counts[3]).toBeLessThan(counts[0]!)
+    expect(counts[3]).toBeLessThan(counts[0])
   })
 
   it("is listed among the assumptions", () => {

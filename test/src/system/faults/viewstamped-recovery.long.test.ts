@@ -26,7 +26,7 @@ import {
 
 const replicas = names("r", 3)
 /** The primary of a view: `r1` of view 0, and so on. */
-const primaryOf = (view: number): string => replicas[view % 3] as string
+const primaryOf = (view: number): string => replicas[view % 3]
 const LAST_VIEW = 1
 
 const Message = Schema.TaggedUnion({
@@ -214,7 +214,7 @@ const group = ({ crashes, failed, network }: Setting): Model<any> => {
         ],
       ),
     ),
-  })) as Model<any>
+  }))
 }
 
 /** The first violated property, and the length of its shortest counterexample. */

@@ -15,7 +15,7 @@ const valid = { list: [{ n: 1 }, { n: 2, note: "a" }], short: [1, 2], table: { a
 const edited = (value: any, [choice, ...path]: ReadonlyArray<number>, leaf: unknown): unknown => {
   if (choice === undefined || typeof value !== "object") return leaf
   const keys = [...Object.keys(value), Array.isArray(value) ? value.length : "note"]
-  const key = keys[choice % keys.length]!
+  const key = keys[choice % keys.length]
   const copy = Object.assign(Array.isArray(value) ? [] : {}, value, { [key]: edited(value[key], path, leaf) })
   if (copy[key] === "absent") delete copy[key]
   return copy

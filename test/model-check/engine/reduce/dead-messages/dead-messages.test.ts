@@ -45,7 +45,7 @@ const ballots = (
 const reduced = (model: Model<any>, options: CheckOptions = {}) =>
   Effect.runSync(check(model, { reduce: true, ...options }))
 
-const actionsOf = (model: Model<any>) => reduced(model).properties[0]!.trace!.steps.slice(1).map(({ action }) => action)
+const actionsOf = (model: Model<any>) => reduced(model).properties[0].trace!.steps.slice(1).map(({ action }) => action)
 
 it("removes the messages that their receiver ignores forever", () => {
   const { model } = ballots(unordered(), [1, 2, 3, 4])
@@ -70,7 +70,7 @@ it("applies to the safety phase of a liveness check, also under unbounded duplic
     4,
   ])
   const both = model({ low: always((s: any) => s.state.a.n < 5), starts: eventually(() => true) })
-  const verdictOf = (reduce: boolean) => reduced(both, { maxStates: 80, reduce }).properties[0]!.verdict
+  const verdictOf = (reduce: boolean) => reduced(both, { maxStates: 80, reduce }).properties[0].verdict
   expect([false, true].map(verdictOf)).toEqual(["incomplete", "holds"])
 })
 
@@ -142,7 +142,7 @@ describe("a function that can observe a dead message", () => {
 
   const plain: Model<any> = model()
   const wrapping = (name: string, change: (update: any) => any) => {
-    const action = plain.actions[name]!
+    const action = plain.actions[name]
     return variant(plain, "wrapped", () => ({
       actions: { [name]: { ...action, run: (s: any, args: any) => change(action.run(s, args)) } },
     }))
@@ -183,7 +183,7 @@ it("keeps a message that only causes a dead reply, if its delivery is the only w
   const guarded = variant(
     plain,
     "busy",
-    () => ({ actions: { crash: { ...plain.actions["crash"]!, run: () => false } } }),
+    () => ({ actions: { crash: { ...plain.actions["crash"], run: () => false } } }),
   )
   expect(actionsOf(guarded)).toEqual(["timeout", "deliverAndCrash"])
 })

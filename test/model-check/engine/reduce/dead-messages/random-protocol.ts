@@ -57,7 +57,7 @@ const handlerOf = (pick: Pick, peers: ReadonlyArray<string>, received: number, r
     later: received < 0 && !resends ? [] : TAGS.slice(received + 1).slice(pick(0, 1)).slice(0, 1),
   }))
   return (state: Local, { from, isDue }: { readonly from?: string; readonly isDue?: (timer: string) => boolean }) => {
-    const { kind, later, tags } = rows[state.phase]!
+    const { kind, later, tags } = rows[state.phase]
     const sent = (to: ReadonlyArray<string>, all: typeof tags | typeof later) =>
       to.flatMap((peer) => all.map((_tag) => send(peer, { _tag })))
     const rearm = () => received < 0 && resends ? [setTimer("t", 1)] : []
@@ -87,12 +87,12 @@ const processOf = (pick: Pick, peers: ReadonlyArray<string>, resends: boolean, i
       ),
     restart: (state) => next(state),
     receive: {
-      A: (s, _, context) => a!(s, context),
-      B: (s, _, context) => b!(s, context),
-      C: (s, _, context) => c!(s, context),
+      A: (s, _, context) => a(s, context),
+      B: (s, _, context) => b(s, context),
+      C: (s, _, context) => c(s, context),
     },
-    timers: { t: timer!, p: timer! },
-    inputs: pick(false, false, true) ? { go: input((state, _, context) => go!(state, context)) } : {},
+    timers: { t: timer, p: timer },
+    inputs: pick(false, false, true) ? { go: input((state, _, context) => go(state, context)) } : {},
   })
 }
 
@@ -236,7 +236,7 @@ export const randomProtocol = (seed: number, spy: (seen: string) => void) => {
     variant(plain, plain.name, () => {
       const action = plain.actions[name]
       const run = (s: any, args: any) => {
-        const update = action!.run(s, args)
+        const update = action.run(s, args)
         return update && guard(s, update) && update
       }
       return { actions: action === undefined ? {} : { [name]: { ...action, run } } }

@@ -74,7 +74,7 @@ it("finds the verdicts, local states, steps and deadlocks of the unreduced searc
       const dropped = new Set(Object.keys(model.properties)).difference(
         new Set(report.properties.map(({ name }) => name)),
       )
-      expect([...expected.difference(seen)].filter((text) => !dropped.has(text.split(" ")[0]!))).toEqual([])
+      expect([...expected.difference(seen)].filter((text) => !dropped.has(text.split(" ")[0]))).toEqual([])
       const unexercised = ({ vacuous = [] }: Report) => vacuous.filter(({ kind }) => kind !== "property")
       expect(unexercised(full)).toEqual(expect.arrayContaining(unexercised(report)))
       if (report.distinct >= full.distinct) return

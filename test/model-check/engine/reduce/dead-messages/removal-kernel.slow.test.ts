@@ -49,7 +49,7 @@ it.each([
     kind: "shipped systems",
     runs: models(16),
     make: (seed: number) => {
-      const { constants, model } = shipped[seed % shipped.length]!
+      const { constants, model } = shipped[seed % shipped.length]
       return safetyModel(model(constants))
     },
   },
@@ -64,7 +64,7 @@ it.each([
       fc.pre(on.has("reduce"))
       expect(reportOf(model, !off.has("symmetry"), 0)).toEqual(reportOf(model, !off.has("symmetry"), Infinity))
       removeDead.mock.results.forEach(({ type, value }, at) => {
-        if (type === "return") steps += value.end - removeDead.mock.calls[at]![1].end
+        if (type === "return") steps += value.end - removeDead.mock.calls[at][1].end
       })
       removeDead.mockClear()
     }),

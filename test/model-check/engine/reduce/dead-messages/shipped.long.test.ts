@@ -14,7 +14,7 @@ const cases = suites.flatMap((suite) =>
   suite.configurations.flatMap(({ constants, expected, long, model: build, name }) => {
     if (expected.verdict === "holds" && (expected.fuzz ?? expected.search) !== undefined) return []
     const whole = build(constants)
-    if (expected.verdict === "violated" && isLiveness(whole.properties[expected.property]!)) return []
+    if (expected.verdict === "violated" && isLiveness(whole.properties[expected.property])) return []
     if (!plan(safetyModel(whole), { reduce: true }).full.on.has("reduce")) return []
     const model = () => safetyModel(build(constants))
     return [[`${long ? "long" : "short"}: ${suite.name}/${name}`, model, expected] as const]

@@ -19,7 +19,7 @@ export const ring = family("a ring with a cursor", {
     policy: "roundRobin",
     create: (backends) => {
       const failed = new Set<string>()
-      const at = (index: number): string => backends[index % backends.length]!.name
+      const at = (index: number): string => backends[index % backends.length].name
       let cursor = 0
       setInterval(() => {}, 5_000)
       return {
@@ -107,7 +107,7 @@ export const balancers = [
           pick() {
             const range = bug === "reduces three random bits modulo the size" ? 8 : backends.length
             for (let left = bug === "gives up after ten draws" ? 10 : Infinity; left > 0 && healthy.size > 0; left--) {
-              const { name } = backends[randomInt(range) % backends.length]!
+              const { name } = backends[randomInt(range) % backends.length]
               if (healthy.has(name)) return name
             }
             throw new Error("no backend")
@@ -127,7 +127,7 @@ export const balancers = [
               backends,
               ({ weight }) => Effect.map(Random.next, (x) => bug ? x * weight : x ** (1 / weight)),
             )
-              .pipe(Effect.map((keys) => backends[keys.indexOf(Math.max(...keys))]!.name)),
+              .pipe(Effect.map((keys) => backends[keys.indexOf(Math.max(...keys))].name)),
         }),
       }, options),
   ),

@@ -39,7 +39,7 @@ const synod = (bug?: keyof typeof BUGS, quorum?: number) => ({ disk, id, peers }
   let timer: NodeJS.Timeout | undefined
 
   const send = (to: number, ballot: number, message: Message): void =>
-    void peers[to]!.receive(id, ballot, message).catch(() => {})
+    void peers[to].receive(id, ballot, message).catch(() => {})
   const start = (value: string): void => {
     const round = disk.get<number>("round") ?? 0
     disk.set("round", round + 1)

@@ -34,7 +34,7 @@ class Leases {
     // As with a sorted set of readers, only an exclusive attempt removes expired entries.
     if (!isShared) this.#holders = [...holders]
     if (holders.filter((holder) => !(isShared && holder.isShared)).length >= this.#permits) {
-      if (this.#bug === "renews the TTL when it refuses") holders[0]!.until = until
+      if (this.#bug === "renews the TTL when it refuses") holders[0].until = until
       return false
     }
     const first = this.#bug === "keeps the TTL of the first holder" ? holders[0] : undefined

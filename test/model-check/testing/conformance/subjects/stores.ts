@@ -137,7 +137,7 @@ const leaderless = (disk: Disk, peers: Array<Peer<Cells>>, bug?: keyof typeof RE
     }),
     write: Effect.fnUntraced(function*(key, data) {
       const { major } = yield* exchange(key, EMPTY)
-      const minor = bug === "gives concurrent writes one version" ? 0 : crypto.getRandomValues(new Uint32Array(1))[0]!
+      const minor = bug === "gives concurrent writes one version" ? 0 : crypto.getRandomValues(new Uint32Array(1))[0]
       yield* exchange(key, { major: major + 1, minor, data })
     }),
   }
@@ -159,7 +159,7 @@ const mirrored = (hasBug: boolean) => ({ disk, id, peers }: NodeContext<Mirror>)
   let serial = 0
   const callAll = async <A>(call: (mirror: Peer<Mirror>) => Promise<A>): Promise<A> => {
     const calls = Array.from(mirrors, (one) => call(one).then((reply) => [reply], () => (mirrors.delete(one), [])))
-    const replies = (await Promise.all(calls)).flat() as Array<A>
+    const replies: Array<A> = (await Promise.all(calls)).flat()
     if (replies.length === 0) throw new Error("no mirror")
     return replies[0]
   }
