@@ -19,7 +19,7 @@ import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
-import { consistentHashingPage } from "./consistent-hashing/page.ts"
+import { consistentHashingPage } from "./consistent-hashing.page.ts"
 
 const constants = {
   backends: atLeast(1, "backends"),

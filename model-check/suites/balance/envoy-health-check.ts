@@ -11,7 +11,7 @@ import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { showing } from "../sabotage.ts"
-import { envoyHealthCheckPage } from "./envoy-health-check/page.ts"
+import { envoyHealthCheckPage } from "./envoy-health-check.page.ts"
 
 const constants = {
   unhealthyThreshold: atLeast(1, "consecutive failed probes that make a backend unhealthy"),

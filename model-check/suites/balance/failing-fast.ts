@@ -11,7 +11,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { failingFastPage } from "./failing-fast/page.ts"
+import { failingFastPage } from "./failing-fast.page.ts"
 
 const constants = {
   backends: atLeast(2, "backends, of which the last is broken"),

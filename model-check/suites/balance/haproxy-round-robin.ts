@@ -12,7 +12,7 @@ import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suit
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
-import { haproxyRoundRobinPage } from "./haproxy-round-robin/page.ts"
+import { haproxyRoundRobinPage } from "./haproxy-round-robin.page.ts"
 
 const constants = {
   weights: Schema.Array(Schema.Int).annotate({ description: "the weight of each backend" }),

@@ -17,7 +17,7 @@ import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { showing } from "../sabotage.ts"
 import { routes } from "./balancing.ts"
-import { healthCheckPage } from "./health-check/page.ts"
+import { healthCheckPage } from "./health-check.page.ts"
 
 const constants = {
   backends: atLeast(1, "backends"),

@@ -11,7 +11,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { herdPage } from "./herd/page.ts"
+import { herdPage } from "./herd.page.ts"
 
 const constants = {
   balancers: atLeast(1, "balancers"),

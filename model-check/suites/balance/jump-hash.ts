@@ -15,7 +15,7 @@ import { covering, holds, type Row, type Suite } from "../../suite-definition/su
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
-import { jumpHashPage } from "./jump-hash/page.ts"
+import { jumpHashPage } from "./jump-hash.page.ts"
 
 const constants = {
   backends: atLeast(1, "backends"),

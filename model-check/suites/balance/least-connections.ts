@@ -15,7 +15,7 @@ import { covering, holds, type Suite, violated } from "../../suite-definition/su
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
-import { leastConnectionsPage } from "./least-connections/page.ts"
+import { leastConnectionsPage } from "./least-connections.page.ts"
 
 const constants = {
   weights: Schema.Array(Schema.Int).annotate({ description: "the weight of each backend" }),

@@ -19,7 +19,7 @@ import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
-import { maglevPage } from "./maglev/page.ts"
+import { maglevPage } from "./maglev.page.ts"
 
 const constants = {
   backends: atLeast(1, "backends"),

@@ -14,7 +14,7 @@ import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
-import { powerOfTwoChoicesPage } from "./power-of-two-choices/page.ts"
+import { powerOfTwoChoicesPage } from "./power-of-two-choices.page.ts"
 
 const constants = { backends: atLeast(1, "backends"), inFlight: atLeast(1, "maximum active requests") }
 

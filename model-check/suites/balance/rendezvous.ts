@@ -12,7 +12,7 @@ import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
-import { rendezvousPage } from "./rendezvous/page.ts"
+import { rendezvousPage } from "./rendezvous.page.ts"
 
 const constants = { backends: atLeast(1, "backends"), keys: atLeast(1, "distinct keys") }
 

@@ -12,7 +12,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { retryingPage } from "./retrying/page.ts"
+import { retryingPage } from "./retrying.page.ts"
 
 const constants = {
   clients: atLeast(1, "clients"),

@@ -10,7 +10,7 @@ import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
-import { roundRobinPage } from "./round-robin/page.ts"
+import { roundRobinPage } from "./round-robin.page.ts"
 
 type State = typeof RoundRobinState.Type
 

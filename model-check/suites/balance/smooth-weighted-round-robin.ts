@@ -17,7 +17,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
-import { smoothWeightedRoundRobinPage } from "./smooth-weighted-round-robin/page.ts"
+import { smoothWeightedRoundRobinPage } from "./smooth-weighted-round-robin.page.ts"
 
 type State = typeof SmoothWeightedState.Type
 

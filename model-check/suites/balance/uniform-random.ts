@@ -11,7 +11,7 @@ import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
-import { uniformRandomPage } from "./uniform-random/page.ts"
+import { uniformRandomPage } from "./uniform-random.page.ts"
 
 const constants = { backends: atLeast(1, "backends") }
 

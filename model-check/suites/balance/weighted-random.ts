@@ -11,7 +11,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { suite } from "../measured-suite.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
-import { weightedRandomPage } from "./weighted-random/page.ts"
+import { weightedRandomPage } from "./weighted-random.page.ts"
 
 const constants = { weights: Schema.Array(Schema.Int).annotate({ description: "the weight of each backend" }) }
 

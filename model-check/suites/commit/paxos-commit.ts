@@ -39,7 +39,7 @@ import { restricted } from "../replication/workload.ts"
 import { type Change, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { allDecided, recoveringTo, RECOVERY_WALKS } from "./fuzzing.ts"
-import { paxosCommitPage } from "./paxos-commit/page.ts"
+import { paxosCommitPage } from "./paxos-commit.page.ts"
 
 const constants = {
   participants: atLeast(1, "participants"),

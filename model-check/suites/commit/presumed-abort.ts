@@ -53,7 +53,7 @@ import { countingOnRepeats } from "../repeats.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { allDecided, recoveringTo, RECOVERY_WALKS, withLateFaults } from "./fuzzing.ts"
-import { presumedAbortPage } from "./presumed-abort/page.ts"
+import { presumedAbortPage } from "./presumed-abort.page.ts"
 
 const constants = { participants: atLeast(1, "participants") }
 

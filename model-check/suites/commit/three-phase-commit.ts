@@ -32,7 +32,7 @@ import { becomes, somewhere } from "../progress.ts"
 import { type HandlerOverride, next, reply, setTimer, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { RECOVERY_WALKS } from "./fuzzing.ts"
-import { threePhaseCommitPage } from "./three-phase-commit/page.ts"
+import { threePhaseCommitPage } from "./three-phase-commit.page.ts"
 
 const constants = { participants: atLeast(1, "participants") }
 

@@ -18,7 +18,7 @@ import { becomes, somewhere } from "../progress.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { allDecided, recoveringTo, RECOVERY_WALKS, withLateFaults } from "./fuzzing.ts"
-import { twoPhaseCommitPage } from "./two-phase-commit/page.ts"
+import { twoPhaseCommitPage } from "./two-phase-commit.page.ts"
 
 const constants = { participants: atLeast(1, "participants") }
 

@@ -25,10 +25,10 @@ import type { AnyState } from "../../../src/model/actions/action.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { becomes } from "../progress.ts"
 import { suite } from "../shipped-suite.ts"
+import { multiPaxosPage } from "./multi-paxos.page.ts"
 import { earlyTimeouts } from "./multi-paxos/early-timeouts.ts"
 import { flowControl } from "./multi-paxos/flow-control.ts"
 import { fuzzedServices } from "./multi-paxos/fuzzed.ts"
-import { multiPaxosPage } from "./multi-paxos/page.ts"
 import { seededBugs } from "./multi-paxos/sabotage.ts"
 import {
   acceptorsRespond,

@@ -49,7 +49,7 @@ import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
 import { type HandlerOverride, next, type Sabotage, sabotage, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { singleDecreePaxosPage } from "./single-decree-paxos/page.ts"
+import { singleDecreePaxosPage } from "./single-decree-paxos.page.ts"
 import { ballotAbstraction, whenQuiet, withTiming } from "./timers.ts"
 
 const constants = {

@@ -13,7 +13,7 @@ import { configurationRows, omitting } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { mapCommands, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { databaseLockPage } from "./database-lock/page.ts"
+import { databaseLockPage } from "./database-lock.page.ts"
 
 const constants = {
   lock: DatabaseLock.annotate({ description: "the way in which the database stores the lock" }),

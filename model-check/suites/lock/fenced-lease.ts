@@ -28,7 +28,7 @@ import { configurationRows, omitting, type Timing } from "../configuration-rows.
 import { atLeast } from "../constants.ts"
 import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { fencedLeasePage } from "./fenced-lease/page.ts"
+import { fencedLeasePage } from "./fenced-lease.page.ts"
 
 const constants = {
   clients: atLeast(1, "clients"),

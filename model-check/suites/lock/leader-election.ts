@@ -21,7 +21,7 @@ import { atLeast } from "../constants.ts"
 import { somewhere } from "../progress.ts"
 import { next, sabotaged } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { leaderElectionPage } from "./leader-election/page.ts"
+import { leaderElectionPage } from "./leader-election.page.ts"
 
 const constants = {
   candidates: atLeast(1, "candidates"),

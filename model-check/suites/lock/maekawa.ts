@@ -16,7 +16,7 @@ import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { type Change, neverReleasing, next, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { maekawaPage } from "./maekawa/page.ts"
+import { maekawaPage } from "./maekawa.page.ts"
 
 const constants = {
   requestSets: Schema.Literals(["line", "the first 2", "plane of 7"]).annotate({

@@ -16,7 +16,7 @@ import { atLeast } from "../constants.ts"
 import { somewhere } from "../progress.ts"
 import { afterEachStep, mapCommands, next, sabotaged, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { optimisticLockPage } from "./optimistic-lock/page.ts"
+import { optimisticLockPage } from "./optimistic-lock.page.ts"
 
 const constants = {
   updates: Schema.Array(Schema.Int).annotate({ description: "the number that each client adds to the record" }),

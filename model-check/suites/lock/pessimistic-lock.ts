@@ -29,7 +29,7 @@ import { atLeast } from "../constants.ts"
 import { acquires, becomes, somewhere } from "../progress.ts"
 import { afterEachStep, due, next, sabotaged, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { pessimisticLockPage } from "./pessimistic-lock/page.ts"
+import { pessimisticLockPage } from "./pessimistic-lock.page.ts"
 import { keepsLock, renewingLock } from "./pessimistic-lock/renewal.ts"
 import {
   pessimisticLockClientSabotage as clientSabotage,

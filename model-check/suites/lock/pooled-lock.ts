@@ -15,7 +15,7 @@ import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { mapCommands, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { pooledLockPage } from "./pooled-lock/page.ts"
+import { pooledLockPage } from "./pooled-lock.page.ts"
 
 const constants = {
   pooling: Pooling.annotate({ description: "how long a client keeps its assigned session" }),

@@ -18,7 +18,7 @@ import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { mapCommands, neverReleasing, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { queueLockPage } from "./queue-lock/page.ts"
+import { queueLockPage } from "./queue-lock.page.ts"
 
 const constants = {
   clients: atLeast(1, "clients"),

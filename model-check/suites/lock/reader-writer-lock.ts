@@ -18,7 +18,7 @@ import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { afterEachStep, type Change, changed, next, sabotaged } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { readerWriterLockPage } from "./reader-writer-lock/page.ts"
+import { readerWriterLockPage } from "./reader-writer-lock.page.ts"
 import { everyRequestIsNew } from "./semaphore/sabotage.ts"
 
 const constants = {

@@ -35,7 +35,7 @@ import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { afterEachStep, next, sabotaged, setTimer, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { redlockPage } from "./redlock/page.ts"
+import { redlockPage } from "./redlock.page.ts"
 
 const constants = {
   nodes: atLeast(1, "nodes"),

@@ -23,7 +23,7 @@ import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { replicatedLockPage } from "./replicated-lock/page.ts"
+import { replicatedLockPage } from "./replicated-lock.page.ts"
 
 const constants = { clients: atLeast(2, "clients"), requests: atLeast(1, "requests per client") }
 

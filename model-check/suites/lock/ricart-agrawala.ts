@@ -16,7 +16,7 @@ import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
 import { type HandlerOverride, neverReleasing, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { ricartAgrawalaPage } from "./ricart-agrawala/page.ts"
+import { ricartAgrawalaPage } from "./ricart-agrawala.page.ts"
 
 const constants = {
   nodes: atLeast(2, "nodes"),

@@ -17,7 +17,7 @@ import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
 import { afterEachStep, changed, next, sabotaged, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { semaphorePage } from "./semaphore/page.ts"
+import { semaphorePage } from "./semaphore.page.ts"
 import { everyRequestIsNew } from "./semaphore/sabotage.ts"
 
 const constants = {

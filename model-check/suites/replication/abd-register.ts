@@ -26,7 +26,7 @@ import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import type { Change } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { abdRegisterPage } from "./abd-register/page.ts"
+import { abdRegisterPage } from "./abd-register.page.ts"
 import { completes, everyCrash, everyPair, serviceFeatures } from "./workload.ts"
 
 /** Untyped constructors, for seeded bugs. */

@@ -35,7 +35,7 @@ import { configurationRows, omitting, type PropertySource, type Timing } from ".
 import { atLeast } from "../constants.ts"
 import { type Change, mapCommands, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { chainReplicationPage } from "./chain-replication/page.ts"
+import { chainReplicationPage } from "./chain-replication.page.ts"
 import {
   busy,
   chunking,

@@ -49,7 +49,7 @@ import { atLeast } from "../constants.ts"
 import { without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { withDeafServer } from "./deaf-server.ts"
-import { failoverPage } from "./failover/page.ts"
+import { failoverPage } from "./failover.page.ts"
 import {
   busy,
   chunking,

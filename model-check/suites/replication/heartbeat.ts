@@ -12,7 +12,7 @@ import { configurationRows, type PropertySource, type Timing } from "../configur
 import { atLeast } from "../constants.ts"
 import { tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { heartbeatPage } from "./heartbeat/page.ts"
+import { heartbeatPage } from "./heartbeat.page.ts"
 
 const constants = {
   servers: atLeast(1, "monitored servers"),

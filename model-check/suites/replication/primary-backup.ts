@@ -36,7 +36,7 @@ import { configurationRows, omitting, type PropertySource, type Timing } from ".
 import { atLeast } from "../constants.ts"
 import { type Change, changed, type HandlerOverride, mapCommands, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { primaryBackupPage } from "./primary-backup/page.ts"
+import { primaryBackupPage } from "./primary-backup.page.ts"
 import { sessionRows } from "./primary-backup/sessions.ts"
 import {
   busy,

@@ -8,7 +8,7 @@ import { RaftElections } from "../../../spec/replication/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
-import { raftElectionsPage } from "./raft-elections/page.ts"
+import { raftElectionsPage } from "./raft-elections.page.ts"
 
 const constants = {
   servers: atLeast(1, "servers"),

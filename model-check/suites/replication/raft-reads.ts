@@ -49,7 +49,7 @@ import { atSomeServer, leaderChange, membership, progress } from "./raft-cluster
 import { extended } from "./raft-cluster/scenarios.ts"
 import { basicElections } from "./raft-cluster/service.ts"
 import { dropping, stepsWhen } from "./raft-cluster/steps-when.ts"
-import { raftReadsPage } from "./raft-reads/page.ts"
+import { raftReadsPage } from "./raft-reads.page.ts"
 import { raftReadsSabotage } from "./raft-reads/sabotage.ts"
 
 const constants = {

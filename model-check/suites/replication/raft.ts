@@ -11,7 +11,7 @@ import { holds, type Row, type Suite, violated } from "../../suite-definition/su
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
 import { stepsWhen } from "./raft-cluster/steps-when.ts"
-import { raftPage } from "./raft/page.ts"
+import { raftPage } from "./raft.page.ts"
 
 const constants = {
   servers: atLeast(1, "servers"),

@@ -13,7 +13,7 @@ import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
-import { redundantWorkersPage } from "./redundant-workers/page.ts"
+import { redundantWorkersPage } from "./redundant-workers.page.ts"
 
 const constants = {
   workers: atLeast(1, "workers"),

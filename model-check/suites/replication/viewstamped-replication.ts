@@ -13,7 +13,7 @@ import { covering, fuzzed, holds, type Suite, violated } from "../../suite-defin
 import { omitting } from "../configuration-rows.ts"
 import { changed, type HandlerOverride, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { viewstampedReplicationPage } from "./viewstamped-replication/page.ts"
+import { viewstampedReplicationPage } from "./viewstamped-replication.page.ts"
 import {
   allFaults,
   answers,

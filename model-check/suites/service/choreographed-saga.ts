@@ -10,8 +10,8 @@ import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suit
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
+import { choreographedSagaPage } from "./choreographed-saga.page.ts"
 import { contending } from "./choreographed-saga/contending.ts"
-import { choreographedSagaPage } from "./choreographed-saga/page.ts"
 import {
   accepted,
   hasCompensated,

@@ -45,7 +45,7 @@ import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { type Change, changed, next, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { circuitBreakerPage } from "./circuit-breaker/page.ts"
+import { circuitBreakerPage } from "./circuit-breaker.page.ts"
 
 const constants = {
   callers: atLeast(1, "callers"),

@@ -12,7 +12,7 @@ import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
-import { deadlinePage } from "./deadline/page.ts"
+import { deadlinePage } from "./deadline.page.ts"
 
 const constants = {
   timeouts: Schema.Array(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))).annotate({

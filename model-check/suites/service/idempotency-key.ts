@@ -20,7 +20,7 @@ import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { idempotencyKeyPage } from "./idempotency-key/page.ts"
+import { idempotencyKeyPage } from "./idempotency-key.page.ts"
 
 const constants = {
   clients: atLeast(1, "clients, which all use the same key"),

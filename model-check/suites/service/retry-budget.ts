@@ -13,7 +13,7 @@ import { atLeast } from "../constants.ts"
 import { next, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { callEnded, overtakenCall } from "./circuit-breaker.ts"
-import { retryBudgetPage } from "./retry-budget/page.ts"
+import { retryBudgetPage } from "./retry-budget.page.ts"
 import { countingSurplus, onlyFailedRepeated } from "./retry-budget/surplus.ts"
 
 const constants = {

@@ -10,7 +10,7 @@ import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { suite } from "../shipped-suite.ts"
 import { hasCompensated, sagaEnded } from "./order.ts"
-import { sagaIsolationPage } from "./saga-isolation/page.ts"
+import { sagaIsolationPage } from "./saga-isolation.page.ts"
 
 /** Sagas, and the initial data of their services. */
 interface Scenario extends Timing {

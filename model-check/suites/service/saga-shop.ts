@@ -12,7 +12,7 @@ import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
 import { sagaEnded } from "./order.ts"
-import { sagaShopPage } from "./saga-shop/page.ts"
+import { sagaShopPage } from "./saga-shop.page.ts"
 
 const constants = {
   books: atLeast(0, "books in stock"),

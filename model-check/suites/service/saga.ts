@@ -34,7 +34,7 @@ import {
   shopOf,
   type ShopVariant,
 } from "./order.ts"
-import { sagaPage } from "./saga/page.ts"
+import { sagaPage } from "./saga.page.ts"
 
 /** The network and faults of a configuration. By default, messages are duplicated and delayed. */
 interface Scenario extends Timing, ShopVariant {

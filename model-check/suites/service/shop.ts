@@ -23,7 +23,7 @@ import { atLeast } from "../constants.ts"
 import { primaryBackupSuite } from "../replication/primary-backup.ts"
 import { afterEachStep, type Change, next, sabotaged, send } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { shopPage } from "./shop/page.ts"
+import { shopPage } from "./shop.page.ts"
 import { shopSabotage } from "./shop/sabotage.ts"
 import { paxosStore, throwingWhenEmpty } from "./shop/stores.ts"
 

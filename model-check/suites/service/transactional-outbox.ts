@@ -14,7 +14,7 @@ import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { next, send } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { transactionalOutboxPage } from "./transactional-outbox/page.ts"
+import { transactionalOutboxPage } from "./transactional-outbox.page.ts"
 
 const constants = {
   orders: atLeast(1, "orders"),

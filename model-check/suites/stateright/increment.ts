@@ -9,7 +9,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { incrementPage } from "./increment/page.ts"
+import { incrementPage } from "./increment.page.ts"
 
 const constants = { threads: atLeast(1, "threads") }
 

@@ -9,7 +9,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { paxosRegisterPage } from "./paxos-register/page.ts"
+import { paxosRegisterPage } from "./paxos-register.page.ts"
 
 const constants = { clients: atLeast(1, "clients") }
 

@@ -9,7 +9,7 @@ import { type Model, names, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { acpPage } from "./acp/page.ts"
+import { acpPage } from "./acp.page.ts"
 
 /** The simple broadcast, checked for the property that every live participant decides. */
 const blocking = (constants: ACPConstants): Model<ACP> =>

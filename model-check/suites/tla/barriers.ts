@@ -9,7 +9,7 @@ import { type Model, range, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { barriersPage } from "./barriers/page.ts"
+import { barriersPage } from "./barriers.page.ts"
 
 interface Constants {
   readonly processes: number

@@ -8,7 +8,7 @@ import { add, append, type Model, names, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { chainReplicationPage } from "./chain-replication/page.ts"
+import { chainReplicationPage } from "./chain-replication.page.ts"
 
 /** The head serves reads, and can return a value that the tail does not have yet. */
 const headReads = (constants: CRConstants): Model<CR> =>

@@ -9,7 +9,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { consensusPage } from "./consensus/page.ts"
+import { consensusPage } from "./consensus.page.ts"
 
 const constants = { values: atLeast(1, "values that can be chosen") }
 

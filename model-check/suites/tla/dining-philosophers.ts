@@ -8,7 +8,7 @@ import { fair, type Model, range, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { diningPhilosophersPage } from "./dining-philosophers/page.ts"
+import { diningPhilosophersPage } from "./dining-philosophers.page.ts"
 
 /** Eating leaves the forks clean, so they are never handed over. */
 const greedy = ({ philosophers }: { readonly philosophers: number }): Model<DiningPhilosophers> =>

@@ -12,7 +12,7 @@ import { type Action, type Model, type Properties, variant } from "../../../src/
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { distributedReplicatedLogPage } from "./distributed-replicated-log/page.ts"
+import { distributedReplicatedLogPage } from "./distributed-replicated-log.page.ts"
 
 /** The log with the properties that hold. */
 const growing = (constants: DistributedReplicatedLogConstants): Model<DistributedReplicatedLog> => {

@@ -8,7 +8,7 @@ import { add, fair, type Model, names, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { huangPage } from "./huang/page.ts"
+import { huangPage } from "./huang.page.ts"
 
 type Constants = Parameters<typeof Huang>[0]
 

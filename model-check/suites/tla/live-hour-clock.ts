@@ -7,7 +7,7 @@ import { LiveHourClock } from "../../../spec/tla/live-hour-clock.ts"
 import { type Model, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { suite } from "../measured-suite.ts"
-import { liveHourClockPage } from "./live-hour-clock/page.ts"
+import { liveHourClockPage } from "./live-hour-clock.page.ts"
 
 /** The clock without its fairness assumption. */
 const stopping = (): Model<LiveHourClock> =>

@@ -10,7 +10,7 @@ import { holds, type Suite, symbolic, violated } from "../../suite-definition/su
 import { omitting } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { paxosPage } from "./paxos/page.ts"
+import { paxosPage } from "./paxos.page.ts"
 
 /** Checks only agreement, because the inductive invariant would be violated first. */
 const agreement = ({ properties }: Model<Paxos>) => ({

@@ -9,7 +9,7 @@ import { other, Peterson } from "../../../spec/tla/peterson.ts"
 import { type Model, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { suite } from "../measured-suite.ts"
-import { petersonPage } from "./peterson/page.ts"
+import { petersonPage } from "./peterson.page.ts"
 
 /** Checks only mutual exclusion, because the other invariants depend on the usual meaning of the labels. */
 const mutualExclusion = ({ properties }: Model<Peterson>) => ({

@@ -8,7 +8,7 @@ import { type Model, names, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { prisonersPage } from "./prisoners/page.ts"
+import { prisonersPage } from "./prisoners.page.ts"
 
 /** Only the counter's visits are fair. */
 const forgetting = (constants: { readonly prisoners: number }): Model<Prisoners> =>

@@ -9,7 +9,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { standardRaftPage } from "./raft/page.ts"
+import { standardRaftPage } from "./raft.page.ts"
 
 const constants = {
   servers: atLeast(1, "servers"),

@@ -9,7 +9,7 @@ import { type Action, fair, type Model, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { simpleAllocatorPage } from "./simple-allocator/page.ts"
+import { simpleAllocatorPage } from "./simple-allocator.page.ts"
 
 type Constants = Parameters<typeof SimpleAllocator>[0]
 

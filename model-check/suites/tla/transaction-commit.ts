@@ -9,7 +9,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { transactionCommitPage } from "./transaction-commit/page.ts"
+import { transactionCommitPage } from "./transaction-commit.page.ts"
 
 const constants = { rms: atLeast(1, "resource managers") }
 

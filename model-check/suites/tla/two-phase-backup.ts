@@ -10,7 +10,7 @@ import { type Model, names, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { twoPhaseBackupPage } from "./two-phase-backup/page.ts"
+import { twoPhaseBackupPage } from "./two-phase-backup.page.ts"
 
 /** The backup aborts as soon as an RM has aborted or failed, without checking whether another has committed. */
 const abortsBlindly = (constants: TwoPCwithBTMConstants): Model<TwoPCwithBTM> =>

@@ -8,7 +8,7 @@ import { add, type Model, variant } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { viewstampedReplicationSpecificationPage } from "./viewstamped-replication/page.ts"
+import { viewstampedReplicationSpecificationPage } from "./viewstamped-replication.page.ts"
 
 /**
  * The last replica starts every view change, and starts the second before the first replica has learned of any, so it

@@ -8,7 +8,7 @@ import { type Model, names } from "../../../src/index.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { votingPage } from "./voting/page.ts"
+import { votingPage } from "./voting.page.ts"
 
 /** Any single acceptor is a quorum. */
 const anyQuorum = (constants: ConsensusConstants): Model<Voting> =>

@@ -29,7 +29,7 @@ import { holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
-import { tutorialConsensusPage } from "./paxos/page.ts"
+import { tutorialConsensusPage } from "./paxos.page.ts"
 
 const constants = { proposers: atLeast(1, "proposers"), voters: atLeast(1, "voters") }
 

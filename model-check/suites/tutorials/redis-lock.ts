@@ -11,7 +11,7 @@ import { holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
-import { tutorialLockPage } from "./redis-lock/page.ts"
+import { tutorialLockPage } from "./redis-lock.page.ts"
 
 const constants = {
   clients: atLeast(2, "clients"),

@@ -20,7 +20,7 @@ import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { showing } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
-import { tutorialRoundRobinPage } from "./round-robin/page.ts"
+import { tutorialRoundRobinPage } from "./round-robin.page.ts"
 
 const constants = { backends: atLeast(1, "backends") }
 

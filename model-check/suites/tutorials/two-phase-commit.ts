@@ -12,7 +12,7 @@ import { holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../shipped-suite.ts"
-import { tutorialCommitPage } from "./two-phase-commit/page.ts"
+import { tutorialCommitPage } from "./two-phase-commit.page.ts"
 
 const constants = {
   participants: atLeast(1, "participants"),

@@ -1,0 +1,189 @@
+/**
+ * The text of the specification page for presumed abort.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { called, COORDINATOR, transactionStyle } from "../transaction-style.ts"
+
+const decided = (s: any, process: string): string => {
+  if (process !== COORDINATOR) return s.decision[process]
+  const { commitRecord, phase } = s.state.coordinator
+  return commitRecord !== null ? "committed" : phase === "forgotten" ? "aborted" : "none"
+}
+
+const RECORDS = { prepareRecord: "prepare", commitRecord: "commit", abortRecord: "abort", endRecord: "end" }
+
+/** Narrates the receipt of a vote, or the commit if it was the last vote. */
+const narrateVote = (text: string) => ({ after, before }: { readonly after: any; readonly before: any }): string =>
+  decided(after, COORDINATOR) === decided(before, COORDINATOR) ? text : "All votes are in. The coordinator commits."
+
+/** The page of presumed abort. */
+export const presumedAbortPage: ProtocolPage = {
+  group: "commit",
+  keywords: ["read-only optimisation", "R*"],
+  purpose:
+    "Presumed abort is the optimisation of two-phase commit that saves forced log writes and acknowledgements, and lets processes forget finished transactions.",
+  idea:
+    "It adds one rule to two-phase commit: if a participant asks about a transaction that is not in the log, the coordinator answers that it aborted.",
+  surprise: "A coordinator with no record of a transaction can safely answer that it aborted.",
+  promises:
+    "No process commits while another aborts, and a decision is irrevocable. Every process eventually forgets the transaction.",
+  assumes:
+    "Forced log records survive a crash. Messages may be lost, delayed or duplicated, and any process may crash.",
+  doesNotPromise: "As in two-phase commit, a participant that voted yes blocks while the coordinator is down.",
+  costs:
+    "A commit takes 4 messages per updating participant and 2 per read-only participant. An abort forces only the votes to disk.",
+  good: {
+    configuration: "nothing-fails-2",
+    title: "A run without failures: every process forgets the transaction",
+    reaches: (s) =>
+      s.decision.p1 === "committed" && s.decision.p2 === "committed" && s.state.coordinator.phase === "forgotten",
+  },
+  lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
+  look: (s, process) => transactionStyle(decided(s, process), s.vote[process] === "yes"),
+  looks: { waits: "uncertain, holds its locks", done: "committed", undone: "aborted" },
+  state: {
+    process: (s, process) => s.status[process] ?? "up",
+    records: (s, process) =>
+      Object.entries(RECORDS).flatMap(([record, name]) => s.state[process][record] ? [name] : []).join(", ") || "none",
+    decision: decided,
+  },
+  labels: { DecisionRequest: "Decision?", ReadOnly: "Read-only" },
+  words: {
+    start: "The coordinator requests all votes.",
+    vote: ({ args: { vote }, process }) =>
+      vote === "yes"
+        ? `${process} votes yes, and is now uncertain.`
+        : vote === "no"
+        ? `${process} votes no, and aborts.`
+        : `${process} is read-only, and is done.`,
+    open: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} opens the transaction.`,
+    forget: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} erases its records.`,
+    Prepare: ({ process }) => `${process} receives the request.`,
+    Yes: (event) => narrateVote(`The coordinator receives a yes from ${event.from}.`)(event),
+    ReadOnly: (event) => narrateVote(`The coordinator learns that ${event.from} is read-only.`)(event),
+    No: ({ from }) => `The coordinator receives a no from ${from}, and aborts.`,
+    Commit: ({ before, process }) =>
+      decided(before, process) === "committed"
+        ? `${process} acknowledges the commit again.`
+        : `${process} commits and acknowledges.`,
+    Abort: ({ process }) => `${process} aborts.`,
+    Ack: ({ after, from }) =>
+      after.state.coordinator.phase === "forgotten"
+        ? "The coordinator forgets the transaction."
+        : `The coordinator receives the ack from ${from}.`,
+    DecisionRequest: ({ after }) =>
+      ({ voting: "Nothing is decided yet.", committing: "The coordinator responds: committed." } as any)[
+        after.state.coordinator.phase
+      ] ??
+        "The coordinator has no record: aborted.",
+    timeout: ({ after, before, process }) => {
+      if (process === COORDINATOR) {
+        return decided(before, process) === "committed"
+          ? "The coordinator resends the commit."
+          : "The coordinator times out on a vote, and aborts."
+      }
+      if (decided(after, process) === "aborted") return `${process} times out and aborts.`
+      return after.state[process].patience === 0 && before.state[process].patience === 0
+        ? `${process} has no retries left.`
+        : `${process} times out and requests the decision.`
+    },
+    lose: ({ message, process }) => `“${message._tag}” to ${called(process)} is lost.`,
+    loseUnforced: ({ args }) => `The unforced records of ${called(args["write"].process)} are lost.`,
+    stop: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} crashes permanently.`,
+    crash: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} crashes.`,
+    restart: ({ after, process }) =>
+      process !== COORDINATOR
+        ? `${process} restarts and reads its log.`
+        : decided(after, process) === "committed"
+        ? "It restarts and resends the commit."
+        : "It restarts and finds no record.",
+  },
+  claims: {
+    agreement: "all participants reach the same decision",
+    validity: "commit only if all vote yes",
+    stability: "a decision is irrevocable",
+    truthful: "the client never receives a wrong decision",
+    votedWhenAsked: "vote only when asked",
+    abortsForCause: "abort only after a no vote or a failure",
+    nonBlocking: "every live participant decides, unless it is read-only",
+    terminates: "every participant eventually decides",
+    allForget: "every process forgets the transaction",
+    forgets: "every process eventually forgets the transaction",
+    nobodyCanAsk: "a commit is remembered while a participant can query it",
+    commitsAreForgotten: "a commit is forgotten",
+    nobodyGivesUp: "a commit is retransmitted until acknowledged",
+    erasesOnlyDecided: "a participant erases only what it has decided",
+    allErase: "every process eventually erases its records",
+    onlyUpdatesCommit: "a read-only participant skips the second phase",
+    nobodyElseVotes: "only the intended participants vote",
+  },
+  configurations: {
+    "all-faults-1": { fails: "One participant under every kind of fault" },
+    "stabilizes-2": { fails: "Crashes, loss and duplication, until the faults end" },
+    "erases-stabilizes-2": { fails: "Crashes, loss and duplication, until the faults end; records are erased" },
+    "all-faults-4": { fails: "Four participants under every kind of fault" },
+    "late-faults-4": { fails: "Four participants; every kind of fault after all have voted" },
+    "erases-duplicates-2": { fails: "Records are erased, and a message is duplicated" },
+    "nothing-fails-2": { fails: "No faults" },
+    "nothing-fails-3": { fails: "No faults" },
+    "impatient-2": { fails: "Premature timeouts" },
+    "impatient-3": { fails: "Premature timeouts" },
+    "all-recover-2": { fails: "Unbounded crashes; delayed and duplicated messages" },
+    "no-crash-2": { fails: "Delayed and duplicated messages" },
+    "no-crash-3": { fails: "Delayed and duplicated messages" },
+    "two-crashes-2": { fails: "Two crashes; delayed and duplicated messages" },
+    "crash-3": { fails: "One crash; delayed and duplicated messages" },
+    "nobody-asks-2": { fails: "One crash; participants never request the decision" },
+    "loses-2": { fails: "A message is lost" },
+    "asks-2": { fails: "Two messages are lost; waiting participants retry" },
+    "announces-2": { fails: "Two messages are lost; the coordinator retransmits the commit" },
+    "ends-2": { fails: "The coordinator crashes and recovers" },
+    "ends-lossy-1": { fails: "Crashes with recovery; unbounded message loss" },
+    "fifo-2": { fails: "One crash and one lost message on FIFO channels" },
+    "participant-stops-2": { fails: "A participant crashes permanently" },
+    "coordinator-stops-2": { fails: "The coordinator crashes permanently" },
+    "erases-2": { fails: "One crash; messages arrive after the records are erased" },
+    "erases-lossy-1": { fails: "Records are erased; two crashes and unbounded message loss" },
+    "sabotage-one-ack-missing": {
+      story: {
+        id: "forgets-too-early",
+        title: "The coordinator forgets a commit too early",
+        why:
+          "With no record, the coordinator answers “aborted”. It must therefore remember a commit until every participant has acknowledged it.",
+        end: "p1 will request the decision and receive “aborted”, but p2 has committed.",
+        rule: "Forget a commit only after all participants have acknowledged it.",
+        troubles: ["Partially committed transaction"],
+      },
+    },
+    "sabotage-unforced-commit": {
+      story: {
+        id: "not-forced",
+        title: "An unforced commit record breaks atomicity",
+        why: "The coordinator announces the commit before the record is on disk, and then crashes.",
+        end: "p1 has committed, and p2 has aborted.",
+        rule: "Force the commit record to disk before announcing it.",
+        troubles: ["Partially committed transaction"],
+      },
+    },
+    "blocked-2": {
+      fails: "The coordinator crashes permanently",
+      story: {
+        id: "coordinator-dies",
+        title: "The coordinator crashes, and a participant blocks",
+        why: "p2 voted yes, so it may not decide alone, and its requests get no response.",
+        end: "p2 waits forever, holding its locks.",
+        helps: "Restart the coordinator, or use [Paxos Commit](commit/paxos-commit), which makes progress without it.",
+        troubles: ["Deadlock or blocking"],
+      },
+    },
+    "blocked-forever-2": { fails: "The coordinator crashes permanently, and participants keep retrying" },
+    "never-heard-1": { fails: "The coordinator is down whenever a request arrives" },
+    "too-few-announcements-2": { fails: "The commit and its only retransmission are lost" },
+  },
+  next: {
+    "commit/two-phase-commit": "the basic protocol, which never forgets",
+    "commit/paxos-commit": "makes progress when the coordinator crashes",
+  },
+}

@@ -1,0 +1,193 @@
+/**
+ * The text of the specification page for two-phase commit.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { called, COORDINATOR, transactionStyle } from "../transaction-style.ts"
+
+const decided = (s: any, process: string): string => {
+  if (process !== COORDINATOR) return s.decision[process]
+  const { aborted, committed } = s.state.coordinator
+  return committed ? "committed" : aborted ? "aborted" : "none"
+}
+
+/** The page of two-phase commit. */
+export const twoPhaseCommitPage: ProtocolPage = {
+  group: "commit",
+  keywords: ["2PC", "XA", "atomic commit", "distributed transaction"],
+  usedIn: "XA transaction managers, PostgreSQL's `PREPARE TRANSACTION`, MySQL's `XA PREPARE`, and Spanner.",
+  purpose:
+    "Two-phase commit (2PC) makes a distributed transaction atomic: either every participating database commits it, or none does.",
+  idea:
+    "A coordinator asks every participant to prepare and vote. If all vote yes, it tells them to commit; otherwise it tells them to abort.",
+  surprise: "One coordinator crash can block every participant.",
+  promises:
+    "No process commits while another aborts. No process commits unless all participants voted yes. A decision is irrevocable.",
+  assumes:
+    "Each process writes to its log before it sends, and reads the log when it restarts. Messages may be lost, delayed or duplicated, and any process may crash.",
+  doesNotPromise:
+    "Termination is not guaranteed. A participant that voted yes must wait for the decision, possibly forever.",
+  costs:
+    "With n participants: 3n messages. The client waits for 2 rounds of messages and 2 sequential disk writes, of n + 1 in total.",
+  good: {
+    configuration: "nothing-fails-2",
+    reaches: "mayCommit",
+    title: "A run without failures, with two participants",
+  },
+  lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
+  look: (s, process) => transactionStyle(decided(s, process), s.vote[process] === "yes"),
+  looks: { waits: "uncertain, holds its locks", done: "committed", undone: "aborted" },
+  state: {
+    process: (s, process) => s.status[process] ?? "up",
+    vote: (s, process) => {
+      if (process !== COORDINATOR) return s.vote[process]
+      return decided(s, process) === "none" ? `${s.state.coordinator.awaited.length} missing` : "–"
+    },
+    decision: decided,
+  },
+  labels: { DecisionRequest: "Decision?" },
+  words: {
+    start: "The coordinator requests all votes.",
+    vote: ({ args, process }) =>
+      args["yes"] ? `${process} votes yes, and is now uncertain.` : `${process} votes no, and aborts.`,
+    Prepare: ({ process }) => `${process} receives the request.`,
+    Yes: ({ after, before, from }) => {
+      if (decided(before, COORDINATOR) !== "none") return `The yes from ${from} arrives too late.`
+      return decided(after, COORDINATOR) === "committed"
+        ? "All votes are yes. The coordinator commits."
+        : `The coordinator receives a yes from ${from}.`
+    },
+    No: ({ from }) => `The coordinator receives a no from ${from}.`,
+    Commit: ({ process }) => `${process} commits.`,
+    Abort: ({ process }) => `${process} aborts.`,
+    DecisionRequest: ({ after, process }) =>
+      decided(after, process) === "none"
+        ? `${process} is uncertain too.`
+        : `${called(process)} responds with the decision.`,
+    timeout: ({ after, before, process }) => {
+      if (process === COORDINATOR) return "The coordinator times out on a vote, and aborts."
+      if (after.decision[process] !== "aborted") return `${process} times out and asks the others.`
+      return before.vote[process] === "yes"
+        ? `${process} aborts despite its yes vote.`
+        : `${process} times out before voting, and aborts.`
+    },
+    lose: ({ from, message, process }) =>
+      message._tag === "DecisionRequest"
+        ? `The decision request from ${from} is lost.`
+        : `“${message._tag}” to ${called(process)} is lost.`,
+    stop: ({ process }) =>
+      process === COORDINATOR ? "The coordinator crashes permanently." : `${process} crashes permanently.`,
+    crash: ({ process }) => process === COORDINATOR ? "The coordinator crashes." : `${process} crashes.`,
+    restart: ({ after, process }) =>
+      process === COORDINATOR && decided(after, process) === "aborted"
+        ? "It restarts, finds no decision, and aborts."
+        : `${called(process)} restarts, and reads its log.`,
+  },
+  claims: {
+    agreement: "all participants reach the same decision",
+    validity: "commit only if all vote yes",
+    stability: "a decision is irrevocable",
+    truthful: "the client never receives a wrong decision",
+    votedWhenAsked: "vote only when asked",
+    abortsForCause: "abort only after a no vote or a failure",
+    blocksOnlyIfUncertain: "block only if no live process knows the decision",
+    nonBlocking: "every live participant decides",
+    terminates: "every participant eventually decides",
+    everybodyIsTold: "the client and all participants receive the decision",
+  },
+  configurations: {
+    "all-faults-1": { fails: "One participant under every kind of fault" },
+    "stabilizes-4": { fails: "Crashes, loss and duplication, until the faults end" },
+    "all-faults-4": { fails: "Four participants under every kind of fault" },
+    "late-faults-4": { fails: "Four participants; every kind of fault after all have voted" },
+    "nothing-fails-2": { fails: "No faults" },
+    "nothing-fails-3": { fails: "No faults" },
+    "impatient-2": { fails: "Premature timeouts" },
+    "impatient-3": { fails: "Premature timeouts" },
+    "all-recover-2": { fails: "Unbounded crashes; lost, delayed and duplicated messages" },
+    "all-recover-3": { fails: "Unbounded crashes; lost, delayed and duplicated messages" },
+    "participant-stops-2": { fails: "A participant crashes permanently" },
+    "participant-stops-3": { fails: "A participant crashes permanently" },
+    "participant-stops-10": { fails: "A participant crashes permanently; all properties except `truthful`" },
+    "coordinator-stops-2": { fails: "The coordinator crashes permanently" },
+    "coordinator-stops-3": { fails: "The coordinator crashes permanently" },
+    "uncertain-2": { fails: "The coordinator crashes permanently; early requests stay pending" },
+    "uncertain-3": { fails: "The coordinator crashes permanently; early requests stay pending" },
+    "participant-back-2": { fails: "A participant crashes and recovers" },
+    "never-asks-2": { fails: "One crash; participants never request the decision" },
+    "recovers-1": { fails: "One crash, with a single participant" },
+    "recovers-2": { fails: "One crash and one lost message" },
+    "fifo-2": { fails: "One crash and one lost message on FIFO channels" },
+    "recovers-duplicated-2": { fails: "One crash and one duplicated message" },
+    "two-crashes-2": { fails: "Two crashes" },
+    "asks-again-2": { fails: "Two lost messages" },
+    "ends-2": { fails: "The coordinator crashes and recovers repeatedly" },
+    "ends-lossy-1": { fails: "Repeated coordinator crashes; unbounded message loss" },
+    "blocked-2": {
+      fails: "The coordinator crashes permanently",
+      story: {
+        id: "everybody-waits",
+        title: "The coordinator crashes, and all participants block",
+        why: "Both participants voted yes, so neither may decide alone. Only the coordinator could inform them.",
+        end: "No further step is possible. Both participants wait, holding their locks.",
+        helps:
+          "Restart the coordinator, which recovers from its log. Or use [Paxos Commit](commit/paxos-commit), which makes progress without it.",
+        troubles: ["Deadlock or blocking"],
+      },
+    },
+    "blocked-3": { fails: "The coordinator crashes permanently, with 3 participants" },
+    "blocked-forever-2": { fails: "The coordinator crashes permanently, and participants keep retrying" },
+    "never-up-together-1": { fails: "The waiting process and the one that knows the decision are never up together" },
+    "asked-too-early-2": { fails: "A decision request arrives too early, and is dropped" },
+    "asked-too-seldom-2": {
+      fails: "Decision requests are lost, and participants do not retry",
+      story: {
+        id: "question-lost",
+        title: "A participant blocks although no process crashes",
+        why: "The network loses the decision, and then the request for it. Each participant sends only one request.",
+        end: "No further step is possible. One participant waits, holding its locks.",
+        helps: "Retry until a response arrives.",
+      },
+    },
+    "sabotage-impatient-abort": {
+      fails: "A participant aborts although it has voted yes",
+      story: {
+        id: "one-aborts-one-commits",
+        title: "A unilateral abort after a timeout breaks atomicity",
+        why: "Aborting after a timeout looks harmless, but the other participants may already have committed.",
+        end: "One participant has committed, and the other has aborted.",
+        rule: "After voting yes, a participant may request the decision on a timeout, but never decide.",
+        troubles: ["Partially committed transaction"],
+      },
+    },
+    "sabotage-unlogged-commit": {
+      fails: "The coordinator sends the commit before it logs it",
+      story: {
+        id: "speaks-before-it-writes",
+        title: "The coordinator announces a commit before logging it",
+        why: "It announces the commit and crashes with nothing on disk. After the restart, it announces an abort.",
+        end: "One participant has committed, and the other has aborted.",
+        rule: "Write the decision to disk before sending it.",
+        troubles: ["Partially committed transaction"],
+      },
+    },
+    "sabotage-one-vote-missing": { fails: "The coordinator commits with one vote missing" },
+    "sabotage-presumed-commit": { fails: "A coordinator without a record commits" },
+    "sabotage-second-thoughts": { fails: "The coordinator reverses its decision" },
+    "sabotage-forgotten-vote": { fails: "A participant forgets its vote in a crash" },
+    "sabotage-bad-advice": { fails: "An uncertain participant responds “Abort”" },
+    "sabotage-forgotten-decision": { fails: "A participant forgets its decision in a crash" },
+    "sabotage-hasty-answer": { fails: "The client receives a reply before any participant has voted" },
+    "sabotage-silent-peer": { fails: "A participant that knows the decision does not respond" },
+    "sabotage-silent-restart": { fails: "A no vote is not resent after a crash" },
+    "sabotage-forgotten-client": { fails: "The client receives no reply after a crash" },
+    "sabotage-asked-once": { fails: "A participant requests the decision only once" },
+    "sabotage-unasked-vote": { fails: "A participant votes before it is asked" },
+    "sabotage-misheard-vote": { fails: "The coordinator treats a yes vote as a no" },
+  },
+  next: {
+    "commit/three-phase-commit": "does not block, but is unsafe under partitions",
+    "commit/paxos-commit": "makes progress without its coordinator",
+  },
+}

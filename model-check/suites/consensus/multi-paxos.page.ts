@@ -1,0 +1,220 @@
+/**
+ * The text of the specification page for Multi-Paxos.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+
+const isClient = (process: string): boolean => process.startsWith("c")
+
+const roleOf = (s: any, process: string): string => s.state[process].role._tag
+
+/** The label of a log entry: its client and sequence number. */
+const entryLabel = (entry: any): string => entry._tag === "Noop" ? "nothing" : `${entry.client}.${entry.sequence}`
+
+/** The page of Multi-Paxos. */
+export const multiPaxosPage: ProtocolPage = {
+  group: "consensus",
+  keywords: ["state machine replication", "replicated log"],
+  usedIn: "Google's Chubby and Spanner.",
+  purpose:
+    "Multi-Paxos is state machine replication: servers agree on a log of requests, and behave as one linearizable service even if a minority crashes.",
+  idea:
+    "Each log slot is one instance of Paxos. A stable leader runs phase 1 once for all slots, so each request needs only phase 2.",
+  surprise: "A stable leader runs phase 1 once, and then commits each request in one round trip.",
+  promises: "The service is linearizable. Each request is executed once, and the logs never conflict.",
+  assumes: "Promises and votes are persisted across crashes. Messages may be lost, delayed or duplicated.",
+  doesNotPromise: "There is no progress while two leaders preempt each other, or while a majority is down.",
+  costs: "With n servers and a stable leader: 4 message delays and 4n − 2 messages per request.",
+  good: {
+    configuration: "dropped",
+    title: "A run without failures: a majority suffices",
+    reaches: (s) => s.state.c1.asked !== null && !s.state.c1.waiting && s.status.c1 === "up",
+  },
+  lanes: (all) => {
+    const [first = "", ...others] = all.filter(isClient)
+    return [first, ...all.filter((process) => !isClient(process)), ...others]
+  },
+  look: (s, process) =>
+    isClient(process)
+      ? s.state[process].waiting ? "waits" : "free"
+      : roleOf(s, process) === "Leader"
+      ? "done"
+      : "free",
+  looks: { waits: "waits for a response", done: "leads" },
+  state: {
+    log: (s, process) => isClient(process) ? "–" : s.state[process].log.map(entryLabel).join(", ") || "empty",
+    value: (s, process) => isClient(process) ? "–" : String(s.state[process].applied.object),
+  },
+
+  words: {
+    start: "There is no leader, and the value is 0.",
+    ask: ({ after, process }) => `${process} requests an increment: ${process}.${after.state[process].asked.sequence}.`,
+    Request: ({ after, before, from, message, process }) => {
+      const request = `${from}.${message.sequence}`
+      if (roleOf(after, process) !== "Leader") return `${process} is not the leader, and drops ${request}.`
+      return after.state[process].role.proposals.length > before.state[process].role.proposals.length
+        ? `${process} proposes ${request}.`
+        : `${process} has already seen ${request}.`
+    },
+    Prepare: ({ after, before, from, process }) =>
+      after.state[process].promised === before.state[process].promised
+        ? `${process} has already promised this ballot or a higher one.`
+        : roleOf(before, process) === "Leader"
+        ? `${process} steps down, and follows ${from}.`
+        : `${process} promises to follow ${from}.`,
+    Promise: ({ after, from, process }) =>
+      roleOf(after, process) === "Leader"
+        ? `${process} has a majority, and leads.`
+        : `${process} receives a promise from ${from}.`,
+    PartialPromise: ({ from, process }) => `${process} receives a batch of votes from ${from}.`,
+    Heartbeat: ({ process }) => `${process} acknowledges a heartbeat.`,
+    HeartbeatAck: ({ from, process }) => `${process} learns what ${from} lacks.`,
+    Accept: ({ after, message, process }) =>
+      after.state[process].votes.some(({ ballot, slot }: any) => ballot === message.ballot && slot === message.slot)
+        ? `${process} votes for ${entryLabel(message.entry)}.`
+        : `${process} rejects it: the ballot is too low.`,
+    Accepted: ({ after, before, from, process }) => {
+      const [oldLog, newLog] = [before.state[process].log, after.state[process].log]
+      return newLog.length > oldLog.length
+        ? `${entryLabel(newLog.at(-1))} has a majority, and is chosen.`
+        : `${process} receives a vote from ${from}.`
+    },
+    Chosen: ({ message, process }) => `${process} learns that ${entryLabel(message.entry)} is chosen.`,
+    Response: ({ after, before, message, process }) =>
+      before.state[process].waiting && !after.state[process].waiting
+        ? `${process} receives the value ${message.result}.`
+        : `${process} ignores a duplicate response.`,
+    Preempted: ({ process }) => `${process} is preempted.`,
+    timeout: ({ process, timer }) =>
+      timer === "election"
+        ? `${process} times out, and becomes a candidate.`
+        : timer === "retry"
+        ? `${process} retries.`
+        : `${process} retransmits.`,
+    stop: ({ process }) => `${process} crashes permanently.`,
+    crash: ({ process }) => `${process} crashes.`,
+    restart: ({ process }) => `${process} restarts.`,
+    lose: ({ message, process }) => `“${message._tag}” to ${process} is lost.`,
+  },
+  formulas: {
+    logIsChosen: "∀ s, slot : Chosen(slot, log[s][slot])",
+  },
+  claims: {
+    linearizable: "the service is linearizable",
+    prefixAgreement: "logs never conflict",
+    everybodyIsAnswered: "every request is eventually answered",
+    answers: "every request is answered",
+    electsLeader: "a leader is elected",
+    answersWhileLed: "a leader answers every request",
+    learnsWhileLed: "followers catch up with the leader",
+    allIsAnswered: "every Prepare and Accept gets a response",
+    validity: "logs contain only requested operations",
+    logIsChosen: "logs contain only chosen entries",
+    "votes in slot 0": "votes are safe",
+    "votes in slot 1": "votes in the second slot are safe",
+    deafServerYields: "a server that cannot receive delays no election",
+    promisesFit: "a promise fits into a message",
+    grows: "a log only grows",
+    toldAlike: "a retry returns the same result",
+    heardOnce: "each vote counts once",
+    outbidGivesUp: "a preempted leader steps down",
+    promisesNoMore: "promises carry only the votes that are needed",
+    oneVoteKept: "one vote is stored per slot",
+    keptAhead: "a chosen entry is buffered only until it joins the log",
+    askingTheirOwn: "clients send only to their contacts",
+    acceptsProposals: "a server accepts every proposal at or above its promise",
+    countsCurrentBallot: "counted promises and votes belong to the current ballot",
+    oneCopyInFlight: "data in flight is not retransmitted",
+  },
+  configurations: {
+    "fifo-leader-change": { fails: "Another server takes over, and a message is lost" },
+    "fifo-crash": { fails: "Two entries compete, and the server that cast the only vote restarts" },
+    "fifo-stop": { fails: "Another server takes over, and a follower crashes permanently" },
+    "fifo-client-crashes": { fails: "A client restarts, on FIFO channels" },
+    "early-heartbeats": { fails: "Heartbeats queue behind data, and a message is lost" },
+    "early-election": { fails: "Another server starts an election at any time" },
+    "all-faults-client-crashes": { fails: "Clients restart, under every kind of fault" },
+    "all-faults-client-disks": { fails: "Clients restart and lose their disks; a server crashes permanently" },
+    "all-faults-3": { fails: "Three servers restart, with loss and duplication" },
+    "all-faults-5": { fails: "Five servers under every kind of fault" },
+    "one-leader": { fails: "One leader; delayed and duplicated messages" },
+    "leader-change": { fails: "Another server takes over" },
+    "three-leaders": { fails: "All three servers compete to lead" },
+    "two-entries": { fails: "Two requests compete for one slot" },
+    "two-entries-asked-of-all": { fails: "Two requests compete for one slot, and reach all servers" },
+    "two-operations": { fails: "Increments and decrements" },
+    gaps: { fails: "A gap in the log" },
+    "one-vote-chooses": { fails: "One vote chooses, and all servers must promise" },
+    "one-vote-remembered": { fails: "One vote chooses, and a server crashes" },
+    "request-twice": { fails: "A request appears twice in the log" },
+    crash: { fails: "A server crashes and recovers" },
+    "two-entries-crash": { fails: "Two requests compete for one slot, and a server crashes" },
+    stop: { fails: "A server crashes permanently" },
+    "five-servers": { fails: "Two of five servers crash permanently" },
+    "five-servers-leader-change": { fails: "Two of five servers lead in turn" },
+    "five-servers-two-leaders": { fails: "Two of five servers lead, and cannot reach each other" },
+    "leader-stops": { fails: "The leader crashes permanently" },
+    "leads-again": { fails: "The leader crashes, and leads again" },
+    "client-crashes": { fails: "A client crashes and retries" },
+    dropped: { fails: "Two messages are lost" },
+    fifo: { fails: "One lost message on FIFO channels" },
+    outbid: { fails: "Two candidates, with nacks" },
+    "outbid-ballots": { fails: "Three candidates, with nacks" },
+    "outbid-entries": { fails: "Two requests, two leaders" },
+    "outbid-crash": { fails: "Two candidates, and a server crashes" },
+    "outbid-unaided": { fails: "Two candidates, without relying on redelivery" },
+    "outbid-loss": { fails: "Two messages are lost during an election" },
+    "answered-in-the-end": { fails: "Unbounded message loss" },
+    "acknowledged-heartbeats": { fails: "A crash and a lost message, with acknowledged heartbeats" },
+    "acknowledged-leader-change": { fails: "Two candidates, with acknowledged heartbeats" },
+    "acknowledged-ballots": { fails: "Two of three servers compete, with acknowledged heartbeats" },
+    "promise-in-batches-3": { fails: "A lagging candidate receives the votes in batches" },
+    "promise-in-batches": { fails: "A promise exceeds one message" },
+    "outbid-forever-deployed": { fails: "Two servers repeatedly become candidates, despite nacks" },
+    "outbid-forever": {
+      fails: "Two servers repeatedly become candidates",
+      story: {
+        id: "outbid-forever",
+        title: "Duelling leaders preempt each other forever",
+        why: "Each server starts a higher ballot before the other has proposed anything, so no request is ever chosen.",
+        end: "The cycle repeats, and c1 never gets a response.",
+        helps: "Randomise the election timeout, and back off while another server leads.",
+        troubles: ["Deadlock or blocking"],
+      },
+    },
+    "sabotage-votes-ignored": {
+      story: {
+        id: "new-leader-forgets",
+        title: "A new leader ignores old votes, and loses an update",
+        why: "Phase 1 reports an earlier vote, but the new leader ignores it. Another request takes the same slot.",
+        end: "Two increments were acknowledged, and the value is 1.",
+        rule: "A new leader must first re-propose the votes reported in phase 1.",
+        troubles: ["Acknowledged writes are lost", "Lost updates"],
+      },
+    },
+    "sabotage-answers-forgotten": {
+      story: {
+        id: "done-twice",
+        title: "A retried request is executed twice",
+        why: "The client retries until it gets a response, and the servers do not deduplicate requests.",
+        end: "c1 requested one increment, and the value is 2.",
+        rule: "Number the requests, and store the last response to each client.",
+        troubles: ["Duplicate side effects"],
+      },
+    },
+    "sabotage-gaps-skipped": {
+      story: {
+        id: "gap-skipped",
+        title: "A server skips a gap in its log",
+        why: "It learns of the second entry first, and applies it without waiting for the first.",
+        end: "s1 and s3 have different logs.",
+        rule: "Apply an entry only after all earlier entries.",
+      },
+    },
+  },
+  next: {
+    "consensus/single-decree-paxos": "how a single slot is decided",
+    "lock/leader-election": "lease-based leader election, and its trade-offs",
+  },
+}

@@ -1,0 +1,150 @@
+/**
+ * The text of the specification page for single-decree Paxos.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+
+const isProposer = (process: string): boolean => process.startsWith("p")
+
+const voteOf = (s: any, acceptor: string): string => {
+  const { vote } = s.state[acceptor]
+  return vote === null ? "none" : `${vote.value} in ${vote.ballot}`
+}
+
+/** The page of single-decree Paxos. */
+export const singleDecreePaxosPage: ProtocolPage = {
+  group: "consensus",
+  keywords: ["Paxos", "Synod", "Flexible Paxos", "duelling proposers"],
+  usedIn: "Cassandra's lightweight transactions.",
+  nodes: { p: "proposer" },
+  purpose: "Paxos is a consensus protocol: servers agree on one value despite message loss and crashes.",
+  idea:
+    "In phase 1, a proposer collects promises and earlier votes from a majority of acceptors. In phase 2, it proposes the value of the highest earlier vote, or its own if there is none.",
+  surprise: "A proposer may have to propose another proposer's value.",
+  promises:
+    "No two proposers decide differently, and only a proposed value is decided. This holds even if messages are lost, delayed or duplicated.",
+  assumes: "Promises and votes are persisted across crashes. There are no Byzantine faults. Any two quorums intersect.",
+  doesNotPromise: "Termination is not guaranteed: two proposers can preempt each other forever.",
+  costs: "With n acceptors: 4n messages in 2 round trips, and 4 sequential disk writes.",
+  good: {
+    configuration: "stop",
+    title: "A run without failures: a majority suffices",
+    reaches: (s) => s.decided.p1 !== null && s.status.a1 === "up" && s.status.a2 === "up" && s.status.a3 === "up",
+  },
+  look: (s, process) =>
+    isProposer(process)
+      ? s.state[process].decided === null ? "free" : "done"
+      : s.state[process].vote === null
+      ? "free"
+      : "waits",
+  looks: { waits: "has voted", done: "has decided" },
+  state: {
+    ballot: (s, process) => {
+      const { phase, promised } = s.state[process]
+      if (!isProposer(process)) return promised < 0 ? "none" : `promised ${promised}`
+      return "ballot" in phase ? String(phase.ballot) : "–"
+    },
+    vote: (s, process) => isProposer(process) ? "–" : voteOf(s, process),
+    decided: (s, process) => isProposer(process) ? s.state[process].decided ?? "none" : "–",
+  },
+  words: {
+    start: "Each proposer requests promises.",
+    Prepare: ({ after, before, from, message, process }) =>
+      after.state[process].promised === before.state[process].promised
+        ? `${process} has promised a ballot above ${message.ballot}.`
+        : `${process} promises ballot ${message.ballot} to ${from}.`,
+    Promise: ({ after, from, message, process }) => {
+      if (after.state[process].phase._tag !== "Proposing") return `${process} receives a promise from ${from}.`
+      const { value } = after.state[process].phase
+      return message.vote === null
+        ? `${process} has a quorum, and proposes ${value}.`
+        : `${process} must propose ${value}.`
+    },
+    Accept: ({ after, message, process }) =>
+      after.state[process].vote?.ballot === message.ballot
+        ? `${process} votes for ${message.value}.`
+        : `${process} rejects ${message.value}: the ballot is too low.`,
+    Accepted: ({ after, before, from, process }) =>
+      after.state[process].decided !== null && before.state[process].decided === null
+        ? `${process} has a quorum, and decides ${after.state[process].decided}.`
+        : `${process} receives a vote from ${from}.`,
+    Preempted: ({ message, process }) => `${process} is preempted by ballot ${message.ballot}.`,
+    timeout: ({ process }) => `${process} retries with a higher ballot.`,
+    crash: ({ process }) => `${process} crashes.`,
+    restart: ({ process }) => `${process} restarts.`,
+    lose: ({ message, process }) => `“${message._tag}” to ${process} is lost.`,
+  },
+  claims: {
+    agreement: "all proposers reach the same decision",
+    validity: "only a proposed value is decided",
+    integrity: "a decision is irrevocable",
+    decides: "every proposer eventually decides",
+    termination: "a proposer without competition decides",
+    decisionReplied: "a proposer reports its decision",
+    allIsAnswered: "every Prepare and Accept gets a response",
+    heardOnce: "each vote counts once",
+    beginsAbove: "a new ballot exceeds every nack",
+    votes: "votes are safe",
+    acceptsProposals: "an acceptor accepts every proposal at or above its promise",
+    countsCurrentBallot: "counted promises and votes belong to the current ballot",
+  },
+  configurations: {
+    "step-lemmas": { fails: "Step lemmas, while both proposers retry" },
+    "all-faults-5": { fails: "Five acceptors under every kind of fault" },
+    "grid-stop": { fails: "Grid quorums; one of four acceptors crashes permanently" },
+    flexible: { fails: "One vote chooses, and all acceptors must promise" },
+    grid: { fails: "Grid quorums of four acceptors" },
+    outbid: { fails: "Two competing proposers, with nacks" },
+    "outbid-retries": { fails: "Two competing proposers that retry" },
+    "outbid-crash": { fails: "Two competing proposers, and one crashes" },
+    "outbid-unaided": { fails: "Two competing proposers, without relying on redelivery" },
+    "outbid-loss": { fails: "Two competing proposers, and one lost message" },
+    undisturbed: { fails: "Timeouts are eventually long enough" },
+    majority: { fails: "One crash; delayed and duplicated messages" },
+    retries: { fails: "One proposer retries once" },
+    "both-retry": { fails: "Both proposers retry once" },
+    "retry-after-crash": { fails: "A proposer crashes and retries" },
+    stop: { fails: "An acceptor crashes permanently" },
+    "fifo-stop": { fails: "An acceptor crashes permanently" },
+    lossy: { fails: "A message is lost" },
+    "dropped-lossy": { fails: "Two messages are lost" },
+    fifo: { fails: "One crash on FIFO channels" },
+    "five-acceptors": { fails: "Two of five acceptors crash permanently" },
+    unanimous: { fails: "Unanimous quorums" },
+    "outbid-forever": {
+      fails: "Two proposers repeatedly preempt each other",
+      story: {
+        id: "outbid-forever",
+        title: "Duelling proposers preempt each other forever",
+        why: "Each starts a higher ballot before the other has collected its votes, so no ballot ever succeeds.",
+        end: "The cycle repeats, and neither proposer decides.",
+        helps: "Elect one proposer as the leader, or retry after a random delay.",
+        troubles: ["Deadlock or blocking"],
+      },
+    },
+    "sabotage-disjoint-quorums": {
+      story: {
+        id: "two-decisions",
+        title: "With disjoint quorums, two values are chosen",
+        why: "Each proposer contacts a different acceptor, so no acceptor sees both proposals.",
+        end: "One proposer has decided v1, and the other v2.",
+        rule: "Use quorums that always intersect, such as majorities.",
+        troubles: ["Split brain: two leaders"],
+      },
+    },
+    "sabotage-promise-missing": {
+      story: {
+        id: "one-promise-missing",
+        title: "With one promise missing, two values are chosen",
+        why: "A proposer does not wait for a majority of promises, so it misses the votes for another value.",
+        end: "One proposer has decided v1, and the other v2.",
+        rule: "Propose only when a majority has promised.",
+      },
+    },
+  },
+  next: {
+    "consensus/multi-paxos": "agrees on a sequence of values",
+    "tla/paxos": "Lamport's own TLA+ specification",
+  },
+}

@@ -1,0 +1,101 @@
+/**
+ * The text of the specification page for the optimistic lock.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+
+const STORE = "store"
+
+/** The page of the optimistic lock. */
+export const optimisticLockPage: ProtocolPage = {
+  group: "lock",
+  keywords: ["optimistic concurrency control", "OCC", "compare-and-set", "CAS", "ABA", "ETag"],
+  usedIn: "HTTP's `If-Match`, JPA's `@Version`, and Kubernetes' `resourceVersion`.",
+  purpose:
+    "Optimistic concurrency control lets clients update a shared record with compare-and-set, without waiting and without lost updates.",
+  idea:
+    "A client reads the record with its version, and its write succeeds only if the version is unchanged. On a conflict, it retries.",
+  surprise: "Comparing values is not enough, because an old value can return (the ABA problem).",
+  promises:
+    "No update is lost. A write is rejected only because another succeeded, so at least one client always makes progress.",
+  assumes:
+    "The store compares and writes atomically, persists the record, and never reuses a version. If a write is duplicated, its acknowledgement is neither lost nor overtaken.",
+  doesNotPromise:
+    "A given client can starve. If a response is lost, the client does not know whether its write was applied.",
+  costs: "4 messages, and 2 more for each conflict.",
+  good: {
+    configuration: "loses-and-crashes-2",
+    title: "Two clients write concurrently, and one retries",
+    reaches: (s) => s.state.store.value === 3 && s.phase.c1 === "updated" && s.phase.c2 === "updated",
+  },
+  lanes: ([store = "", first = "", ...others]) => [first, store, ...others],
+  state: {
+    value: (s, process) => process === STORE ? String(s.state.store.value) : "–",
+    version: (s, process) => process === STORE ? String(s.state.store.version) : "–",
+  },
+  labels: { CompareAndSet: "Write" },
+  words: {
+    start: "Both clients want to update the record.",
+    Read: ({ from }) => `${from} reads.`,
+    Current: ({ message, process }) => `${process} reads ${message.value}.`,
+    CompareAndSet: ({ after, before, from, message }) =>
+      after.state.store.version === before.state.store.version && after.state.store.value === before.state.store.value
+        ? `The store rejects the write of ${from}.`
+        : `The store writes ${message.value} for ${from}.`,
+    Written: ({ process }) => `${process} receives the acknowledgement.`,
+    Refused: ({ process }) => `${process} must retry.`,
+    crash: ({ process }) => `${process} crashes.`,
+  },
+  claims: {
+    noLostUpdate: "no update is lost",
+    updated: "the client eventually succeeds",
+    refusedForCause: "a write is rejected only after a conflict",
+    oneSucceeds: "at least one client always succeeds",
+    updatesEnd: "every client gets a response",
+  },
+  configurations: {
+    "loses-and-crashes-5": { fails: "Five clients; lost messages, crashes and recoveries" },
+    "acknowledgement-lost": { fails: "A write is duplicated, and its acknowledgement is lost" },
+    "crash-before-acknowledgement": { fails: "A write is duplicated, and the store crashes before acknowledging it" },
+    "conflict-3": { fails: "Three clients write concurrently" },
+    "loses-and-crashes-2": { fails: "A message is lost, and any process crashes" },
+    "message-repeated-3": { fails: "Duplicated messages" },
+    "undisturbed-in-the-end-2": { fails: "Contention eventually ends" },
+    "value-compared-3": { fails: "Values are compared, and no write is duplicated" },
+    "lost-update": {
+      fails: "The store compares nothing",
+      story: {
+        id: "lost-update",
+        title: "Concurrent writes lose an update",
+        why: "The second write is computed from the value before the first, and the store does not compare versions.",
+        end: "The update of c2 is lost, although it was acknowledged.",
+        rule: "Write only if the version is still the one that was read.",
+        troubles: ["Lost updates"],
+      },
+    },
+    aba: {
+      fails: "The store compares values, and a write is duplicated",
+      story: {
+        id: "old-value-comes-back",
+        title: "The ABA problem: a write is applied twice",
+        why: "A duplicate of a write arrives after another client has restored the value that it expects.",
+        end: "One update has been applied twice.",
+        rule: "Compare versions instead of values, since a version never repeats.",
+        troubles: ["Lost updates"],
+      },
+    },
+    starves: {
+      fails: "One client conflicts repeatedly",
+      story: {
+        id: "starves",
+        title: "One client starves",
+        why: "The other client always writes first, so this one retries forever.",
+        end: "One client writes repeatedly, and the other never does.",
+        helps: "Retry after a random backoff, or use a [pessimistic lock](lock/pessimistic-lock).",
+        troubles: ["Starvation"],
+      },
+    },
+  },
+  next: { "lock/pessimistic-lock": "waits for a lock, and then writes without conflicts" },
+}

@@ -1,0 +1,129 @@
+/**
+ * The text of the specification page for the pessimistic lock.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+
+const isClient = (process: string): boolean => /^c\d/.test(process)
+
+/** The page of the pessimistic lock. */
+export const pessimisticLockPage: ProtocolPage = {
+  group: "lock",
+  keywords: ["SET NX", "TTL", "distributed lock"],
+  usedIn: "Single-instance Redis locks (`SET … NX PX`).",
+  purpose:
+    "A distributed lock with a lease on a single server, such as Redis: one client holds it at a time, and it expires if that client crashes.",
+  idea:
+    "The server grants the lock with an owner token and a time to live. The client tracks the lease on its own clock, and stops before it expires.",
+  surprise: "A paused client does not notice that its lease has expired.",
+  promises: "At most one client believes that it holds the lock, provided that the assumptions hold.",
+  assumes: "Clock drift is bounded. No client is paused between checking its clock and doing its work.",
+  doesNotPromise: "A paused client is not excluded. There is no queue, so a client can starve.",
+  costs: "2 messages to acquire the lock, and 2 to release it.",
+  good: {
+    configuration: "extended-2",
+    title: "A run without failures",
+    reaches: (s) => s.phase.c1 === "idle" && s.phase.c2 === "holding" && s.state.c1.requests === 1,
+  },
+  look: (s, process) => isClient(process) && s.phase[process] === "holding" ? "done" : "free",
+  looks: { done: "believes that it holds the lock" },
+  lanes: (all) => {
+    const [first = "", ...others] = all.filter(isClient)
+    return [first, "server", ...others]
+  },
+  state: {
+    process: (s, process) => s.status[process] ?? "up",
+    lock: (s, process) => isClient(process) ? s.phase[process] : s.state.server.owner ?? "free",
+  },
+  words: {
+    start: "The lock is free.",
+    acquire: ({ process }) => `${process} requests the lock.`,
+    release: ({ process }) => `${process} releases the lock.`,
+    extend: ({ process }) => `${process} requests an extension.`,
+    Acquire: ({ after, before, from }) =>
+      after.state.server.owner === from && before.state.server.owner !== from
+        ? `The server grants the lock to ${from}.`
+        : `The server rejects ${from}.`,
+    Granted: ({ process }) => `${process} holds the lock.`,
+    Refused: ({ process }) => `${process} does not get the lock.`,
+    Release: "The server receives the release.",
+    Released: ({ process }) => `${process} learns that the lock is released.`,
+    timeout: ({ process, timer }) =>
+      timer === "expire" ? "The lease expires. The lock is free." : `The term of ${process} ends, and it stops.`,
+    tick: "Time passes.",
+    pause: ({ process }) => `${process} is paused.`,
+    resume: ({ process }) => `${process} resumes.`,
+    crash: ({ process }) => isClient(process) ? `${process} crashes.` : "The server crashes.",
+    restart: ({ process }) => isClient(process) ? `${process} restarts.` : "The server restarts.",
+  },
+  claims: {
+    exclusive: "at most one client believes that it holds the lock",
+    keepsLock: "a holder that extends periodically keeps the lock",
+    becomesFree: "the lock becomes free",
+    onlyTheOwnerReleases: "only the owner releases the lock",
+    starvationFree: "every waiting client eventually gets the lock",
+    answersAreDue: "every waiting client has a request or a response in flight",
+    clientsEnd: "in a terminal state, every live client is idle",
+    holdersOwn: "a client that believes that it holds the lock is its owner",
+    noDeadlock: "in a terminal state, no live client waits for the lock or holds it",
+    serverEnds: "in a terminal state, the server has no lease left",
+  },
+  configurations: {
+    "extension-lost-1": { fails: "A message is lost while the holder extends periodically" },
+    "all-faults-5": { fails: "Five clients under every kind of fault except pauses" },
+    "asks-again-1": { fails: "Delayed messages, with one client" },
+    "slow-2": { fails: "Delayed messages" },
+    "extended-2": { fails: "Delayed messages, with lease extensions" },
+    "extended-twice-2": { fails: "Delayed messages, with lease extensions" },
+    "paused-client-2": { fails: "A client is paused; the server's invariants still hold" },
+    "loses-2": { fails: "A message is lost" },
+    "duplicates-2": { fails: "A message is duplicated" },
+    "client-crashes-2": { fails: "A client crashes and recovers" },
+    "client-crashes-extending-2": { fails: "A client crashes and recovers" },
+    "client-stops-2": { fails: "A client crashes permanently" },
+    "server-crashes-2": { fails: "The server crashes and recovers" },
+    "clocks-run-apart-2": { fails: "Clock drift" },
+    "paused-before-check-2": { fails: "A client is paused before it holds the lock" },
+    "starves-2": { fails: "The other client always gets the lock first" },
+    "margin-too-small-2": { fails: "Clock drift, with a lease one tick too short" },
+    "paused-2": {
+      fails: "A client is paused while it holds the lock",
+      story: {
+        id: "asleep",
+        title: "A process pause leaves two lock holders",
+        why:
+          "The lease expires during the pause. The client cannot check its clock, and another client acquires the lock.",
+        end: "Both clients believe that they hold the lock.",
+        helps: "Make the resource reject the old holder, using a [lease with a fencing token](lock/fenced-lease).",
+        troubles: ["Two clients hold the lock", "A paused process acts on stale state"],
+      },
+    },
+    "no-margin-2": {
+      fails: "The lease is one tick too short",
+      story: {
+        id: "no-margin",
+        title: "A lease without a margin leaves two lock holders",
+        why:
+          "The lease must outlast the client's term, which includes the messages before the work. Here it is one tick shorter.",
+        end: "Both clients believe that they hold the lock.",
+        rule: "Make the lease longer than the work plus the maximum message delay.",
+        troubles: ["Two clients hold the lock"],
+      },
+    },
+    "sabotage-server-forgets": {
+      story: {
+        id: "server-forgets",
+        title: "A server restart leaves two lock holders",
+        why: "The owner was stored only in memory, so the server grants the lock again after the crash.",
+        end: "Both clients believe that they hold the lock.",
+        rule: "Write the owner to disk before responding.",
+        troubles: ["Two clients hold the lock"],
+      },
+    },
+  },
+  next: {
+    "lock/fenced-lease": "safe under pauses, if the resource can check a token",
+    "lock/optimistic-lock": "no client waits, but some retry",
+  },
+}

@@ -1,0 +1,238 @@
+/**
+ * The specification page of failover.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { nameOf, narrateInvocation } from "../service-narration.ts"
+
+const isServer = (process: string): boolean => /^s\d/.test(process)
+
+const leads = (s: any, process: string): boolean =>
+  isServer(process) && s.state[process].sessions !== null && s.state[process].view.members[0] === process
+
+const formatMembers = (names: ReadonlyArray<string>): string => names.length === 0 ? "none" : names.join(", ")
+
+/** A Markdown link to a GitHub issue. */
+const report = (repository: string, number: number): string =>
+  `[${repository}#${number}](https://github.com/${repository}/issues/${number})`
+
+/** The summary and failure scenarios of failover. */
+export const failoverPage: ProtocolPage = {
+  group: "replication",
+  keywords: ["PacificA", "switchover", "high availability", "Redis Sentinel", "Patroni"],
+  usedIn:
+    "Elasticsearch bases its replication on PacificA. The scenarios below were reported against Redis Sentinel, Patroni, Elasticsearch, RabbitMQ and Valkey.",
+  purpose:
+    "Automatic failover and manual switchover: a replica replaces the primary without losing an acknowledged write.",
+  idea:
+    "The primary and its replicas monitor each other. A server that suspects another asks the configuration manager for the next view, which goes to the first server that asks.",
+  surprise: "Five products lost data or availability, each because one small check was missing.",
+  promises: "The service is linearizable and loses no acknowledged write, even if a server is wrongly suspected.",
+  assumes: "The manager never fails; in practice it is replicated by consensus. Channels are FIFO.",
+  doesNotPromise:
+    "The state is in memory, so the service does not survive the failure of every server that has it. A wrongly suspected server counts as failed until it has rejoined.",
+  costs:
+    "With n servers, each request takes 2n messages, reads included. A wrong suspicion costs a view change, as a real failure does.",
+  good: {
+    configuration: "stops",
+    title: "The primary stops, and its replica takes over",
+    reaches: (s) => s.status.s1 === "stopped" && s.history.c1?.completed.length === 1,
+  },
+  look: (s, process) => leads(s, process) ? "done" : "free",
+  looks: { done: "acts as the primary" },
+  lanes: (all) => ["operator", "manager", "s1", "s2", "s3", "c1", "c2"].filter((name) => all.includes(name)),
+  labels: { HandOver: "Hand over", TakeOver: "Take over", NewView: "New view" },
+  state: {
+    view: (s, process) =>
+      "view" in s.state[process]
+        ? `${s.state[process].view.number}: ${formatMembers(s.state[process].view.members)}`
+        : "–",
+    value: (s, process) =>
+      isServer(process)
+        ? String(s.state[process].sessions === null ? "–" : s.state[process].sessions.object ?? "empty")
+        : "–",
+  },
+  words: {
+    start: "s1 is the primary. Its replicas have the same state.",
+    ask: narrateInvocation,
+    promote: ({ args }) => `The operator requests a switchover to ${args["server"]}.`,
+    Request: ({ after, message, process }) =>
+      !leads(after, process)
+        ? `${process} is not the primary and ignores the request.`
+        : `${process} receives ${nameOf(message.operation)}.`,
+    Copy: ({ after, before, from, process }) =>
+      after.state[process].count === before.state[process].count
+        ? `${process} is in a later view than ${from}.`
+        : `${process} applies the request.`,
+    Copied: ({ from, process }) => `${process} receives the confirmation of ${from}.`,
+    State: ({ from, process }) => `${process} receives the state from ${from}.`,
+    Response: ({ process }) => `${process} receives its response.`,
+    Chunk: ({ process }) => `${process} receives a part of the state.`,
+    SessionExpired: ({ process }) => `${process} learns that it has no session.`,
+    StateQuery: ({ process }) => `${process} is asked whether it has the state.`,
+    HasState: ({ from }) => `The manager learns that ${from} has the state.`,
+    Lead: ({ after, before, from }) =>
+      after.state.manager.view.number === before.state.manager.view.number
+        ? `The manager rejects ${from}, whose view is outdated.`
+        : `The manager makes ${from} the primary of view ${after.state.manager.view.number}.`,
+    Ping: ({ from }) => `The manager responds to the ping of ${from}.`,
+    Pong: ({ process }) => `${process} learns that it can receive messages.`,
+    Promote: ({ after, before, message }) =>
+      after.state.manager.view.number === before.state.manager.view.number
+        ? "The manager asks the primary to hand over."
+        : `The manager promotes ${message.server}.`,
+    HandOver: ({ message, process }) => `${process} stops serving and hands over to ${message.to}.`,
+    TakeOver: ({ process }) => `${process} is up to date and asks to be promoted.`,
+    Join: ({ from }) => `The manager receives the join request of ${from}.`,
+    Complete: "The manager learns that all members have the state.",
+    NewView: ({ after, process }) =>
+      leads(after, process)
+        ? `${process} is the primary of view ${after.state[process].view.number}.`
+        : `${process} receives view ${after.state[process].view.number}.`,
+    timeout: ({ process, timer }) =>
+      timer === "beat" ? `${process} sends heartbeats.` : `${process} suspects ${timer}.`,
+    Heartbeat: ({ from, process }) => `${process} receives a heartbeat from ${from}.`,
+    tick: "Time passes.",
+    stop: ({ process }) => `${process} stops permanently.`,
+    crash: ({ process }) => `${process} crashes and loses its state.`,
+    restart: ({ process }) => `${process} restarts and asks to join.`,
+  },
+  claims: {
+    linearizable: "the history is linearizable",
+    mayAnswerAll: "all requests can complete",
+    onePrimary: "each view has at most one primary",
+    keepsAcknowledged: "no acknowledged request is lost, and the current primary has them all",
+    mayTakeOver: "every server that may be promoted has every acknowledged request",
+    isSuccessor: "only a replica of the latest primary is promoted",
+    leadsWithState: "no primary lacks the state",
+    undisturbed: "there is no failover while all servers are up",
+    regainsCopies: "every running server ends up with the state",
+    nobodyWaits: "no client is waiting in a terminal state",
+    answers: "every request eventually completes",
+  },
+  configurations: {
+    "slow-and-restarts": { fails: "One of two servers is wrongly suspected, and the other restarts" },
+    "slow-and-stops-3": { fails: "One of three servers is wrongly suspected, and one stops" },
+    "slow-and-restarts-3": { fails: "One of three servers is wrongly suspected, and one restarts" },
+    "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
+    stops: { fails: "A server stops permanently" },
+    restarts: { fails: "A server restarts without its state" },
+    "only-slow": { fails: "A slow server is wrongly suspected" },
+    "two-replicas-stop": { fails: "One of three servers stops" },
+    "two-replicas-slow": { fails: "One of three servers is wrongly suspected" },
+    "two-of-three-stop": { fails: "Two of three servers stop" },
+    "moved-twice": { fails: "Two switchovers" },
+    "moved-and-stops": { fails: "A switchover, and a server stops" },
+    "moved-and-slow": { fails: "A switchover, and a wrong suspicion" },
+    "moved-to-joining": { fails: "A switchover while a server joins" },
+    "idle-moved-and-restarts": { fails: "A switchover and a restart, without requests" },
+    "idle-moved-and-slow": { fails: "A switchover to a server that has just joined, and a wrong suspicion" },
+    heartbeats: { fails: "A server stops, and heartbeats detect it" },
+    "heartbeats-full": { fails: "A server stops, and acknowledged heartbeats detect it" },
+    "deaf-replica": { fails: "A server can send, but never receives" },
+    "deaf-primary": { fails: "The primary of three servers can send, but never receives" },
+    "deaf-replica-of-two": { fails: "The only replica can send, but never receives" },
+    "deaf-primary-of-two": { fails: "The primary of two servers can send, but never receives" },
+    "deaf-joiner": { fails: "A joining server can send, but never receives" },
+    "sabotage-deaf-replica-promoted": { fails: "The only replica cannot receive, and removes the primary" },
+    "sabotage-deaf-joiner-stays": { fails: "A joining server that cannot receive keeps sending heartbeats" },
+    "heartbeats-too-rare": { kind: "flawed", fails: "The heartbeat timeout is one tick too short" },
+    "moved-behind-its-back": {
+      fails: "A switchover with asynchronous replication, without notifying the old primary",
+      story: {
+        id: "manual-failover",
+        title: "A manual failover loses a write",
+        why:
+          "The old primary does not know about the switchover yet, and acknowledges a write that it has not replicated.",
+        end: "s2 is the primary and lacks the write that was acknowledged to c1.",
+        rule: "Stop the old primary and let it hand over first, or replicate synchronously.",
+        helps: `The \`FAILOVER\` command of Redis hands over, but Sentinel does not: ${report("redis/redis", 6062)}.`,
+        troubles: ["Acknowledged writes are lost"],
+      },
+    },
+    "handed-over": { fails: "Asynchronous replication, but the old primary hands over" },
+    "moved-after-copy": { fails: "No handover, but replication is synchronous" },
+    "stale-primary-wins": {
+      fails: "A deposed primary asks to be promoted, and the manager does not compare views",
+      story: {
+        id: "stale-primary",
+        title: "The old primary is re-elected with stale state",
+        why:
+          "s1 was frozen while s2 took over. It now asks to be promoted, and the manager does not compare view numbers.",
+        end: "s1 is the primary again, and everything that s2 did is discarded.",
+        rule: "A candidate names the latest view that it knows, and the manager rejects an outdated one.",
+        helps: `Patroni has compared timelines since this report: ${report("patroni/patroni", 2787)}.`,
+        troubles: ["Acknowledged writes are lost", "A paused process acts on stale state"],
+      },
+    },
+    "stale-primary-refused": { fails: "A deposed primary asks to be promoted, and the manager compares views" },
+    "isolated-primary-answers": {
+      fails: "An isolated primary continues without its replica",
+      story: {
+        id: "isolated-primary",
+        title: "An isolated primary acknowledges a write",
+        why: "The primary drops an unresponsive replica without waiting for the manager to confirm the change.",
+        end: "c1 has its acknowledgement. s2 is eligible for promotion and lacks the write.",
+        rule: "Acknowledge only after the manager has removed the replica from the view.",
+        helps: `Elasticsearch has waited for its master since this report: ${report("elastic/elasticsearch", 14252)}.`,
+        troubles: ["Acknowledged writes are lost"],
+      },
+    },
+    "isolated-primary-waits": { fails: "An isolated primary waits for the manager" },
+    "moved-to-empty": {
+      fails: "A switchover to a server that has no state yet",
+      story: {
+        id: "emptied",
+        title: "A switchover to an empty server erases everything",
+        why: "The new server has not received the state. Once it is the primary, the others copy its empty state.",
+        end: "s3 is the primary and is empty. The others will follow.",
+        rule: "Promote only a server that has the state.",
+        helps: `RabbitMQ has waited for the new mirror since this report: ${report("rabbitmq/rabbitmq-server", 2749)}.`,
+        troubles: ["Acknowledged writes are lost"],
+      },
+    },
+    "moved-when-complete": { fails: "A switchover during a join, restricted to servers that have the state" },
+    "never-elected": {
+      fails: "The primary stops before its replica knows the latest view",
+      story: {
+        id: "never-elected",
+        title: "The only replica is never promoted",
+        why:
+          "The replica asks for promotion in an outdated view. The manager rejects it without naming the current view.",
+        end: "The replica has all the data, but there is no primary.",
+        rule: "Include the current view in the rejection, so that the replica can ask again.",
+        helps: `Valkey has notified the replica since this report: ${report("valkey-io/valkey", 2169)}.`,
+        troubles: ["Deadlock or blocking"],
+      },
+    },
+    "elected-when-told": {
+      fails: "The primary stops during a join, and the manager's rejection names the current view",
+    },
+    "not-fenced": { kind: "seeded", fails: "A replica confirms requests from a deposed primary" },
+    "counter-stops": { fails: "A server stops while a client increments a counter" },
+    "client-restarts": { fails: "A client restarts and sends another request" },
+    "sabotage-no-deduplication": { fails: "Servers execute a retried request again" },
+    "sabotage-deaf-primary-stays": { fails: "A primary that cannot receive keeps sending heartbeats" },
+    "sabotage-numbers-reused": { fails: "A restarted client reuses its sequence numbers" },
+    "sabotage-join-dropped": {
+      fails: "A join request that arrives before the state is known to be complete is dropped",
+    },
+    "primary-restarts-after-join": {
+      fails: "The primary restarts unnoticed just after a new replica has received the state",
+    },
+    "successor-is-dead": { fails: "The primary restarts, and the replica that is next in line stops" },
+    "sabotage-replicas-not-told": { fails: "Only the new primary is notified of a view, and it is dead" },
+    "all-faults-5": {
+      fails:
+        "Five servers: a join, a switchover, a stop, restarts of a server and a client, a wrong suspicion and session expiry",
+    },
+    "heartbeats-all-crashes": {
+      fails: "Four servers with heartbeats: a join, a switchover, a stop, restarts and session expiry",
+    },
+  },
+  next: {
+    "replication/primary-backup": "the underlying protocol, without switchover",
+    "replication/heartbeat": "how to choose the timeout",
+  },
+}

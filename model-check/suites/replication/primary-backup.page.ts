@@ -1,0 +1,163 @@
+/**
+ * The specification page of primary-backup replication.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { isSent, nameOf, SERVICE_STATE, serviceLanes, serviceNarration, serviceStyle } from "../service-narration.ts"
+
+/** The summary and failure scenarios of primary-backup replication. */
+export const primaryBackupPage: ProtocolPage = {
+  group: "replication",
+  keywords: ["primary-replica", "synchronous replication", "view service", "split brain"],
+  usedIn:
+    "The pattern behind synchronous replication in PostgreSQL, and behind the in-sync replicas of Kafka and Elasticsearch.",
+  purpose:
+    "Primary-backup replication keeps a service linearizable across server failures, without losing an acknowledged write.",
+  idea:
+    "The primary replicates each request synchronously and responds once all backups confirm it. When the view service suspects the primary, it promotes a backup in a new view, whose number fences the old primary.",
+  surprise: "Reads must also wait for the backups: a primary that responds alone may already have been replaced.",
+  promises:
+    "The service is linearizable, and retried requests execute once. No acknowledged write is lost while one server that has the state stays up.",
+  assumes:
+    "The view service never fails; in practice it is replicated by consensus. Its failure detector may suspect a slow server.",
+  doesNotPromise:
+    "The state is in memory, so it is lost if every server that has it fails. A wrongly suspected server counts as failed until it has rejoined. Requests stall until the view service suspects a dead backup.",
+  costs: "With n servers, each request takes 2n messages and 4 message delays, reads included.",
+  good: {
+    configuration: "restarts",
+    title: "A write with one backup and no failures",
+    reaches: ({ history }) => history.c1?.completed.length === 1,
+  },
+  lanes: serviceLanes,
+  look: serviceStyle(({ state }, server) =>
+    state[server].sessions !== null && state[server].view.members[0] === server
+  ),
+  looks: { waits: "waiting for a response", done: "acts as the primary" },
+  state: SERVICE_STATE,
+  words: {
+    ...serviceNarration("primary"),
+    Request: (event) => {
+      const { message: { operation }, process } = event
+      return `${process} receives ${nameOf(operation)} and ${isSent(event, "Copy") ? "replicates it" : "responds"}.`
+    },
+    Copy: ({ message, process }) => `${process} applies ${nameOf(message.request.operation)}.`,
+    Copied: (event) =>
+      isSent(event, "Response")
+        ? `${event.process} receives the confirmation of ${event.from} and responds.`
+        : `${event.process} receives the confirmation of ${event.from}.`,
+    State: ({ process }) => `${process} receives the state.`,
+  },
+  claims: {
+    admitsNewClients: "a new client is not rejected as expired",
+    linearizable: "the history is linearizable",
+    mayAnswerAll: "all requests can complete",
+    onePrimary: "each view has at most one primary",
+    keepsAcknowledged: "no acknowledged request is lost, and the current primary has them all",
+    mayTakeOver: "every server that may be promoted has every acknowledged request",
+    nobodyWaits: "no client is waiting in a terminal state",
+    regainsCopies: "every running server ends up with the state",
+    answers: "every request eventually completes",
+  },
+  configurations: {
+    "slow-and-restarts": { fails: "One of two servers is wrongly suspected, and the other restarts" },
+    "slow-and-stops-3": { fails: "One of three servers is wrongly suspected, and one stops" },
+    "slow-and-restarts-3": { fails: "One of three servers is wrongly suspected, and one restarts" },
+    "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
+    "restarts-between-chunks": { fails: "A backup restarts during its state transfer" },
+    "new-clients": { fails: "Operations throw, and new clients arrive as a session expires" },
+    stops: { fails: "The primary or its backup stops permanently" },
+    "stops-unordered": { fails: "A server stops, and messages are reordered" },
+    "stops-repeated": { fails: "A server stops, and messages are duplicated without limit" },
+    "only-slow": { fails: "A slow server is wrongly suspected" },
+    "only-slow-twice": { fails: "Two wrong suspicions" },
+    "only-slow-unordered": { fails: "A wrong suspicion, and messages are reordered" },
+    restarts: { fails: "A server restarts without its state" },
+    "restarts-read": { fails: "A server restarts while a client reads" },
+    "two-backups-slow": { fails: "Two backups, and a wrong suspicion" },
+    "two-backups-stop": { fails: "Two backups, and a server stops" },
+    "two-of-three-stop": { fails: "Two of three servers stop" },
+    "two-of-three-stop-unordered": { fails: "Two of three servers stop, and messages are reordered" },
+    "idle-and-slow": { fails: "Two wrong suspicions among three servers, without requests" },
+    "idle-and-slow-unordered": {
+      fails: "Two wrong suspicions and reordered messages, without requests",
+    },
+    "sabotage-confirmations-kept": { fails: "The primary counts confirmations from an earlier view" },
+    "sabotage-answers-early-stopped": {
+      fails: "The primary acknowledges before replicating, then stops",
+      story: {
+        id: "write-lost",
+        title: "Asynchronous replication loses an acknowledged write",
+        why: "The primary acknowledged the write before its backup had it. The backup takes over without the write.",
+        end: "The write of v1 was acknowledged to c1, but c2 then reads v0.",
+        rule:
+          "Acknowledge a write only after the backups confirm it. Asynchronous replication gives this up for lower latency.",
+        troubles: ["Acknowledged writes are lost"],
+      },
+    },
+    "sabotage-reads-alone-slow": {
+      fails: "The primary serves reads locally, and is wrongly suspected",
+      story: {
+        id: "split-brain",
+        title: "Split brain: the deposed primary serves a stale read",
+        why:
+          "The old primary was only slow. It does not know that it has been replaced, and responds from its own state.",
+        end: "Two servers act as primary. c2 reads v0 after the write of v1 has completed.",
+        rule: "Confirm reads with the backups too. They reject a primary from an earlier view.",
+        troubles: ["Split brain: two leaders", "Stale reads"],
+      },
+    },
+    "sabotage-promoted-without-state": {
+      fails: "A server is promoted before it has received the state",
+      story: {
+        id: "empty-server",
+        title: "An empty server is promoted and all data is lost",
+        why: "The server has rejoined, but the state transfer is incomplete when the primary is suspected.",
+        end: "s2 is the primary and starts again from v0.",
+        rule: "Promote only a server that has the state. If there is none, stay unavailable.",
+        troubles: ["Acknowledged writes are lost"],
+      },
+    },
+    "sabotage-one-backup-is-enough": {
+      fails: "The primary waits for only one of two backups",
+      story: {
+        id: "wrong-backup",
+        title: "The backup that missed the write is promoted",
+        why: "The primary acknowledged the write when one of two backups had it. The other backup takes over.",
+        end: "s2 is the primary and does not have v1.",
+        rule: "Wait for all backups, or elect a primary that is up to date, as [Raft](replication/raft) does.",
+        troubles: ["Acknowledged writes are lost"],
+      },
+    },
+    "sabotage-answers-early-slow": { fails: "The primary acknowledges before replicating, and is wrongly suspected" },
+    "sabotage-reads-alone-stopped": { fails: "The primary serves reads locally, then stops" },
+    "sabotage-gap-taken": { fails: "A backup applies a request out of order" },
+    "sabotage-not-fenced": { fails: "A backup confirms requests from a deposed primary" },
+    "sabotage-asks-once": { fails: "A client does not retry in the new view" },
+    "counter-stops": { fails: "A server stops while a client increments a counter" },
+    "client-restarts": { fails: "A client restarts, and the primary stops" },
+    "sabotage-no-deduplication": { fails: "Servers execute a retried request again" },
+    "sabotage-numbers-reused": { fails: "A restarted client reuses its sequence numbers" },
+    "sabotage-join-dropped": {
+      fails: "A join request that arrives before the state is known to be complete is dropped",
+    },
+    "sessions-expire": { fails: "Two clients compete for one session, and a message is duplicated" },
+    "primary-fails-after-join": {
+      fails: "The primary stops or restarts just after a new backup has received the state",
+    },
+    "all-faults-5": {
+      fails:
+        "Five servers: a join, a stop, restarts of a server and a client, a wrong suspicion, duplicates and session expiry",
+    },
+    "sabotage-view-forgotten": { fails: "A restarted client forgets the current view" },
+    "sabotage-expired-executed-again": { fails: "A duplicate from an expired session is executed again" },
+    "sabotage-complete-lost": {
+      fails: "The primary's crash loses the report that its backup has the state, and the backup never reports it",
+    },
+  },
+  next: {
+    "replication/failover": "the same design in products, and five bugs reported against them",
+    "replication/chain-replication": "the same guarantees, with less load on the primary",
+    "replication/heartbeat": "how failures are detected",
+  },
+}

@@ -1,0 +1,107 @@
+/**
+ * The specification page of Raft's reads.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { raftClusterPage } from "./raft-cluster.page.ts"
+
+/** The page of the reads of Raft. */
+export const raftReadsPage: ProtocolPage = {
+  ...raftClusterPage,
+  keywords: ["ReadIndex", "leader lease", "lease read", "stale read"],
+  usedIn: "etcd serves linearizable reads with ReadIndex; TiKV uses leader leases.",
+  purpose: "ReadIndex and leader leases let a Raft leader serve linearizable reads without appending them to its log.",
+  idea:
+    "With ReadIndex, a majority confirms the leader before it answers a read. With a lease, the majority also refuses to elect another leader for a fixed time.",
+  surprise: "A leader with a slow clock can trust its lease after it has been replaced.",
+  promises:
+    "A read returns every write that completed before it started. With ReadIndex, this holds however wrong the clocks are.",
+  assumes:
+    "A lease assumes a known bound on clock drift. A restarted server votes only after a whole election timeout.",
+  doesNotPromise: "Lease reads can be stale if the leader's clock is slower than the bound allows.",
+  costs: "With n servers, a ReadIndex read takes 2n messages and no disk write. A lease read takes 2 messages.",
+  good: { configuration: "lease", title: "A majority grants a lease, and the leader answers", reaches: "mayAnswerAll" },
+  words: {
+    ...raftClusterPage.words,
+    ask: ({ args, process }) =>
+      args["operation"]._tag === "Read" ? `${process} starts a read.` : `${process} starts a write.`,
+    Request: ({ after, before, from, process }) => {
+      if (after.state[process].log.length > before.state[process].log.length) {
+        return `${process} appends the write of ${from} to its log.`
+      }
+      return after.state[process].role.asked > (before.state[process].role.asked ?? 0)
+        ? `${process} asks its followers to confirm its leadership.`
+        : `${process} answers ${from} immediately.`
+    },
+    Confirm: ({ after, from, message, process }) =>
+      message.term < after.state[process].currentTerm
+        ? `${process} ignores the outdated term of ${from}.`
+        : `${process} confirms that ${from} is the leader.`,
+    Confirmed: ({ after, before, from, process }) =>
+      after.state[process].role.lease === "held" && before.state[process].role.lease !== "held"
+        ? `${process} has a majority, answers, and holds a lease.`
+        : `${process} is confirmed by ${from}.`,
+    Response: ({ message, process }) =>
+      message.result._tag === "ReadOk"
+        ? `${process} reads ${message.result.value}.`
+        : `The write of ${process} completes.`,
+    tick: "Time passes, and some clocks are faster.",
+  },
+  claims: {
+    linearizable: "a read returns the latest write",
+    leaseIsExclusive: "while a server holds a lease, no later term has a leader",
+    achievesWhileLed: "a leader is elected, and answers every request",
+    oldestReadAnswered: "later reads do not starve an earlier one",
+    keepsItsPromise: "a follower that has granted a lease grants no vote",
+    promisesWhatItConfirms: "with leases, a follower that confirms its leader withholds votes for a whole timeout",
+  },
+  configurations: {
+    "under-load": { fails: "Later rounds of confirmations are delayed" },
+    "two-readers-lease": { fails: "Two concurrent reads request a lease" },
+    "members-shrink": { fails: "The cluster shrinks during a read" },
+    "lease-all-faults-3": { fails: "Leases with crashes, loss and duplication" },
+    "everything-5": { fails: "All features and faults, with five servers" },
+    "sabotage-lease-rounded-up": { fails: "The lease is longer than the election timeout" },
+    "sabotage-reads-restart": { fails: "Each new read restarts the round of earlier ones" },
+    "lease-restart": { fails: "A follower restarts during a lease" },
+    "sabotage-lease-forgotten": { fails: "A restarted follower votes during a lease" },
+    "sabotage-read-stranded": { fails: "A pending read is forgotten when the cluster shrinks" },
+    "asks-each-time": { fails: "ReadIndex, with concurrent reads and writes" },
+    "asks-once-in-a-while": { fails: "Two reads under one lease" },
+    alone: { fails: "A single server" },
+    "two-readers": { fails: "Two concurrent reads" },
+    "takes-over": { fails: "A leader change, with reordered messages" },
+    "leads-again": { fails: "A leader is deposed during a read, and re-elected" },
+    replaced: { fails: "A deposed leader receives a read" },
+    "short-lease": { fails: "A lease of one tick" },
+    loyal: { fails: "A server campaigns while the other one holds a lease" },
+    asks: { fails: "A leader change, with ReadIndex" },
+    lease: { fails: "Clocks drift within the bound" },
+    "lease-read": { fails: "A leader change after the lease has expired" },
+    "clocks-apart": { fails: "Clocks drift beyond the bound" },
+    "clocks-apart-read": {
+      fails: "The same, and a client reads",
+      story: {
+        id: "slow-clock",
+        title: "A slow clock causes a stale read",
+        why:
+          "The followers' timers have expired, and they elect a new leader. On the old leader's clock, its lease is still valid.",
+        end: "The old leader returns the value from before the latest write.",
+        rule: "The lease must end before the election timeout, even on the slowest clock.",
+        troubles: ["Stale reads"],
+      },
+    },
+    "sabotage-reads-alone": {
+      story: {
+        id: "reads-alone",
+        title: "An unconfirmed leader serves a stale read",
+        why: "The leader may not know yet which entries are committed, or may have been deposed without knowing it.",
+        end: "A client reads a value that was overwritten before its read started.",
+        rule: "Have a majority confirm the leader before it answers a read.",
+        troubles: ["Stale reads"],
+      },
+    },
+  },
+  next: { "replication/raft-cluster": "leader election and log replication" },
+}

@@ -1,0 +1,130 @@
+/**
+ * The specification page of redundant workers.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+
+const SERVICE = "service"
+
+const TIMES = ["not yet", "once", "twice"]
+
+/** The summary and failure scenarios of redundant workers. */
+export const redundantWorkersPage: ProtocolPage = {
+  group: "replication",
+  keywords: ["Kubernetes Jobs", "job retry", "at-least-once", "duplicate execution"],
+  usedIn: "Kubernetes Jobs and at-least-once task queues can start the same task more than once.",
+  purpose:
+    "Redundant workers and restarts make sure that a task runs despite failures. An idempotency key makes sure that its effect happens only once.",
+  idea:
+    "Several workers request the same task and retry until it is done. Every request carries a key that identifies the task, and the service ignores a key that it has already seen.",
+  surprise: "Without a key, one slow response is enough to charge a card twice.",
+  promises:
+    "The task takes effect at most once, despite crashes and lost, delayed or duplicated messages. It eventually takes effect.",
+  assumes: "The service stores the key and performs the task in one transaction. All workers use the same key.",
+  doesNotPromise:
+    "An effect outside the database, such as sending a letter, cannot share that transaction. There you must choose between at-most-once and at-least-once.",
+  costs: "Each worker needs 2 messages, and the service makes one disk write.",
+  good: {
+    configuration: "same-key",
+    title: "Two workers request the task, and it runs once",
+    reaches: ({ isDone }) => isDone.w1 && isDone.w2,
+  },
+  lanes: ([service = "", first = "", ...others]) => [first, service, ...others],
+  look: (s, process) =>
+    process !== SERVICE
+      ? s.isDone[process] ? "done" : "free"
+      : s.performed.service > 1
+      ? "undone"
+      : s.performed.service === 1
+      ? "done"
+      : "free",
+  looks: { done: "done", undone: "executed twice" },
+  state: {
+    process: (s, process) => s.status[process] ?? "up",
+    performed: (s, process) => process === SERVICE ? TIMES[s.performed.service] ?? "many times" : "–",
+    "knows it is done": (s, process) => process === SERVICE ? "–" : s.isDone[process] ? "yes" : "no",
+  },
+  labels: { Perform: "Perform", Performed: "Done" },
+  words: {
+    start: "Each worker requests the task.",
+    Perform: ({ after, before, from }) =>
+      after.performed.service === before.performed.service
+        ? "The service knows the key and skips the task."
+        : after.status.service === "down"
+        ? "The service performs the task and crashes."
+        : before.performed.service === 0
+        ? `The service performs the task for ${from}.`
+        : `The service performs the task again, for ${from}.`,
+    Performed: ({ process }) => `${process} learns that the task is done.`,
+    timeout: ({ after, before, process }) =>
+      `${process} times out and ${
+        after.state[process].attempts > before.state[process].attempts ? "retries" : "does nothing"
+      }.`,
+    restart: ({ process }) => process === SERVICE ? "The service restarts." : `${process} restarts.`,
+    lose: ({ from, message }) =>
+      message._tag === "Perform" ? `The request of ${from} is lost.` : "The response is lost.",
+  },
+  claims: {
+    once: "the task takes effect at most once",
+    doneIsDone: "a task that a worker considers done has taken effect",
+    inTheEnd: "every worker eventually learns that the task is done",
+  },
+  configurations: {
+    "same-key": { fails: "No faults" },
+    "one-crash": { fails: "One crash and one lost message" },
+    crashes: { fails: "Two crashes, one lost message and one duplicate" },
+    lossy: { fails: "Messages are lost and duplicated without limit" },
+    "slow-taken-for-dead": {
+      fails: "One worker is restarted, without a key",
+      story: {
+        id: "slow-answer",
+        title: "A slow response leads to a duplicate execution",
+        why: "The worker times out and retries, but the service has already performed the task.",
+        end: "The card is charged twice.",
+        rule: "Give each request a key that identifies the task, and ignore keys that are already known.",
+        troubles: ["Duplicate side effects", "A live server is suspected"],
+      },
+    },
+    "key-of-attempt": {
+      fails: "The key identifies the attempt",
+      story: {
+        id: "new-key",
+        title: "A fresh key per attempt defeats deduplication",
+        why: "The worker generates a new key when it retries, so the service sees a different task.",
+        end: "The service holds two keys and has performed the task twice.",
+        rule: "Generate the key before the first attempt, and reuse it.",
+        troubles: ["Duplicate side effects"],
+      },
+    },
+    "sabotage-key-forgotten": {
+      fails: "The service loses its keys in a crash",
+      story: {
+        id: "key-forgotten",
+        title: "The service restarts and repeats the task",
+        why: "The keys were only in memory, so the service does not know that it has performed the task.",
+        end: "Both requests had the same key, yet the task ran twice.",
+        rule: "Store the key in the same transaction as the effect.",
+        troubles: ["Duplicate side effects"],
+      },
+    },
+    "sabotage-not-restarted": {
+      fails: "A worker does not retry",
+      story: {
+        id: "never-done",
+        title: "One lost message, and the task never runs",
+        why: "The worker sends its request only once, and no other process knows about the task.",
+        end: "The task is never performed.",
+        rule: "Retry until the service responds.",
+      },
+    },
+    "no-key": { kind: "flawed", fails: "Two workers, without a key" },
+    "key-of-worker": { kind: "flawed", fails: "The key identifies the worker" },
+    "all-faults-5": { fails: "Four workers: two crashes, two lost messages and two duplicates" },
+  },
+  next: {
+    "service/idempotency-key": "how a service manages the keys",
+    "lock/fenced-lease": "lets only one worker run at a time",
+    "commit/two-phase-commit": "when the effect spans several databases",
+  },
+}

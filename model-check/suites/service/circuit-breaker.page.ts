@@ -1,0 +1,169 @@
+/**
+ * The specification page of the circuit breaker.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+
+const [BREAKER, SERVICE] = ["breaker", "service"]
+
+/** The summary and failure scenarios of the circuit breaker. */
+export const circuitBreakerPage: ProtocolPage = {
+  group: "service",
+  keywords: ["Hystrix", "Resilience4j", "Polly", "half-open", "fail fast"],
+  usedIn: "Netflix Hystrix, Resilience4j and Polly.",
+  purpose:
+    "A circuit breaker fails fast while a service is down, so callers do not wait for timeouts and the service can recover.",
+  idea:
+    "After a number of consecutive failures, the breaker opens and rejects all calls. After a cool-down it becomes half-open and admits one probe, whose outcome closes or reopens it.",
+  surprise: "Without traffic, a breaker never learns that the service has recovered.",
+  promises:
+    "No call reaches the service while the breaker is open, and only one while it is half-open. The breaker eventually closes if the service recovers and calls keep coming.",
+  assumes: "Each caller has one outstanding call. The breaker restarts in the closed state.",
+  doesNotPromise:
+    "The breaker may open although the service is healthy. A call that is reported as failed may still have been executed.",
+  costs: "As a proxy, it adds one message in each direction. As a library in the caller, it adds none.",
+  good: {
+    configuration: "two-callers",
+    title: "A call fails, and a probe closes the breaker again",
+    reaches: ({ circuit, replies, state, waits }) =>
+      circuit.breaker === "closed" && state.c1.id === 2 && !waits.c1 && state.c2.id === 0 &&
+      replies.some({ _tag: "Reply", value: { _tag: "Failed" } }) && replies.size === 2,
+  },
+  lanes: ([breaker = "", service = "", ...callers]) => [...callers, breaker, service],
+  look: (s, process) => {
+    if (process === BREAKER) return s.circuit.breaker === "closed" ? "free" : "undone"
+    if (process === SERVICE) return s.isWell.service ? "free" : "undone"
+    return s.waits[process] ? "waits" : "free"
+  },
+  looks: { waits: "waiting for a response", undone: "open, half-open or unhealthy" },
+  state: {
+    state: (s, process) => {
+      if (s.status[process] !== "up") return s.status[process]
+      if (process === BREAKER) return s.circuit.breaker
+      if (process === SERVICE) return s.isWell.service ? "healthy" : "failing"
+      return s.waits[process] ? "waiting" : "idle"
+    },
+  },
+  words: {
+    start: "The breaker is closed.",
+    call: ({ process }) => `${process} calls.`,
+    fail: "The service starts to fail.",
+    recover: "The service recovers.",
+    Call: ({ after, before, from, message, process }) => {
+      if (process === SERVICE) {
+        return before.isWell.service
+          ? "The service responds."
+          : "The service returns an error."
+      }
+      const isPassedOn = after.state.breaker.underWay[from]?.id === message.id ||
+        (after.passed.breaker.calls[from]?.length ?? 0) > (before.passed.breaker.calls[from]?.length ?? 0)
+      if (!isPassedOn) return `The breaker is ${before.circuit.breaker} and rejects the call.`
+      return before.circuit.breaker === "half-open"
+        ? "The breaker admits the call as a probe."
+        : "The breaker forwards the call."
+    },
+    Answer: ({ after, before, process }) =>
+      process !== BREAKER
+        ? `${process} receives its response.`
+        : before.circuit.breaker === after.circuit.breaker
+        ? "The breaker forwards the response."
+        : "The call succeeds, so the breaker closes.",
+    Failed: ({ after, before, process }) =>
+      process !== BREAKER
+        ? `${process} learns that the call has failed.`
+        : before.circuit.breaker === after.circuit.breaker
+        ? "The breaker counts a failure."
+        : "The call has failed, so the breaker opens.",
+    Refused: ({ process }) => `${process} receives the rejection.`,
+    timeout: ({ after, before, timer }) =>
+      timer === "rest"
+        ? "The cool-down ends, and the breaker is half-open."
+        : before.circuit.breaker === after.circuit.breaker
+        ? "The call times out."
+        : "The call times out, so the breaker opens.",
+    lose: "A message is lost.",
+    crash: ({ process }) => `${process === SERVICE ? "The service" : process} crashes.`,
+    restart: ({ process }) => `${process === SERVICE ? "The service" : process} restarts.`,
+  },
+  formulas: {
+    ownAnswer: "answer ≠ null ⇒ answer = request",
+  },
+  claims: {
+    refusesWhileOpen: "no call passes while the breaker is open",
+    oneProbe: "at most one call passes while it is half-open",
+    learnsFromThese:
+      "it opens after the threshold of consecutive failures and closes after a success; calls from an earlier state do not count",
+    waits: "the cool-down timer is set exactly while it is open",
+    closes: "it eventually closes if the service stays healthy",
+    callsEnd: "every call eventually gets an outcome",
+    opensForAReason: "it is open only while the service is failing",
+    ownAnswer: "a caller accepts only the answer to its current call",
+    answeredAfterRestart: "a restarted caller can complete a call",
+    oneAtATime: "a caller has at most one open call, and reports its outcome once",
+  },
+  configurations: {
+    "call-overtaken": { fails: "A caller restarts, and its new call overtakes the old one" },
+    "sabotage-overtaken-call": { fails: "A delayed call replaces a later one, which gets no outcome" },
+    "somebody-calls": { fails: "The service crashes repeatedly" },
+    "two-callers": { fails: "Any call may time out" },
+    "two-failures": {
+      fails: "The service returns errors for a while, and a message is lost; the threshold is two failures",
+    },
+    "nobody-calls": {
+      fails: "The calls cease",
+      story: {
+        id: "nobody-calls",
+        title: "The service recovers, but the breaker stays half-open",
+        why: "The breaker learns only from calls. It would admit a probe, but no call arrives.",
+        end: "The breaker stays half-open forever, which a dashboard shows as a fault.",
+        helps: "This is by design: the next call closes it. If that is too late, let a health check send the probe.",
+        troubles: ["Requests are rejected despite healthy backends"],
+      },
+    },
+    "only-slow": {
+      fails: "The service is healthy but slow",
+      story: {
+        id: "only-slow",
+        title: "Calls to a healthy service are rejected",
+        why: "One response exceeded the timeout. The breaker cannot distinguish a slow service from a failed one.",
+        end: "The breaker is open, although the service would respond.",
+        helps: "Open only after several consecutive failures, and use a generous timeout.",
+        troubles: ["Requests are rejected despite healthy backends", "A live server is suspected"],
+      },
+    },
+    "sabotage-late-answer-counts": {
+      fails: "A response to a call from an earlier state counts",
+      story: {
+        id: "late-answer",
+        title: "A late response closes the breaker",
+        why: "The response was delayed, and the breaker mistakes it for that of the probe.",
+        end: "The breaker is closed, although no probe has tested the service.",
+        rule: "Count a call only if the breaker has not changed state since forwarding it.",
+        troubles: ["Requests reach failed backends"],
+      },
+    },
+    "sabotage-many-probes": {
+      fails: "A half-open breaker admits every call",
+      story: {
+        id: "many-probes",
+        title: "All callers probe the recovering service together",
+        why: "After the cool-down, the breaker admits every call until the first one ends.",
+        end: "Both calls reach a service that has only just restarted.",
+        rule: "Admit one probe, and reject other calls until it ends.",
+        troubles: ["Thundering herd or retry storm"],
+      },
+    },
+    "sabotage-passes-while-open": { fails: "An open breaker forwards calls" },
+    "sabotage-no-second-rest": {
+      fails: "The cool-down does not restart after a failed probe, so the breaker stays open",
+    },
+    "caller-restarts": { fails: "A caller restarts with a call in flight" },
+    "sabotage-ids-reused": { fails: "A restarted caller reuses its call ids" },
+    "all-faults-5": { fails: "Three callers: two outages, two service crashes and a lost message" },
+  },
+  next: {
+    "balance/health-check": "removing unhealthy servers from a pool",
+    "replication/redundant-workers": "how to retry without a duplicate effect",
+  },
+}

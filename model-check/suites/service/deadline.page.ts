@@ -1,0 +1,99 @@
+/**
+ * The specification page of deadlines.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+
+const CALLER = "c1"
+
+const isWorking = (s: any, process: string): boolean => Object.keys(s.underWay[process] ?? {}).length > 0
+
+/** The ticks until a process's timer fires. Local clocks run at the global rate. */
+const left = (s: any, process: string): string => {
+  const timer = s.timers.find((timer: any) => timer.process === process)
+  return timer === undefined ? "–" : `${timer.at - s.clock}`
+}
+
+/** The summary and failure scenarios of deadlines. */
+export const deadlinePage: ProtocolPage = {
+  group: "service",
+  keywords: ["deadline propagation", "gRPC", "grpc-timeout", "timeout budget"],
+  usedIn: "gRPC's `grpc-timeout` header, and deadlines in Go's `context`.",
+  purpose:
+    "Deadline propagation stops downstream services from working on a request whose caller has already timed out.",
+  idea:
+    "Each call carries its remaining time. A service that calls another passes on what is left, minus the maximum message delay.",
+  surprise: "If every hop uses the same timeout, the last service keeps working after its caller has given up.",
+  promises: "No service works on a call after its caller has timed out.",
+  assumes: "Message delay has a known bound, and clocks run at the same rate. They need not be synchronised.",
+  doesNotPromise: "A call may get no response, and a call without a response may still have had effects.",
+  costs: "Each call carries one number and needs one timer.",
+  good: {
+    configuration: "two-services",
+    title: "Each service has less time than its caller",
+    reaches: "answered",
+  },
+  look: (s, process) => {
+    if (process !== CALLER) return isWorking(s, process) ? "waits" : "free"
+    return s.outcome.c1 === "waits"
+      ? "waits"
+      : s.outcome.c1 === "answered"
+      ? "done"
+      : s.outcome.c1 === "free"
+      ? "free"
+      : "undone"
+  },
+  looks: { waits: "working or waiting", done: "has a response", undone: "failed or timed out" },
+  state: { "ticks left": left },
+  labels: { TimedCall: "Call" },
+  words: {
+    start: "No call has been made yet.",
+    call: ({ after }) => `c1 calls and waits for ${left(after, CALLER)} ticks.`,
+    TimedCall: ({ message, process }) => `${process} starts the call with ${message.left} ticks left.`,
+    work: ({ after, process }) =>
+      isWorking(after, process)
+        ? `${process} finishes its work and calls the next service.`
+        : `${process} ends the call.`,
+    Answer: ({ process }) => `${process} receives the response.`,
+    Failed: ({ process }) => `${process} learns that the call has failed.`,
+    timeout: ({ process }) => process === CALLER ? "c1 times out." : `${process} reaches its deadline and stops.`,
+    tick: "A tick passes.",
+  },
+  claims: {
+    notInVain: "no service works for a caller that has timed out",
+    answered: "a call can succeed",
+  },
+  configurations: {
+    "two-services": { fails: "Services take any amount of time, and messages up to one tick" },
+    "three-services": { fails: "A chain of three services" },
+    "just-in-time": { fails: "The second service has one tick" },
+    "same-timeout": {
+      fails: "Every hop uses the same timeout",
+      story: {
+        id: "same-timeout",
+        title: "The last service works after its caller has given up",
+        why: "The first service has 2 ticks left, but gives the second the standard timeout of 4.",
+        end: "The first service has timed out, and the second is still working.",
+        rule: "Give the next service no more time than you have left.",
+        troubles: ["Thundering herd or retry storm"],
+      },
+    },
+    "way-not-counted": {
+      fails: "The message delay is not subtracted",
+      story: {
+        id: "way-not-counted",
+        title: "The deadline ignores the time in transit",
+        why: "The service counts from the arrival of the call, but its caller counts from sending it.",
+        end: "The caller has timed out, and the service is still working.",
+        rule: "Subtract the maximum message delay from the remaining time.",
+      },
+    },
+    "sabotage-never-stops": { fails: "A service keeps working after its deadline" },
+    "chain-5": { fails: "A chain of four services" },
+  },
+  next: {
+    "service/retry-budget": "the load that retries add along the same chain",
+    "service/circuit-breaker": "stops calling a service that is too slow",
+  },
+}

@@ -1,0 +1,162 @@
+/**
+ * The specification page of idempotency keys.
+ *
+ * @module
+ */
+import type { ProtocolPage, StepDetails } from "../../suite-definition/protocol-page.ts"
+
+const SERVICE = "service"
+
+const ANSWERS: { readonly [tag: string]: string } = {
+  Completed: "completed",
+  InProgress: "in progress",
+  KeyReused: "key reused",
+}
+
+/** The number of requests that the service has executed. */
+const times = (s: any): number => s.object.service.length
+
+/** Narrates the service's key lookup for a request. */
+const narrateLookup = ({ after, before, from }: StepDetails): string => {
+  const [working, known] = [after.state.service.working, before.state.service]
+  if (working.length > known.working.length) {
+    if (after.status.service === "down") return `The service starts the request of ${from} and crashes.`
+    return known.working.length + known.done.length > 0
+      ? `The service does not find the key and starts the request of ${from} ${
+        known.working.length > 0 ? "too" : "again"
+      }.`
+      : `The service has not seen the key and starts the request of ${from}.`
+  }
+  return `The service finds the key of ${from}${after.status.service === "down" ? ", and crashes" : ""}.`
+}
+
+/** The summary and failure scenarios of idempotency keys. */
+export const idempotencyKeyPage: ProtocolPage = {
+  group: "service",
+  keywords: ["Idempotency-Key", "exactly-once", "deduplication", "Stripe"],
+  usedIn: "The `Idempotency-Key` header of Stripe's API, and the client tokens of AWS APIs.",
+  purpose:
+    "An idempotency key makes retries safe: a client that times out can resend its request, and its card is charged only once.",
+  idea:
+    "The client generates a key before the first attempt and sends it with every retry. The service executes the request once per client and key, and replays the stored result afterwards.",
+  surprise: "Two concurrent requests look up the key, neither finds it, and both charge the card.",
+  promises:
+    "Each request takes effect at most once, despite crashes and lost, delayed or duplicated messages. No client receives another client's result. A client that keeps retrying eventually gets a result.",
+  assumes:
+    "The effect and the key are written in one transaction. A client keeps its key across crashes, and stops retrying before the key expires.",
+  doesNotPromise:
+    "Requests are not ordered. An effect outside the database is deduplicated only if the key is passed on to the system that performs it.",
+  costs:
+    "A request takes 2 messages, and one row until its key expires. There is no disk write beyond that of the effect.",
+  good: {
+    configuration: "asked-twice",
+    title: "Two instances of one client send the same key",
+    reaches: ({ answer }) => answer.c1?._tag === "Completed" && answer.c2?._tag === "Completed",
+  },
+  lanes: ([service = "", first = "", ...others]) => [first, service, ...others],
+  look: (s, process) => {
+    if (process !== SERVICE) return s.answer[process]?._tag === "Completed" ? "done" : "free"
+    return new Set(s.object.service).size < times(s) ? "undone" : times(s) > 0 ? "done" : "free"
+  },
+  looks: { done: "done", undone: "executed twice" },
+  state: {
+    process: (s, process) => s.status[process] ?? "up",
+    executed: (s, process) => process === SERVICE ? s.object.service.join(", ") || "nothing" : "–",
+    response: (s, process) => process === SERVICE ? "–" : ANSWERS[s.answer[process]?._tag] ?? "nothing",
+  },
+  labels: { KeyedRequest: "Order, key k", Completed: "Done", InProgress: "In progress", KeyReused: "Key reused" },
+  words: {
+    start: "Each client sends its order with the same key.",
+    KeyedRequest: narrateLookup,
+    Completed: ({ process }) => `${process} learns that its order is completed.`,
+    InProgress: ({ process }) => `${process} learns that its order is still in progress.`,
+    KeyReused: ({ process }) => `${process} learns that the key belongs to another order.`,
+    timeout: ({ after, before, process }) =>
+      process !== SERVICE
+        ? `${process} times out and retries.`
+        : times(after) > 1 && new Set(after.object.service).size === new Set(before.object.service).size
+        ? "The service charges the card again."
+        : `The service charges the card${after.status.service === "down" ? ", and crashes" : ""}.`,
+    tick: "Time passes.",
+    crash: ({ process }) => process === SERVICE ? "The service crashes." : `${process} crashes.`,
+    restart: ({ process }) => process === SERVICE ? "The service restarts." : `${process} restarts and retries.`,
+    lose: ({ from, message }) =>
+      message._tag === "KeyedRequest" ? `The request of ${from} is lost.` : "The response is lost.",
+  },
+  claims: {
+    once: "each order takes effect at most once",
+    mayAnswerAll: "every client can get a result",
+    toldIsDone: "an order that is reported as completed has taken effect",
+    worksAwake: "the service's timer is set exactly while it has work",
+    asksAgain: "a client's timer is set exactly while it may retry",
+    inTheEnd: "every client eventually gets a result",
+  },
+  configurations: {
+    "operation-throws": { fails: "The operation throws, and messages are lost" },
+    "sabotage-failure-unanswered": { fails: "An operation that throws gets no result" },
+    "asked-twice": { fails: "No faults; two instances of one client share a key" },
+    crashes: { fails: "One crash, one lost message and one duplicate" },
+    lossy: { fails: "Messages are lost and duplicated without limit" },
+    "key-reused": { fails: "Two different orders have the same key in one scope, and a process crashes" },
+    "forgotten-in-time": { fails: "The key expires after the last retry" },
+    "forgotten-drifting": { fails: "The key expires after the last retry, and the service's clock runs fast" },
+    "sabotage-look-then-charge": {
+      fails: "The service checks the key, but claims it only when the work is done",
+      story: {
+        id: "look-then-charge",
+        title: "Check-then-act: two requests both charge the card",
+        why:
+          "The key is stored only with the charge. Until then, a second request cannot see that the first is in progress.",
+        end: "The card is charged twice under one key.",
+        rule: "Claim the key first and atomically, for example by inserting it into a unique column.",
+        troubles: ["Duplicate side effects"],
+      },
+    },
+    "client-down-too-long": {
+      fails: "A client is down for longer than its key lives",
+      story: {
+        id: "key-expired",
+        title: "A retry arrives after the key has expired",
+        why: "The client was down, or its request was queued. The service has deleted the key in the meantime.",
+        end: "The order is executed a second time.",
+        rule:
+          "Check the clock before retrying. If the key may have expired, first find out whether the request took effect.",
+        troubles: ["Duplicate side effects"],
+      },
+    },
+    "sabotage-not-compared": {
+      fails: "The service does not compare a request with the stored one",
+      story: {
+        id: "not-compared",
+        title: "An order is confirmed but never executed",
+        why: "Two different orders have the same key, and the service replays the result of the first.",
+        end: "c1 has a confirmation for an order that the service never executed.",
+        rule: "Store the request with its key, and reject a different one.",
+      },
+    },
+    "sabotage-claim-outlives-crash": {
+      fails: "A claim on a key survives the crash of its worker",
+      story: {
+        id: "in-progress-for-ever",
+        title: "A request stays in progress forever",
+        why: "The service recorded the order as in progress and crashed. After the restart, nothing resumes the work.",
+        end: "The client retries forever, and the order is never executed.",
+        rule: "Tie the claim to the life of the process, as a session-level database lock does.",
+        troubles: ["Deadlock or blocking"],
+      },
+    },
+    "sabotage-key-forgotten": { fails: "The service loses its keys in a crash" },
+    "forgotten-too-soon": { kind: "flawed", fails: "The key expires one tick too early" },
+    "forgotten-too-soon-drifting": {
+      kind: "flawed",
+      fails: "The key expires one tick too early, and the service's clock runs fast",
+    },
+    "keys-per-client": { fails: "Two unrelated clients choose the same key, and a message is lost" },
+    "all-faults-5": { fails: "Four clients and expiring keys: a service crash, two lost messages and two duplicates" },
+    "sabotage-keys-not-scoped": { fails: "Unrelated clients share one namespace of keys" },
+  },
+  next: {
+    "replication/redundant-workers": "what the key must identify",
+    "commit/two-phase-commit": "when the effect spans several databases",
+  },
+}

@@ -1,0 +1,191 @@
+/**
+ * The specification page of sagas.
+ *
+ * @module
+ */
+import type { ProtocolPage, StepDetails } from "../../suite-definition/protocol-page.ts"
+
+const isOrder = (process: string): boolean => process.startsWith("order")
+
+const displayName = (process: string): string => isOrder(process) ? process : `The ${process} service`
+
+/** The number of steps in effect at a service, over all orders. */
+export const stepsInEffect = (s: any, service: string): number => s.kept[service].value
+
+const PHASES: { readonly [phase: string]: string } = {
+  idle: "not started",
+  doing: "running",
+  undoing: "compensating",
+  done: "done",
+  undone: "compensated",
+}
+
+/** Each service's phrases for its step, its compensation, and a compensation with nothing to undo. */
+const STEPS: { readonly [service: string]: readonly [does: string, undoes: string, nothing: string] } = {
+  payment: ["charges the card", "refunds the payment", "There is no payment to refund."],
+  stock: ["takes an item", "puts the item back", "There is no item to put back."],
+  shipping: ["sends the parcel", "recalls the parcel", "There is no parcel to recall."],
+}
+
+const changes = ({ after, before, process }: StepDetails): boolean =>
+  stepsInEffect(after, process) !== stepsInEffect(before, process)
+
+/** Narrates a request to execute a step. */
+export const narrateStep = (event: StepDetails): string => {
+  const { after, before, message, process } = event
+  if (changes(event)) {
+    return `The ${process} service ${STEPS[process]?.[0]}${stepsInEffect(after, process) > 1 ? " again" : ""}.`
+  }
+  const isKnown = Object.keys(before.state[process].steps).some((step) => step.startsWith(`${message.saga}:`))
+  return isKnown ? `The ${process} service has already handled this step.` : `The ${process} service rejects the step.`
+}
+
+/** Narrates a request to compensate a step. */
+export const narrateCompensation = (event: StepDetails): string => {
+  const { process } = event
+  return changes(event) ? `The ${process} service ${STEPS[process]?.[1]}.` : STEPS[process]?.[2] ?? ""
+}
+
+/** Narrates an orchestrator's reaction to a response. */
+const narrateOrchestrator = ({ after, before, process }: StepDetails): string => {
+  const [{ at: earlier }, { at, phase }] = [before.state[process], after.state[process]]
+  if (after.status[process] === "down") return `${process} receives the response and crashes.`
+  if (at === earlier) return `${process} has already handled this response.`
+  if (phase === "done") return "The saga completes, and the customer is notified."
+  if (phase === "undone") return "The saga is compensated, and the customer is notified."
+  return phase === "doing" ? `${process} requests the next step.` : `${process} compensates the previous step.`
+}
+
+/** The summary and failure scenarios of sagas. */
+export const sagaPage: ProtocolPage = {
+  group: "service",
+  keywords: ["saga pattern", "orchestration", "compensating transaction", "Seata", "Temporal"],
+  usedIn: "Apache Seata's saga mode, and workflows in Temporal or AWS Step Functions.",
+  nodes: { order: "orchestrator", payment: "service", stock: "service", shipping: "service" },
+  purpose:
+    "An orchestrated saga runs a transaction across several services without distributed locks: either every step commits, or the committed steps are compensated.",
+  idea:
+    "An orchestrator with a durable log requests one local transaction after another. If a step is rejected, it runs the compensations of the earlier steps in reverse order.",
+  surprise: "A refund can overtake its payment, and the customer then pays for nothing.",
+  promises:
+    "Every saga eventually completes or is fully compensated, and the client learns which. Each step and each compensation takes effect at most once.",
+  assumes:
+    "A service updates its data and records the step in one local transaction. Every compensation eventually succeeds.",
+  doesNotPromise:
+    "Sagas are not isolated: other transactions see each step immediately, even if it is compensated later.",
+  costs: "Each step and each compensation takes 2 messages.",
+  good: {
+    configuration: "all-done",
+    title: "Every step succeeds",
+    reaches: (s) => s.state.order1.phase === "done",
+  },
+  lanes: (all) => ["order1", "order2", "payment", "stock", "shipping"].filter((name) => all.includes(name)),
+  look: (s, process) => {
+    if (!isOrder(process)) return stepsInEffect(s, process) > 0 ? "done" : "free"
+    const { phase } = s.state[process]
+    return phase === "done" || phase === "undone" ? phase : phase === "idle" ? "free" : "waits"
+  },
+  looks: { waits: "in progress", done: "done", undone: "compensated" },
+  labels: { DoStep: "Do", UndoStep: "Undo", StepDone: "Done", StepRefused: "Rejected", StepUndone: "Undone" },
+  state: {
+    process: (s, process) => s.status[process] ?? "up",
+    order: (s, process) => isOrder(process) ? PHASES[s.state[process].phase] ?? "" : "–",
+    "in effect": (s, process) => isOrder(process) ? "–" : String(stepsInEffect(s, process)),
+  },
+  words: {
+    start: "No order has been placed yet.",
+    begin: ({ process }) => `A customer orders. ${process} requests the first step.`,
+    DoStep: narrateStep,
+    UndoStep: narrateCompensation,
+    StepDone: narrateOrchestrator,
+    StepRefused: narrateOrchestrator,
+    StepUndone: narrateOrchestrator,
+    timeout: ({ process, timer }) =>
+      `${process} ${timer === "retry" ? "times out and retries" : "reaches its deadline and aborts"}.`,
+    crash: ({ process }) => `${displayName(process)} crashes.`,
+    restart: ({ after, process }) =>
+      isOrder(process) && after.state[process].phase === "idle"
+        ? `${process} restarts with no record of the order.`
+        : `${displayName(process)} restarts.`,
+    lose: ({ from }) => `A message from ${from} is lost.`,
+  },
+  claims: {
+    once: "no step or compensation takes effect twice",
+    inOrder: "steps take effect in order and are compensated in reverse order",
+    whole: "the reported outcome is true: all steps are in effect, or none",
+    orchestratorsWait: "an orchestrator's timers are set exactly while it needs them",
+    ends: "every saga eventually reports an outcome",
+  },
+  configurations: {
+    "step-throws": { fails: "The second step throws" },
+    "deadline-fifo": { fails: "A step waits on an ordered channel until the deadline" },
+    "sabotage-exception-drops-request": { fails: "A service drops the request for a step that throws" },
+    "sabotage-waiting-blocks-channel": { fails: "A waiting request stays at the head of an ordered channel" },
+    "all-done": { fails: "No faults" },
+    refused: { fails: "The last step is rejected, and messages are duplicated" },
+    "refused-at-once": { fails: "The first step is rejected" },
+    lossy: { fails: "A step is rejected, and messages are lost without limit" },
+    crashes: { fails: "A step is rejected, and processes crash repeatedly" },
+    "crashes-3": { fails: "Three services, repeated crashes, and a deadline that may expire at any time" },
+    deadline: { fails: "Two services, repeated crashes, and a deadline that may expire at any time" },
+    "deadline-pivot": { fails: "Messages are lost, and the deadline may expire before the pivot step" },
+    "in-time": { fails: "Messages take up to one tick" },
+    "item-comes-back": { fails: "One order waits for an item that another order releases" },
+    "two-orders": { fails: "Two orders, with deadlines" },
+    "sabotage-hanging": {
+      fails: "A service does not record a compensation that arrives before its step",
+      story: {
+        id: "refund-overtakes-payment",
+        title: "The refund overtakes the payment",
+        why:
+          "The payment request is delayed, so the saga is aborted and the refund finds nothing to undo. The payment arrives afterwards.",
+        end: "The customer pays and receives nothing.",
+        rule: "Record a compensation even if its step never ran, and reject the step if it arrives later.",
+        helps: "Seata calls this *hanging*.",
+        troubles: ["Partially committed transaction", "Duplicate side effects"],
+      },
+    },
+    "sabotage-log-forgotten": {
+      fails: "The orchestrator keeps its log in memory",
+      story: {
+        id: "nobody-knows",
+        title: "The orchestrator restarts and forgets the order",
+        why: "Only the orchestrator knows which steps remain, and it kept that in memory.",
+        end: "The customer has paid and never receives anything.",
+        rule: "Log each step before requesting it, and resume from the log after a crash.",
+        troubles: ["Partially committed transaction"],
+      },
+    },
+    "sabotage-undone-twice": {
+      fails: "A compensation is not idempotent",
+      story: {
+        id: "refunded-twice",
+        title: "The payment is refunded twice",
+        why: "The orchestrator retries until it gets a response, so a compensation can be requested more than once.",
+        end: "The customer has more money than before.",
+        rule: "Record the compensation in the same transaction as its effect.",
+        troubles: ["Duplicate side effects"],
+      },
+    },
+    "cannot-be-undone": {
+      fails: "A compensation never succeeds",
+      story: {
+        id: "cannot-be-undone",
+        title: "A failing compensation blocks the saga forever",
+        why: "The orchestrator can only retry. It cannot move forward either, because a later step was rejected.",
+        end: "The order stays partly compensated until an operator intervenes.",
+        rule: "Put steps that cannot be compensated last, after every step that can fail.",
+        troubles: ["Partially committed transaction"],
+      },
+    },
+    "last-item": { fails: "Two customers order the last item, and one order is compensated" },
+    "sabotage-refusal-forgotten": { fails: "The stock service does not record that it rejected a step" },
+    "sabotage-never-undone": { fails: "The orchestrator compensates only the last step" },
+    "sabotage-asks-once": { fails: "The orchestrator does not retry" },
+    "all-faults-5": { fails: "Two orders on three services: deadlines, crashes, lost messages and duplicates" },
+  },
+  next: {
+    "commit/two-phase-commit": "no partial state is visible, but participants block",
+    "replication/redundant-workers": "a single step that takes effect once",
+  },
+}

@@ -1,0 +1,143 @@
+/**
+ * The specification page of the transactional outbox.
+ *
+ * @module
+ */
+import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+
+const SERVICE = "service"
+
+/** The number of times that the consumer has processed an order. */
+const times = (s: any, order: string): number => s.object.consumer.filter((done: unknown) => done === order).length
+
+/** The summary and failure scenarios of the transactional outbox. */
+export const transactionalOutboxPage: ProtocolPage = {
+  group: "service",
+  keywords: ["dual write", "outbox pattern", "idempotent consumer", "Debezium"],
+  usedIn: "Debezium's outbox event router, and the outboxes of MassTransit and NServiceBus.",
+  purpose:
+    "The transactional outbox solves the dual write problem: a service publishes an event if and only if its database transaction commits.",
+  idea:
+    "The service writes the event to an outbox table in the same transaction as the order. A polling relay sends it until an idempotent consumer acknowledges it.",
+  surprise: "With a dual write, one crash leaves a committed order whose event is never published.",
+  promises:
+    "The consumer processes the event of every committed order exactly once, and no other event, despite crashes and lost, delayed or duplicated messages.",
+  assumes: "The consumer stores the event's id in the same transaction as its effect.",
+  doesNotPromise: "Events may arrive late, and not in commit order.",
+  costs: "Each event takes 2 messages, and the relay polls one table.",
+  good: {
+    configuration: "two-orders",
+    title: "The order commits, and the consumer processes its event",
+    reaches: ({ object, state }) =>
+      object.consumer.length === 1 && state.service.outbox.some(({ isSent }: any) => isSent),
+  },
+  look: (s, process) => {
+    if (process === SERVICE) return s.committed.service.length > 0 ? "done" : "free"
+    const done: ReadonlyArray<string> = s.object.consumer
+    return done.some((order) => times(s, order) > 1 || !s.committed.service.includes(order))
+      ? "undone"
+      : done.length > 0
+      ? "done"
+      : "free"
+  },
+  looks: { done: "has the order", undone: "has processed an event wrongly" },
+  state: {
+    process: (s, process) => s.status[process] ?? "up",
+    committed: (s, process) => process === SERVICE ? s.committed.service.join(", ") || "nothing" : "–",
+    processed: (s, process) => process === SERVICE ? "–" : s.object.consumer.join(", ") || "nothing",
+  },
+  labels: { KeyedRequest: "Event", Completed: "Ack" },
+  words: {
+    start: "The outbox is empty.",
+    begin: ({ after, args: { order } }) => {
+      const number = after.state.service.lastId
+      return after.status.service === "down"
+        ? `The service starts the transaction of ${order} and crashes.`
+        : `The service starts the transaction of ${order}; its event gets id ${number}.`
+    },
+    commit: ({ after, args: { order } }) =>
+      after.status.service === "down"
+        ? `The service commits ${order} and crashes.`
+        : `The service commits ${order}.`,
+    KeyedRequest: ({ after, before, message: { request } }) =>
+      times(after, request.value) === times(before, request.value)
+        ? "The consumer recognises the duplicate and only acknowledges it."
+        : times(after, request.value) > 1
+        ? `The consumer processes ${request.value} again.`
+        : `The consumer processes ${request.value}${after.status.consumer === "down" ? ", and crashes" : ""}.`,
+    Completed: "The relay marks the event as sent.",
+    timeout: ({ after, before }) =>
+      after.network.length > before.network.length
+        ? "The relay polls the outbox and sends the unmarked events."
+        : "The relay polls the outbox and sends nothing new.",
+    crash: ({ process }) => process === SERVICE ? "The service crashes." : "The consumer crashes.",
+    restart: ({ process }) => process === SERVICE ? "The service restarts." : "The consumer restarts.",
+    lose: ({ message }) => message._tag === "KeyedRequest" ? "The event is lost." : "The acknowledgement is lost.",
+  },
+  claims: {
+    onlyCommitted: "the consumer processes only events of committed orders",
+    once: "each event takes effect at most once",
+    allMarked: "the outbox is drained infinitely often",
+    inTheEnd: "the event of every committed order eventually takes effect",
+  },
+  configurations: {
+    "two-orders": { fails: "Messages are lost and duplicated without limit" },
+    "every-tick": { fails: "Messages are lost and duplicated, and the relay polls on every tick" },
+    crashes: { fails: "Messages are lost and duplicated, and a process crashes" },
+    "sabotage-order-then-event": {
+      fails: "Dual write: commit first, then publish",
+      story: {
+        id: "order-then-event",
+        title: "The order commits, but its event is never published",
+        why:
+          "The service crashes between the commit and the publication. After the restart, it has no record of the pending event.",
+        end: "The customer has an order that is never shipped.",
+        rule: "Write the event in the order's transaction, and publish it from there.",
+        troubles: ["Partially committed transaction"],
+      },
+    },
+    "sabotage-event-then-order": {
+      fails: "Dual write: publish first, then commit",
+      story: {
+        id: "event-then-order",
+        title: "An order that does not exist is shipped",
+        why:
+          "The event is published while the transaction is open. The transaction can still roll back, but the event cannot.",
+        end: "The consumer has processed an order that is not in the database.",
+        rule: "Publish nothing before the transaction commits.",
+        troubles: ["Partially committed transaction"],
+      },
+    },
+    "sabotage-above-the-last": {
+      fails: "The relay polls for ids above the last one that it sent",
+      story: {
+        id: "above-the-last",
+        title: "The relay skips an event forever",
+        why:
+          "Ids are assigned when transactions start. The relay has already sent event 2 when the transaction of event 1 commits.",
+        end: "The event of o1 stays in the outbox, because the relay never looks below id 2 again.",
+        rule: "Mark each event when it is acknowledged, and poll for unmarked events.",
+        troubles: ["Partially committed transaction"],
+      },
+    },
+    "sabotage-mark-apart": {
+      fails: "The consumer stores the event's id in a separate transaction",
+      story: {
+        id: "mark-apart",
+        title: "The consumer crashes and ships twice",
+        why:
+          "The consumer shipped the order but crashed before storing the event's id, so it does not recognise the redelivery.",
+        end: "The customer receives two parcels.",
+        rule: "Store the event's id in the same transaction as its effect.",
+        troubles: ["Duplicate side effects"],
+      },
+    },
+    "sabotage-marked-too-early": { fails: "The relay marks an event when it is sent, not when it is acknowledged" },
+    "sabotage-not-idempotent": { fails: "The consumer does not deduplicate events" },
+    "all-faults": { fails: "Five orders: two crashes, two lost messages and two duplicates" },
+  },
+  next: {
+    "service/idempotency-key": "how the consumer deduplicates",
+    "commit/two-phase-commit": "when both services must commit atomically",
+  },
+}
