@@ -13,10 +13,10 @@
 import { Schema } from "effect"
 import {
   type Action,
+  type AnyModel,
   type Channel,
   channelName,
   type Envelope,
-  type Model,
   type Timer,
   variables,
 } from "../src/index.ts"
@@ -74,7 +74,7 @@ const keyOf = ({ process, timer }: Timer): string => `${process}.${timer}`
  * | `mayRecover` | a run reaches the goal after stabilization |
  */
 export const stabilizing = (
-  model: Model<any>,
+  model: AnyModel,
   {
     duration = () => 1,
     goal,
@@ -85,7 +85,7 @@ export const stabilizing = (
     tolerates = () => true,
     within,
   }: Stabilization,
-): Model<any> => {
+): AnyModel => {
   const added = {
     /** Null until stabilization. */
     outage: Schema.NullOr(Outage),

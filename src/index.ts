@@ -14,6 +14,7 @@ export { expectingFailures } from "./model/expected-failures.ts"
 export * from "./model/language.ts"
 export type { LoggedClocks } from "./model/logged-clocks.ts"
 export {
+  type AnyModel,
   type Assumption,
   isModel,
   type Milestone,

@@ -7,7 +7,7 @@
 import { showConstants } from "../../model-check/index.ts"
 import type { Configuration, Suite } from "../../model-check/suite-definition/suite.ts"
 import type { QuorumSystem } from "../../src/consensus/index.ts"
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import { assumptionsOf } from "../../src/model/properties/assumption.ts"
 import { type Constructor, rowsOf } from "../../src/system/rules/settings.ts"
 import { counted } from "./markup.ts"
@@ -81,7 +81,7 @@ const optionWords = ([option, value]: readonly [string, unknown]): ReadonlyArray
 }
 
 /** The options that a configuration passes, except for rules, whose resolved values are in its model's settings. */
-const otherOptionsOf = ({ options = {}, shipped }: Model<any>): ReadonlyArray<readonly [string, unknown]> => {
+const otherOptionsOf = ({ options = {}, shipped }: AnyModel): ReadonlyArray<readonly [string, unknown]> => {
   const rules = new Map(shipped?.rules.flatMap(({ of }) => rowsOf(of as Constructor)))
   return Object.entries(options)
     .flatMap(([option, value]) => GROUPS.has(option) ? Object.entries(value ?? {}) : [[option, value] as const])

@@ -18,7 +18,7 @@ import { fairnessLines, loopText } from "../../model-check/report/trace/lasso-te
 import type { Story } from "../../model-check/suite-definition/protocol-page.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import type { PropertyResult } from "../../model-check/touchstone.ts"
-import { type Model, type Trace, variables } from "../../src/index.ts"
+import { type AnyModel, type Trace, variables } from "../../src/index.ts"
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import { FAILURE_KINDS, kindBadge, kindOf } from "./failure-kind.ts"
 import { codeMarkup, folded, inline } from "./markup.ts"
@@ -50,7 +50,7 @@ const tracedOf = ({ configuration, report, suite }: Outcome, property?: string):
 }
 
 /** The trace of a page's normal case, and its model. The search ends as soon as it has found the trace. */
-const normalCaseTrace = ({ configurations, name, page }: Suite): readonly [Model<any>, Traced] => {
+const normalCaseTrace = ({ configurations, name, page }: Suite): readonly [AnyModel, Traced] => {
   const { configuration, reaches = "" } = page?.good ?? {}
   const { constants = {}, model } = configurations.find(({ name }) => name === configuration) ?? {}
   const made = model?.(constants)
@@ -65,13 +65,13 @@ const normalCaseTrace = ({ configurations, name, page }: Suite): readonly [Model
 }
 
 /** A result's trace in the order in which the page shows it. */
-const ordered = (model: Model<any>, { name, trace }: Traced): Trace =>
+const ordered = (model: AnyModel, { name, trace }: Traced): Trace =>
   orderedInRounds(model, trace, ["steps", "behaviours"].includes(model.properties[name]?.about ?? ""))
 
 /** A trace with the page's sentences; without a page, in generic terms and with the suite's `show` expressions. */
 const diagramOf = (
   { suite }: Subject,
-  model: Model<any>,
+  model: AnyModel,
   trace: Trace,
   { telling }: Pick<Story, "telling"> = {},
 ): SpaceTime =>
@@ -83,7 +83,7 @@ const diagramOf = (
  * The URL fragment at which the explorer shows this trace. It is empty if a view has renumbered the trace's arguments:
  * the explorer does not renumber, and then finds a counterexample of its own.
  */
-const fragmentOf = (model: Model<any>, trace: Trace): string => {
+const fragmentOf = (model: AnyModel, trace: Trace): string => {
   try {
     return `#/${pathText(new Explorer({ ...model, properties: {} }).pathOf(trace))}`
   } catch (error) {

@@ -5,7 +5,7 @@
  */
 import type { Outcome, Suite } from "../../model-check/index.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
-import type { Model } from "../../src/index.ts"
+import type { AnyModel } from "../../src/index.ts"
 import type { Proof } from "../../src/system/proof/proof.ts"
 import type { Role } from "./algorithm/roles.ts"
 import type { DocumentedFile } from "./doc-comment.ts"
@@ -39,10 +39,10 @@ export const pageOf = ({ name }: Pick<Subject, "name">): string => name.replaceA
 /** The path of a subject's page in the site. */
 export const pathOf = (subject: Pick<Subject, "name">): string => `specifications/${pageOf(subject)}.html`
 
-const models = new Map<Configuration, Model<any>>()
+const models = new Map<Configuration, AnyModel>()
 
 /** The model of a configuration with its own constants, built once. */
-export const modelOf = (configuration: Configuration): Model<any> => {
+export const modelOf = (configuration: Configuration): AnyModel => {
   if (!models.has(configuration)) models.set(configuration, configuration.model(configuration.constants))
   return models.get(configuration)!
 }

@@ -17,10 +17,10 @@ import { checked } from "./suite-results.ts"
 /** The suite that a file is named after: `consensus/multi-paxos` for `src/consensus/multi-paxos/leader.ts`, and for its proof. */
 const nameOf = (path: string): string => path.replace(/(-proof)?\.ts$/, "").split("/").slice(1, 3).join("/")
 
-/** The file of a suite, merged with those in the folder of its name. */
+/** The file of a suite, merged with its page and the files in the folder of its name. */
 const suiteFile = (name: string): DocumentedFile => {
   const file = readDocumented(`model-check/suites/${name}.ts`)
-  const all = [file, ...matchingFiles(`model-check/suites/${name}/*.ts`).map(readDocumented)]
+  const all = [file, ...matchingFiles(`model-check/suites/${name}{.page,/*}.ts`).map(readDocumented)]
   return {
     ...file,
     functions: all.flatMap(({ functions }) => functions),

@@ -4,7 +4,7 @@
  * @module
  */
 import { Effect, Option, Stream } from "effect"
-import type { Model, PlainStateOf } from "../../src/model/model.ts"
+import type { AnyModel, PlainStateOf } from "../../src/model/model.ts"
 import type { Progress, Report } from "../engine/report.ts"
 import { type CheckFailed, type CheckOptions, startCheck } from "./check.ts"
 
@@ -26,7 +26,7 @@ import { type CheckFailed, type CheckOptions, startCheck } from "./check.ts"
  *
  * @category Checking
  */
-export const checkStream = <M extends Model<any>>(
+export const checkStream = <M extends AnyModel>(
   model: M,
   options: Omit<CheckOptions, "onProgress"> = {},
 ): Stream.Stream<Progress | Report<PlainStateOf<M>>, CheckFailed> =>

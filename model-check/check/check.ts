@@ -5,7 +5,7 @@
  */
 import { Data, Effect, Runtime } from "effect"
 import { InvalidDefinition, isModelError, type ModelError } from "../../src/model/errors.ts"
-import type { Model, PlainStateOf } from "../../src/model/model.ts"
+import type { AnyModel, PlainStateOf } from "../../src/model/model.ts"
 import { isThrownByUser, originalError } from "../../src/model/user-code.ts"
 import { requireSupportedRuntime, UnsupportedRuntime } from "../../src/model/validation/runtime-support.ts"
 import { show } from "../../src/model/values/show.ts"
@@ -126,7 +126,7 @@ const SLICE = 100
 const MIN_MEMORY = 16 * 2 ** 20
 
 /** The empty report of a check that failed to start or finish. */
-export const emptyReport = (model: Model<any>): Report => ({
+export const emptyReport = (model: AnyModel): Report => ({
   model: model.name,
   verdict: "incomplete",
   stopped: "error",
@@ -149,7 +149,7 @@ export const emptyReport = (model: Model<any>): Report => ({
  * the call site; those from a Schema's functions may arrive unwrapped, and count as model errors too. Any other
  * exception is a defect.
  */
-export const attempt = <A>(model: Model<any>, engine: () => A, report: () => Report): Effect.Effect<A, CheckFailed> =>
+export const attempt = <A>(model: AnyModel, engine: () => A, report: () => Report): Effect.Effect<A, CheckFailed> =>
   Effect.suspend(() => {
     try {
       return Effect.succeed(engine())
@@ -159,7 +159,7 @@ export const attempt = <A>(model: Model<any>, engine: () => A, report: () => Rep
   })
 
 /** Classifies an exception from the engine as a {@link CheckFailed} or a defect. */
-const failure = (model: Model<any>, error: unknown, report: () => Report): Effect.Effect<never, CheckFailed> => {
+const failure = (model: AnyModel, error: unknown, report: () => Report): Effect.Effect<never, CheckFailed> => {
   if (
     isModelError(error) || error instanceof CheckpointFailed || error instanceof ClusterFailed ||
     error instanceof UnsupportedRuntime
@@ -175,7 +175,7 @@ const failure = (model: Model<any>, error: unknown, report: () => Report): Effec
 
 /** Runs a search for one time slice, and returns whether it has finished. */
 const runSlice = (
-  model: Model<any>,
+  model: AnyModel,
   search: Search,
   budget: Budget,
   slice: number,
@@ -201,7 +201,7 @@ const LIMITS: ReadonlySet<Stopped | undefined> = new Set([
 ])
 
 /** The report of a search. If it hit a limit, the report also lists the variables that keep growing. */
-const withGrowth = (model: Model<any>, search: Search): Report => {
+const withGrowth = (model: AnyModel, search: Search): Report => {
   const found = search.report()
   const growing = LIMITS.has(found.stopped) ? growingIn(model, search.samples()) : []
   return growing.length === 0 ? found : { ...found, growing }
@@ -214,7 +214,7 @@ const sliceOf = ({ slice = SLICE }: Pick<CheckOptions, "slice">): number => {
 }
 
 /** Audits the view of a model in slices. If the view is unsound, nothing that was found under it is reported. */
-const runViewAudit = Effect.fnUntraced(function*(model: Model<any>, { generated }: Report, options: CheckOptions) {
+const runViewAudit = Effect.fnUntraced(function*(model: AnyModel, { generated }: Report, options: CheckOptions) {
   const report = () => emptyReport(model)
   const audit = yield* attempt(model, () => auditView(model, generated), report)
   const runAuditSlice = (): boolean => {
@@ -226,7 +226,7 @@ const runViewAudit = Effect.fnUntraced(function*(model: Model<any>, { generated 
 })
 
 /** Runs the review of insertion orders. If it finds an error, no verdict of the search is reported. */
-const runReview = Effect.fnUntraced(function*(model: Model<any>, review: Generator<void, Report>) {
+const runReview = Effect.fnUntraced(function*(model: AnyModel, review: Generator<void, Report>) {
   for (;;) {
     const { done, value } = yield* attempt(model, () => review.next(), () => emptyReport(model))
     if (done === true) return value
@@ -239,7 +239,7 @@ const followUpSearch = (options: CheckOptions, budget: Budget) => {
   const { checkpoint: _, cluster: __, onProgress: ___, threads: ____, ...same } = options
   // These searches are small, and an obligation may be a liveness property, which symbolic search cannot decide.
   const searchOptions: CheckOptions = same.search === "symbolic" ? { ...same, search: "bfs", expectedStates: 0 } : same
-  return (model: Model<any>, limits: CheckOptions = {}): Effect.Effect<Report> =>
+  return (model: AnyModel, limits: CheckOptions = {}): Effect.Effect<Report> =>
     Effect.catch(
       runCheck(model, { ...searchOptions, ...limits, profile: false }, budget),
       ({ report }) => Effect.succeed(report),
@@ -252,7 +252,7 @@ const followUpSearch = (options: CheckOptions, budget: Budget) => {
  * @param shared - for a follow-up search, the budget of its check. Such a search has no follow-ups of its own.
  * @internal
  */
-export const startCheck = Effect.fnUntraced(function*(requested: Model<any>, options: CheckOptions, shared?: Budget) {
+export const startCheck = Effect.fnUntraced(function*(requested: AnyModel, options: CheckOptions, shared?: Budget) {
   const setUp = <A>(engine: () => A) => attempt(requested, engine, () => emptyReport(requested))
   yield* setUp(requireSupportedRuntime)
   yield* setUp(() => validateOptions(options))
@@ -298,7 +298,7 @@ export const startCheck = Effect.fnUntraced(function*(requested: Model<any>, opt
 
 /** Explores a model, and calls `onProgress`: see {@link check}. */
 const runCheck = Effect.fnUntraced(function*(
-  model: Model<any>,
+  model: AnyModel,
   options: CheckOptions,
   shared?: Budget,
 ): Effect.fn.Return<Report, CheckFailed> {
@@ -353,7 +353,7 @@ const runCheck = Effect.fnUntraced(function*(
  *
  * @category Checking
  */
-export const check = <M extends Model<any>>(
+export const check = <M extends AnyModel>(
   model: M,
   options: CheckOptions = {},
 ): Effect.Effect<Report<PlainStateOf<M>>, CheckFailed> =>
@@ -381,7 +381,7 @@ export const check = <M extends Model<any>>(
  *
  * @category Checking
  */
-export const graph = <M extends Model<any>>(
+export const graph = <M extends AnyModel>(
   model: M,
   limit: number,
   options: Pick<CheckOptions, "memory" | "slice"> = {},

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import {
   type AppliedRules,
   correctionsIn,
@@ -79,7 +79,7 @@ const releasesOf = (recorded: string | undefined, headers: ReadonlyArray<PartHea
 
 /** The values of {@link RULES} for these releases. A release without settings of its own has those of its successor. */
 const candidatesFor = (
-  earlier: ReadonlyArray<EarlierSettings<Model<any>>>,
+  earlier: ReadonlyArray<EarlierSettings<AnyModel>>,
   releases: ReadonlyArray<string>,
 ): ReadonlyArray<string> => {
   const candidates = new Set<string>()
@@ -97,7 +97,7 @@ const candidatesFor = (
  *
  * @throws a ModelError; CheckpointFailed.
  */
-export const rulesOf = (model: Model<any>, options: CheckOptions, audited = AUDITED): string | undefined => {
+export const rulesOf = (model: AnyModel, options: CheckOptions, audited = AUDITED): string | undefined => {
   if (options.checkpoint === undefined) return undefined
   const { folder } = options.checkpoint
   const stored = readIdentity(folder)
@@ -137,7 +137,7 @@ export const rulesOf = (model: Model<any>, options: CheckOptions, audited = AUDI
 
 /** The rules of a check for its report, with a remark if they may not be those that the program expects. */
 export const rulesReport = (
-  model: Model<any>,
+  model: AnyModel,
   { checkpoint }: CheckOptions,
 ): { readonly applied: AppliedRules; readonly remarks: ReadonlyArray<Remark> } => {
   const rules = checkpoint?.given?.[RULES]

@@ -4,7 +4,7 @@
  * @module
  */
 import { Effect } from "effect"
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import { type Faults, smallerBudgets, withFaults, withoutCounter } from "../engine/explore/minimal-faults.ts"
 import { withoutLiveness } from "../engine/explore/safety-model.ts"
 import type { SearchOptions } from "../engine/explore/search-options.ts"
@@ -19,12 +19,12 @@ interface FinishedSearch {
   /** The faults in the trace that decided a property. */
   readonly faults: (property: string) => Faults
   /** Explores another model with other limits. An error yields a partial report instead of a failure. */
-  readonly again: (model: Model<any>, limits: SearchOptions) => Effect.Effect<Report>
+  readonly again: (model: AnyModel, limits: SearchOptions) => Effect.Effect<Report>
 }
 
 /** Replaces each trace in a report with one of the same length and the fewest faults, as far as the budget allows. */
 export const withFewestFaults = Effect.fnUntraced(function*(
-  model: Model<any>,
+  model: AnyModel,
   { again, faults, report }: FinishedSearch,
 ) {
   let { seconds, userCalls } = report

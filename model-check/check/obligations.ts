@@ -4,15 +4,15 @@
  * @module
  */
 import { Effect } from "effect"
-import type { Model, Obligation } from "../../src/model/model.ts"
+import type { AnyModel, Obligation } from "../../src/model/model.ts"
 import { remarkFields } from "../engine/remarks.ts"
 import type { Remark, Report } from "../engine/report.ts"
 
 /** Explores another model within the remaining time. */
-type Explore = (model: Model<any>) => Effect.Effect<Report>
+type Explore = (model: AnyModel) => Effect.Effect<Report>
 
 /** The configurations of a suite usually share their obligations, so each is checked once per process. */
-const discharged = new WeakSet<Model<any>>()
+const discharged = new WeakSet<AnyModel>()
 
 /** Why an obligation remains an assumption; nothing if it holds. */
 const failureOf = Effect.fnUntraced(function*(
@@ -37,13 +37,13 @@ const failureOf = Effect.fnUntraced(function*(
  * them.
  */
 export const withObligations = Effect.fnUntraced(function*(
-  { obligations = [] }: Model<any>,
+  { obligations = [] }: AnyModel,
   report: Report,
   explore: Explore,
 ): Effect.fn.Return<Report> {
   if (report.verdict !== "holds") return report
   // Several subsystems may share an obligation.
-  const failures = new Map<Model<any>, string | undefined>()
+  const failures = new Map<AnyModel, string | undefined>()
   const resolved = Effect.fnUntraced(function*(remark: Remark): Effect.fn.Return<Remark> {
     if (remark.kind !== "obligation") return remark
     const obligation = obligations[remark.index]

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import type { Search } from "../engine/explore/search.ts"
 import { unauditedRemark, withRemarks } from "../engine/remarks.ts"
 import type { Progress, Report } from "../engine/report.ts"
@@ -49,7 +49,7 @@ export class OrderReview {
   }
 
   /** Like `runPlan`, for a search that takes part in the review. */
-  readonly runPlan = (model: Model<any>, options: CheckOptions): Search => {
+  readonly runPlan = (model: AnyModel, options: CheckOptions): Search => {
     this.#missedUntil = undefined
     this.#position = () => START
     const search = runPlan(
@@ -67,7 +67,7 @@ export class OrderReview {
    * @returns its report, which says so if a limit has ended the review.
    * @throws a ModelError.
    */
-  *run(model: Model<any>, report: Report, options: CheckOptions, budget: Budget): Generator<void, Report> {
+  *run(model: AnyModel, report: Report, options: CheckOptions, budget: Budget): Generator<void, Report> {
     const isFuzzed = options.search === "walk"
     if (isFuzzed ? report.verdict === "violated" : !claimsCompleteness(report)) return report
     for (let reviewed = 0; this.#missedUntil !== undefined && reviewed < this.#paths.length;) {
@@ -82,7 +82,7 @@ export class OrderReview {
   }
 
   /** Repeats the search on one thread, and returns whether it got far enough. */
-  *#repeat(model: Model<any>, options: CheckOptions, budget: Budget, until: Position): Generator<void, boolean> {
+  *#repeat(model: AnyModel, options: CheckOptions, budget: Budget, until: Position): Generator<void, boolean> {
     const { checkpoint: _, cluster: __, expectedStates: ___, threads: ____, ...same } = options
     const isFuzzed = same.search === "walk"
     const isCapped = !isFuzzed && same.search !== "symbolic" && (same.maxStates ?? Infinity) > REVIEWED_STATES

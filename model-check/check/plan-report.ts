@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import { isLiveness } from "../../src/model/properties/liveness.ts"
 import type { SafetyResults } from "../engine/explore/search.ts"
 import { remarkFields } from "../engine/remarks.ts"
@@ -18,7 +18,7 @@ import type { Plan } from "./plan.ts"
  * @param counted - the report of the phase whose counts and stop reason are shown.
  */
 export const mergedReport = (
-  model: Model<any>,
+  model: AnyModel,
   full: Report,
   safety: SafetyResults & Partial<Report>,
   counted: Report,

@@ -4,7 +4,7 @@
  * @module
  */
 import { InvalidDefinition } from "../../src/model/errors.ts"
-import type { Model, Property } from "../../src/model/model.ts"
+import type { AnyModel, Property } from "../../src/model/model.ts"
 import { isLiveness } from "../../src/model/properties/liveness.ts"
 import { deadMessageObstacle } from "../engine/explore/dead-message-search.ts"
 import type { Obstacle } from "../engine/explore/fallback.ts"
@@ -17,7 +17,7 @@ import type { CheckOptions } from "./options.ts"
 export interface Phase {
   readonly name: "safety" | "full"
   /** The model, with the properties that this phase checks. */
-  readonly model: Model<any>
+  readonly model: AnyModel
   readonly strategy: NonNullable<CheckOptions["search"]>
   readonly on: ReadonlySet<Feature>
   readonly off: ReadonlyMap<Feature, Reason>
@@ -32,7 +32,7 @@ export interface Plan {
 }
 
 /** The traits of a check, each with the clause that explains a conflict with it. */
-const traitsOf = (model: Model<any>, options: CheckOptions): Map<Trait, string> => {
+const traitsOf = (model: AnyModel, options: CheckOptions): Map<Trait, string> => {
   const { checkpoint, cluster, exact, maxDepth, profile, reduce, search = "bfs", symmetry, threads } = options
   const traits = new Map<Trait, string>()
   const addProperty = (trait: Trait, hasTrait: (property: Property) => boolean): void => {
@@ -58,14 +58,14 @@ const traitsOf = (model: Model<any>, options: CheckOptions): Map<Trait, string> 
 }
 
 /** Why the definition of a model rules out a feature, if it does. */
-const MODEL_OBSTACLES: { readonly [feature in Feature]?: (model: Model<any>) => string | undefined } = {
+const MODEL_OBSTACLES: { readonly [feature in Feature]?: (model: AnyModel) => string | undefined } = {
   obsolete: ({ obsolete }) => obsolete?.obstacle,
   reduce: deadMessageObstacle,
 }
 
 const phaseOf = (
   name: Phase["name"],
-  model: Model<any>,
+  model: AnyModel,
   options: CheckOptions,
   obstacles: ReadonlyArray<Obstacle>,
 ): Phase => {
@@ -93,7 +93,7 @@ const phaseOf = (
 }
 
 /** The phase without the liveness properties, and without those that prevent the removal of dead messages. */
-const safetyPhase = (model: Model<any>, options: CheckOptions, obstacles: ReadonlyArray<Obstacle>): Phase => {
+const safetyPhase = (model: AnyModel, options: CheckOptions, obstacles: ReadonlyArray<Obstacle>): Phase => {
   const safety = safetyModel(model)
   const observers = new Set(obstacles.flatMap(({ properties = [] }) => properties))
   const others = Object.entries(safety.properties).filter(([name]) => !observers.has(name))
@@ -107,7 +107,7 @@ const safetyPhase = (model: Model<any>, options: CheckOptions, obstacles: Readon
  * @param obstacles - the obstacles that the searches of earlier plans have found.
  * @throws InvalidDefinition if the options require something that this check cannot use.
  */
-export const plan = (model: Model<any>, options: CheckOptions, obstacles: ReadonlyArray<Obstacle> = []): Plan => {
+export const plan = (model: AnyModel, options: CheckOptions, obstacles: ReadonlyArray<Obstacle> = []): Plan => {
   const full = phaseOf("full", model, options, obstacles)
   if (full.strategy === "symbolic" && model.numbers !== undefined) {
     const reason = `symbolic search does not support the view of the model ${model.name}, because renumbering reads ` +

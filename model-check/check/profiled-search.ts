@@ -4,7 +4,7 @@
  * @module
  */
 import type { ModelCall } from "../../src/model/errors.ts"
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import type { Search } from "../engine/explore/search.ts"
 import type { CallCache } from "../engine/memo/call-cache.ts"
 import { Profiler } from "../engine/memo/profiler.ts"
@@ -22,9 +22,9 @@ const DOMINANT_CALLS = 20
 
 /** Creates a search with `searchOf`, and adds `profile` and `bottleneck` to its reports. */
 export const profiledSearch = (
-  model: Model<any>,
+  model: AnyModel,
   options: CheckOptions,
-  searchOf: (model: Model<any>, options: CheckOptions) => Search,
+  searchOf: (model: AnyModel, options: CheckOptions) => Search,
 ): Search => {
   const { onCall: given, profile = false } = options
   const newProfiler = () => new Profiler(model.processes === undefined ? undefined : handlerOf)

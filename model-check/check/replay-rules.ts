@@ -4,13 +4,13 @@
  *
  * @module
  */
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import { earlierSettingsOf } from "../../src/model/shipped-rules.ts"
 import { WalkSearch } from "../engine/walk/walk-search.ts"
 import type { CheckOptions } from "./options.ts"
 
 /** Whether the walk violates a property; `undefined` if it ends in an error, which the check itself reports. */
-const violates = (model: Model<any>, options: CheckOptions): boolean | undefined => {
+const violates = (model: AnyModel, options: CheckOptions): boolean | undefined => {
   try {
     const search = new WalkSearch(model, options)
     while (!search.run(Infinity));
@@ -21,7 +21,7 @@ const violates = (model: Model<any>, options: CheckOptions): boolean | undefined
 }
 
 /** The model with the settings of an earlier release, if the replayed walk is a counterexample only under those. */
-export const modelForReplay = (model: Model<any>, options: CheckOptions): Model<any> => {
+export const modelForReplay = (model: AnyModel, options: CheckOptions): AnyModel => {
   const earlier = options.replay === undefined ? [] : earlierSettingsOf(model)
   if (earlier.length === 0 || violates(model, options) !== false) return model
   return earlier.values().map(({ applyTo }) => applyTo(model)).find((one) => violates(one, options)) ?? model

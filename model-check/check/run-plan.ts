@@ -9,7 +9,7 @@
  * @module
  */
 import { NotObsolete, NotSymmetric } from "../../src/model/errors.ts"
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import { Fallback, type Obstacle } from "../engine/explore/fallback.ts"
 import { hasLiveness } from "../engine/explore/safety-model.ts"
 import type { LivenessSearch, Search } from "../engine/explore/search.ts"
@@ -50,7 +50,7 @@ const obstacleIn = (error: unknown, full: Phase): Obstacle | undefined => {
  *
  * @throws a ModelError; CheckpointFailed.
  */
-export const runPlan = (model: Model<any>, options: CheckOptions, create = searchOf, sizes = PHASE_SIZES): Search => {
+export const runPlan = (model: AnyModel, options: CheckOptions, create = searchOf, sizes = PHASE_SIZES): Search => {
   const obstacles: Array<Obstacle> = []
   let phases = plan(model, options)
   let full = create(phases.full, options)

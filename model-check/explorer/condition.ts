@@ -4,7 +4,7 @@
  * @module
  */
 import type { AnyState } from "../../src/model/actions/action.ts"
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import type { PlainState } from "../../src/model/trace.ts"
 import { typoCandidates } from "../../src/model/validation/nearest.ts"
 import { evaluator } from "../engine/step/evaluator.ts"
@@ -18,7 +18,7 @@ class InvalidCondition extends Error {}
 const NAMES = /[\p{L}_$][\p{L}\p{N}_$]*/gu
 
 /** The names in scope for a condition: suite expressions, variables, and the local states of processes. */
-const namesInScope = (model: Model<any>, show: Expressions): Expressions => ({
+const namesInScope = (model: AnyModel, show: Expressions): Expressions => ({
   ...Object.fromEntries((model.processes ?? []).map((name) => [name, (s: AnyState) => s["state"][name]])),
   ...Object.fromEntries(Object.keys(model.variables).map((name) => [name, (s: AnyState) => s[name]])),
   ...show,
@@ -42,7 +42,7 @@ const isParameterName = (name: string): boolean => {
  * @throws {@link InvalidCondition} if the text is not an expression, or does not evaluate to a boolean in that state.
  */
 export const condition = (
-  model: Model<any>,
+  model: AnyModel,
   show: Expressions,
   text: string,
   here: PlainState,

@@ -9,7 +9,7 @@
 import { Effect } from "effect"
 import type { AnyState } from "../../src/model/actions/action.ts"
 import { InvalidDefinition, isModelError } from "../../src/model/errors.ts"
-import type { Model, Property } from "../../src/model/model.ts"
+import type { AnyModel, Property } from "../../src/model/model.ts"
 import type { StateProperty } from "../../src/model/properties/property.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import { type AppliedRules, correctionsIn, earlierSettingsOf, rulesIn } from "../../src/model/shipped-rules.ts"
@@ -169,7 +169,7 @@ const never = (
 
 /** Steps through one model. Its caches affect only speed, never results. */
 export class Explorer {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #show: Expressions
   readonly #source: Source
   readonly #compiled: CompiledModel
@@ -188,7 +188,7 @@ export class Explorer {
    * @throws a ModelError.
    */
   constructor(
-    given: Model<any>,
+    given: AnyModel,
     show: Expressions = {},
     source: Source = { lines: [], model: "model" },
     narrated?: Narrated,
@@ -304,7 +304,7 @@ export class Explorer {
   #searchModel(
     way: ExplorerPath,
     goal: SearchGoal,
-  ): { readonly model: Model<any>; readonly from: ExplorerPath | undefined } {
+  ): { readonly model: AnyModel; readonly from: ExplorerPath | undefined } {
     const { state } = this.#follow(way)
     const here = this.#compiled.plain(state)
     const name = "property" in goal ? goal.property : goal.expression

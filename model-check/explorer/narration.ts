@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import { narrationOf } from "../report/diagram/narration.ts"
 import type { Narration } from "../report/diagram/space-time.ts"
 import type { ProtocolPage, Story } from "../suite-definition/protocol-page.ts"
@@ -28,7 +28,7 @@ const orElse = <A extends ReadonlyArray<unknown>, R>(narrate: (...given: A) => R
 }
 
 /** The page's sentences, labels, lanes and fields. A step for which it has no sentence is described generically. */
-export const narration = (narrated: Narrated, { processes }: Model<any>): Narration => {
+export const narration = (narrated: Narrated, { processes }: AnyModel): Narration => {
   const merged = { ...narrated.page, ...storyOf(narrated)?.telling }
   const { label, lanes, look, parties, says, state } = orElse(narrationOf, {})(merged, processes)
   return {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import type { PlainState } from "../../src/model/trace.ts"
 import { showValue } from "../report/text/value.ts"
 import { isHistory } from "../report/trace/history-text.ts"
@@ -56,7 +56,7 @@ const fieldEntries = (process: string, name: string, value: unknown): ReadonlyAr
   )
 }
 
-const entriesOf = (model: Model<any>, state: PlainState): ReadonlyArray<Entry> => {
+const entriesOf = (model: AnyModel, state: PlainState): ReadonlyArray<Entry> => {
   const slots = new Map(shownSlots(model, state).map((slot) => [slot.name, slot]))
   return stateEntries(model, state).flatMap(([name, text]): ReadonlyArray<Entry> => {
     const { kind, path = [] } = slots.get(name) ?? {}
@@ -76,7 +76,7 @@ const entriesOf = (model: Model<any>, state: PlainState): ReadonlyArray<Entry> =
 }
 
 /** The tables of a state. Fields that differ from the state `before` are marked. */
-export const stateTables = (model: Model<any>, state: PlainState, before?: PlainState): ReadonlyArray<StateTable> => {
+export const stateTables = (model: AnyModel, state: PlainState, before?: PlainState): ReadonlyArray<StateTable> => {
   const keyOf = ({ name, process }: Entry): string => JSON.stringify([process, name])
   const earlier = new Map(entriesOf(model, before ?? state).map((entry) => [keyOf(entry), entry]))
   const fieldOf = (entry: Entry): Field => {

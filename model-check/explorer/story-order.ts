@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import type { Trace, TraceStep } from "../../src/model/trace.ts"
 import { encode } from "../../src/model/values/encoding.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
@@ -17,7 +17,7 @@ const MAX_ATTEMPTS = 20_000
 /** A step's round (one more than that of its latest causal predecessor), and the rank of its processes. */
 type Place = readonly [round: number, process: number]
 
-const placesOf = (model: Model<any>, trace: Trace): ReadonlyArray<Place> => {
+const placesOf = (model: AnyModel, trace: Trace): ReadonlyArray<Place> => {
   const { processes = [] } = model
   const flights = flightsOf(model, trace)
   const places: Array<Place> = []
@@ -50,7 +50,7 @@ const textOf = ({ action, parameters }: Pick<TraceStep, "action" | "parameters">
  *
  * @param keepsLast - whether the last step must stay last, because a step property is violated by it.
  */
-export const orderedInRounds = (model: Model<any>, trace: Trace, keepsLast: boolean): Trace => {
+export const orderedInRounds = (model: AnyModel, trace: Trace, keepsLast: boolean): Trace => {
   const [first, ...steps] = trace.steps
   // A lasso keeps its order, unless it only stutters in its last state.
   const isCycle = trace.loop !== undefined && trace.loop < steps.length

@@ -4,7 +4,7 @@
  * @module
  */
 import { Cause, Effect } from "effect"
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import { check } from "../check/check.ts"
 import { optionsFor } from "../check/configured-search.ts"
 import { renderOutcome } from "../report/outcome/rendered.ts"
@@ -54,7 +54,7 @@ interface Selected {
   readonly configuration: Configuration
   readonly constants: ConstantsOf
   readonly expected: Expected
-  readonly model: Model<any>
+  readonly model: AnyModel
 }
 
 /** @throws an Error that names the unknown configuration or invalid constant. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { InvalidDefinition } from "../../src/model/errors.ts"
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
 import { show } from "../../src/model/values/show.ts"
 import { Shown } from "../../src/system/composition/specification.ts"
@@ -23,7 +23,7 @@ export interface Configuration<C extends ConstantSchemas = ConstantSchemas> {
   readonly name: string
   readonly constants: ConstantsOf<C>
   /** Builds the model. */
-  readonly model: (constants: ConstantsOf<C>) => Model<any>
+  readonly model: (constants: ConstantsOf<C>) => AnyModel
   readonly expected: Expected
   /** Marks a slow configuration, which is checked only if it is named explicitly or `--all` is given. */
   readonly long?: boolean
@@ -39,7 +39,7 @@ export interface Configuration<C extends ConstantSchemas = ConstantSchemas> {
 export interface Row<K> {
   readonly name: string
   readonly constants: K
-  readonly model: (constants: K) => Model<any>
+  readonly model: (constants: K) => AnyModel
   readonly expected: Expected
   readonly covers?: ReadonlyArray<string>
 }
@@ -56,7 +56,7 @@ export interface Row<K> {
 export const holds = <K = {}>(
   name: string,
   constants: NoInfer<K>,
-  model: (constants: K) => Model<any>,
+  model: (constants: K) => AnyModel,
   distinct?: number,
   generated?: number,
   depth?: number,
@@ -81,7 +81,7 @@ export const holds = <K = {}>(
 export const violated = <K = {}>(
   name: string,
   constants: NoInfer<K>,
-  model: (constants: K) => Model<any>,
+  model: (constants: K) => AnyModel,
   property: string,
   steps?: number,
 ): Row<K> => ({
@@ -110,7 +110,7 @@ export const violated = <K = {}>(
 export const fuzzed = <K = {}>(
   name: string,
   constants: NoInfer<K>,
-  model: (constants: K) => Model<any>,
+  model: (constants: K) => AnyModel,
   fuzz: Fuzzing,
   ...covers: ReadonlyArray<string>
 ): Row<K> => ({ name, constants, model, expected: { verdict: "holds", fuzz }, covers })
@@ -119,7 +119,7 @@ export const fuzzed = <K = {}>(
 export const symbolic = <K = {}>(
   name: string,
   constants: NoInfer<K>,
-  model: (constants: K) => Model<any>,
+  model: (constants: K) => AnyModel,
 ): Row<K> & { readonly long: true } => ({
   name,
   constants,

@@ -9,7 +9,7 @@
  */
 import type { AnyState } from "../../src/model/actions/action.ts"
 import { InvalidDefinition } from "../../src/model/errors.ts"
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import type { StepProperty } from "../../src/model/properties/property.ts"
 import type { Budget } from "../../src/system/faults/budget.ts"
 import type { BudgetName } from "../../src/system/faults/fault.ts"
@@ -58,13 +58,13 @@ export interface Pairwise<K = any> {
 export const namesIn = (combination: string): ReadonlyArray<string> => combination.split("+").map((name) => name.trim())
 
 /** The initial fault budgets of a model that are not zero. A model that is not a system has none. */
-export const budgetsOf = ({ initial: [first], processes }: Model<any>): ReadonlyMap<string, Budget> => {
+export const budgetsOf = ({ initial: [first], processes }: AnyModel): ReadonlyMap<string, Budget> => {
   const left: { readonly [kind: string]: Budget } = processes === undefined ? {} : (first as AnyState)?.left ?? {}
   return new Map(Object.entries(left).filter(([kind, budget]) => FAULT_KINDS.includes(kind) && budget !== 0))
 }
 
 const witness = <K>(
-  model: Model<any>,
+  model: AnyModel,
   constants: K,
   { features = {}, progress }: Pairwise<K>,
   combination: string,
@@ -91,14 +91,14 @@ const witness = <K>(
 }
 
 /** Removes properties from a model. */
-export const withoutProperties = (model: Model<any>, names: ReadonlyArray<string>): Model<any> =>
+export const withoutProperties = (model: AnyModel, names: ReadonlyArray<string>): AnyModel =>
   names.length === 0 ? model : {
     ...model,
     properties: Object.fromEntries(Object.entries(model.properties).filter(([name]) => !names.includes(name))),
   }
 
 /** The names of the witnesses of combinations that a model has. */
-export const witnessesOf = ({ properties }: Model<any>): ReadonlyArray<string> =>
+export const witnessesOf = ({ properties }: AnyModel): ReadonlyArray<string> =>
   Object.keys(properties).filter((name) => properties[name].kind === "reachable" && namesIn(name).length > 1)
 
 /**
@@ -107,11 +107,11 @@ export const witnessesOf = ({ properties }: Model<any>): ReadonlyArray<string> =
  * @throws InvalidDefinition if a fault kind has no finite budget in the model.
  */
 export const witnessed = <K>(
-  model: Model<any>,
+  model: AnyModel,
   constants: K,
   pairwise: Pairwise<K>,
   combinations: ReadonlyArray<string>,
-): Model<any> => ({
+): AnyModel => ({
   ...model,
   properties: {
     ...model.properties,

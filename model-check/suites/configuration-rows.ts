@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { InvalidDefinition, type Model, type Properties, type Property, type System } from "../../src/index.ts"
+import { type AnyModel, InvalidDefinition, type Properties, type Property, type System } from "../../src/index.ts"
 import { type Row, violated } from "../suite-definition/suite.ts"
 import { withoutProperties } from "../suite-definition/witness.ts"
 import { type Sabotage, sabotage, showing } from "./sabotage.ts"
@@ -18,7 +18,7 @@ export type PropertySource<S, K, C> =
 
 /** An optional restriction on timers. By default, a timer can fire at any time. */
 export interface Timing {
-  readonly timers?: (model: Model<any>) => Model<any>
+  readonly timers?: (model: AnyModel) => AnyModel
 }
 
 /** A scenario, or a function from the constants to one. */
@@ -31,14 +31,14 @@ type ScenarioSource<K, C> = C | ((constants: K) => C)
  * @param all - all properties of the system, including those that its seeded bugs violate.
  * @param usual - the default scenario of a seeded bug.
  */
-export const configurationRows = <K, C extends Timing, S extends { readonly model: (properties: any) => Model<any> }>(
+export const configurationRows = <K, C extends Timing, S extends { readonly model: (properties: any) => AnyModel }>(
   systemOf: (constants: K, scenario: C) => S,
   all: ReadonlyArray<PropertySource<S, K, C>>,
   usual: NoInfer<ScenarioSource<K, C>>,
 ) => {
   const scenarioOf = (scenario: ScenarioSource<K, C>, constants: K): C =>
     typeof scenario === "function" ? scenario(constants) : scenario
-  const timed = (model: Model<any>, { timers = (same) => same }: C): Model<any> => timers(model)
+  const timed = (model: AnyModel, { timers = (same) => same }: C): AnyModel => timers(model)
   const propertiesOf = (
     system: S,
     constants: K,
@@ -62,7 +62,7 @@ export const configurationRows = <K, C extends Timing, S extends { readonly mode
     change: Required<Sabotage>["change"],
     under: ScenarioSource<K, C> = usual,
   ): Row<K> => {
-    const model = (constants: K): Model<any> => {
+    const model = (constants: K): AnyModel => {
       const scenario = scenarioOf(under, constants)
       const made = sabotage(
         systemOf(constants, scenario) as S & System<any, any, any, any, any>,
@@ -76,7 +76,7 @@ export const configurationRows = <K, C extends Timing, S extends { readonly mode
   return {
     /** Builds models of the system with some of its properties. */
     claiming:
-      (under: ScenarioSource<K, C>, ...some: ReadonlyArray<PropertySource<S, K, C>>) => (constants: K): Model<any> => {
+      (under: ScenarioSource<K, C>, ...some: ReadonlyArray<PropertySource<S, K, C>>) => (constants: K): AnyModel => {
         const scenario = scenarioOf(under, constants)
         const system = systemOf(constants, scenario)
         return timed(system.model(propertiesOf(system, constants, scenario, some)), scenario)
@@ -85,7 +85,7 @@ export const configurationRows = <K, C extends Timing, S extends { readonly mode
     broken,
     /** The row of a system that violates a property without a seeded bug. */
     violating: (name: string, constants: K, property: string, steps: number, under: ScenarioSource<K, C>): Row<K> => {
-      const model = (constants: K): Model<any> => {
+      const model = (constants: K): AnyModel => {
         const scenario = scenarioOf(under, constants)
         const system = systemOf(constants, scenario)
         return timed(showing(system, propertiesOf(system, constants, scenario, all), property), scenario)
@@ -97,7 +97,7 @@ export const configurationRows = <K, C extends Timing, S extends { readonly mode
 
 /** Builds the same model without some of its properties, such as a goal that is too deep for a few random walks. */
 export const omitting =
-  <K>(modelOf: (constants: K) => Model<any>, ...names: ReadonlyArray<string>) => (constants: K): Model<any> => {
+  <K>(modelOf: (constants: K) => AnyModel, ...names: ReadonlyArray<string>) => (constants: K): AnyModel => {
     const model = modelOf(constants)
     const unknown = names.find((name) => !Object.hasOwn(model.properties, name))
     if (unknown !== undefined) {

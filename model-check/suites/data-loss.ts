@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Model } from "../../src/index.ts"
+import type { AnyModel } from "../../src/index.ts"
 import type { AnyState } from "../../src/model/actions/action.ts"
 import type { Update } from "../../src/model/actions/update.ts"
 import type { AnyProcess } from "../../src/system/process/process.ts"
@@ -22,10 +22,10 @@ export const isAfterDataLoss = ({ sequence = 0 }: { readonly sequence?: number }
  * @param isClient - selects the clients, if they have other names.
  */
 export const acceptingDataLoss = (
-  model: Model<any>,
+  model: AnyModel,
   client: Pick<AnyProcess, "afterDataLoss">,
   isClient = (name: string): boolean => name.startsWith("c"),
-): Model<any> => {
+): AnyModel => {
   const usual = model.actions["replace"]
   const run = (s: AnyState, args: AnyState) => {
     const update = usual.run(s, args) as Update | false

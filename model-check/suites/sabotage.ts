@@ -5,12 +5,12 @@
  */
 import {
   andThen,
+  type AnyModel,
   type AnyNetwork,
   type Clock,
   type Ghosts,
   ignore,
   InvalidDefinition,
-  type Model,
   named,
   type Processes,
   type Properties,
@@ -172,7 +172,7 @@ export const sabotage = <
   { definition }: Pick<System<L, N, C, R, G>, "definition">,
   bug: Sabotage,
   claims: (system: System<L, N, C, R, G>) => Properties,
-): Model<any> => {
+): AnyModel => {
   const broken = sabotaged({ definition }, "sabotaged", seeding(definition.processes, bug))
   return showing(broken, claims(broken), bug.property)
 }
@@ -223,8 +223,8 @@ export const neverReleasing = (process: AnyProcess): AnyProcess => ({
  *
  * @throws {@link InvalidDefinition} if the property does not exist.
  */
-export const showing = <S extends { readonly model: (properties: Properties) => Model<any> }>(
+export const showing = <S extends { readonly model: (properties: Properties) => AnyModel }>(
   system: S,
   properties: Properties,
   property: string,
-): Model<any> => system.model(Object.fromEntries(known(properties, [property], "there is no property")))
+): AnyModel => system.model(Object.fromEntries(known(properties, [property], "there is no property")))

@@ -3,21 +3,21 @@
  *
  * @module
  */
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import { suite as define } from "./measured-suite.ts"
 
 /**
  * Marks a model as ours. Its profile is then not a user's choice, and an earlier release may have had another; and its
  * checkpoints are migrated even if only the configuration has changed.
  */
-const asShipped = (model: Model<any>): Model<any> => {
+const asShipped = (model: AnyModel): AnyModel => {
   const { asDeployed, corrections = [], earlier = [], rules = [] } = model.shipped ?? {}
   const shipped = {
     ...model.shipped,
     rules,
     corrections,
     earlier: earlier.map((one) => ({ ...one, overridesProfile: false })),
-    ...asDeployed !== undefined && { asDeployed: (derived: Model<any>) => asShipped(asDeployed(derived)) },
+    ...asDeployed !== undefined && { asDeployed: (derived: AnyModel) => asShipped(asDeployed(derived)) },
   }
   return { ...model, mayBeUnexercised: [], shipped }
 }

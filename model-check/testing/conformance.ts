@@ -12,7 +12,7 @@
  */
 import { Cause, Data, Effect, Exit, Predicate, Result, type Scope } from "effect"
 import { InvalidDefinition } from "../../src/model/errors.ts"
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel, Model } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import { withKnownKeys } from "../../src/model/validation/definition.ts"
@@ -158,7 +158,7 @@ const callSystem = (call: () => unknown, milliseconds: number): Effect.Effect<Re
   )
 
 /** Rejects options that are invalid or do not match the model. */
-const validate = ({ actions, name }: Model<any>, options: AnyOptions): void => {
+const validate = ({ actions, name }: AnyModel, options: AnyOptions): void => {
   withKnownKeys(`the options of conforms for ${name}`, options, OPTIONS)
   validateWalks(options)
   withKnownKeys(`the actions of the system for ${name}`, options.actions, Object.keys(actions))
@@ -173,7 +173,7 @@ const validate = ({ actions, name }: Model<any>, options: AnyOptions): void => {
 }
 
 /** Runs engine code, and converts errors in the model or the options into test failures. */
-const runEngine = <B>(model: Model<any>, engine: () => B): Effect.Effect<B, NotAsExpected> =>
+const runEngine = <B>(model: AnyModel, engine: () => B): Effect.Effect<B, NotAsExpected> =>
   Effect.mapError(
     attempt(model, engine, () => emptyReport(model)),
     ({ message }) => new NotAsExpected({ message: `${model.name}: ${message}` }),
@@ -185,7 +185,7 @@ const runEngine = <B>(model: Model<any>, engine: () => B): Effect.Effect<B, NotA
  * @param onSeen - called with each observation that matches the model.
  */
 const drive = Effect.fnUntraced(function*(
-  model: Model<any>,
+  model: AnyModel,
   { actions, begin = () => {}, milliseconds = 1_000, observe, release, system }: AnyOptions,
   { steps }: Trace,
   onSeen: (seen: { readonly [name: string]: unknown }) => void = () => {},
@@ -219,7 +219,7 @@ const drive = Effect.fnUntraced(function*(
 
 /** Shrinks a diverging walk within the time budget, and returns the failure message. */
 const shrinkAndReport = Effect.fnUntraced(function*(
-  model: Model<any>,
+  model: AnyModel,
   options: AnyOptions,
   { walker }: GuidedWalker,
   difference: Difference,

@@ -5,7 +5,7 @@
  */
 import { Effect, Result, Schema, SchemaIssue, SchemaTransformation } from "effect"
 import { InvalidDefinition } from "../../src/model/errors.ts"
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import { type AppliedRules, correctionsIn, earlierSettingsOf, rulesIn } from "../../src/model/shipped-rules.ts"
 import type { Trace } from "../../src/model/trace.ts"
@@ -72,7 +72,7 @@ const courseOf = ({ last, start }: Candidate): WalkPath => {
 const decode = Schema.decodeUnknownResult(TraceJson)
 
 /** Replays an explorer path. It stores no states, so only its steps can differ. */
-const replayPath = (given: Model<any>, path: string): Replay => {
+const replayPath = (given: AnyModel, path: string): Replay => {
   const model = withoutView(given)
   const compiled = new CompiledModel(model)
   const { initial, lost, taken } = follow(compiled, parsePath(path))
@@ -121,7 +121,7 @@ const replayPath = (given: Model<any>, path: string): Replay => {
  *
  * @category Replay
  */
-export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Replay => {
+export const replay = (model: AnyModel, trace: Trace | TraceJson | string): Replay => {
   let best: Replay = { ...replayExactly(model, trace), ...rulesIn(model) }
   for (const { applyTo, release } of earlierSettingsOf(model)) {
     if (best.difference === undefined) break
@@ -134,7 +134,7 @@ export const replay = (model: Model<any>, trace: Trace | TraceJson | string): Re
   return best.difference === undefined ? best : { ...best, ...correctionsIn(model) }
 }
 
-const replayExactly = (model: Model<any>, trace: Trace | TraceJson | string): Replay => {
+const replayExactly = (model: AnyModel, trace: Trace | TraceJson | string): Replay => {
   if (typeof trace === "string") return replayPath(model, trace)
   const given = decode(trace)
   if (Result.isFailure(given)) {
@@ -224,7 +224,7 @@ const replayExactly = (model: Model<any>, trace: Trace | TraceJson | string): Re
  *
  * @category Replay
  */
-export const traceCodec = (model: Model<any>): Schema.Codec<Trace, TraceJson> =>
+export const traceCodec = (model: AnyModel): Schema.Codec<Trace, TraceJson> =>
   TraceJson.pipe(Schema.decodeTo(
     Schema.declare((value): value is Trace => Result.isSuccess(decode(value)), { title: "Trace" }),
     SchemaTransformation.transformEffect({

@@ -20,7 +20,7 @@
  * @module touchstone/testing
  */
 import { Effect } from "effect"
-import type { Model, PlainStateOf } from "../../src/model/model.ts"
+import type { AnyModel, PlainStateOf } from "../../src/model/model.ts"
 import { validateFlags } from "../../src/model/validation/flags.ts"
 import { warn } from "../../src/model/validation/warning.ts"
 import { show } from "../../src/model/values/show.ts"
@@ -92,7 +92,7 @@ export interface ViolatesOptions extends TestOptions {
 type Checked = Omit<Outcome, "report" | "error">
 
 /** Wraps a standalone model as a configuration without a suite. */
-const single = (model: Model<any>, expected: Outcome["expected"]): Checked => ({
+const single = (model: AnyModel, expected: Outcome["expected"]): Checked => ({
   suite: "",
   configuration: model.name,
   constants: {},
@@ -185,7 +185,7 @@ const coverageGaps = (
  *
  * @category Model checking
  */
-export const holds = <M extends Model<any>>(
+export const holds = <M extends AnyModel>(
   model: M,
   { depth, distinct, generated, unreachable = {}, ...options }: HoldsOptions = {},
 ): Effect.Effect<Report<PlainStateOf<M>>, NotAsExpected> => {
@@ -226,7 +226,7 @@ export const holds = <M extends Model<any>>(
  *
  * @category Model checking
  */
-export const violates = <M extends Model<any>>(
+export const violates = <M extends AnyModel>(
   model: M,
   property: string,
   { steps, ...options }: ViolatesOptions = {},
@@ -286,7 +286,7 @@ export interface FuzzOptions extends Pick<CheckOptions, "walks" | "depth" | "see
  * @category Fuzzing
  */
 export const fuzz = (
-  model: Model<any>,
+  model: AnyModel,
   { mustReach = false, ...options }: FuzzOptions = {},
 ): Effect.Effect<Report, NotAsExpected> =>
   Effect.flatMap(outcomeOf(single(model, { verdict: "holds" }), { ...options, search: "walk" }), (outcome) => {
@@ -389,6 +389,5 @@ export const checkSuite = (
  *
  * @category Model checking
  */
-export const assertHolds = (model: Model<any>, options?: HoldsOptions): Promise<Report> =>
-  promised(holds(model, options))
+export const assertHolds = (model: AnyModel, options?: HoldsOptions): Promise<Report> => promised(holds(model, options))
 export * from "./testing-deprecated.ts"

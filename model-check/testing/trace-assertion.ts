@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import { validateFlags } from "../../src/model/validation/flags.ts"
 import { warn } from "../../src/model/validation/warning.ts"
 import { caughtSentences } from "../engine/remarks.ts"
@@ -39,7 +39,7 @@ const isSeveral = (trace: LoggedTrace): trace is ReadonlyArray<ReadonlyArray<Tra
 /**
  * Draws the behaviour that explains the most events, if it has any steps, and returns the line with the file's path.
  */
-const drawnNearest = (model: Model<any>, verdict: TraceVerdict, message: string): ReadonlyArray<string> => {
+const drawnNearest = (model: AnyModel, verdict: TraceVerdict, message: string): ReadonlyArray<string> => {
   const [{ next, trace } = { next: [], trace: { steps: [] } }] = verdict.verdict === "inconsistent"
     ? verdict.nearest
     : []
@@ -54,7 +54,7 @@ const drawnNearest = (model: Model<any>, verdict: TraceVerdict, message: string)
  * @throws NotAsExpected if the trace is empty, unless that is allowed.
  */
 export const judgeTrace = (
-  model: Model<any>,
+  model: AnyModel,
   trace: LoggedTrace,
   { allowEmpty = false, ...options }: TraceAssertionOptions = {},
 ): { readonly verdict: TraceVerdict; readonly message: string } => {
@@ -98,7 +98,7 @@ export const judgeTrace = (
  * @category Trace validation
  */
 export const assertRefines = (
-  model: Model<any>,
+  model: AnyModel,
   trace: LoggedTrace,
   options?: TraceAssertionOptions,
 ): Extract<TraceVerdict, { readonly verdict: "consistent" }> => {

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import { channelName } from "../../src/system/environment/network.ts"
 import type { TraceJson } from "../report/reporters/result-schema.ts"
 
@@ -17,7 +17,7 @@ type Values = { readonly [name: string]: any }
 const LOSSES: ReadonlySet<unknown> = new Set(["lose", "loseUnsent"])
 
 /** The migrated steps of a trace, with `undefined` for each step that was dropped. */
-export const migratedSteps = (model: Model<any>, steps: TraceJson["steps"]): ReadonlyArray<Step | undefined> => {
+export const migratedSteps = (model: AnyModel, steps: TraceJson["steps"]): ReadonlyArray<Step | undefined> => {
   const { processes } = model
   if (processes === undefined) return steps
   const hasStopped = ({ status }: Values, name: string) => status?.[name] === "stopped"

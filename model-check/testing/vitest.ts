@@ -6,7 +6,7 @@
  */
 import { Effect } from "effect"
 import { expect } from "vitest"
-import { isModel, type Model } from "../../src/model/model.ts"
+import { type AnyModel, isModel } from "../../src/model/model.ts"
 import {
   type AssertionOptions,
   judgeEvidence,
@@ -94,7 +94,7 @@ export interface TraceMatchers {
    * @example
    * `expect(events).toRefine(TwoPhase({ rms: 3 }))`
    */
-  readonly toRefine: (model: Model<any>, options?: TraceAssertionOptions) => void
+  readonly toRefine: (model: AnyModel, options?: TraceAssertionOptions) => void
 }
 
 /**
@@ -140,7 +140,7 @@ const result = async (
   isNot: boolean,
   instead: string,
   received: unknown,
-  checked: (model: Model<any>) => Effect.Effect<unknown, NotAsExpected>,
+  checked: (model: AnyModel) => Effect.Effect<unknown, NotAsExpected>,
 ): Promise<{ readonly pass: boolean; readonly message: () => string }> => {
   // Any failure, even a limit or a typo, would satisfy the negation.
   if (isNot) throw new Error(`this matcher does not support \`not\`; write ${instead}`)

@@ -15,11 +15,11 @@ import type { Schema } from "effect"
 import type { Decision, TransactionOutcome, Vote } from "../../src/commit/index.ts"
 import {
   type Always,
+  type AnyModel,
   type CommonVariables,
   type DeadlockFree,
   type Language,
   type Liveness,
-  type Model,
   type Processes,
   type Properties,
   range,
@@ -54,7 +54,7 @@ export interface CommitmentSystem
     readonly ghosts?: { readonly [name: string]: { readonly of: ReadonlyArray<string> } }
   }
   /** Builds the model without properties. */
-  readonly model: () => Model<any>
+  readonly model: () => AnyModel
 }
 
 type Observed = State<CommitmentVariables>

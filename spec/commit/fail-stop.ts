@@ -10,11 +10,11 @@
  */
 import type { Schema } from "effect"
 import {
+  type AnyModel,
   type BagOf,
   channelName,
   type CommonVariables,
   type Envelope,
-  type Model,
   type Processes,
   type RecordOf,
   type SetOf,
@@ -49,7 +49,7 @@ export type FailStopVariables = Pick<CommonVariables<Processes>, "status" | "cut
  * @category Timers
  */
 export const isInFlight = (
-  { variables }: Model<any>,
+  { variables }: AnyModel,
   s: Partial<State<InFlightVariables>>,
   from: string,
   to: string,
@@ -67,7 +67,7 @@ export const isInFlight = (
  *
  * @category Timers
  */
-export const failStop = (model: Model<any>): Model<any> => {
+export const failStop = (model: AnyModel): AnyModel => {
   // A timer that is not named after a process watches none, so it never fires.
   const isDown = (s: State<FailStopVariables>, process: string): boolean =>
     process in s.status && ["down", "stopped", "wiped"].includes(s.status[process])

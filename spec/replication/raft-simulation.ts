@@ -17,11 +17,11 @@
 import { Schema } from "effect"
 import {
   type Action,
+  type AnyModel,
   type CommonVariables,
   encode,
   ghost,
   type Language,
-  type Model,
   type Processes,
   type Properties,
   type RecordOf,
@@ -100,7 +100,7 @@ const simulate = (known: Simulated, all: Servers, name: string, after: Server): 
  *
  * @category Raft
  */
-export const simulatingRaft = (model: Model<any>): Model<any> =>
+export const simulatingRaft = (model: AnyModel): AnyModel =>
   variant(model, model.name, () => ({
     // Recording a ghost restricts no step.
     assumption: null,

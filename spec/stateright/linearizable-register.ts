@@ -13,12 +13,12 @@
  */
 import { Schema } from "effect"
 import {
+  type AnyModel,
   fifo,
   ignore,
   isLinearizable,
   machine,
   type MachineState,
-  type Model,
   named,
   names,
   type RegisterResult,
@@ -151,7 +151,7 @@ export const linearizableRegister = (
     readonly order: "fifo" | "unordered"
   },
   serverOf: typeof linearizableRegisterServer = linearizableRegisterServer,
-): Model<any> => {
+): AnyModel => {
   const { clients, order, servers } = knownOptions("linearizableRegister", constants, ["clients", "servers", "order"])
   const members = names("s", servers)
   const { always, model, reachable } = system({

@@ -12,7 +12,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { defer, isLinearizable, machine, type Model, named, names, system, unordered } from "../../src/index.ts"
+import { type AnyModel, defer, isLinearizable, machine, named, names, system, unordered } from "../../src/index.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
 import { registerClient, registerMessages, requestsAndAnswers, unwritten } from "./register.ts"
 
@@ -166,7 +166,7 @@ export const registerServer = (self: (typeof SERVERS)[number]) => {
 export const paxosRegister = (
   constants: { readonly clients: number },
   serverOf: typeof registerServer = registerServer,
-): Model<any> => {
+): AnyModel => {
   const { clients } = knownOptions("paxosRegister", constants, ["clients"])
   const { always, each, model, reachable } = system({
     name: "Paxos behind a register",

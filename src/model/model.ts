@@ -41,7 +41,7 @@ export interface Refines {
   readonly kind: "refines"
   readonly about: "behaviours"
   readonly sought: "counterexample"
-  readonly abstract: Model<any>
+  readonly abstract: AnyModel
   /** One function per variable of the abstract model. */
   readonly mapping: {
     /** The value of the abstract variable in a state of the model. */
@@ -57,7 +57,7 @@ export interface Refines {
  */
 export interface Obligation {
   /** The model whose properties must all hold. */
-  readonly model: Model<any>
+  readonly model: AnyModel
   /** The suite and configuration that the model comes from, for the report. */
   readonly source: string
   /** The remark that reports contain until the obligation is discharged, and the one that replaces it then. */
@@ -162,7 +162,7 @@ export interface Model<V extends Variables, A = any> {
    *
    * @internal
    */
-  readonly fairnessRules?: (model: Model<any>) => FairnessRules
+  readonly fairnessRules?: (model: AnyModel) => FairnessRules
   /**
    * The inputs of timing assumptions: the timer names of a system, and whether some message can be delivered in a
    * state. `canDeliver` is absent with a clock, and with unbounded duplication.
@@ -201,7 +201,7 @@ export interface Model<V extends Variables, A = any> {
    *
    * @internal
    */
-  readonly messaging?: (model: Model<any>) => Messaging<Model<any>> | string
+  readonly messaging?: (model: AnyModel) => Messaging<AnyModel> | string
   /**
    * The actions, properties and constraint that are known not to depend on insertion order.
    *
@@ -214,24 +214,24 @@ export interface Model<V extends Variables, A = any> {
    * Returns this system without premature timeouts: no timer fires while a message can be delivered. See
    * {@link eventuallySynchronous}.
    */
-  readonly patient?: () => Model<any>
+  readonly patient?: () => AnyModel
   /**
    * Returns this system prepared for validating traces with logged clock readings; its `clocks` describe how the clocks
    * may run. Returns undefined if `actions` are no longer the system's own.
    */
-  readonly withLoggedClocks?: (actions: Model<any>["actions"]) => Model<any> | undefined
+  readonly withLoggedClocks?: (actions: AnyModel["actions"]) => AnyModel | undefined
   readonly clocks?: LoggedClocks
   /**
    * Returns this system with the profile `legacy` for its processes. Returns undefined if that changes nothing, or if
    * `actions` are no longer the system's own.
    */
-  readonly legacy?: (actions: Model<any>["actions"]) => Model<any> | undefined
+  readonly legacy?: (actions: AnyModel["actions"]) => AnyModel | undefined
   /**
    * The rules of its shipped protocols. Absent if it has none.
    *
    * @internal
    */
-  readonly shipped?: ShippedRules<Model<any>>
+  readonly shipped?: ShippedRules<AnyModel>
   /**
    * The options of the shipped constructor that built it, for the specification pages.
    *
@@ -244,10 +244,17 @@ export interface Model<V extends Variables, A = any> {
    *
    * @internal
    */
-  readonly withAliases?: (model: Model<any>) => Model<any> | undefined
+  readonly withAliases?: (model: AnyModel) => AnyModel | undefined
   /** Rebuilds the model for other properties, if the properties determine what its states record. */
-  readonly withProperties?: (properties: Properties) => Model<any>
+  readonly withProperties?: (properties: Properties) => AnyModel
 }
+
+/**
+ * A model whose variables and actions are not known statically.
+ *
+ * @category Models
+ */
+export type AnyModel = Model<any>
 
 /**
  * The state type of the model `M` as plain data, as it appears in traces.
@@ -270,5 +277,5 @@ export type PlainStateOf<M> = M extends Model<infer V, any> ? Plain<V> : never
  *
  * @category Models
  */
-export const isModel = (value: unknown): value is Model<any> =>
+export const isModel = (value: unknown): value is AnyModel =>
   typeof value === "object" && value !== null && ModelTypeId in value

@@ -59,7 +59,7 @@ import type { Schema } from "effect"
 import type { History, Recording } from "../history/history.ts"
 import type { AnyState } from "../model/actions/action.ts"
 import { type Language, variables as languageOf } from "../model/language.ts"
-import type { Model, Properties } from "../model/model.ts"
+import type { AnyModel, Model, Properties } from "../model/model.ts"
 import { isLiveness } from "../model/properties/liveness.ts"
 import type { ShippedRules } from "../model/shipped-rules.ts"
 import type { BagOf, Initial, RecordOf, SetOf, State, StructOf, Variables } from "../model/variables/variable.ts"
@@ -307,8 +307,8 @@ const compile = <V extends Variables>(plan: Blueprint) => {
     assumed: {
       assumptions: boundsOf(plan),
       ...(obsolete !== undefined && { obsolete }),
-      messaging: (model: Model<any>) => messagingOf({ blueprint: plan, actions, initial }, model),
-      fairnessRules: (model: Model<any>) => fairnessRules(plan, steps, actions, model),
+      messaging: (model: AnyModel) => messagingOf({ blueprint: plan, actions, initial }, model),
+      fairnessRules: (model: AnyModel) => fairnessRules(plan, steps, actions, model),
       timing: {
         timers: [...new Set([...plan.processes.values()].flatMap(({ timers }) => Object.keys(timers)))],
         ...(plan.clock === undefined && !retainsDelivered(plan.definition.network) &&
@@ -425,7 +425,7 @@ const systemOf = <
       remembersArrivals,
       remembersIgnored,
     })
-    const shipped: ShippedRules<Model<any>> = {
+    const shipped: ShippedRules<AnyModel> = {
       rules: rulesOf(reduced ?? definition.processes),
       corrections: correctionsOf(shippedSettings),
       earlier: earlierProcessesOf(definition.processes).map((settings) => ({

@@ -5,7 +5,7 @@
  * @module
  */
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
-import type { Model } from "../../src/index.ts"
+import type { AnyModel } from "../../src/index.ts"
 import type { ByHand } from "./by-hand.ts"
 import { twoPhaseInPromela } from "./spin.ts"
 import type { TlaModel } from "./tlc.ts"
@@ -16,7 +16,7 @@ export interface Entry {
   /** Every checker must find this number of states. */
   readonly distinct: number
   /** Imports the model's module, so that a process loads no other model. */
-  readonly load: () => Promise<() => Model<any>>
+  readonly load: () => Promise<() => AnyModel>
   readonly symmetry?: boolean
   readonly byHand?: ByHand
   readonly promela?: string
@@ -26,12 +26,12 @@ export interface Entry {
 }
 
 /** The model with these properties alone. */
-const checking = (model: Model<any>, ...names: ReadonlyArray<string>): Model<any> => ({
+const checking = (model: AnyModel, ...names: ReadonlyArray<string>): AnyModel => ({
   ...model,
   properties: Object.fromEntries(names.map((name) => [name, model.properties[name]])),
 })
 
-const from = <M>(module: () => Promise<M>) => (build: (module: M) => Model<any>): Entry["load"] => async () => {
+const from = <M>(module: () => Promise<M>) => (build: (module: M) => AnyModel): Entry["load"] => async () => {
   const loaded = await module()
   return () => build(loaded)
 }

@@ -6,14 +6,14 @@
  * @module
  */
 import { Schema } from "effect"
-import { type Model, range, record, set, variables } from "../../src/index.ts"
+import { type AnyModel, range, record, set, variables } from "../../src/index.ts"
 
 /**
  * Readers and writers that wait in one queue (`ReadersWriters`). The queue is a single variable with very many values.
  *
  * @param actors - 3 have 21,527 states, 4 have 2,192,020.
  */
-export const ReadersWriters = (actors: number): Model<any> => {
+export const ReadersWriters = (actors: number): AnyModel => {
   const ACTORS = range(1, actors)
   const Request = Schema.Struct({ to: Schema.Literals(["read", "write"]), actor: Schema.Int })
   const { action, always, model } = variables({
@@ -56,7 +56,7 @@ export const ReadersWriters = (actors: number): Model<any> => {
  * A can of black and white beans, from which two are drawn repeatedly (`CoffeeCan`). The actions read two counters, and
  * every pair of counts is a state.
  */
-export const CoffeeCan = (maxBeans: number): Model<any> => {
+export const CoffeeCan = (maxBeans: number): AnyModel => {
   const { action, model, step } = variables({ black: Schema.Int, white: Schema.Int })
   return model({
     name: "CoffeeCan",
@@ -77,7 +77,7 @@ export const CoffeeCan = (maxBeans: number): Model<any> => {
 }
 
 /** Conway's game of life (`GameOfLife`), from all grids of this size: the one action reads the whole state, and writes it. */
-export const GameOfLife = (size: number): Model<any> => {
+export const GameOfLife = (size: number): AnyModel => {
   const PLACES = range(1, size)
   const { action, model } = variables({ grid: record(PLACES, record(PLACES, Schema.Boolean)) })
   const neighbours = (x: number, y: number) =>
@@ -107,7 +107,7 @@ export const GameOfLife = (size: number): Model<any> => {
  *
  * @param nodes - 3 have 137 states.
  */
-export const ChangRoberts = (nodes: number): Model<any> => {
+export const ChangRoberts = (nodes: number): AnyModel => {
   const NODES = range(1, nodes)
   const Node = Schema.Struct({
     initiator: Schema.Boolean,

@@ -5,13 +5,13 @@
  * @module
  */
 import { Schema } from "effect"
-import { add, append, list, type Model, range, record, remove, set, tail, variables } from "../../src/index.ts"
+import { add, type AnyModel, append, list, range, record, remove, set, tail, variables } from "../../src/index.ts"
 
 /** A request is its sender's clock. */
 const Message = Schema.Union([Schema.Int, Schema.Literals(["ack", "release"])])
 
 /** @param maxClock - the state constraint on each clock. */
-export const LamportMutex = (n: number, maxClock: number): Model<any> => {
+export const LamportMutex = (n: number, maxClock: number): AnyModel => {
   const PROCESSES = range(1, n)
   const { action, always, model } = variables({
     clock: record(PROCESSES, Schema.Int),

@@ -12,10 +12,10 @@ import type { Report } from "../../model-check/engine/report.ts"
 import { columns } from "../../model-check/report/reporters/text.ts"
 import { Paxos, Paxos2b, TwoPhase } from "../../spec/tla/index.ts"
 import {
+  type AnyModel,
   fair,
   functions,
   majorities,
-  type Model,
   names,
   type Properties,
   range,
@@ -27,11 +27,11 @@ import {
 /** A model without its refinements, and the liveness properties to check under weak fairness. */
 interface LivenessCase {
   readonly name: string
-  readonly model: Model<any>
+  readonly model: AnyModel
   readonly liveness: Properties
 }
 
-const weaklyFair = (model: Model<any>): Model<any> =>
+const weaklyFair = (model: AnyModel): AnyModel =>
   variant(model, model.name, () => ({
     actions: Object.fromEntries(Object.entries(model.actions).map(([name, action]) => [name, fair(action, "weak")])),
     properties: Object.fromEntries(Object.entries(model.properties).filter(([, { kind }]) => kind !== "refines")),
@@ -119,12 +119,12 @@ const EWD840 = (nodes: number): LivenessCase => {
         deactivate: action({ node: Node }, (s, { node }) => s.active[node] === true && { active: { [node]: false } }),
       },
       properties: { right: always((s) => !isDetected(s) || isTerminated(s)) },
-    }) as Model<any>,
+    }) as AnyModel,
     liveness: { detected: leadsTo(isTerminated, isDetected) },
   }
 }
 
-const measure = (model: Model<any>, kernel?: number): { readonly report: Report; readonly seconds: number } => {
+const measure = (model: AnyModel, kernel?: number): { readonly report: Report; readonly seconds: number } => {
   const search = new ExplicitSearch(model, { keepGoing: true }, { kernel })
   const before = process.cpuUsage()
   while (!search.run(Infinity));

@@ -11,7 +11,7 @@
  */
 import { CompiledModel, type CompiledState, type CompiledStep } from "../../model-check/engine/step/compiled-model.ts"
 import { columns } from "../../model-check/report/reporters/text.ts"
-import type { Model } from "../../src/index.ts"
+import type { AnyModel } from "../../src/index.ts"
 import { load } from "./thread-models.ts"
 
 /** Protocols that wait for quorums. */
@@ -29,7 +29,7 @@ const NAMES = [
 ]
 
 /** The numbers of stored states and of steps, with or without quorum steps. */
-const explored = (model: Model<any>, isReduced: boolean): { readonly states: number; readonly steps: number } => {
+const explored = (model: AnyModel, isReduced: boolean): { readonly states: number; readonly steps: number } => {
   const compiled = new CompiledModel(model)
   const { layout } = compiled
   /** The variables that a step changes, ignoring removals from the network. */

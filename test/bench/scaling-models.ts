@@ -4,14 +4,14 @@
  * @module
  */
 import { Schema } from "effect"
-import { type Model, range, record, set, variables } from "../../src/index.ts"
+import { type AnyModel, range, record, set, variables } from "../../src/index.ts"
 
 /** A family of models. */
 export interface Dimension {
   readonly name: string
   /** The usual size. */
   readonly size: number
-  readonly model: (size: number) => Model<any>
+  readonly model: (size: number) => AnyModel
 }
 
 /** The number of states of the models whose states do not grow with their size. */
@@ -20,7 +20,7 @@ const STATES = 6_000
 const upTo = (count: number): ReadonlyArray<number> => range(0, count - 1, { most: count })
 
 /** Instances that are never enabled. Destructuring reads the parameters first, so each instance needs a call. */
-const disabledInstances = (size: number): Model<any> => {
+const disabledInstances = (size: number): AnyModel => {
   const { action, model } = variables({ count: Schema.Int, isOpen: Schema.Boolean })
   return model({
     name: "disabled instances",
@@ -34,7 +34,7 @@ const disabledInstances = (size: number): Model<any> => {
 }
 
 /** Instances that share a guard, which reads a variable with many values. */
-const sharedGuard = (size: number): Model<any> => {
+const sharedGuard = (size: number): AnyModel => {
   const { action, model } = variables({ count: Schema.Int })
   return model({
     name: "shared guard",
@@ -48,7 +48,7 @@ const sharedGuard = (size: number): Model<any> => {
 }
 
 /** Instances that are all enabled, and that the joint tree finds out of order. */
-const enabledInstances = (size: number): Model<any> => {
+const enabledInstances = (size: number): AnyModel => {
   const { action, model } = variables({ on: record(upTo(6), Schema.Boolean), up: record(upTo(20), Schema.Boolean) })
   return model({
     name: "enabled instances",
@@ -62,7 +62,7 @@ const enabledInstances = (size: number): Model<any> => {
 }
 
 /** A token that circles a ring of variables, with or without an invariant for each. */
-const ring = (hasInvariants: boolean) => (size: number): Model<any> => {
+const ring = (hasInvariants: boolean) => (size: number): AnyModel => {
   const { action, always, model } = variables({ lap: Schema.Int, has: record(upTo(size), Schema.Boolean) })
   const next = (at: number): number => (at + 1) % size
   return model({
@@ -85,7 +85,7 @@ const ring = (hasInvariants: boolean) => (size: number): Model<any> => {
 }
 
 /** A binary tree of numbers. */
-const values = (size: number): Model<any> => {
+const values = (size: number): AnyModel => {
   const { action, always, model } = variables({ n: Schema.Int })
   return model({
     name: "values",
@@ -96,7 +96,7 @@ const values = (size: number): Model<any> => {
 }
 
 /** Instances that read a variable with many values, and finally so much that all their trees are abandoned. */
-const abandonedTrees = (size: number): Model<any> => {
+const abandonedTrees = (size: number): AnyModel => {
   const FLAGS = upTo(70)
   const { action, model } = variables({ n: Schema.Int, up: record(FLAGS, Schema.Boolean) })
   return model({
@@ -111,7 +111,7 @@ const abandonedTrees = (size: number): Model<any> => {
 }
 
 /** One message in flight, which is replaced by the next, and an invariant of the set or of each element. */
-const elements = (invariant?: "whole" | "each") => (size: number): Model<any> => {
+const elements = (invariant?: "whole" | "each") => (size: number): AnyModel => {
   const { action, always, each, model } = variables({ lap: Schema.Int, sent: set(Schema.Int) })
   return model({
     name: "elements",
@@ -129,7 +129,7 @@ const elements = (invariant?: "whole" | "each") => (size: number): Model<any> =>
   })
 }
 
-const initialStates = (size: number): Model<any> => {
+const initialStates = (size: number): AnyModel => {
   const { action, always, model } = variables({ a: Schema.Int, b: Schema.Int, isDone: Schema.Boolean })
   return model({
     name: "initial states",
@@ -140,7 +140,7 @@ const initialStates = (size: number): Model<any> => {
 }
 
 /** One behaviour, whose last state violates the invariant. */
-const depth = (size: number): Model<any> => {
+const depth = (size: number): AnyModel => {
   const { action, always, model } = variables({ high: Schema.Int, low: range(0, 49) })
   return model({
     name: "depth",
@@ -151,7 +151,7 @@ const depth = (size: number): Model<any> => {
 }
 
 /** Twelve flags, each with a twelfth of the named properties or actions. */
-const flags = (grows: "invariants" | "step properties" | "actions") => (size: number): Model<any> => {
+const flags = (grows: "invariants" | "step properties" | "actions") => (size: number): AnyModel => {
   const { action, always, model, step } = variables({ n: record(upTo(12), range(0, 1)) })
   const named = <A>(make: (key: number, number: number) => A) =>
     Object.fromEntries(upTo(size).map((number) => [`number${number}`, make(number % 12, number)]))
@@ -171,7 +171,7 @@ const flags = (grows: "invariants" | "step properties" | "actions") => (size: nu
 }
 
 /** Properties that are decided in different states. */
-const goals = (size: number): Model<any> => {
+const goals = (size: number): AnyModel => {
   const { action, model, reachable } = variables({ bits: record(upTo(12), range(0, 1)) })
   const bitsOf = (n: number) => Object.fromEntries(upTo(12).map((bit) => [bit, n >> bit & 1]))
   const is = (bits: { readonly [bit: number]: number }, n: number) =>

@@ -7,7 +7,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { ignore, machine, type Model, named, names, system, unordered } from "../../src/index.ts"
+import { type AnyModel, ignore, machine, named, names, system, unordered } from "../../src/index.ts"
 
 /** The term of each entry. */
 const Log = Schema.Array(Schema.Int)
@@ -84,7 +84,7 @@ const server = (self: string, terms: number) => {
 }
 
 /** The model with a bound on the terms. */
-export const smallRaft = (terms: number): Model<any> => {
+export const smallRaft = (terms: number): AnyModel => {
   const { always, model } = system({
     name: "A small Raft",
     processes: servers.map((name) => named(name, server(name, terms))),

@@ -10,13 +10,13 @@ import { columns, count } from "../../model-check/report/reporters/text.ts"
 import { showByteSize } from "../../model-check/report/text/byte-size.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { Paxos, PaxosCommit, TwoPhase } from "../../spec/tla/index.ts"
-import type { Model } from "../../src/index.ts"
+import type { AnyModel } from "../../src/index.ts"
 import { smallRaft } from "./small-raft.ts"
 
 /** Explicit search is not tried on more states than this. */
 const MAX_EXPLICIT_STATES = 30_000_000
 
-const shipped = (path: string): readonly [string, () => Model<any>] => [path, () => {
+const shipped = (path: string): readonly [string, () => AnyModel] => [path, () => {
   const found = suites.flatMap(({ configurations, name }) =>
     configurations.filter((one) => `${name}/${one.name}` === path)
   )
@@ -24,7 +24,7 @@ const shipped = (path: string): readonly [string, () => Model<any>] => [path, ()
   return found[0].model(found[0].constants)
 }]
 
-const models: ReadonlyArray<readonly [name: string, model: () => Model<any>]> = [
+const models: ReadonlyArray<readonly [name: string, model: () => AnyModel]> = [
   ["TwoPhase, 100 RMs", () => TwoPhase({ rms: 100 })],
   ["PaxosCommit, 3 RMs", () => PaxosCommit({ rms: 3, acceptors: 3, ballots: 2 })],
   ["PaxosCommit, 4 RMs", () => PaxosCommit({ rms: 4, acceptors: 3, ballots: 2 })],
@@ -47,7 +47,7 @@ const measured = (start: () => ExplicitSearch | SymbolicSearch) => {
   return { distinct, cells: [((user + system) / 1e6).toFixed(1), showByteSize(peakMemoryBytes)] }
 }
 
-const row = (name: string, whole: Model<any>): ReadonlyArray<string> => {
+const row = (name: string, whole: AnyModel): ReadonlyArray<string> => {
   const properties = Object.fromEntries(Object.entries(whole.properties).filter(([, { kind }]) => kind === "always"))
   const model = { ...whole, properties }
   const symbolic = measured(() => new SymbolicSearch(model))

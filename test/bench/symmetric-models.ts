@@ -5,10 +5,10 @@
  */
 import { Schema } from "effect"
 import {
+  type AnyModel,
   ignore,
   list,
   machine,
-  type Model,
   named,
   names,
   record,
@@ -21,7 +21,7 @@ import {
 /** Workers that take the first job of a queue, which is one value or a `list`. */
 export const jobQueue = (
   given: { readonly workers: number; readonly jobs: number; readonly kind: "array" | "list" },
-): Model<any> => {
+): AnyModel => {
   const [workers, jobs] = [symmetric(names("w", given.workers)), symmetric(names("j", given.jobs))]
   const { action, always, model } = variables({
     queue: given.kind === "list" ? list(jobs, given.jobs) : Schema.Array(Schema.Literals(jobs)),
@@ -55,7 +55,7 @@ export const jobQueue = (
 const Message = Schema.TaggedUnion({ Renew: {}, Renewed: { isGranted: Schema.Boolean } })
 
 /** Three clients that renew a lease over links that may fail. Each tick reads all timers and all messages. */
-export const renewedLease = (interval: number): Model<any> => {
+export const renewedLease = (interval: number): AnyModel => {
   const storing = machine({ durable: { owner: Schema.NullOr(Schema.String) }, messages: Message, timers: ["expire"] })
   const store = storing.process({
     initial: { owner: null },

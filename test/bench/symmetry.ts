@@ -11,21 +11,21 @@ import { execFileSync } from "node:child_process"
 import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import { columns } from "../../model-check/report/reporters/text.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
-import { type Model, names } from "../../src/index.ts"
+import { type AnyModel, names } from "../../src/index.ts"
 import { jobQueue, renewedLease } from "./symmetric-models.ts"
 
 const [SAVED, MAX_COST] = [3, 1.3]
 
 /** A shipped configuration. Only its own suite is loaded. */
 const shipped = (suite: string, exported: string, name: string) => ({
-  [`${suite}/${name}`]: async (): Promise<Model<any>> => {
+  [`${suite}/${name}`]: async (): Promise<AnyModel> => {
     const module = await import(`../../model-check/suites/${suite}.ts`) as { readonly [name: string]: Suite }
     const { constants, model } = module[exported].configurations.find((one) => one.name === name)!
     return model(constants)
   },
 })
 
-const MODELS: { readonly [name: string]: () => Model<any> | Promise<Model<any>> } = {
+const MODELS: { readonly [name: string]: () => AnyModel | Promise<AnyModel> } = {
   "renewed lease, 3 clients": () => renewedLease(4),
   "queue of 7 jobs, array": () => jobQueue({ workers: 4, jobs: 7, kind: "array" }),
   "queue of 7 jobs, list": () => jobQueue({ workers: 4, jobs: 7, kind: "list" }),
@@ -48,7 +48,7 @@ interface Measurement {
   readonly seconds: number
 }
 
-const measure = (model: Model<any>, symmetry: boolean): Measurement => {
+const measure = (model: AnyModel, symmetry: boolean): Measurement => {
   const before = process.cpuUsage()
   const search = new ExplicitSearch(model, { symmetry })
   while (!search.run(Infinity));

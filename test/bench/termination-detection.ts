@@ -5,14 +5,14 @@
  * @module
  */
 import { Schema } from "effect"
-import { fair, type Model, range, record, variables } from "../../src/index.ts"
+import { type AnyModel, fair, range, record, variables } from "../../src/index.ts"
 
 /** Every function from the nodes to the booleans. */
 const assignments = (nodes: number): ReadonlyArray<(node: number) => boolean> =>
   range(0, 2 ** nodes - 1).map((bits) => (node) => (bits >> node & 1) === 1)
 
 /** Dijkstra's algorithm for instantaneous messages, with its liveness property. */
-export const EWD840 = (n: number): Model<any> => {
+export const EWD840 = (n: number): AnyModel => {
   const NODES = range(0, n - 1)
   const { action, always, leadsTo, model } = variables({
     active: record(NODES, Schema.Boolean),
@@ -52,7 +52,7 @@ export const EWD840 = (n: number): Model<any> => {
 }
 
 /** The specification that {@link EWD998} refines: termination is detected only after it has happened. */
-const AsyncTerminationDetection = (n: number): Model<any> => {
+const AsyncTerminationDetection = (n: number): AnyModel => {
   const NODES = range(0, n - 1)
   const { action, model } = variables({
     active: record(NODES, Schema.Boolean),
@@ -89,7 +89,7 @@ const AsyncTerminationDetection = (n: number): Model<any> => {
  *
  * @param bound - the state constraint on each count and on the messages in flight to a node.
  */
-export const EWD998 = (n: number, bound: number): Model<any> => {
+export const EWD998 = (n: number, bound: number): AnyModel => {
   const NODES = range(0, n - 1)
   const { action, always, model, refines } = variables({
     active: record(NODES, Schema.Boolean),

@@ -5,7 +5,7 @@
  */
 import { isSuite } from "../../model-check/suite-definition/suite.ts"
 import { TwoPhase } from "../../spec/tla/index.ts"
-import { type Model, variables } from "../../src/index.ts"
+import { type AnyModel, variables } from "../../src/index.ts"
 
 /** The largest configurations of the suites, and a model with cheap steps. */
 export const names = [
@@ -17,10 +17,10 @@ export const names = [
 ] as const
 
 /** Makes the model of that name. */
-export const load = async (name: string): Promise<Model<any>> => {
+export const load = async (name: string): Promise<AnyModel> => {
   if (name === names[0]) return TwoPhase({ rms: 9 })
   if (name === names[1]) {
-    const model: Model<any> = TwoPhase({ rms: 9 })
+    const model: AnyModel = TwoPhase({ rms: 9 })
     const { always } = variables(model.variables)
     const commitsOnce = always((s: any) => s.rmState.rm3 !== "committed" || s.rmState.rm5 !== "committed")
     return { ...model, properties: { ...model.properties, commitsOnce } }

@@ -13,7 +13,7 @@ import { parsePath } from "../../model-check/report/trace/explorer-path.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { replay } from "../../model-check/testing/replay.ts"
 import { check, type CheckOptions } from "../../model-check/touchstone.ts"
-import type { Model } from "../../src/index.ts"
+import type { AnyModel } from "../../src/index.ts"
 import { earlierSettingsOf } from "../../src/model/shipped-rules.ts"
 import { raftCluster } from "../../src/replication/index.ts"
 import { run } from "../../src/runtime/index.ts"
@@ -37,7 +37,7 @@ const copyOf = (name: string): string => {
 }
 
 /** Each search reserves address space for its memory limit, and too much of that keeps this process from forking. */
-const checked = (model: Model<any>, options: CheckOptions) =>
+const checked = (model: AnyModel, options: CheckOptions) =>
   Effect.runPromise(check(model, { memory: process.memoryUsage.rss() + 2 ** 28, ...options }))
 
 const eventsOf = ({ steps }: any) =>
@@ -46,7 +46,7 @@ const eventsOf = ({ steps }: any) =>
 describe.each(["walks.jsonl.gz", "service-walks.jsonl.gz"].flatMap(rowsOf))(
   "a run of $name",
   ({ name, path, trace }) => {
-    const model: Model<any> = holding[name] ?? services.holding[name]
+    const model: AnyModel = holding[name] ?? services.holding[name]
 
     it("replays with the same states", () => {
       expect(replay(model, trace).difference).toBeUndefined()
@@ -72,7 +72,7 @@ it("a chosen profile is read as 0.6.0 defined it, unless the new rules are expli
   expect(new Oracle(pinned.model()).judge(events).verdict).toBe("inconsistent")
 })
 
-const shippedModel = (suite: string, configuration: string): Model<any> => {
+const shippedModel = (suite: string, configuration: string): AnyModel => {
   const { configurations } = suites.find(({ name }) => name === suite)!
   const { constants, model } = configurations.find(({ name }) => name === configuration)!
   return model(constants)

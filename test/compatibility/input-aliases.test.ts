@@ -6,7 +6,7 @@ import { TraceReader } from "../../model-check/oracle/traces/trace-reader.ts"
 import { changed, sabotaged } from "../../model-check/suites/sabotage.ts"
 import { judgeTrace } from "../../model-check/testing/trace-assertion.ts"
 import { check } from "../../model-check/touchstone.ts"
-import { fifo, ignore, type Model, register, variant } from "../../src/index.ts"
+import { type AnyModel, fifo, ignore, register, variant } from "../../src/index.ts"
 import { raftCluster, type ServiceProfile } from "../../src/replication/index.ts"
 
 const clusterWith = (profile?: ServiceProfile) =>
@@ -17,21 +17,21 @@ const clusterWith = (profile?: ServiceProfile) =>
 
 const isFirstChange = (state: any): boolean => state.log.every(({ members }: any) => members === null)
 
-const modelOf = ({ always, model }: ReturnType<typeof clusterWith>): Model<any> =>
+const modelOf = ({ always, model }: ReturnType<typeof clusterWith>): AnyModel =>
   model({ changesOnce: always((s: any) => s.state.s1.log.filter(({ members }: any) => members !== null).length < 2) })
 
 /** Guards some actions, so that they make only the first change. */
-const guards = ({ actions }: Model<any>, ...names: ReadonlyArray<string>) =>
+const guards = ({ actions }: AnyModel, ...names: ReadonlyArray<string>) =>
   Object.fromEntries(names.map((name) => [name, {
     ...actions[name],
     run: (s: any, args: any) => isFirstChange(s.state.s1) && actions[name].run(s, args),
   }]))
 
-const guarded = (model: Model<any>, ...names: ReadonlyArray<string>) =>
+const guarded = (model: AnyModel, ...names: ReadonlyArray<string>) =>
   variant(model, "guarded", () => ({ actions: guards(model, ...names) }))
 
 /** The bound on the depth keeps the network finite. */
-const checked = (model: Model<any>) => Effect.runPromise(check(model, { maxDepth: 16 }))
+const checked = (model: AnyModel) => Effect.runPromise(check(model, { maxDepth: 16 }))
 
 const plain = modelOf(clusterWith())
 

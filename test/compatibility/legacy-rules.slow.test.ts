@@ -14,7 +14,7 @@ import { Explorer } from "../../model-check/explorer/explorer.ts"
 import { parsePath } from "../../model-check/report/trace/explorer-path.ts"
 import { replay } from "../../model-check/testing/replay.ts"
 import { check, type CheckOptions } from "../../model-check/touchstone.ts"
-import type { Model } from "../../src/index.ts"
+import type { AnyModel } from "../../src/index.ts"
 import { env, root } from "../model-check/touchstone.ts"
 import { releasedProject } from "./project.ts"
 
@@ -38,7 +38,7 @@ const copyOf = (name: string, from = project): string => {
 /** Each search reserves address space for its memory limit, and too much of that keeps this process from forking. */
 const limited = () => ({ memory: process.memoryUsage.rss() + 2 ** 28 })
 
-const resumed = (model: Model<any>, folder: string, options: CheckOptions = {}) =>
+const resumed = (model: AnyModel, folder: string, options: CheckOptions = {}) =>
   Effect.runPromise(check(model, { keepGoing: true, ...limited(), ...options, checkpoint: { folder } }))
 
 const resumeCommand = (name: string) => {

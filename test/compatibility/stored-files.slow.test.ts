@@ -8,7 +8,7 @@ import { CheckResult } from "../../model-check/report/reporters/result-schema.ts
 import { isSuite } from "../../model-check/suite-definition/suite.ts"
 import * as twoPhaseCommit from "../../model-check/suites/commit/two-phase-commit.ts"
 import { replay, traceCodec } from "../../model-check/testing/replay.ts"
-import type { Model } from "../../src/index.ts"
+import type { AnyModel } from "../../src/index.ts"
 import { run } from "../model-check/cli/in-process.ts"
 import { releaseReservedMemory } from "../model-check/engine/checkpoint/reserved-memory.ts"
 import { runnersInMemory, searchAsRunner } from "../model-check/engine/cluster/runners-in-memory.ts"
@@ -57,7 +57,7 @@ describe("a checkpoint of 0.3.0", () => {
     const checkpoint = { folder: join(project, `edited-${name}`) }
     cpSync(join(import.meta.dirname, "0.3.0/checkpoints", name), checkpoint.folder, { recursive: true })
     writeFileSync(join(project, `${name}.mjs`), textOf("models.mjs").replace(from, to))
-    const edited = (await imported(`${name}.mjs`))[name] as Model<any>
+    const edited = (await imported(`${name}.mjs`))[name] as AnyModel
     await expect(Effect.runPromise(check(edited, { checkpoint }))).rejects.toThrow(reason)
     expect(await Effect.runPromise(check(examples[name], { checkpoint }))).toMatchObject(RELEASED[name])
   })
@@ -71,7 +71,7 @@ it.each(
     [4, "live", 91, { distinct: 432, generated: 1_729, depth: 17 }, ["holds", "holds", "holds", "violated"]],
   ] as const,
 )("a checkpoint of 0.4.0 in format %i resumes", async (format, name, stored, whole, verdicts) => {
-  const model = (await import(pathToFileURL(join(later, "models.mjs")).href))[name] as Model<any>
+  const model = (await import(pathToFileURL(join(later, "models.mjs")).href))[name] as AnyModel
   const folder = join(later, "checkpoints", name)
   expect(JSON.parse(readFileSync(join(folder, "search.json"), "utf8"))).toMatchObject({ format })
   const options = { checkpoint: { folder }, keepGoing: true }

@@ -5,7 +5,13 @@
  */
 import { acceptingDataLoss } from "../../model-check/suites/data-loss.ts"
 import { withDeafServer } from "../../model-check/suites/replication/deaf-server.ts"
-import { InvalidDefinition, type Model, type Properties, type Property, system as systemOf } from "../../src/index.ts"
+import {
+  type AnyModel,
+  InvalidDefinition,
+  type Properties,
+  type Property,
+  system as systemOf,
+} from "../../src/index.ts"
 import type { AnyState } from "../../src/model/actions/action.ts"
 import { isModel } from "../../src/model/model.ts"
 import { orderIndependent } from "../../src/model/reduction/order-independent.ts"
@@ -24,7 +30,7 @@ const limitsOf = ({ faults }: Cell, own?: Partial<Limits>): Limits => {
 
 /** One of the checks of a cell. */
 export interface CellModel {
-  readonly model: Model<any>
+  readonly model: AnyModel
   readonly limits: Limits
 }
 
@@ -51,8 +57,8 @@ const build = (matrix: FaultMatrix, cell: Cell): ReadonlyArray<CellModel> => {
   const haveOccurred = (before: AnyState, after: AnyState): boolean =>
     events.every(({ kind }) => kind === "throws" ? hasThrown(after) : before.left[kind] === 0)
 
-  const modelOf = (given: Properties | Model<any>, witnesses: Properties, own?: Partial<Limits>): CellModel => {
-    const declared: Model<any> = isModel(given) ? given : system.model(given)
+  const modelOf = (given: Properties | AnyModel, witnesses: Properties, own?: Partial<Limits>): CellModel => {
+    const declared: AnyModel = isModel(given) ? given : system.model(given)
     for (const [kind, { length }] of Map.groupBy(events, ({ kind }) => kind)) {
       if (kind !== "throws" && (declared.initial[0] as AnyState).left[kind] !== length) {
         throw new Error(`"${matrix.title}" does not pass the budget for ${kind} to its model`)

@@ -5,7 +5,7 @@
  */
 import { namesIn } from "../../model-check/suite-definition/witness.ts"
 import { connections, type FaultBudget, fifo, unordered } from "../../src/index.ts"
-import { isModel, type Model } from "../../src/model/model.ts"
+import { type AnyModel, isModel } from "../../src/model/model.ts"
 import type { Processes } from "../../src/system/blueprint.ts"
 import type { Order } from "../../src/system/environment/network.ts"
 import { type BudgetName, FAULTS } from "../../src/system/faults/fault.ts"
@@ -66,7 +66,7 @@ const needsNoFolder = ({ afterDataLoss, durable, unforced }: AnyProcess): boolea
   afterDataLoss !== undefined || Object.keys({ ...durable, ...unforced }).length === 0
 
 /** Whether a guard rules out steps while faults may occur. That of `stabilizing` applies only after they have ended. */
-const restrictsSchedules = ({ actions, assumptions = [] }: Model<any>): boolean =>
+const restrictsSchedules = ({ actions, assumptions = [] }: AnyModel): boolean =>
   assumptions.filter(({ kind }) => kind === "guard").length > Number("stabilize" in actions)
 
 /** All faults that can occur on a network. */

@@ -11,7 +11,7 @@ import { loopText } from "../../model-check/report/trace/lasso-text.ts"
 import { stepSentence } from "../../model-check/report/trace/step-sentence.ts"
 import { traceLines } from "../../model-check/report/trace/trace.ts"
 import { withoutProperties } from "../../model-check/suite-definition/witness.ts"
-import { InvalidDefinition, type Model } from "../../src/index.ts"
+import { type AnyModel, InvalidDefinition } from "../../src/index.ts"
 import { type CellModel, modelsOf } from "./cell-models.ts"
 import { type Cell, includes } from "./cells.ts"
 import { type FaultMatrix, REJECTED } from "./declaration.ts"
@@ -38,7 +38,7 @@ export interface CellResult {
   readonly failures: ReadonlyArray<Failure>
 }
 
-const failureOf = (model: Model<any>, { name, trace }: Pick<PropertyResult, "name" | "trace">): Failure => {
+const failureOf = (model: AnyModel, { name, trace }: Pick<PropertyResult, "name" | "trace">): Failure => {
   if (trace === undefined) return { property: name, kind: "unreached", sentences: [], trace: [] }
   const steps = trace.steps.slice(1).map((step, index) => stepSentence(model, trace.steps[index].state, step))
   const sentences = [...steps, loopText(trace)].filter((sentence) => sentence !== undefined)
@@ -50,7 +50,7 @@ const checkModel = async (
   mayFail: (property: string) => boolean,
 ): Promise<CellResult> => {
   const decided: Array<PropertyResult> = []
-  const undecided = (): Model<any> => withoutProperties(model, decided.map(({ name }) => name))
+  const undecided = (): AnyModel => withoutProperties(model, decided.map(({ name }) => name))
   const unreached = (): ReadonlyArray<string> =>
     Object.entries(undecided().properties).filter(([, { kind }]) => kind === "reachable").map(([name]) => name)
   const decide = async (options: CheckOptions): Promise<void> => {

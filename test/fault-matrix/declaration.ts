@@ -7,7 +7,7 @@
  * @module
  */
 import type { Fuzzing } from "../../model-check/suite-definition/expected.ts"
-import type { Faults, Model, Network, Properties } from "../../src/index.ts"
+import type { AnyModel, Faults, Network, Properties } from "../../src/index.ts"
 import type { AnyState } from "../../src/model/actions/action.ts"
 import type { SystemDefinition } from "../../src/system/blueprint.ts"
 import type { Order } from "../../src/system/environment/network.ts"
@@ -28,7 +28,7 @@ export interface Environment {
 /** The part of a system that the generator needs. */
 export interface AnySystem {
   readonly definition: SystemDefinition<any, any, any, any, any>
-  readonly model: (properties: any) => Model<any>
+  readonly model: (properties: any) => AnyModel
 }
 
 /** An assumption that the protocol's documentation states. Some cell must show that it is needed. */
@@ -72,9 +72,9 @@ export interface FaultMatrix<S extends AnySystem = any> {
   readonly hasThrown?: (state: AnyState) => boolean
   readonly system: (environment: Environment) => S
   /** The safety properties; or a model that has them. */
-  readonly safety: (system: NoInfer<S>, environment: Environment) => Properties | Model<any>
+  readonly safety: (system: NoInfer<S>, environment: Environment) => Properties | AnyModel
   /** The progress properties; or a model that has them, if they need timing assumptions or other budgets. */
-  readonly progress: (system: NoInfer<S>, environment: Environment) => Properties | Model<any>
+  readonly progress: (system: NoInfer<S>, environment: Environment) => Properties | AnyModel
   /** Whether a step completes some work: a participant decides, or a client gets its lock or its result. */
   readonly completes: (before: AnyState, after: AnyState) => boolean
   readonly assumptions: ReadonlyArray<StatedAssumption>

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { suites } from "../../model-check/suites/index.ts"
-import { type Model, range, variant } from "../../src/index.ts"
+import { type AnyModel, range, variant } from "../../src/index.ts"
 import { all, models, replay } from "../support/replay.ts"
 import { search } from "./fuzz.ts"
 
@@ -103,7 +103,7 @@ const isRun = ([suite]: typeof large[number]): boolean =>
   (suite !== "balance/rendezvous" &&
     !suites.find(({ name }) => name === suite)?.configurations.some(({ expected }) => isFuzzed(expected)))
 
-const modelOf = (suite: string, configuration: string, constants: object): Model<any> => {
+const modelOf = (suite: string, configuration: string, constants: object): AnyModel => {
   const found = suites.find(({ name }) => name === suite)?.configurations.find(({ name }) => name === configuration)
   if (found === undefined) throw new Error(`there is no configuration ${suite}/${configuration}`)
   const model = found.model({ ...found.constants, ...constants })
@@ -112,7 +112,7 @@ const modelOf = (suite: string, configuration: string, constants: object): Model
 }
 
 /** Fails with a shrunk counterexample if a walk violates a property, and also if no walk reaches a witness. */
-const fuzz = (model: Model<any>, enough: number, depth: number): void => {
+const fuzz = (model: AnyModel, enough: number, depth: number): void => {
   const effort = { walks: Math.max(enough, 10_000), enough, depth, seed: replay.seed, shrinks: true }
   const { counterexample, unreached } = search(model, effort)
   expect(counterexample?.toString()).toBeUndefined()

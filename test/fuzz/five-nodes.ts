@@ -4,7 +4,7 @@
  * @module
  */
 import { suites } from "../../model-check/suites/index.ts"
-import type { Model } from "../../src/index.ts"
+import type { AnyModel } from "../../src/index.ts"
 
 type Constants = { readonly [constant: string]: unknown }
 
@@ -12,7 +12,7 @@ type Constants = { readonly [constant: string]: unknown }
 export interface SeededBug {
   readonly name: string
   readonly property: string
-  readonly model: () => Model<any>
+  readonly model: () => AnyModel
 }
 
 /** Load balancers are not distributed, and published specifications and tutorials are not our protocols. */

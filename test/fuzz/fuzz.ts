@@ -5,7 +5,7 @@
  */
 import * as fc from "fast-check"
 import { behaviours, type FuzzedBehaviour } from "../../model-check/testing/fast-check/index.ts"
-import type { Model } from "../../src/index.ts"
+import type { AnyModel } from "../../src/index.ts"
 
 /** How long to fuzz. */
 export interface Effort {
@@ -29,7 +29,7 @@ export interface Fuzzed {
 
 /** Searches for a violation with guided walks. */
 export const search = (
-  model: Model<any>,
+  model: AnyModel,
   { depth, enough = Infinity, seed, shrinks = false, walks }: Effort,
 ): Fuzzed => {
   const arbitrary = behaviours(model, { depth, guided: true })

@@ -8,7 +8,7 @@ import { guidedWalks } from "../../model-check/engine/walk/guided-walk.ts"
 import { type Segments, walks } from "../../model-check/engine/walk/walk.ts"
 import { showArguments } from "../../model-check/report/text/value.ts"
 import { traceLines } from "../../model-check/report/trace/trace.ts"
-import type { Model } from "../../src/index.ts"
+import type { AnyModel } from "../../src/index.ts"
 
 /** A walk that violates a property. */
 export interface Failing {
@@ -19,7 +19,7 @@ export interface Failing {
 
 /** Searches for a violation in at most `maxWalks` walks of at most `steps` steps, with slow steps or in `bursts`. */
 export const searchGuided = (
-  model: Model<any>,
+  model: AnyModel,
   maxWalks: number,
   steps: number,
   seed: number,
@@ -44,7 +44,7 @@ export const searchGuided = (
  * The property that a walk violates nothing. A failure shows the trace and its numbers. These shrink in length and in
  * value, since each smaller number may choose a shorter path.
  */
-const noViolation = (model: Model<any>): fc.IProperty<[Segments]> => {
+const noViolation = (model: AnyModel): fc.IProperty<[Segments]> => {
   const walk = walks(model)
   return fc.property(fc.array(fc.array(fc.nat())), (segments) => {
     const walked = walk(...segments)
@@ -60,5 +60,5 @@ const noViolation = (model: Model<any>): fc.IProperty<[Segments]> => {
 }
 
 /** Shrinks a walk that fails. */
-export const shrink = (model: Model<any>, segments: Segments): fc.RunDetails<[Segments]> =>
+export const shrink = (model: AnyModel, segments: Segments): fc.RunDetails<[Segments]> =>
   fc.check(noViolation(model), { examples: [[segments]], numRuns: 1 })

@@ -4,7 +4,7 @@
  * @module
  */
 import { suites } from "../../model-check/suites/index.ts"
-import { type Model, ValueOutsideDomain } from "../../src/index.ts"
+import { type AnyModel, ValueOutsideDomain } from "../../src/index.ts"
 import { BUDGETS } from "./five-nodes.ts"
 import { search } from "./fuzz.ts"
 
@@ -16,7 +16,7 @@ export const STEPS_AMONG_FIVE = [STEPS, 100]
 /** A configuration that is expected to violate a property. */
 export interface SeededBug {
   readonly name: string
-  readonly model: Model<any>
+  readonly model: AnyModel
   /** The length of a shortest counterexample, in steps. */
   readonly shortest: number | undefined
 }
@@ -77,7 +77,7 @@ export interface Found {
  * Searches for a violation in at most `bound` walks. A value outside its variable's domain is one too, as it violates
  * `TypeOK` in TLA+; it ends the search without a count, so it is reported with the whole bound.
  */
-export const find = (model: Model<any>, seed: number, bound: number, shrinks: boolean): Found | undefined => {
+export const find = (model: AnyModel, seed: number, bound: number, shrinks: boolean): Found | undefined => {
   try {
     const { counterexample, walks } = search(model, { walks: bound, depth: STEPS, seed, shrinks })
     return counterexample && { runs: walks, steps: shrinks ? counterexample.steps.length - 1 : undefined }

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { check, graph } from "../../model-check/check/check.ts"
 import { walks } from "../../model-check/engine/walk/walk.ts"
 import { checkResult, outcomeText, plain, summaryText } from "../../model-check/index.ts"
-import { fifo, machine, type Model, named, type Properties, system, variables } from "../../src/index.ts"
+import { type AnyModel, fifo, machine, named, type Properties, system, variables } from "../../src/index.ts"
 
 const { action, always, deadlockFree, model, reachable, refines, step } = variables({ n: Schema.Int })
 
@@ -16,12 +16,12 @@ const counter = (properties: Properties = {}, constraint: (s: { readonly n: numb
     properties,
     constraint,
   })
-const report = (model: Model<any>, options = {}) => Effect.runSync(check(model, options))
+const report = (model: AnyModel, options = {}) => Effect.runSync(check(model, options))
 const verdictOf = (properties: Properties, options = {}) => {
   const { properties: results, verdict } = report(counter(properties), options)
   return [verdict, ...results.map((result) => [result.verdict, (result.trace?.steps.length ?? 0) - 1])]
 }
-const errorOf = (model: Model<any>) => Effect.runSync(Effect.flip(check(model))).reason
+const errorOf = (model: AnyModel) => Effect.runSync(Effect.flip(check(model))).reason
 
 describe.each([{}, { exact: true }, { search: "dfs" }, { search: "dfs", maxDepth: 20 }])(
   "within a constraint, %j",
@@ -103,7 +103,7 @@ describe("a constraint", () => {
 
   it("is reported in text and in JSON", () => {
     const about = { suite: "mine", configuration: "small", constants: {}, expected: { verdict: "holds" as const } }
-    const outcomeOf = (model: Model<any>) => ({ ...about, model, report: report(model) })
+    const outcomeOf = (model: AnyModel) => ({ ...about, model, report: report(model) })
     const within = outcomeOf(counter())
     expect(outcomeText(within, plain)).toContain(
       "  only within the constraint: 1 state outside it was checked but not expanded\n",

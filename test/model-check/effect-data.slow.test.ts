@@ -24,7 +24,7 @@ import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../model-check/check/check.ts"
 import { checkResult } from "../../model-check/report/reporters/json.ts"
 import { showValue } from "../../model-check/report/text/value.ts"
-import { add, type Model, set, variables } from "../../src/index.ts"
+import { add, type AnyModel, set, variables } from "../../src/index.ts"
 
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]
 
@@ -425,7 +425,7 @@ const isFrozen = (value: unknown): boolean =>
   && Object.isFrozen(value)
 
 /** A model that assigns each equal value and the different one, and collects the equal ones in a set. */
-const modelOf = ({ equal, other, schema }: Row, given: Array<unknown>): Model<any> => {
+const modelOf = ({ equal, other, schema }: Row, given: Array<unknown>): AnyModel => {
   const { action, model } = variables({ value: schema, seen: set(schema) })
   const make = (from: () => unknown) => {
     const value = from()

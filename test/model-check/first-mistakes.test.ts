@@ -6,11 +6,11 @@ import { check, graph } from "../../model-check/check/check.ts"
 import { CompiledModel } from "../../model-check/engine/step/compiled-model.ts"
 import { outcomeText } from "../../model-check/report/reporters/outcome-text.ts"
 import { plain } from "../../model-check/report/reporters/text.ts"
-import { fair, machine, type Model, named, system, unordered, variables } from "../../src/index.ts"
+import { type AnyModel, fair, machine, named, system, unordered, variables } from "../../src/index.ts"
 
 const { action, always, eventually, model } = variables({ on: Schema.Boolean })
 const switchOn = action((s) => !s.on && { on: true })
-const failure = (of: Model<any>) => Effect.runSync(Effect.flip(check(of))).reason
+const failure = (of: AnyModel) => Effect.runSync(Effect.flip(check(of))).reason
 
 const Ping = Schema.TaggedStruct("Ping", {})
 const { next, process: processOf, send } = machine({ messages: Ping })

@@ -4,9 +4,9 @@ import { check, type CheckOptions } from "../../model-check/check/check.ts"
 import { changes, traceLines } from "../../model-check/report/trace/trace.ts"
 import {
   add,
+  type AnyModel,
   ignore,
   machine,
-  type Model,
   named,
   record,
   remove,
@@ -19,7 +19,7 @@ import {
 
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]
 
-const verdicts = (model: Model<any>) =>
+const verdicts = (model: AnyModel) =>
   MODES.map((mode) => {
     const { distinct, verdict } = Effect.runSync(check(model, { ...mode, keepGoing: true }))
     return { verdict, distinct }
@@ -27,7 +27,7 @@ const verdicts = (model: Model<any>) =>
 
 const everywhere = (verdict: "holds" | "violated", distinct: number) => MODES.map(() => ({ verdict, distinct }))
 
-const failures = (model: Model<any>) =>
+const failures = (model: AnyModel) =>
   MODES.map((mode) => {
     const { reason: error } = Effect.runSync(Effect.flip(check(model, mode)))
     return { tag: error._tag, message: error.message }

@@ -1,13 +1,13 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../model-check/check/check.ts"
-import { machine, type Model, named, set, struct, system, unordered, variables } from "../../src/index.ts"
+import { type AnyModel, machine, named, set, struct, system, unordered, variables } from "../../src/index.ts"
 
 /** Bypasses the type checker, as plain JavaScript would. */
 const untyped = (of: unknown) => of as never
 
 /** The error of a faulty model, whether it occurs during construction or exploration. */
-const errorOf = async (make: () => Model<any>): Promise<{ readonly _tag: string; readonly message: string }> =>
+const errorOf = async (make: () => AnyModel): Promise<{ readonly _tag: string; readonly message: string }> =>
   Effect.runPromise(
     Effect.suspend(() => check(make())).pipe(
       Effect.as({ _tag: "Nothing", message: "" }),
@@ -42,7 +42,7 @@ cyclicMap.set("self", cyclicMap)
 const deep = Array.from({ length: 100_000 }).reduce<unknown>((inner) => [inner], 1)
 
 describe("an error message names the problem and its location", () => {
-  it.for<readonly [name: string, make: () => Model<any>, tag: string, message: string]>([
+  it.for<readonly [name: string, make: () => AnyModel, tag: string, message: string]>([
     [
       "a part of a value is missing",
       () =>

@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../model-check/check/check.ts"
 import { walks } from "../../model-check/engine/walk/walk.ts"
 import {
+  type AnyModel,
   bag,
   type FiniteSet,
-  type Model,
   names,
   range,
   record,
@@ -18,11 +18,11 @@ import {
 /** The search modes to test. */
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]
 
-const reports = (model: Model<any>, options: CheckOptions = {}) =>
+const reports = (model: AnyModel, options: CheckOptions = {}) =>
   MODES.map((mode) => Effect.runSync(check(model, { ...mode, ...options })))
 
 /** The error message of a model in each search mode and in a random walk. */
-const errorsOf = (model: Model<any>): ReadonlyArray<string> => [
+const errorsOf = (model: AnyModel): ReadonlyArray<string> => [
   ...MODES.map((mode) => Effect.runSync(Effect.flip(check(model, mode))).message),
   (() => {
     try {

@@ -8,8 +8,8 @@ import { outcomeText } from "../../model-check/report/reporters/outcome-text.ts"
 import { plain } from "../../model-check/report/reporters/text.ts"
 import {
   add,
+  type AnyModel,
   InvalidDefinition,
-  type Model,
   names,
   range,
   record,
@@ -22,7 +22,7 @@ import { naiveTwin } from "../support/naive-twin.ts"
 import { slow } from "../support/slow.ts"
 
 /** Checks a model, compares the counts with the twin's, and makes every kind of report of it. */
-const run = async (model: Model<any>): Promise<string> => {
+const run = async (model: AnyModel): Promise<string> => {
   const report = await Effect.runPromise(check(model, { keepGoing: true }))
   expect(report).toMatchObject(naiveTwin(model).verdict === "incomplete" ? {} : counts(model))
   const drawn = await Effect.runPromise(graph(model, 1_000))
@@ -39,7 +39,7 @@ const run = async (model: Model<any>): Promise<string> => {
   expect(JSON.parse(JSON.stringify(checkResult(outcome)))).toMatchObject({ distinct: report.distinct })
   return outcomeText(outcome, plain, true)
 }
-const counts = (model: Model<any>) => {
+const counts = (model: AnyModel) => {
   const { depth, distinct, generated, verdict } = naiveTwin(model)
   return { depth, distinct, generated, verdict }
 }

@@ -2,17 +2,29 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../model-check/check/check.ts"
 import { walks } from "../../model-check/engine/walk/walk.ts"
-import { add, append, bag, type Model, range, record, remove, set, struct, tail, variables } from "../../src/index.ts"
+import {
+  add,
+  type AnyModel,
+  append,
+  bag,
+  range,
+  record,
+  remove,
+  set,
+  struct,
+  tail,
+  variables,
+} from "../../src/index.ts"
 import { explore } from "../support/explore.ts"
 
 /** The search modes to test. */
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]
 
-const verdicts = (model: Model<any>) => MODES.map((mode) => Effect.runSync(check(model, mode)).verdict)
+const verdicts = (model: AnyModel) => MODES.map((mode) => Effect.runSync(check(model, mode)).verdict)
 const everywhere = (verdict: string) => MODES.map(() => verdict)
 
 /** The error message of a model in each search mode and in a random walk. */
-const errorsOf = (model: Model<any>): ReadonlyArray<string> => [
+const errorsOf = (model: AnyModel): ReadonlyArray<string> => [
   ...MODES.map((mode) => Effect.runSync(Effect.flip(check(model, mode))).message),
   (() => {
     try {
@@ -25,7 +37,7 @@ const errorsOf = (model: Model<any>): ReadonlyArray<string> => [
 ]
 
 /** All reachable states, each as JSON, sorted. */
-const states = (model: Model<any>) => explore(model, 1_000).states.map((state) => JSON.stringify(state)).toSorted()
+const states = (model: AnyModel) => explore(model, 1_000).states.map((state) => JSON.stringify(state)).toSorted()
 
 /** Bypasses the type checker, as plain JavaScript would. */
 const untyped = (of: unknown) => of as never

@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../model-check/check/check.ts"
-import { type Actions, add, implies, type Model, range, set, variables } from "../../src/index.ts"
+import { type Actions, add, type AnyModel, implies, range, set, variables } from "../../src/index.ts"
 import { MILESTONES } from "../../src/model/actions/update.ts"
 
 const { action, always, each, model, reachable, step } = variables({
@@ -9,10 +9,10 @@ const { action, always, each, model, reachable, step } = variables({
   sent: set(Schema.Struct({ to: Schema.Literals([1, 2]) })),
 })
 const increment = action((s) => s.n < 3 && { n: s.n === 0 ? 1 : s.n === 1 ? 2 : 3 })
-const counter = (properties: Model<any>["properties"], actions: Actions<any> = {}) =>
+const counter = (properties: AnyModel["properties"], actions: Actions<any> = {}) =>
   model({ name: "counter", initial: { n: 0, sent: [] }, actions: { increment, ...actions }, properties })
 
-const run = (of: Model<any>, options?: CheckOptions) => Effect.runSync(check(of, options))
+const run = (of: AnyModel, options?: CheckOptions) => Effect.runSync(check(of, options))
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }, { keepGoing: true }]
 
 describe("vacuity", () => {

@@ -2,12 +2,12 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../model-check/check/check.ts"
 import type { Report } from "../../model-check/engine/report.ts"
-import { add, bag, type Model, range, record, set, struct, variables } from "../../src/index.ts"
+import { add, type AnyModel, bag, range, record, set, struct, variables } from "../../src/index.ts"
 
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }]
 
 /** The result of a model in each mode: verdict, number of states, and length of a shortest counterexample. */
-const everywhere = async (model: Model<any>, keepGoing = true): Promise<ReadonlyArray<unknown>> =>
+const everywhere = async (model: AnyModel, keepGoing = true): Promise<ReadonlyArray<unknown>> =>
   Promise.all(MODES.map(async (mode) => {
     const { distinct, properties, verdict }: Report = await Effect.runPromise(check(model, { ...mode, keepGoing }))
     const trace = mode.search === undefined ? properties.find(({ trace }) => trace !== undefined)?.trace : undefined
@@ -24,8 +24,7 @@ const inEveryMode = (verdict: "holds" | "violated", distinct: number, steps?: nu
     ...(steps !== undefined && mode.search === undefined && { steps }),
   }))
 
-const failure = async (model: Model<any>): Promise<string> =>
-  (await Effect.runPromise(Effect.flip(check(model)))).message
+const failure = async (model: AnyModel): Promise<string> => (await Effect.runPromise(Effect.flip(check(model)))).message
 
 describe("a part of the state that is stored as a value", () => {
   const votes = record(["a", "b"], Schema.Boolean)

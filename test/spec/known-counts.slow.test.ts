@@ -16,11 +16,11 @@ import {
   TwoPhase,
   Voting,
 } from "../../spec/tla/index.ts"
-import { add, majorities, type Model, names, variant } from "../../src/index.ts"
+import { add, type AnyModel, majorities, names, variant } from "../../src/index.ts"
 import { naiveTwin } from "../support/naive-twin.ts"
 import { all } from "../support/replay.ts"
 
-type Known = readonly [name: string, model: Model<any>, counts: readonly [number, number, number]]
+type Known = readonly [name: string, model: AnyModel, counts: readonly [number, number, number]]
 
 /** Distinct states, generated states and levels that TLC reports for the public specifications. */
 const known: ReadonlyArray<Known> = [

@@ -4,13 +4,13 @@ import { check } from "../../model-check/check/check.ts"
 import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { replay } from "../../model-check/testing/replay.ts"
-import type { Model, Trace } from "../../src/index.ts"
+import type { AnyModel, Trace } from "../../src/index.ts"
 import { naiveTwin } from "../support/naive-twin.ts"
 
 /** The twin is slow, so it gets only the bugs that the engine finds within this many states. */
 const MAX_STATES = 5_000
 
-const isFoundSoon = (model: Model<any>): boolean => {
+const isFoundSoon = (model: AnyModel): boolean => {
   const search = new ExplicitSearch(model, { maxStates: MAX_STATES })
   while (!search.run(1_000));
   return search.report().verdict === "violated"

@@ -14,6 +14,7 @@ const { compilerOptions } = JSON.parse(readFileSync(`${root}tsconfig.json`, "utf
   readonly compilerOptions: object
 }
 const paths = ["spec/*/*.ts", "model-check/suites/*/*.ts"].flatMap((pattern) => globSync(pattern, { cwd: root }))
+  .filter((path) => !path.endsWith(".page.ts"))
   .toSorted()
 
 const CONSTRUCTORS = new Set(["action", "always", "deadlockFree", "reachable", "refines", "step"])

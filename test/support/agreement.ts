@@ -9,7 +9,7 @@ import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search
 import type { SearchOptions } from "../../model-check/engine/explore/search-options.ts"
 import type { PropertyResult, Report } from "../../model-check/engine/report.ts"
 import { walks } from "../../model-check/engine/walk/walk.ts"
-import type { Model, ModelError } from "../../src/index.ts"
+import type { AnyModel, ModelError } from "../../src/index.ts"
 import { naivelyDecided, naivelyEnded, naiveReplay, naiveTwin, type TwinReport } from "./naive-twin.ts"
 
 /** The random search options for one model. */
@@ -40,7 +40,7 @@ export const choices: fc.Arbitrary<Choices> = fc.record({
 })
 
 /** Explores in time slices of `slice` milliseconds. With 0, the search yields before each call of a model function. */
-const explored = (slice: number) => (model: Model<any>, options: SearchOptions): Report => {
+const explored = (slice: number) => (model: AnyModel, options: SearchOptions): Report => {
   const search = new ExplicitSearch(model, options)
   while (!search.run(slice));
   return search.report()
@@ -74,7 +74,7 @@ const twinSummary = ({ depth, properties, ...counts }: TwinReport, lengths: bool
 })
 
 /** Asserts that every reported trace replays, and decides its property. */
-const expectReplays = (model: Model<any>, results: ReadonlyArray<PropertyResult>): void => {
+const expectReplays = (model: AnyModel, results: ReadonlyArray<PropertyResult>): void => {
   for (const { name, parameters, trace } of results) {
     if (trace !== undefined) expect(naiveReplay(model, trace, name, parameters)).toBeUndefined()
   }
@@ -121,7 +121,7 @@ const errorOf = (run: () => unknown): string | undefined => {
  * @param stateLimit - models with at least this many states are skipped, since the twin is slow.
  * @returns the number of states, 0 if both reject the model, or undefined if it was skipped.
  */
-export const agree = (model: Model<any>, choices: Choices, stateLimit: number): number | undefined => {
+export const agree = (model: AnyModel, choices: Choices, stateLimit: number): number | undefined => {
   const explore = explored(choices.slice)
   const rejections = new Set<string>()
   const twin = naiveTwin(model, { maxStates: stateLimit, onRefused: ({ message }) => rejections.add(message) })

@@ -8,12 +8,12 @@
  * @module
  */
 import type { FairnessWitness, PropertyResult } from "../../model-check/engine/report.ts"
-import type { Model } from "../../src/model/model.ts"
+import type { AnyModel } from "../../src/model/model.ts"
 import type { Liveness } from "../../src/model/properties/liveness.ts"
 import { bindings, naiveInitial, naiveState, type NaiveStep, naiveSteps, type State, text } from "./naive-twin.ts"
 
 /** The fairness obligations that a step fulfils. Faults and stuttering steps fulfil none. */
-const fulfilledBy = (model: Model<any>, before: State, { action, isFault, parameters, state }: NaiveStep) => {
+const fulfilledBy = (model: AnyModel, before: State, { action, isFault, parameters, state }: NaiveStep) => {
   if (isFault || text(state) === text(before)) return []
   const { fairness } = model.actions[action] ?? {}
   const groups = Object.entries(model.fairness ?? {}).filter(([, { actions }]) => actions.includes(action))
@@ -41,10 +41,10 @@ interface Explored {
   >
 }
 
-const isBounded = ({ boundOf, goesOn }: Model<any>, state: State): boolean =>
+const isBounded = ({ boundOf, goesOn }: AnyModel, state: State): boolean =>
   goesOn?.(state) === true || boundOf?.(state) !== undefined
 
-const explore = (model: Model<any>, maxStates: number): Explored | undefined => {
+const explore = (model: AnyModel, maxStates: number): Explored | undefined => {
   const numbers = new Map<string, number>()
   const states: Array<State> = []
   const steps: Array<Explored["steps"][number]> = []
@@ -90,7 +90,7 @@ const reached = (
 
 /** The sets that can be exactly the recurrent states of a fair behaviour. `open` states continue beyond the model. */
 const recurring = (
-  { assumes }: Model<any>,
+  { assumes }: AnyModel,
   { outside, states, steps }: Explored,
   open: StateSet,
 ): ReadonlyArray<StateSet> => {
@@ -121,7 +121,7 @@ const recurring = (
  * @returns `undefined` if the number of states is outside the given range.
  */
 export const naiveLiveness = (
-  model: Model<any>,
+  model: AnyModel,
   { least = 1, most }: { readonly least?: number; readonly most: number },
 ): { readonly [name: string]: "holds" | "violated" | "incomplete" } | undefined => {
   const explored = explore(model, most)
@@ -211,7 +211,7 @@ const invalidWitness = (
  * violate its property. Returns the first problem, if any.
  */
 export const naiveLasso = (
-  model: Model<any>,
+  model: AnyModel,
   { fairness = [], name, parameters = {}, replay, trace }: PropertyResult,
 ) => {
   const { loop = NaN, steps = [] } = trace ?? {}

@@ -10,7 +10,7 @@
  */
 import { Option, Result, Schema, SchemaAST } from "effect"
 import type { Dependent, DependentParameters, Each, Parameter } from "../../src/model/actions/action.ts"
-import type { Model, Property } from "../../src/model/model.ts"
+import type { AnyModel, Property } from "../../src/model/model.ts"
 import type { PlainState, Trace, TraceStep } from "../../src/model/trace.ts"
 import type { FiniteBag, Variable, Variables } from "../../src/model/variables/variable.ts"
 
@@ -418,7 +418,7 @@ const isTerminal = (
  * @param onRefused - receives the error of an instance with an invalid update, which then counts as disabled.
  */
 export const naiveSteps = (
-  { actions, variables }: Model<any>,
+  { actions, variables }: AnyModel,
   state: State,
   onRefused = rethrow,
 ): ReadonlyArray<NaiveStep> =>
@@ -437,18 +437,18 @@ export const naiveSteps = (
     })
   )
 
-const mayEnd = ({ goesOn }: Model<any>, { mayEnd }: Extract<Property, { about: "ends" }>, state: State): boolean =>
+const mayEnd = ({ goesOn }: AnyModel, { mayEnd }: Extract<Property, { about: "ends" }>, state: State): boolean =>
   goesOn?.(state) === true || mayEnd(state)
 
-const successors = (model: Model<any>, state: State, onRefused = rethrow): ReadonlyArray<State> =>
+const successors = (model: AnyModel, state: State, onRefused = rethrow): ReadonlyArray<State> =>
   naiveSteps(model, state, onRefused).map((step) => step.state)
 
 /** The initial states of a model. */
-export const naiveInitial = (model: Model<any>): ReadonlyArray<State> =>
+export const naiveInitial = (model: AnyModel): ReadonlyArray<State> =>
   model.initial.map((state) => naiveState(model, state))
 
 /** Converts a plain state to the twin's representation. */
-export const naiveState = ({ variables }: Model<any>, state: PlainState): State => buildAll(variables, state)
+export const naiveState = ({ variables }: AnyModel, state: PlainState): State => buildAll(variables, state)
 
 /**
  * Explores all reachable states of a model, breadth-first.
@@ -460,7 +460,7 @@ export const naiveState = ({ variables }: Model<any>, state: PlainState): State 
  * @throws TwinModelError, unless `onRefused` is given.
  */
 export const naiveTwin = (
-  model: Model<any>,
+  model: AnyModel,
   { maxDepth = Infinity, maxStates = Infinity, onRefused = rethrow }: {
     readonly maxDepth?: number
     readonly maxStates?: number
@@ -581,7 +581,7 @@ export const naiveTwin = (
 
 /** Applies a refinement mapping to a state. */
 const abstractState = (
-  { variables }: Model<any>,
+  { variables }: AnyModel,
   mapping: { readonly [variable: string]: (state: State) => unknown },
   state: State,
 ): State =>
@@ -606,7 +606,7 @@ export const plain = (value: unknown): unknown =>
  *
  * @throws Error when a step is not enabled.
  */
-export const naiveTrace = ({ actions, initial, variables }: Model<any>, steps: ReadonlyArray<TakenStep>): Trace => {
+export const naiveTrace = ({ actions, initial, variables }: AnyModel, steps: ReadonlyArray<TakenStep>): Trace => {
   let state = buildAll(variables, initial[0])
   const taken: Array<TraceStep> = [{ action: null, parameters: {}, state: plain(state) as PlainState }]
   for (const { action, parameters } of steps) {
@@ -625,7 +625,7 @@ export const naiveTrace = ({ actions, initial, variables }: Model<any>, steps: R
  * @returns the first problem, if any.
  */
 export const naiveReplay = (
-  model: Model<any>,
+  model: AnyModel,
   { steps: [first, ...rest] }: Trace,
   name: string,
   args: Arguments = {},
@@ -678,7 +678,7 @@ export const naiveReplay = (
 }
 
 /** The properties for which some state or step of a trace is a witness or a counterexample. */
-export const naivelyDecided = ({ properties, variables }: Model<any>, { steps }: Trace): ReadonlySet<string> => {
+export const naivelyDecided = ({ properties, variables }: AnyModel, { steps }: Trace): ReadonlySet<string> => {
   const states = steps.map(({ state }) => buildAll(variables, state))
   return new Set(
     Object.entries(properties).flatMap(([name, property]) => {
@@ -698,7 +698,7 @@ export const naivelyDecided = ({ properties, variables }: Model<any>, { steps }:
 }
 
 /** Whether a trace cannot be extended: no step changes its last state, or that state is outside the constraint. */
-export const naivelyEnded = (model: Model<any>, { steps }: Trace): boolean => {
+export const naivelyEnded = (model: AnyModel, { steps }: Trace): boolean => {
   const state = buildAll(model.variables, steps.at(-1)?.state)
   const isWithin = model.constraint === undefined || model.constraint(state)
   return !isWithin || successors(model, state).every((after) => text(after) === text(state))

@@ -7,7 +7,7 @@ import { expect } from "vitest"
 import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../../model-check/engine/report.ts"
 import type { Transitions } from "../../model-check/engine/step/transitions.ts"
-import { type Model, NotSymmetric } from "../../src/index.ts"
+import { type AnyModel, NotSymmetric } from "../../src/index.ts"
 import { naiveReplay } from "./naive-twin.ts"
 import { renamedState } from "./random-symmetry.ts"
 
@@ -20,7 +20,7 @@ const permutations = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray
     : names.flatMap((name) => permutations(names.filter((other) => other !== name)).map((rest) => [name, ...rest]))
 
 /** The report without symmetry reduction, and the brute-force counts of orbits and their outgoing steps. */
-const bruteForce = (model: Model<any>, processes: ReadonlyArray<string>) => {
+const bruteForce = (model: AnyModel, processes: ReadonlyArray<string>) => {
   const states: Array<unknown> = []
   const steps: Array<number> = []
   const observe = ({ layout }: Transitions) => ({
@@ -56,7 +56,7 @@ const verdicts = ({ properties }: Report, isShortest: boolean) =>
  * force. Returns `undefined` if the model is too large.
  */
 export const isRejected = (
-  model: Model<any>,
+  model: AnyModel,
   processes: ReadonlyArray<string>,
   search: "bfs" | "dfs",
 ): boolean | undefined => {

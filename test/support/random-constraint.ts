@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Model, variant } from "../../src/index.ts"
+import { type AnyModel, variant } from "../../src/index.ts"
 
 /** The canonical text of a view or plain value, ignoring the order of sets and bags. */
 const written = (value: unknown): string => {
@@ -20,7 +20,7 @@ const hash = (text: string): number => {
 }
 
 /** Adds a constraint that accepts about three quarters of the values of the variable selected by `choice`. */
-export const constrained = (model: Model<any>, choice: number): Model<any> => {
+export const constrained = (model: AnyModel, choice: number): AnyModel => {
   const names = Object.keys(model.variables)
   const name = names[choice % names.length]
   return variant(model, model.name, () => ({

@@ -6,7 +6,7 @@
  * @module
  */
 import * as fc from "fast-check"
-import { type Model, range, record, set, type State, variables } from "../../src/index.ts"
+import { type AnyModel, range, record, set, type State, variables } from "../../src/index.ts"
 
 const ROWS = [0, 1] as const
 const COLUMNS = [0, 1, 2] as const
@@ -61,7 +61,7 @@ const sums = (forbidden: number) => {
 /** The model of a description. It has at most 128 states. */
 export const randomGrid = (
   description: typeof gridDescription extends fc.Arbitrary<infer D> ? D : never,
-): Model<any> => {
+): AnyModel => {
   const { blocked, forbiddenGrid, forbiddenStep: [from, cell], forbiddenSums, initial, jumps } = description
   const { action, always, model, refines, step } = variables(VARIABLES)
   const jump = action((s) => ({ grid: gridOf(jumps[numberOf(s.grid)] ^ s.marked.size) }))

@@ -7,6 +7,7 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import {
+  type AnyModel,
   type Budget,
   connections,
   defer,
@@ -16,7 +17,6 @@ import {
   fifo,
   ignore,
   machine,
-  type Model,
   named,
   type Properties,
   type System,
@@ -242,7 +242,7 @@ export const definitionOf = ({ environment, p, q }: LiveSystem): SystemDefinitio
 }
 
 /** Phases that change freely, and reach the goal. To refine this with its liveness is to reach the goal eventually. */
-const reaching = (goal: Phase): Model<any> => {
+const reaching = (goal: Phase): AnyModel => {
   const { action, eventually, model } = variables({ phase: PHASES })
   return model({
     name: "reaching",
@@ -275,7 +275,7 @@ export const propertiesOf = ({ goal, of }: LiveSystem, system: System<any>, pref
 const MAX_IN_FLIGHT = 3
 
 /** The model of a system with some properties, under the assumption of its environment. */
-export const modelOf = ({ environment }: LiveSystem, system: System<any>, properties: Properties): Model<any> => {
+export const modelOf = ({ environment }: LiveSystem, system: System<any>, properties: Properties): AnyModel => {
   const inFlight = (s: any): number =>
     environment.order === "unordered" ? s.network.size : Object.values<ReadonlyArray<unknown>>(s.channels).flat().length
   const isSet = environment.order === "unordered" && environment.duplication === "unbounded"

@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import * as fc from "fast-check"
-import { bag, list, type Model, names, record, set, symmetric, variables } from "../../src/index.ts"
+import { type AnyModel, bag, list, names, record, set, symmetric, variables } from "../../src/index.ts"
 
 const VALUES = ["v1", "v2"] as const
 
@@ -190,7 +190,7 @@ export const renamedState = (s: any, rename: (name: string) => string): unknown 
 }
 
 /** Builds the model of a description. */
-export const symmetricModel = (description: Description): Model<any> => {
+export const symmetricModel = (description: Description): AnyModel => {
   const P = symmetric(processesOf(description))
   const V = symmetric(VALUES)
   const messages = P.flatMap((from) => P.flatMap((to) => V.map((value) => ({ from, to, value }))))

@@ -10,6 +10,7 @@ import { Schema } from "effect"
 import * as fc from "fast-check"
 import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import {
+  type AnyModel,
   type Clock,
   connections,
   defer,
@@ -24,7 +25,6 @@ import {
   machine,
   type MachineCommand,
   type MachineState,
-  type Model,
   named,
   type Observation,
   type Reaction,
@@ -376,7 +376,7 @@ export const restartDefaults = (description: SystemDescription) =>
   )
 
 /** Checks a model, and returns its counts and each verdict with the length of its trace. */
-export const checked = (model: Model<any>, maxStates?: number) => {
+export const checked = (model: AnyModel, maxStates?: number) => {
   const search = new ExplicitSearch(model, { keepGoing: true, ...(maxStates !== undefined && { maxStates }) })
   while (!search.run(60_000));
   const { depth, distinct, generated, properties, stuttering } = search.report()
@@ -518,7 +518,7 @@ export const randomSystem = (
   description: SystemDescription,
   system: object = systemOf(description),
   inWhole = (name: string) => name,
-): Model<any> => {
+): AnyModel => {
   const { forbidden, network, recorded } = description
   const names = namesOf(description).map(inWhole)
   const p = inWhole("p")

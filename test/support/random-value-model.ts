@@ -13,10 +13,10 @@
 import { Option, Schema } from "effect"
 import * as fc from "fast-check"
 import {
+  type AnyModel,
   append,
   bag,
   list,
-  type Model,
   names,
   range,
   record,
@@ -535,7 +535,7 @@ const changed = (
 }
 
 /** Builds the model of a description. */
-export const randomValueModel = (description: ValueModelDescription): Model<any> => {
+export const randomValueModel = (description: ValueModelDescription): AnyModel => {
   const { kept, mayLose, moves, outside } = description
   const domains: { readonly [name: string]: Variable } = Object.fromEntries(
     kept.map((of, index) => [`v${index}`, declared(of)]),
@@ -677,7 +677,7 @@ export type LargeModelDescription = typeof largeModelDescription extends fc.Arbi
 /** Builds the large model of a description. */
 export const largeModel = (
   { both, counter, full, members, never, of, order, pairs }: LargeModelDescription,
-): Model<any> => {
+): AnyModel => {
   const all = pairs ? range(0, 17) : range(1, members)
   const { action, always, deadlockFree, each, model, reachable } = variables({
     held: of === "set" ? set(all) : bag(all),

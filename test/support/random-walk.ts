@@ -5,7 +5,7 @@
  */
 import { DISABLED } from "../../model-check/engine/abi.ts"
 import type { Transitions } from "../../model-check/engine/step/transitions.ts"
-import type { Model } from "../../src/index.ts"
+import type { AnyModel } from "../../src/index.ts"
 
 /**
  * Reserves room for the bag copies that an outcome adds, as successor generation does. It takes effect when the layout
@@ -23,7 +23,7 @@ export const reserveCopies = ({ layout, outcomes }: Transitions, outcome: number
  * @param visit - called with each state, when the layout has settled.
  */
 export const walkVectors = (
-  model: Model<any>,
+  model: AnyModel,
   transitions: Transitions,
   choices: ReadonlyArray<number>,
   visit: (words: Int32Array, number: number) => void,

@@ -4,7 +4,7 @@
  * @module
  */
 import { Effect, SchemaAST } from "effect"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Variable, Variables } from "../../../src/model/variables/variable.ts"
 import type { Expressions } from "../../report/trace/expression.ts"
 import { type Selected, UnknownName } from "../load/selection.ts"
@@ -87,7 +87,7 @@ const resolve = (parts: Parts, name: string, within = ""): Resolved => {
 }
 
 /** The path to a variable or to a part of one. Of a process, `p.field` is a field of its local state. */
-const pathIn = (model: Model<any>, name: string): Resolved => {
+const pathIn = (model: AnyModel, name: string): Resolved => {
   const variables = new Map(
     Object.entries(model.variables as Variables).map(([name, variable]): [string, Places] => [name, [variable]]),
   )

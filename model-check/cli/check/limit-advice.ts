@@ -4,7 +4,7 @@
  * @module
  */
 import { Option } from "effect"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { CheckOptions } from "../../check/options.ts"
 import { plan } from "../../check/plan.ts"
 import type { Report, Stopped } from "../../engine/report.ts"
@@ -14,7 +14,7 @@ import { shellWord } from "../shell-word.ts"
 const LIMITS: ReadonlySet<Stopped | undefined> = new Set(["max-states", "max-depth", "max-seconds", "memory"])
 
 /** Whether `--reduce` is not given, and would apply to some phase of this check. */
-export const couldReduce = (model: Model<any>, options: CheckOptions): boolean =>
+export const couldReduce = (model: AnyModel, options: CheckOptions): boolean =>
   options.reduce !== true && Option.exists(
     Option.liftThrowable(plan)(model, { ...options, reduce: true }),
     ({ full, safety = full }) => safety.on.has("reduce"),

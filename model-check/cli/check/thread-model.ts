@@ -6,7 +6,7 @@
 import { Effect } from "effect"
 // Speeds up schemas.
 import "effect/schema/SchemaJITCompiler/enable"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { withoutProperties } from "../../suite-definition/witness.ts"
 import { withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
@@ -27,7 +27,7 @@ export interface Position {
 }
 
 /** Loads the model at a position. */
-export const load = ({ all, omitted = [], position, set, targets, texts }: Position): Promise<Model<any> | undefined> =>
+export const load = ({ all, omitted = [], position, set, targets, texts }: Position): Promise<AnyModel | undefined> =>
   Effect.runPromise(Effect.gen(function*() {
     const suites = yield* suitesFor(targets)
     const found = yield* withFiles(suites, targets)

@@ -8,7 +8,7 @@ import { statSync } from "node:fs"
 import { resolve } from "node:path"
 import { pathToFileURL } from "node:url"
 import { isPromise } from "node:util/types"
-import { isModel, type Model } from "../../../src/model/model.ts"
+import { type AnyModel, isModel } from "../../../src/model/model.ts"
 import { userLocationOf } from "../../../src/model/user-code.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { showLocation } from "../../report/reporters/text.ts"
@@ -26,7 +26,7 @@ export class NoModels extends Data.TaggedError("NoModels")<{ readonly path: stri
 /** The models and suites that a file exports. */
 export interface ModelFile {
   /** The models under their export names; a default export has the name of the model. */
-  readonly models: ReadonlyArray<{ readonly name: string; readonly model: Model<any> }>
+  readonly models: ReadonlyArray<{ readonly name: string; readonly model: AnyModel }>
   readonly suites: ReadonlyArray<Suite>
 }
 
@@ -52,7 +52,7 @@ const collect = (module: object): ModelFile => {
   )
   const promise = exported.find(([, value]) => isPromise(value))
   if (promise !== undefined) throw new Error(`the export ${promise[0]} is a promise; await it and export the result`)
-  const names = new Map<Model<any>, string>()
+  const names = new Map<AnyModel, string>()
   for (const [name, value] of exported) {
     if (isModel(value) && !names.has(value)) names.set(value, name === "default" ? value.name : name)
   }

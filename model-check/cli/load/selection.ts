@@ -5,7 +5,7 @@
  */
 import { Data, Effect } from "effect"
 import { existsSync } from "node:fs"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { nearest, typoCandidates } from "../../../src/model/validation/nearest.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import type { Expressions } from "../../report/trace/expression.ts"
@@ -61,7 +61,7 @@ export interface Selected {
   readonly target: string
   readonly constants: ConstantsOf
   readonly expected: Expected
-  readonly model: Model<any>
+  readonly model: AnyModel
   /** The suite's trace expressions, by name. */
   readonly show: Expressions
 }
@@ -69,7 +69,7 @@ export interface Selected {
 /** A configuration to check, whose model has not been built. Building all shipped models takes seconds. */
 export interface Planned extends Omit<Selected, "model"> {
   readonly isLong: boolean
-  readonly build: () => Model<any>
+  readonly build: () => AnyModel
 }
 
 /** A suite whose holding configurations are all selected, except perhaps long-running ones. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Sought } from "../../../src/model/properties/property.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { DEPTH, HEADER, HI, LO, NUMBER } from "../abi.ts"
@@ -105,7 +105,7 @@ export class Checks {
   readonly #permutedWitnesses = new Map<MemoizedCall, { readonly unit: number; readonly deciding: WitnessBinding }>()
 
   constructor(
-    model: Model<any>,
+    model: AnyModel,
     transitions: Transitions,
     frontier: Frontier,
     successors: Successors,

@@ -4,7 +4,7 @@
  * @module
  */
 import { InvalidDefinition, isModelError, type ModelCall } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { GraphObserver } from "../../../src/model/properties/property.ts"
 import { show } from "../../../src/model/values/show.ts"
 import type { MemoizedCall } from "../memo/call-cache.ts"
@@ -26,7 +26,7 @@ export class GraphProperties implements Observer, Labeller {
   /** The number of states labelled so far. */
   #labelled = 0
 
-  constructor(model: Model<any>, transitions: Transitions) {
+  constructor(model: AnyModel, transitions: Transitions) {
     const { questions } = transitions
     this.#transitions = transitions
     this.#tracked = Object.entries(model.properties).flatMap(([name, property]) => {

@@ -7,7 +7,7 @@
  * @module
  */
 import { InitialStateOutside, InvalidDefinition, type ModelCall, NotBoolean } from "../../../src/model/errors.ts"
-import type { Model, Property } from "../../../src/model/model.ts"
+import type { AnyModel, Property } from "../../../src/model/model.ts"
 import {
   type DeadlockFree,
   PREMISE,
@@ -134,7 +134,7 @@ export class Predicates implements OutcomeImageSource {
   /** The total size of the groups. */
   #bytes = 0
 
-  constructor({ outcomes, questions }: Pick<Transitions, "outcomes" | "questions">, model: Model<any>) {
+  constructor({ outcomes, questions }: Pick<Transitions, "outcomes" | "questions">, model: AnyModel) {
     this.#outcomes = outcomes
     this.#model = model.name
     this.#calls = questions

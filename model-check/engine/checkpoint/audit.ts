@@ -9,7 +9,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { FRESH } from "../abi.ts"
 import type { Exploration } from "../explore/exploration.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
@@ -85,7 +85,7 @@ const adoptExercised = (
  * @throws CheckpointFailed if the model behaves differently; a ModelError; LimitReached.
  */
 export function* audit(
-  model: Model<any>,
+  model: AnyModel,
   options: SearchOptions,
   sampler: Sampler,
   samples: ReadonlyArray<AuditSample> = [sampler.sample],

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import type { Batch, FingerprintSet } from "../state/visited-set.ts"
 import { Sampler } from "./audit-sample.ts"
@@ -19,7 +19,7 @@ type Fingerprints = Pick<FingerprintSet, "count" | "insert">
 
 /** The search that a driver serves. */
 interface Driven {
-  readonly model: Model<any>
+  readonly model: AnyModel
   /** Its limits apply to all threads together. */
   readonly options: SearchOptions
   readonly sizes: {

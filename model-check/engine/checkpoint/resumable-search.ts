@@ -8,7 +8,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Sample } from "../explore/depth-samples.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
@@ -90,7 +90,7 @@ export class ResumableSearch implements LivenessSearch {
   #replayed = 0
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: SearchOptions, folder: OpenFolder, sizes = SIZES) {
+  constructor(model: AnyModel, options: SearchOptions, folder: OpenFolder, sizes = SIZES) {
     validate(options)
     this.#folder = folder
     const memory = new Memory()

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { DEPTH, FRESH, NUMBER } from "../abi.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Exploration } from "../explore/exploration.ts"
@@ -71,7 +71,7 @@ export class SampleSearch implements VisitedSet {
 
   /** @throws a ModelError. */
   constructor(
-    model: Model<any>,
+    model: AnyModel,
     { onCall, seed = 0, symmetry }: SearchOptions,
     samples: ReadonlyArray<AuditSample>,
     unexpanded: ReadonlySet<number>,

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { SearchIdentity } from "../transfer/identity.ts"
 
 /**
@@ -29,5 +29,5 @@ export const LATEST_RELEASE = "0.7.0"
 export const isOutdated = (stored: SearchIdentity): boolean => stored[RELEASE] === undefined
 
 /** The model that a search with this value of {@link RULES} explores. */
-export const modelUnder = (model: Model<any>, rules: string | undefined): Model<any> =>
+export const modelUnder = (model: AnyModel, rules: string | undefined): AnyModel =>
   model.shipped?.earlier.find(({ id }) => id === rules)?.applyTo(model) ?? model

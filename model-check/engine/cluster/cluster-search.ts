@@ -8,7 +8,7 @@
  * @module
  */
 import { isModelError } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { CheckpointDriver } from "../checkpoint/checkpoint-driver.ts"
 import { createRunFolder, hadAnyCheckpoint, release, takeFolder } from "../checkpoint/checkpoint-folder.ts"
 import type { Part } from "../checkpoint/checkpoint.ts"
@@ -62,7 +62,7 @@ class SearchEnded extends Error {}
 
 /** One runner's part of a distributed search. */
 export class ClusterSearch implements Search {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #options: SearchOptions
   readonly #cluster: Required<Pick<Cluster, "runners" | "sizes">> & Cluster
   #runner: Runner
@@ -86,7 +86,7 @@ export class ClusterSearch implements Search {
   #leavesAt = Infinity
 
   /** @throws a ModelError; CheckpointFailed. */
-  constructor(model: Model<any>, options: SearchOptions, { checkpoint, runners, sizes = CLUSTER_SIZES }: Cluster) {
+  constructor(model: AnyModel, options: SearchOptions, { checkpoint, runners, sizes = CLUSTER_SIZES }: Cluster) {
     this.#model = model
     this.#options = options
     const exchange: Runners["exchange"] = async (messages) => {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { CheckpointedSearch } from "../checkpoint/checkpoint-writer.ts"
 import type { Suspension } from "../checkpoint/suspension.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
@@ -73,7 +73,7 @@ class RunnerFrontier extends LevelFrontier {
 
 /** The local search of one process in a cluster. */
 export class Runner implements CheckpointedSearch {
-  readonly model: Model<any>
+  readonly model: AnyModel
   readonly options: SearchOptions
   readonly search: ExplicitSearch
   readonly set: PartitionedSet
@@ -82,7 +82,7 @@ export class Runner implements CheckpointedSearch {
 
   /** @throws a ModelError. */
   constructor(
-    model: Model<any>,
+    model: AnyModel,
     options: SearchOptions,
     { names, self }: Runners,
     { batch, kernel, page }: ClusterSizes,

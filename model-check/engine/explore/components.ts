@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { Checks, type Found } from "../check/checks.ts"
 import { GraphProperties } from "../check/graph-properties.ts"
@@ -73,7 +73,7 @@ export interface Components {
  *
  * @throws a ModelError.
  */
-export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts): Components => {
+export const assemble = (model: AnyModel, options: SearchOptions, parts: Parts): Components => {
   const { exact = false, maxDepth, search = "bfs", seed = 0 } = options
   const { batch = BATCH, choice, memory = new Memory(), observe, stores = inMemory } = parts
   const isWalk = choice !== undefined
@@ -165,7 +165,7 @@ export const assemble = (model: Model<any>, options: SearchOptions, parts: Parts
 }
 
 /** The behaviour that decides a property. */
-const traceOf = (model: Model<any>, { names, paths, store }: Components, found: Found): Trace => {
+const traceOf = (model: AnyModel, { names, paths, store }: Components, found: Found): Trace => {
   const { instance, lasso, renaming, state } = found
   if (lasso !== undefined) return paths.lasso(lasso)
   const trace = paths.to(state, instance)

@@ -6,7 +6,7 @@
  */
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import { isModelError } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Messaging } from "../../../src/model/reduction/messaging.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { isSameValue } from "../../../src/model/values/encoding.ts"
@@ -22,12 +22,12 @@ const lastStates = ({ steps }: Trace, count: 1 | 2): ReadonlyArray<PlainState> =
 
 /** The real traces of one exploration's findings. */
 export class Confirmation {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #exploration: Exploration
   readonly #concretization: Concretization
   readonly #traces = new WeakMap<Found, Trace | undefined>()
 
-  constructor(model: Model<any>, messaging: Messaging<unknown>, exploration: Exploration) {
+  constructor(model: AnyModel, messaging: Messaging<unknown>, exploration: Exploration) {
     this.#model = model
     this.#exploration = exploration
     this.#concretization = new Concretization(model, messaging)

@@ -8,7 +8,7 @@
  * @module
  */
 import { ImpureFunction, InputMutated, isModelError, type ModelCall } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Dependence, Messaging } from "../../../src/model/reduction/messaging.ts"
 import { isOrderIndependent, orderIndependent } from "../../../src/model/reduction/order-independent.ts"
 import { HandlerCache } from "../memo/handler-cache.ts"
@@ -33,7 +33,7 @@ import type { SearchOptions } from "./search-options.ts"
 import type { Search } from "./search.ts"
 
 /** Why the definition of a model rules out the removal of dead messages, if it does. */
-export const deadMessageObstacle = (model: Model<any>): string | undefined => {
+export const deadMessageObstacle = (model: AnyModel): string | undefined => {
   const messaging = model.messaging?.(model) ?? "the model is not a system of processes"
   return typeof messaging === "string" ? messaging : undefined
 }
@@ -54,8 +54,8 @@ const isCounterexample = ({ trace, verdict }: PropertyResult): boolean => verdic
 
 /** One search of a model for which {@link deadMessageObstacle} finds nothing. */
 export class DeadMessageSearch implements Search {
-  readonly #model: Model<any>
-  readonly #messaging: Messaging<Model<any>>
+  readonly #model: AnyModel
+  readonly #messaging: Messaging<AnyModel>
   readonly #stutters: Stutters
   readonly #search: ExplicitSearch
   readonly #confirmation: Confirmation
@@ -75,9 +75,9 @@ export class DeadMessageSearch implements Search {
   #isOver = false
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: SearchOptions, parts: Parts = {}) {
+  constructor(model: AnyModel, options: SearchOptions, parts: Parts = {}) {
     this.#model = model
-    this.#messaging = model.messaging!(model) as Messaging<Model<any>>
+    this.#messaging = model.messaging!(model) as Messaging<AnyModel>
     const { model: searched, stutters } = withStutterInvariants(this.#messaging.model)
     this.#stutters = stutters
     const cleared = <S extends { clear(): void }>(store: S): S => {

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
 import { FIRST_CHECK } from "../thresholds.ts"
 import type { Sample } from "./depth-samples.ts"
@@ -21,7 +21,7 @@ export type DeepeningOptions = Omit<SearchOptions, "search">
 
 /** A sequence of depth-first searches with increasing depth bounds. */
 export class DeepeningSearch implements Search {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #options: DeepeningOptions
   #bound = 1
   #search: ExplicitSearch
@@ -33,7 +33,7 @@ export class DeepeningSearch implements Search {
   #nextCheck: number
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: DeepeningOptions = {}, firstCheck = FIRST_CHECK) {
+  constructor(model: AnyModel, options: DeepeningOptions = {}, firstCheck = FIRST_CHECK) {
     this.#nextCheck = firstCheck
     this.#model = model
     this.#options = options

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { underView } from "../../../src/model/reduction/counter-abstraction.ts"
 import type { Found } from "../check/checks.ts"
 import { LimitReached } from "../memory.ts"
@@ -29,7 +29,7 @@ const GRACE_SHARE = 1 / 10
 
 /** One search of a model. */
 export class ExplicitSearch implements LivenessSearch {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #options: SearchOptions
   readonly #exploration: Exploration
   /** The search for fair cycles that is in progress. */
@@ -46,7 +46,7 @@ export class ExplicitSearch implements LivenessSearch {
    * @param parts - overrides for the default components.
    * @throws a ModelError.
    */
-  constructor(model: Model<any>, options: SearchOptions = {}, parts: Parts = {}) {
+  constructor(model: AnyModel, options: SearchOptions = {}, parts: Parts = {}) {
     validate(options)
     this.#model = underView(model)
     this.#options = options

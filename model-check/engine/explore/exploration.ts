@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { CHANGE, DEPTH, NUMBER } from "../abi.ts"
 import type { Checks } from "../check/checks.ts"
 import type { LivenessChecker } from "../liveness/liveness.ts"
@@ -67,7 +67,7 @@ export class Exploration {
   #hitDepthBound = false
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: SearchOptions, parts: Parts) {
+  constructor(model: AnyModel, options: SearchOptions, parts: Parts) {
     const components = this.#components = assemble(model, options, parts)
     this.counts = components.counts
     this.memory = components.memory

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Milestone, Model, Property } from "../../../src/model/model.ts"
+import type { AnyModel, Milestone, Property } from "../../../src/model/model.ts"
 import { assumptionsOf } from "../../../src/model/properties/assumption.ts"
 import { isLiveness } from "../../../src/model/properties/liveness.ts"
 import type { Trace } from "../../../src/model/trace.ts"
@@ -20,12 +20,12 @@ import { evaluator } from "../step/evaluator.ts"
 
 const WARNING = "warning: "
 
-const withWarnings = (model: Model<any>, milestones: ReadonlySet<string>): ReadonlySet<string> =>
+const withWarnings = (model: AnyModel, milestones: ReadonlySet<string>): ReadonlySet<string> =>
   milestones.union(new Set(model.warnings?.().map((text) => WARNING + text)))
 
 /** The search's `own` remarks, those of the model that it triggered, and the model's warnings and assumptions. */
 export const remarksOn = (
-  model: Model<any>,
+  model: AnyModel,
   milestones: ReadonlySet<string>,
   own: ReadonlyArray<Remark> = [],
 ): Pick<Report, "assumptions" | "caught" | "remarks" | "typedRemarks"> => {
@@ -50,7 +50,7 @@ export const remarksOn = (
  * @param anonymize - replaces symmetric names with a common placeholder.
  */
 export const exercised = (
-  model: Model<any>,
+  model: AnyModel,
   coverage: ReadonlyArray<ActionCoverage>,
   milestones: ReadonlySet<string>,
   vacuity: (name: string, property: Property) => string | undefined,
@@ -101,7 +101,7 @@ export type Extent = "partial" | "explored" | "complete"
 
 /** The results of a search. */
 export class Findings {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #checks: Checks
   readonly #graphProperties: GraphProperties
   readonly #liveness: LivenessChecker
@@ -117,7 +117,7 @@ export class Findings {
   readonly #traces = new Map<Found, Trace>()
 
   constructor(
-    model: Model<any>,
+    model: AnyModel,
     checks: Checks,
     graphProperties: GraphProperties,
     liveness: LivenessChecker,

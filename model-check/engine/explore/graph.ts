@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
 import { LimitReached, type Memory } from "../memory.ts"
 import type { StateGraph } from "../report.ts"
@@ -80,7 +80,7 @@ export class GraphSearch {
    * @param memory - the memory budget to charge.
    * @throws a ModelError.
    */
-  constructor(model: Model<any>, limit: number, memory: Memory) {
+  constructor(model: AnyModel, limit: number, memory: Memory) {
     const observe = (transitions: Transitions) => this.#graph = new Graph(transitions, limit)
     // Listing the graph does not check properties.
     const options = { memory: memory.limit, symmetry: false }

@@ -4,7 +4,7 @@
  * @module
  */
 import { NoInitialState } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import type { Checks } from "../check/checks.ts"
 import type { FactPermutation } from "../reduce/fact-permutation.ts"
@@ -13,7 +13,7 @@ import type { Transitions } from "../step/transitions.ts"
 
 /** Packs the initial states of a model. */
 export class InitialStates {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #transitions: Transitions
   /** The vectors, back to back: an array for each would take many times their size. */
   #words: Int32Array<ArrayBuffer>
@@ -23,7 +23,7 @@ export class InitialStates {
   #packed = 0
 
   /** @throws NoInitialState */
-  constructor(model: Model<any>, transitions: Transitions) {
+  constructor(model: AnyModel, transitions: Transitions) {
     if (model.initial.length === 0) throw new NoInitialState({ model: model.name })
     this.#model = model
     this.#transitions = transitions

@@ -10,7 +10,7 @@
 import type { Action, AnyState } from "../../../src/model/actions/action.ts"
 import { isSequence, sequenceOf } from "../../../src/model/actions/sequence.ts"
 import { FAULT, type Update } from "../../../src/model/actions/update.ts"
-import type { Model, Property } from "../../../src/model/model.ts"
+import type { AnyModel, Property } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { range } from "../../../src/model/variables/domain.ts"
 import { slots } from "../../../src/model/variables/slot.ts"
@@ -67,7 +67,7 @@ const ignoringCounter = (property: Property, variables: Variables): Property => 
  * Restricts a model to one property and a fault budget. When checking for deadlock, a fault over budget stays enabled
  * but leads outside the constraint, so the budget creates no new deadlocks.
  */
-export const withFaults = (model: Model<any>, property: string, { count, inSteps }: Faults): Model<any> => {
+export const withFaults = (model: AnyModel, property: string, { count, inSteps }: Faults): AnyModel => {
   const counter = counterName(model.variables)
   const { constraint = () => true } = model
   const limited = ({ fault, run, ...action }: Action<any>): Action<any> => ({
@@ -99,7 +99,7 @@ export const withFaults = (model: Model<any>, property: string, { count, inSteps
 }
 
 /** Removes the fault counter from a trace of a {@link withFaults} model. */
-export const withoutCounter = ({ variables }: Model<any>, { steps }: Trace): Trace => ({
+export const withoutCounter = ({ variables }: AnyModel, { steps }: Trace): Trace => ({
   steps: steps.map((step) => {
     const { [counterName(variables)]: _, ...state } = step.state
     return { ...step, state }

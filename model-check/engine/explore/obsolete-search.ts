@@ -4,7 +4,7 @@
  * @module
  */
 import type { ModelCall } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { slotAt } from "../reduce/obsolete-messages.ts"
 import { ObsoleteReaders } from "../reduce/obsolete-readers.ts"
 import { type Stutters, withoutStutterInvariants, withStutterInvariants } from "../reduce/stutter-invariants.ts"
@@ -21,13 +21,13 @@ import type { Search } from "./search.ts"
 
 /** One search of a model that declares obsolete messages. */
 export class ObsoleteSearch implements Search {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #stutters: Stutters
   readonly #search: ExplicitSearch
   readonly #readers: ObsoleteReaders
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: SearchOptions, parts: Parts = {}) {
+  constructor(model: AnyModel, options: SearchOptions, parts: Parts = {}) {
     this.#model = model
     const obsolescence = model.obsolete!
     const { model: searched, stutters } = withStutterInvariants(model)

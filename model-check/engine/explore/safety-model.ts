@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { Model, Property } from "../../../src/model/model.ts"
+import type { AnyModel, Property } from "../../../src/model/model.ts"
 import { isLiveness } from "../../../src/model/properties/liveness.ts"
 
 /** Whether a model has a liveness property. */
-export const hasLiveness = ({ properties }: Model<any>): boolean => Object.values(properties).some(isLiveness)
+export const hasLiveness = ({ properties }: AnyModel): boolean => Object.values(properties).some(isLiveness)
 
-const keeping = (model: Model<any>, isKept: (property: Property) => boolean): Model<any> => ({
+const keeping = (model: AnyModel, isKept: (property: Property) => boolean): AnyModel => ({
   ...model,
   properties: Object.fromEntries(
     Object.entries(model.properties).filter(([, property]) => isKept(property)).map(([name, property]) => [
@@ -20,9 +20,9 @@ const keeping = (model: Model<any>, isKept: (property: Property) => boolean): Mo
 })
 
 /** A model without its liveness properties. Refinements keep their safety part. */
-export const withoutLiveness = (model: Model<any>): Model<any> =>
+export const withoutLiveness = (model: AnyModel): AnyModel =>
   hasLiveness(model) ? keeping(model, ({ about }) => about !== "cycles") : model
 
 /** The model that the safety phase of a liveness check explores: it lacks the graph properties too. */
-export const safetyModel = (model: Model<any>): Model<any> =>
+export const safetyModel = (model: AnyModel): AnyModel =>
   hasLiveness(model) ? keeping(model, ({ about }) => about !== "cycles" && about !== "graph") : model

@@ -13,7 +13,7 @@
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Liveness, LivenessKind } from "../../../src/model/properties/liveness.ts"
 import { FAIR_STEP, STUTTER } from "../abi.ts"
 import type { Lasso } from "../check/checks.ts"
@@ -63,7 +63,7 @@ const [NEVER, EXPANDED, MUST_LEAVE, FIRST] = [0, 1, 2, 3]
 /** The memory per state and refinement, in bytes. */
 const ABSTRACT = 8
 
-const withoutRules = (model: Model<any>): Model<any> => {
+const withoutRules = (model: AnyModel): AnyModel => {
   const { fairnessRules: _, ...plain } = model
   return plain
 }
@@ -98,7 +98,7 @@ export class LivenessChecker implements Observer, Labeller {
    * @throws a ModelError.
    */
   constructor(
-    model: Model<any>,
+    model: AnyModel,
     transitions: Transitions,
     order: "bfs" | "dfs",
     counts: { readonly generated: number },
@@ -397,7 +397,7 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /** Adds a label for one of the model's bound predicates, if it is defined. */
-  #addBoundLabel(model: Model<any>, is: ((state: AnyState) => boolean) | undefined): number {
+  #addBoundLabel(model: AnyModel, is: ((state: AnyState) => boolean) | undefined): number {
     if (this.isEmpty || is === undefined) return NEVER
     const { questions } = this.#transitions
     const asked: ModelCall = { kind: "constraint", name: model.name, parameters: {} }

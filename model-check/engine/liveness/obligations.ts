@@ -14,7 +14,7 @@
  */
 import type { Update } from "../../../src/model/actions/update.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { groupsOf } from "../../../src/model/properties/fair-group.ts"
 import type { FairnessRules, Obligation, StepFairness } from "../../../src/model/properties/fairness-rules.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
@@ -58,7 +58,7 @@ export class Obligations {
   readonly roles: Array<Role> = []
   readonly rules: FairnessRules | undefined
 
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #transitions: Transitions
   readonly #view: ViewedNumbers | undefined
   readonly #numbers = new Map<string, number>()
@@ -75,7 +75,7 @@ export class Obligations {
   #cachedCount = 0
 
   /** @throws a ModelError where the model's rules reject it. */
-  constructor(model: Model<any>, transitions: Transitions) {
+  constructor(model: AnyModel, transitions: Transitions) {
     this.#model = model
     this.#transitions = transitions
     this.rules = model.fairnessRules?.(model)

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { canRenumberTo } from "../../../src/model/reduction/counter-abstraction.ts"
 import { type CounterAbstraction, NO_OWNER, Scope } from "../../../src/model/reduction/counter-scope.ts"
 import { someNumber } from "../../../src/model/reduction/renumbering.ts"
@@ -20,7 +20,7 @@ export class ViewedNumbers {
 
   readonly #root: Scope
 
-  constructor(model: Model<any>, numbers: CounterAbstraction) {
+  constructor(model: AnyModel, numbers: CounterAbstraction) {
     const { difference = [], nothing = [], order = [] } = numbers
     this.renumbers = difference.length + order.length > 0
     this.hasCounters = nothing.length > 0

@@ -8,7 +8,7 @@
  */
 import type { DependentParameters } from "../../../src/model/actions/action.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Obsolescence } from "../../../src/model/reduction/obsolescence.ts"
 import { isEach } from "../../../src/model/validation/definition.ts"
 import type { CallCache } from "../memo/call-cache.ts"
@@ -31,7 +31,7 @@ export class ObsoleteReaders implements TableListener {
   /** @param nameOf - describes a function for the report. */
   constructor(
     questions: CallCache,
-    { actions, properties }: Model<any>,
+    { actions, properties }: AnyModel,
     { oblivious }: Obsolescence,
     slot: number,
     nameOf: (asked: Pick<ModelCall, "kind" | "name">) => string,

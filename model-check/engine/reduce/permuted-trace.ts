@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Permutation, SymmetricNames } from "../state/symmetric-names.ts"
 import { CompiledModel, type CompiledStep } from "../step/compiled-model.ts"
@@ -15,7 +15,7 @@ import { FactPermutation } from "./fact-permutation.ts"
  * @param initial - the index of the trace's initial state.
  */
 export const permutedTrace = (
-  model: Model<any>,
+  model: AnyModel,
   names: SymmetricNames,
   permutation: Permutation,
   initial: number,

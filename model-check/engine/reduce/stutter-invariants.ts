@@ -6,7 +6,7 @@
  * @module
  */
 import type { AnyState } from "../../../src/model/actions/action.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { StateProperty, StepProperty } from "../../../src/model/properties/property.ts"
 import type { Report } from "../report.ts"
 
@@ -30,8 +30,8 @@ const onStutter = ({ holds, parameters, sought }: StepProperty): StateProperty =
 
 /** Adds these invariants to a model. */
 export const withStutterInvariants = (
-  model: Model<any>,
-): { readonly model: Model<any>; readonly stutters: Stutters } => {
+  model: AnyModel,
+): { readonly model: AnyModel; readonly stutters: Stutters } => {
   const properties = { ...model.properties }
   const stutters = new Map<string, string>()
   for (const [name, property] of Object.entries(model.properties)) {

@@ -4,7 +4,7 @@
  * @module
  */
 import { NotSymmetric } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Memory } from "../memory.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { OrderMatters, type PermutationBudget, SymmetricNames } from "../state/symmetric-names.ts"
@@ -31,7 +31,7 @@ export class SymmetricModel {
    * @throws a ModelError.
    */
   constructor(
-    model: Model<any>,
+    model: AnyModel,
     lists: ReadonlyArray<ReadonlyArray<string>>,
     budget: PermutationBudget,
     memory?: Memory,

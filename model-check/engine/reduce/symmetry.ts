@@ -7,7 +7,7 @@
  * @module
  */
 import { type ModelCall, NotSymmetric } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { OrderMatters, SymmetricNames } from "../state/symmetric-names.ts"
 import type { VisitedSet } from "../state/visited-set.ts"
@@ -16,13 +16,13 @@ import { Orbits } from "./orbits.ts"
 
 /** The groups of names that the `symmetry` option asks to permute. */
 export const symmetricGroups = (
-  { alike = [], symmetric = [] }: Model<any>,
+  { alike = [], symmetric = [] }: AnyModel,
   symmetry: boolean | undefined,
 ): ReadonlyArray<ReadonlyArray<string>> =>
   symmetry === false ? [] : [...symmetric, ...symmetry === true ? alike : []].filter(({ length }) => length > 1)
 
 /** The names in these groups, if there are any. */
-export const symmetricNamesOf = (model: Model<any>, symmetry: boolean | undefined): SymmetricNames | undefined => {
+export const symmetricNamesOf = (model: AnyModel, symmetry: boolean | undefined): SymmetricNames | undefined => {
   const groups = symmetricGroups(model, symmetry)
   return groups.length === 0 ? undefined : new SymmetricNames(groups, undefined, model.nameEncoding)
 }

@@ -13,7 +13,7 @@
  */
 import type { AnyState, DependentParameters } from "../../../src/model/actions/action.ts"
 import { isModelError, type ModelCall, UnsoundView, ValueOutsideDomain } from "../../../src/model/errors.ts"
-import type { Model, Property } from "../../../src/model/model.ts"
+import type { AnyModel, Property } from "../../../src/model/model.ts"
 import type { Viewed } from "../../../src/model/reduction/counter-abstraction.ts"
 import { Scope } from "../../../src/model/reduction/counter-scope.ts"
 import { withoutNumbers } from "../../../src/model/reduction/renumbering.ts"
@@ -72,7 +72,7 @@ const labelOf = ({ kind, name, parameters }: ModelCall, members: ReadonlyArray<n
 
 /** Compares the reachable states of one model with their representatives. */
 class ViewAudit {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #compiled: CompiledModel
   readonly #predicates: Array<Predicate> = []
   /** A property for which it matters whether a step changes the state at all. */
@@ -83,7 +83,7 @@ class ViewAudit {
   readonly #representatives = new Map<string, CompiledState>()
   #spent = 0
 
-  constructor(model: Model<any>) {
+  constructor(model: AnyModel) {
     const { numbers = {}, ...plain } = this.#model = model
     // The functions are the model's own, and `#represent` alone applies the view.
     this.#compiled = new CompiledModel({ ...plain, counters: new Scope(numbers) } as Viewed)
@@ -257,5 +257,5 @@ class ViewAudit {
  * @param transitions - how many the search under the view has generated; a larger search earns a longer audit.
  * @throws UnsoundView, with a trace of the model without its view.
  */
-export const auditView = (model: Model<any>, transitions: number): Iterator<undefined, void> =>
+export const auditView = (model: AnyModel, transitions: number): Iterator<undefined, void> =>
   new ViewAudit(model).run(transitions)

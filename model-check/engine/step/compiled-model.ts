@@ -7,7 +7,7 @@
  * @module
  */
 import { InvalidDefinition, NoInitialState } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { underView } from "../../../src/model/reduction/counter-abstraction.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
@@ -65,7 +65,7 @@ export interface CompiledStep {
  * @category Compiled models
  */
 export class CompiledModel {
-  readonly model: Model<any>
+  readonly model: AnyModel
   readonly layout: Layout
   readonly transitions: Transitions
   /** The action instances, indexed by gate. */
@@ -84,7 +84,7 @@ export class CompiledModel {
    *   `NotSymmetric`.
    * @throws a ModelError.
    */
-  constructor(model: Model<any>, memory = new Memory(), symmetric?: SymmetricNames) {
+  constructor(model: AnyModel, memory = new Memory(), symmetric?: SymmetricNames) {
     if (model.initial.length === 0) throw new NoInitialState({ model: model.name })
     this.model = model
     this.transitions = compile(underView(model), { memory, symmetric })

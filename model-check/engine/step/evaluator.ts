@@ -4,7 +4,7 @@
  * @module
  */
 import type { AnyState } from "../../../src/model/actions/action.ts"
-import type { Model, Refines } from "../../../src/model/model.ts"
+import type { AnyModel, Refines } from "../../../src/model/model.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { Recorder, Side } from "../memo/recorder.ts"
@@ -26,7 +26,7 @@ export interface Read {
 }
 
 /** Compiles a model without its actions, to present plain states to functions as views. */
-const viewer = (model: Model<any>) => {
+const viewer = (model: AnyModel) => {
   const transitions = compile({ ...model, actions: {} })
   const { questions } = transitions
   const load = (side: Side, state: PlainState): void =>
@@ -39,7 +39,7 @@ const viewer = (model: Model<any>) => {
  *
  * @returns a function that throws a ModelError if the evaluated function throws or reads an undeclared key.
  */
-export const evaluator = (model: Model<any>): Evaluate => {
+export const evaluator = (model: AnyModel): Evaluate => {
   const { load, questions } = viewer(model)
   const { recorder } = questions
   return (state, name, of) => {
@@ -80,7 +80,7 @@ const readsOf = ({ log, searches }: Recorder, layout: Layout, last: Side): Reado
  * @throws a ModelError if the function throws or reads an undeclared key.
  */
 export const reads = (
-  model: Model<any>,
+  model: AnyModel,
   name: string,
   states: readonly [PlainState] | readonly [before: PlainState, after: PlainState],
   of: (...states: ReadonlyArray<AnyState>) => unknown,
@@ -98,7 +98,7 @@ export const reads = (
  *
  * @throws a ModelError if the mapping throws or does not return a state of the abstract model.
  */
-export const abstractionOf = (model: Model<any>, { abstract, mapping }: Refines): (state: PlainState) => PlainState => {
+export const abstractionOf = (model: AnyModel, { abstract, mapping }: Refines): (state: PlainState) => PlainState => {
   const evaluate = evaluator(model)
   const { questions: { layout }, transitions } = viewer(abstract)
   return (state) =>

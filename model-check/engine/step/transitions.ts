@@ -10,7 +10,7 @@
 import type { Action } from "../../../src/model/actions/action.ts"
 import { FAULT, MILESTONES, type Update } from "../../../src/model/actions/update.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { isFair } from "../../../src/model/properties/fair-group.ts"
 import type { Viewed } from "../../../src/model/reduction/counter-abstraction.ts"
 import { isOrderIndependent } from "../../../src/model/reduction/order-independent.ts"
@@ -282,7 +282,7 @@ export class Transitions implements OutcomeImageSource {
    * @param index - the index of the initial state.
    * @throws a ModelError that names the state and the variable.
    */
-  initial({ initial, name }: Model<any>, index: number): Int32Array {
+  initial({ initial, name }: AnyModel, index: number): Int32Array {
     const which = initial.length === 1 ? {} : { number: index + 1 }
     const asked: ModelCall = { kind: "initial state", name, parameters: {}, ...which }
     const writes = this.#writes.clear()

@@ -7,7 +7,7 @@
  * @module
  */
 import { ImpureFunction, InputMutated, isModelError, NeverEqual, OrderDependent } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { ALLOWED, DISABLED } from "../abi.ts"
 import { type EndPredicate, type Predicate, Predicates } from "../check/predicates.ts"
 import { Refinement } from "../check/refinement.ts"
@@ -79,7 +79,7 @@ export class Examiner {
   #instance = -1
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, transitions: Transitions, sets: StateSets) {
+  constructor(model: AnyModel, transitions: Transitions, sets: StateSets) {
     this.#transitions = transitions
     this.#sets = sets
     this.#cases = new CaseAnalysis(transitions, sets)

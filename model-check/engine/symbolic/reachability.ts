@@ -14,7 +14,7 @@
  * @module
  */
 import { isModelError, NoInitialState } from "../../../src/model/errors.ts"
-import type { Model, Property } from "../../../src/model/model.ts"
+import type { AnyModel, Property } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { CHANGE, STUTTER } from "../abi.ts"
 import type { Faults } from "../explore/minimal-faults.ts"
@@ -68,7 +68,7 @@ export class Reachability {
    */
   readonly cleared = new Set<string>()
 
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #options: SearchOptions
   readonly #sets: StateSets
   readonly #cubes: Cubes
@@ -87,7 +87,7 @@ export class Reachability {
   #isInLayer = true
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: SearchOptions) {
+  constructor(model: AnyModel, options: SearchOptions) {
     if (model.initial.length === 0) throw new NoInitialState({ model: model.name })
     this.#model = model
     this.#options = options

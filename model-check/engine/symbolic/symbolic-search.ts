@@ -7,7 +7,7 @@
  * @module
  */
 import { isModelError } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Sample } from "../explore/depth-samples.ts"
 import { exercised, remarksOn } from "../explore/findings.ts"
 import { type Faults, NO_FAULTS } from "../explore/minimal-faults.ts"
@@ -25,7 +25,7 @@ export type SymbolicOptions = Omit<SearchOptions, "search">
 
 /** One symbolic search of a model. */
 export class SymbolicSearch implements Search {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #options: SymbolicOptions
   readonly #task: Task
   #reachability: Reachability
@@ -37,7 +37,7 @@ export class SymbolicSearch implements Search {
   readonly #remarks: Array<Remark> = []
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: SymbolicOptions = {}) {
+  constructor(model: AnyModel, options: SymbolicOptions = {}) {
     validate(options)
     this.#model = model
     this.#options = options

@@ -8,7 +8,7 @@
  * @module
  */
 import { ImpureFunction } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { CheckpointFailed } from "../checkpoint/checkpoint-failed.ts"
 import { type OpenFolder, release } from "../checkpoint/checkpoint-folder.ts"
 import { finishSuspension, isSuspension } from "../checkpoint/suspension.ts"
@@ -61,7 +61,7 @@ export interface ParallelOptions {
 
 /** One search of a model, by several threads. */
 export class ParallelSearch implements Search {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #options: SearchOptions
   readonly #parallel: ParallelOptions
   readonly #shared: SharedMemory
@@ -83,7 +83,7 @@ export class ParallelSearch implements Search {
   #seconds = 0
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: SearchOptions, parallel: ParallelOptions) {
+  constructor(model: AnyModel, options: SearchOptions, parallel: ParallelOptions) {
     this.#model = model
     this.#options = options
     this.#parallel = parallel

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { CheckpointDriver } from "../checkpoint/checkpoint-driver.ts"
 import type { OpenFolder } from "../checkpoint/checkpoint-folder.ts"
 import type { CheckpointedSearch } from "../checkpoint/checkpoint-writer.ts"
@@ -55,7 +55,7 @@ export class SearchThread {
    * @throws a ModelError.
    */
   constructor(
-    model: Model<any>,
+    model: AnyModel,
     options: SearchOptions,
     shared: SharedMemory,
     thread: number,

@@ -4,7 +4,7 @@
  * @module
  */
 import { type MessagePort, workerData } from "node:worker_threads"
-import { isModel, type Model } from "../../../src/model/model.ts"
+import { type AnyModel, isModel } from "../../../src/model/model.ts"
 import { CheckpointFailed } from "../checkpoint/checkpoint-failed.ts"
 import { modelUnder } from "../checkpoint/stored-rules.ts"
 import { safetyModel } from "../explore/safety-model.ts"
@@ -20,7 +20,7 @@ import type { ModelSource, Request, WorkerResponse } from "./threads.ts"
 const port = workerData as MessagePort
 const respond = (response: WorkerResponse): void => port.postMessage(response)
 
-const loadModel = async ({ given, model, module, rules }: ModelSource): Promise<Model<any>> => {
+const loadModel = async ({ given, model, module, rules }: ModelSource): Promise<AnyModel> => {
   const exported = await import(module) as { readonly [name: string]: unknown }
   const { load } = exported
   const found: unknown = typeof load === "function"

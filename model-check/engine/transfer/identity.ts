@@ -7,7 +7,7 @@
  * @module
  */
 import type { Action } from "../../../src/model/actions/action.ts"
-import type { Model, Property } from "../../../src/model/model.ts"
+import type { AnyModel, Property } from "../../../src/model/model.ts"
 import { PREMISE } from "../../../src/model/properties/property.ts"
 import { slots } from "../../../src/model/variables/slot.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
@@ -73,7 +73,7 @@ const digestOf = (part: Action<any> | Property, builtIn: ReadonlySet<unknown>): 
 }
 
 /** The functions that actions and properties call, by name: handlers, premises, refinement mappings. */
-const innerFunctions = (model: Model<any>): ReadonlyArray<readonly [string, Function]> => [
+const innerFunctions = (model: AnyModel): ReadonlyArray<readonly [string, Function]> => [
   ...Object.entries(model.handlers ?? {}),
   ...livenessFunctions(model),
   ...Object.entries(model.properties).flatMap(([name, property]): ReadonlyArray<readonly [string, Function]> => {
@@ -115,7 +115,7 @@ const [VERSION, VARIABLE, FUNCTION] = ["the version of Touchstone", "the variabl
 export const PROPERTY = "the property "
 
 const identity = (
-  model: Model<any>,
+  model: AnyModel,
   { keepGoing = false, seed = 0, symmetry }: SearchOptions,
   given: SearchIdentity,
   builtIn: ReadonlySet<unknown>,
@@ -150,14 +150,14 @@ const identity = (
  *
  * @param given - further inputs of the search.
  */
-export const identityOf = (model: Model<any>, options: SearchOptions, given: SearchIdentity = {}): SearchIdentity => ({
+export const identityOf = (model: AnyModel, options: SearchOptions, given: SearchIdentity = {}): SearchIdentity => ({
   [VERSION]: version(),
   ...identity(model, options, given, new Set()),
 })
 
 /** The identity that a checkpoint stores. It leaves out Touchstone's version and source text, so it survives upgrades. */
 export const storedIdentityOf = (
-  model: Model<any>,
+  model: AnyModel,
   options: SearchOptions,
   given: SearchIdentity = {},
 ): SearchIdentity => {

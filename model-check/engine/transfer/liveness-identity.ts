@@ -5,7 +5,7 @@
  * @module
  */
 import type { Action } from "../../../src/model/actions/action.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { isLiveness } from "../../../src/model/properties/liveness.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 
@@ -13,12 +13,12 @@ import { encode } from "../../../src/model/values/encoding.ts"
 export const FAIRNESS = "the fairness of the model"
 
 /** The abstract models whose liveness a refinement carries over, by the name of the refinement. */
-const liveAbstractions = ({ properties }: Model<any>): ReadonlyArray<readonly [string, Model<any>]> =>
+const liveAbstractions = ({ properties }: AnyModel): ReadonlyArray<readonly [string, AnyModel]> =>
   Object.entries(properties).flatMap(([name, property]) =>
     property.about === "behaviours" && property.liveness === true ? [[name, property.abstract] as const] : []
   )
 
-const fairnessText = ({ actions, assumes = "", fairness = {} }: Model<any>): string =>
+const fairnessText = ({ actions, assumes = "", fairness = {} }: AnyModel): string =>
   encode([
     Object.entries<Action<any>>(actions).flatMap(([name, { fairness }]) =>
       fairness === undefined ? [] : [[name, fairness.strength, fairness.each]]
@@ -27,11 +27,11 @@ const fairnessText = ({ actions, assumes = "", fairness = {} }: Model<any>): str
     assumes,
   ])
 
-const kindsText = ({ properties }: Model<any>): string =>
+const kindsText = ({ properties }: AnyModel): string =>
   encode(Object.entries(properties).flatMap(([name, { about, kind }]) => about === "cycles" ? [[name, kind]] : []))
 
 /** The fairness of a model, and what its refinements require of liveness, as named texts. */
-export const livenessTexts = (model: Model<any>): ReadonlyArray<readonly [name: string, text: string]> =>
+export const livenessTexts = (model: AnyModel): ReadonlyArray<readonly [name: string, text: string]> =>
   Object.values(model.properties).some(isLiveness)
     ? [
       [FAIRNESS, fairnessText(model)],
@@ -42,8 +42,8 @@ export const livenessTexts = (model: Model<any>): ReadonlyArray<readonly [name: 
     : []
 
 /** The triggers of a model's liveness properties, and the predicates of those that its refinements carry over. */
-export const livenessFunctions = (model: Model<any>): ReadonlyArray<readonly [string, Function]> => {
-  const predicates = (prefix: string, { properties }: Model<any>, part: "after" | "holds") =>
+export const livenessFunctions = (model: AnyModel): ReadonlyArray<readonly [string, Function]> => {
+  const predicates = (prefix: string, { properties }: AnyModel, part: "after" | "holds") =>
     Object.entries(properties).flatMap(([name, property]) => {
       const predicate = property.about === "cycles" ? property[part] : undefined
       return predicate === undefined ? [] : [[`${prefix}${name}.${part}`, predicate] as const]

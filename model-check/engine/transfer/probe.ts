@@ -9,7 +9,7 @@
  * @module
  */
 import { ImpureFunction, isModelError } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { FRESH } from "../abi.ts"
 import { ExplicitSearch } from "../explore/explicit-search.ts"
 import { inMemory } from "../explore/parts.ts"
@@ -34,7 +34,7 @@ class Hash {
 }
 
 /** Probes a model. An error of the model ends the probe, and is part of its digest. */
-export const probe = (model: Model<any>, { onCall }: SearchOptions, states = PROBE_STATES): SearchIdentity => {
+export const probe = (model: AnyModel, { onCall }: SearchOptions, states = PROBE_STATES): SearchIdentity => {
   const [initial, behaviour] = [new Hash(), new Hash()]
   const kept = new Set<string>()
   let [lookUps, calls] = [0, 0]

@@ -12,7 +12,7 @@
 import type { Action, DependentParameters, Each } from "../../../src/model/actions/action.ts"
 import { FAULT, MILESTONES, type Update } from "../../../src/model/actions/update.ts"
 import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { StateProperty, StepProperty } from "../../../src/model/properties/property.ts"
 import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
 import type { Layout } from "../state/layout.ts"
@@ -50,7 +50,7 @@ const bindings = (layout: Layout, of: string, parameters: DependentParameters): 
   return all
 }
 
-const unsupported = ({ name }: Model<any>, what: string): InvalidDefinition =>
+const unsupported = ({ name }: AnyModel, what: string): InvalidDefinition =>
   new InvalidDefinition({ reason: `the scheduler "profiles" cannot fuzz ${name}, which ${what}; use "swarm"` })
 
 /** Makes one direct walk at a time. Its methods throw whatever the model's functions throw. */
@@ -69,7 +69,7 @@ export class DirectWalker {
   /** The property that this walk appears to violate. */
   violated: string | undefined
   userCalls = 0
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #onCall: ((call: ModelCall) => void) | undefined
   readonly #initial: ReadonlyArray<ReadonlyArray<unknown>>
   readonly #checks: Array<Check> = []
@@ -79,7 +79,7 @@ export class DirectWalker {
   readonly #steps: Array<Map<unknown, DirectStep>> = []
 
   /** @throws a ModelError if the model is invalid, or is not that of a system. */
-  constructor(model: Model<any>, onCall?: (call: ModelCall) => void) {
+  constructor(model: AnyModel, onCall?: (call: ModelCall) => void) {
     if (model.processes === undefined) throw unsupported(model, "is not a system")
     if ((model.constraint ?? model.numbers) !== undefined) throw unsupported(model, "has a constraint or a view")
     const transitions = compile({ ...model, actions: {} })

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { BurstWalker } from "./burst-walk.ts"
 import { Outlines } from "./counting-abstraction.ts"
 import { fairSuffix } from "./fair-suffix.ts"
@@ -47,7 +47,7 @@ export class Fuzzer {
   /** The fewest steps before the fair suffix. A walk without steps can only show that liveness fails by stuttering. */
   readonly #minSteps: number
 
-  constructor(model: Model<any>, walkers: RenewingWalker) {
+  constructor(model: AnyModel, walkers: RenewingWalker) {
     this.#walkers = walkers
     this.#traitsOf = perWalker(({ transitions }) => new StepTraits(model, transitions))
     this.#bursts = new BurstWalker(walkers)

@@ -11,7 +11,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Observer } from "../step/observer.ts"
 import type { Transitions } from "../step/transitions.ts"
@@ -88,7 +88,7 @@ export const numbersOf = (seed: number, walk: number, steps: number): ReadonlyAr
 
 /** Makes guided walks, and saves the places that they discover. */
 export class GuidedWalker {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #slows: boolean
   readonly walkers: RenewingWalker
   /** The place after each step of the last walk. */
@@ -105,7 +105,7 @@ export class GuidedWalker {
    * @throws a ModelError.
    */
   constructor(
-    model: Model<any>,
+    model: AnyModel,
     limit = Infinity,
     { onCall, varying }: Pick<WalkerOptions, "onCall" | "varying"> = {},
     stutters = false,
@@ -204,7 +204,7 @@ export class GuidedWalker {
  * @category Fuzzing
  */
 export const guidedWalks = (
-  model: Model<any>,
+  model: AnyModel,
   { bursts = false, slows = false }: { readonly bursts?: boolean; readonly slows?: boolean } = {},
 ): (choices: ReadonlyArray<number>) => GuidedWalk => {
   const guided = bursts

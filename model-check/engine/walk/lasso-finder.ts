@@ -13,7 +13,7 @@
  */
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { maximum } from "../../../src/model/values/extremes.ts"
 import { DISABLED } from "../abi.ts"
@@ -57,7 +57,7 @@ const MAX_REJECTED = 2
 
 /** Finds lassos in the walks of one walker. */
 export class LassoFinder {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #walker: Walker
   readonly #goals: Array<Goal> = []
   readonly #obligations: Obligations
@@ -65,7 +65,7 @@ export class LassoFinder {
   readonly #isBounded: Predicate
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, walker: Walker) {
+  constructor(model: AnyModel, walker: Walker) {
     this.#model = model
     this.#walker = walker
     const { layout, questions } = walker.transitions
@@ -258,7 +258,7 @@ export class LassoFinder {
 }
 
 /** The finder for each walker of a model; nothing if the model has no liveness property. */
-export const lassoFinders = (model: Model<any>): ((walker: Walker) => LassoFinder) | undefined =>
+export const lassoFinders = (model: AnyModel): ((walker: Walker) => LassoFinder) | undefined =>
   Object.values(model.properties).some(({ about }) => about === "cycles")
     ? perWalker((walker) => new LassoFinder(model, walker))
     : undefined

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Liveness } from "../../../src/model/properties/liveness.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
@@ -104,7 +104,7 @@ const isViolated = (
 
 /** The first liveness property that the states violate, if those from `loop` on repeat forever. */
 const livenessViolation = (
-  model: Model<any>,
+  model: AnyModel,
   { layout }: CompiledModel,
   states: ReadonlyArray<PlainState>,
   loop: number,
@@ -130,7 +130,7 @@ const livenessViolation = (
  * @param trace - a behaviour of the model, with its `loop`.
  * @throws a ModelError.
  */
-export const validateLasso = (model: Model<any>, trace: Trace): LassoVerdict => {
+export const validateLasso = (model: AnyModel, trace: Trace): LassoVerdict => {
   const { loop = 0, steps } = trace
   const compiled = new CompiledModel(model)
   const states = compiledStates(compiled, trace)

@@ -7,7 +7,7 @@
  * @module
  */
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { shrinkList } from "../../../src/model/values/shrink.ts"
 import { type DirectStep, DirectWalker } from "./direct-walker.ts"
 import { randomProfile } from "./fault-profiles.ts"
@@ -37,7 +37,7 @@ export class ProfileFuzzer {
   #last: { readonly seed: number; readonly depth: number; readonly faulty: ReadonlyArray<DirectStep> } | undefined
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, walkers: RenewingWalker, onCall?: WalkerOptions["onCall"]) {
+  constructor(model: AnyModel, walkers: RenewingWalker, onCall?: WalkerOptions["onCall"]) {
     this.direct = new DirectWalker(model, onCall)
     this.#name = model.name
     this.#walkers = walkers

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Candidates, DirectStep, DirectWalker } from "./direct-walker.ts"
 import type { Profile } from "./fault-profiles.ts"
 import { draw, type Random } from "./random.ts"
@@ -50,7 +50,7 @@ export class ProfileScheduler {
   /** Per input: a hash of its name that is the same for all replicas. */
   readonly #kinds: ReadonlyMap<string, number>
 
-  constructor({ actions, processes = [] }: Model<any>, walker: DirectWalker) {
+  constructor({ actions, processes = [] }: AnyModel, walker: DirectWalker) {
     const names = Object.keys(actions)
     const scheduled = new Set([STABILIZE, "deliver", "timeout", "tick", ...RECOVERIES])
     this.#walker = walker

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { Memory } from "../memory.ts"
 import { Walker, type WalkerOptions } from "./walk.ts"
 
 /** Holds the current walker, and the statistics of those before it. */
 export class RenewingWalker {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #options: Omit<WalkerOptions, "memory">
   #memory = new Memory()
   #walker: Walker
@@ -18,7 +18,7 @@ export class RenewingWalker {
   #formerMilestones: ReadonlySet<string> = new Set()
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: Omit<WalkerOptions, "memory"> = {}) {
+  constructor(model: AnyModel, options: Omit<WalkerOptions, "memory"> = {}) {
     this.#model = model
     this.#options = options
     this.#walker = new Walker(model, { ...options, memory: this.#memory })

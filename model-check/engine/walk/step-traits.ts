@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { hashOf } from "./walk.ts"
 
@@ -47,12 +47,12 @@ export interface Traits {
 
 /** The traits of the instances of one compiled model. */
 export class StepTraits {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #transitions: Transitions
   readonly #traits: Array<Traits> = []
   readonly #alternatives = new Map<string, { count: number }>()
 
-  constructor(model: Model<any>, transitions: Transitions) {
+  constructor(model: AnyModel, transitions: Transitions) {
     this.#model = model
     this.#transitions = transitions
   }

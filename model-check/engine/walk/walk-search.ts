@@ -5,7 +5,7 @@
  * @module
  */
 import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { oneOf } from "../../../src/model/validation/definition.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { shrinkList } from "../../../src/model/values/shrink.ts"
@@ -83,7 +83,7 @@ const LONG_WALK_EFFORT = { example: 300, counterexample: 20_000 }
 
 /** One fuzzing run. */
 export class WalkSearch implements Search {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #options: WalkOptions
   readonly #walkers: RenewingWalker
   readonly #next: (seed: number, index: number, depth: number) => ProfileWalk
@@ -103,7 +103,7 @@ export class WalkSearch implements Search {
   #stopped: Stopped | undefined
 
   /** @throws a ModelError. */
-  constructor(model: Model<any>, options: WalkOptions = {}) {
+  constructor(model: AnyModel, options: WalkOptions = {}) {
     validateWalks(options)
     this.#model = model
     this.#options = options

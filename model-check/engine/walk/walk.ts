@@ -14,7 +14,7 @@
  * @module
  */
 import type { ModelCall } from "../../../src/model/errors.ts"
-import type { Model, Property } from "../../../src/model/model.ts"
+import type { AnyModel, Property } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { maximum } from "../../../src/model/values/extremes.ts"
@@ -173,7 +173,7 @@ export class Walker {
 
   /** @throws a ModelError. */
   constructor(
-    model: Model<any>,
+    model: AnyModel,
     { memory, most, observe, onCall, passesDeadlocks = false, stutters = false, varying }: WalkerOptions = {},
   ) {
     this.#stutters = stutters
@@ -526,7 +526,7 @@ export class Walker {
  *
  * @category Fuzzing
  */
-export const walks = (model: Model<any>): (...segments: Segments) => Walk => {
+export const walks = (model: AnyModel): (...segments: Segments) => Walk => {
   let walker = new Walker(model)
   return (...segments) => {
     if (walker.full) walker = new Walker(model)

@@ -6,7 +6,7 @@
  */
 import { Data, Option, Schema } from "effect"
 import { migrateLogged } from "../../../src/model/log-migration.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
 import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
 import { typoCandidates } from "../../../src/model/validation/nearest.ts"
@@ -93,7 +93,7 @@ const valuesOfTrace = (parameter: string): string =>
   ` (if the value is intended, build the model with the values of the trace, or declare ${parameter} with sampled(…))`
 
 const partsOf = (
-  { variables }: Model<any>,
+  { variables }: AnyModel,
   logged: Values,
 ): ReadonlyArray<Part> => {
   /** @param label - the path without record keys, since all entries of a record have the same domain. */
@@ -177,7 +177,7 @@ const sampledArgument = (
 }
 
 /** The domain of an action's parameter; undefined if it depends on other arguments. */
-const argumentDomain = ({ variables }: Model<any>, parameter: unknown): Domain | undefined => {
+const argumentDomain = ({ variables }: AnyModel, parameter: unknown): Domain | undefined => {
   if (!isParameter(parameter)) return undefined
   if (!isEach(parameter)) return parameter as Domain
   const { keys = [], variable } = parameter
@@ -225,26 +225,26 @@ export interface Reading {
 }
 
 /** A model with every input and rule that a deployment of it has. */
-export const deployedModel = (model: Model<any>): Model<any> =>
+export const deployedModel = (model: AnyModel): AnyModel =>
   model.withAliases?.(model) ?? model.shipped?.asDeployed?.(model) ?? model
 
 /** The variant of a model that validates traces with clock readings, if it has one. */
-export const clockedModel = (model: Model<any>): Model<any> | undefined => model.withLoggedClocks?.(model.actions)
+export const clockedModel = (model: AnyModel): AnyModel | undefined => model.withLoggedClocks?.(model.actions)
 
 /** The model against which an event is validated. */
-export const modelOf = (given: Model<any>, event: TraceEvent | undefined): Model<any> => {
+export const modelOf = (given: AnyModel, event: TraceEvent | undefined): AnyModel => {
   const model = deployedModel(given)
   return event?.ticks === undefined ? model : clockedModel(model) ?? model
 }
 
 /** Drops an event's clock reading. The start of a process then is not a step. */
-export const withoutReading = ({ actions }: Model<any>, { ticks, ...event }: TraceEvent): TraceEvent =>
+export const withoutReading = ({ actions }: AnyModel, { ticks, ...event }: TraceEvent): TraceEvent =>
   ticks !== undefined && event.action === "begin" && !Object.hasOwn(actions, "begin")
     ? { state: {}, ...event.sends && { sends: event.sends } }
     : event
 
 /** @throws {@link InvalidEvent} if the reading's process is unknown, or the model takes no clock readings. */
-const readingOf = (model: Model<any>, { action, parameters = {}, ticks }: TraceEvent): Reading | undefined => {
+const readingOf = (model: AnyModel, { action, parameters = {}, ticks }: TraceEvent): Reading | undefined => {
   if (ticks === undefined) return undefined
   const { clocks } = model
   const process = clocks?.processOf(action ?? "", parameters)
@@ -274,7 +274,7 @@ export class Expected {
    *
    * @throws {@link InvalidEvent}
    */
-  constructor(model: Model<any>, event: TraceEvent, actions?: ReadonlySet<string>) {
+  constructor(model: AnyModel, event: TraceEvent, actions?: ReadonlySet<string>) {
     validateEventShape(event)
     const { action = null, parameters = {}, state = {} } = event
     const sampled: { [name: string]: unknown } = {}

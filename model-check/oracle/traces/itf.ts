@@ -5,7 +5,7 @@
  * @module
  */
 import { Schema } from "effect"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { type JsonPath, type JsonText, validator } from "../formats/json-text.ts"
 import { Variant } from "./agreement.ts"
 import type { TraceEvent } from "./trace-event.ts"
@@ -92,7 +92,7 @@ const chosenFor = (parameters: object, chosen: unknown, plain: (value: unknown, 
  *
  * @throws UnreadableHistory
  */
-export const itfEvents = (json: JsonText, model: Model<any>): ReadonlyArray<TraceEvent> => {
+export const itfEvents = (json: JsonText, model: AnyModel): ReadonlyArray<TraceEvent> => {
   json.validate(file)
   const plain = decoder(json)
   const { loop, params = [], states } = json.value as {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
 import { Expected } from "./expected-event.ts"
 import type { logOrder } from "./log-order.ts"
@@ -39,7 +39,7 @@ export class LoggedEvents {
   }
 
   /** The same events with wildcards for all symmetric names except `fixed`; undefined if that changes nothing. */
-  withWildcards(model: Model<any>, names: SymmetricNames, fixed: ReadonlySet<number>): LoggedEvents | undefined {
+  withWildcards(model: AnyModel, names: SymmetricNames, fixed: ReadonlySet<number>): LoggedEvents | undefined {
     let isOther = false
     const open = this.#logs.map((events) =>
       events.map((expected) => {

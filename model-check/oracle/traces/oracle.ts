@@ -13,7 +13,7 @@
  */
 import type { CaughtError } from "../../../src/model/caught-error.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts"
 import { correctionsIn, type EarlierSettings, earlierSettingsOf, rulesIn } from "../../../src/model/shipped-rules.ts"
 import { show } from "../../../src/model/values/show.ts"
@@ -33,7 +33,7 @@ import { type OracleOptions, type TraceVerdict, validate } from "./trace-verdict
 /** Whether an event has a clock reading. */
 const hasReading = (event: TraceEvent | undefined): boolean => event?.ticks !== undefined
 
-const readingsOf = ({ clocks }: Model<any>): ClockReadings | undefined => clocks && new ClockReadings(clocks)
+const readingsOf = ({ clocks }: AnyModel): ClockReadings | undefined => clocks && new ClockReadings(clocks)
 
 /**
  * Trace validation: checks that the events logged by a real system are a behaviour of a model, either online or as
@@ -67,9 +67,9 @@ const readingsOf = ({ clocks }: Model<any>): ClockReadings | undefined => clocks
  * @category Trace validation
  */
 export class Oracle {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   /** The actions of the given model, which the traces are expected to cover. */
-  readonly #actions: Model<any>["actions"]
+  readonly #actions: AnyModel["actions"]
   readonly #options: OracleOptions
   readonly #coverage: TraceCoverage
   #compiled: CompiledModel
@@ -85,12 +85,12 @@ export class Oracle {
   /** The oracles for the settings of earlier releases, built on demand, and their states for the current trace. */
   readonly #earlier: { [id: string]: Oracle } = {}
   #fallbacks: ReadonlyArray<ReleaseFallback> = []
-  readonly #settings: ReadonlyArray<EarlierSettings<Model<any>>>
+  readonly #settings: ReadonlyArray<EarlierSettings<AnyModel>>
 
   /**
    * @throws a ModelError, including for an unknown option; InvalidEvent if `unloggedActions` names an unknown action.
    */
-  constructor(model: Model<any>, options: OracleOptions = {}) {
+  constructor(model: AnyModel, options: OracleOptions = {}) {
     validate(options)
     this.#actions = model.actions
     model = deployedModel(model)

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { CompiledModel, type CompiledState } from "../../engine/step/compiled-model.ts"
 import type { ExplainedStep } from "./explanation.ts"
 import { withReading } from "./logged-state.ts"
@@ -29,7 +29,7 @@ export class TraceCoverage {
   /** The current state of the replay. */
   state: CompiledState
 
-  constructor(model: Model<any>) {
+  constructor(model: AnyModel) {
     this.#compiled = new CompiledModel(model)
     this.state = this.#compiled.initial()
   }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { describeCorrections, describeRules } from "../../../src/model/shipped-rules.ts"
 import { showAction, showValue } from "../../report/text/value.ts"
 import { stepLines } from "../../report/trace/trace.ts"
@@ -60,7 +60,7 @@ const bounded = (unlogged: number): string =>
  * @category Trace validation
  */
 export const explainTrace = (
-  model: Model<any>,
+  model: AnyModel,
   verdict: TraceVerdict,
   where: (log: number, index: number) => string = () => "",
 ): string => [...upgradeLines(verdict), verdictText(model, verdict, where), ...ruleLines(verdict)].join("\n")
@@ -89,7 +89,7 @@ export const ruleLines = (verdict: TraceVerdict): ReadonlyArray<string> => {
 }
 
 const verdictText = (
-  model: Model<any>,
+  model: AnyModel,
   verdict: TraceVerdict,
   where: (log: number, index: number) => string,
 ): string => {

@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
 import { isPlain } from "../../../src/model/values/plain.ts"
 import { JsonText, validator } from "../formats/json-text.ts"
@@ -112,14 +112,14 @@ const MAX_ITF_LENGTH = 2 ** 28
  * @category Trace validation
  */
 export class TraceReader {
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #format: TraceFormat
   readonly #fields: ReadonlyArray<string>
   readonly #lines: Array<number> = []
   readonly #values: TextValues
 
   /** @param model - the model whose actions and variables the trace refers to. */
-  constructor(model: Model<any>, format: TraceFormat = "json-lines") {
+  constructor(model: AnyModel, format: TraceFormat = "json-lines") {
     this.#model = deployedModel(model)
     this.#format = format
     const isClocked = model.withLoggedClocks !== undefined || model.clocks !== undefined

@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { appliedRulesOf } from "../../../src/model/shipped-rules.ts"
 import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
 import { asJson } from "../../report/reporters/json.ts"
@@ -85,7 +85,7 @@ const json = (value: unknown): unknown => asJson.values({ value })["value"]
  * @param lineOf - the line of an event, given its log and its place there.
  */
 export const traceResult = (
-  model: Model<any>,
+  model: AnyModel,
   about: Pick<TraceResult, "files" | "as" | "events" | "seconds" | "caught">,
   verdict: TraceVerdict,
   unseen: CoverageGaps,

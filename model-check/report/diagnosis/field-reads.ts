@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { slots } from "../../../src/model/variables/slot.ts"
 import { showValue } from "../text/value.ts"
 
@@ -28,7 +28,7 @@ export class FieldReads {
   /** The keys read of each value, in order. */
   readonly #keys = new Map<object, Set<string | typeof EVERY_FIELD>>()
 
-  constructor(model: Model<any>) {
+  constructor(model: AnyModel) {
     this.#paths = slots(model.variables).filter(({ kind, place }) => kind === "value" && place === undefined)
       .map(({ path }) => path.map(String))
   }

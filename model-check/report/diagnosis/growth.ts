@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
 import { plainOf } from "../../../src/model/values/instance.ts"
 import { partOf } from "../../../src/system/part.ts"
@@ -71,7 +71,7 @@ function* sizesOf(
 }
 
 /** The sizes of all potentially unbounded parts of a state. */
-const sizesIn = (model: Model<any>, domain: PartDomain, state: PlainState): ReadonlyMap<string, Size> =>
+const sizesIn = (model: AnyModel, domain: PartDomain, state: PlainState): ReadonlyMap<string, Size> =>
   new Map(
     shownSlots(model, state).flatMap(({ kind, name, path, values }) => {
       const value = at(state, path)
@@ -111,7 +111,7 @@ interface Evidence {
 }
 
 const evidenceIn = (
-  model: Model<any>,
+  model: AnyModel,
   domain: PartDomain,
   samples: ReadonlyArray<Sample>,
   deepest: number,
@@ -154,7 +154,7 @@ const evidenceIn = (
  *
  * @param samples - states sampled from several levels.
  */
-export const growingIn = (model: Model<any>, samples: ReadonlyArray<Sample>): ReadonlyArray<Growing> => {
+export const growingIn = (model: AnyModel, samples: ReadonlyArray<Sample>): ReadonlyArray<Growing> => {
   const deepest = Math.max(...samples.map(({ depth }) => depth))
   const domain = PartDomain.ofState(model.variables)
   const levels = [deepest / 4, deepest / 2, deepest].map((most) => {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Model, Refines } from "../../../src/model/model.ts"
+import type { AnyModel, Refines } from "../../../src/model/model.ts"
 import type { PlainState, TraceStep } from "../../../src/model/trace.ts"
 import type { PropertyResult } from "../../engine/report.ts"
 import { abstractionOf, type Read, reads } from "../../engine/step/evaluator.ts"
@@ -44,12 +44,12 @@ const readText = (state: PlainState, { found, isSearched, missed, slot }: Read, 
  *
  * @throws a ModelError if the function throws or reads an undeclared variable.
  */
-export const readOf = (model: Model<any>, name: string, state: PlainState, of: (state: object) => unknown): string =>
+export const readOf = (model: AnyModel, name: string, state: PlainState, of: (state: object) => unknown): string =>
   reads(model, name, [state], of).map((read) => readText(state, read)).join(", ")
 
 /** The fields that a predicate reads; undefined if the proxies change its answer, as they do for `structuredClone`. */
 const fieldsRead = (
-  model: Model<any>,
+  model: AnyModel,
   predicate: (...views: ReadonlyArray<object>) => unknown,
   views: ReadonlyArray<object>,
   answer: unknown,
@@ -63,7 +63,7 @@ const fieldsRead = (
 }
 
 const readPhrases = (
-  model: Model<any>,
+  model: AnyModel,
   { name, parameters = {} }: PropertyResult,
   states: Parameters<typeof reads>[2],
 ) => {
@@ -93,7 +93,7 @@ const readPhrases = (
 
 /** The last step under the refinement mapping, or the mapped initial state if the trace has no step. */
 const abstractLines = (
-  model: Model<any>,
+  model: AnyModel,
   refines: Refines,
   states: ReadonlyArray<PlainState>,
 ): ReadonlyArray<string> => {
@@ -107,7 +107,7 @@ const abstractLines = (
  *
  * @returns `undefined` if the property is not violated, or if its kind needs no explanation.
  */
-export const reasonOf = (model: Model<any>, result: PropertyResult): string | undefined => {
+export const reasonOf = (model: AnyModel, result: PropertyResult): string | undefined => {
   const { name, parameters = {}, trace, verdict } = result
   const states = trace?.steps.map(({ state }: TraceStep) => state) ?? []
   const last = states.at(-1)

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { StateGraph } from "../../engine/report.ts"
 import { legible } from "../text/string.ts"
 import { labelGraph } from "./state-graph.ts"
@@ -46,7 +46,7 @@ const STYLE = [
  *
  * @category Diagrams
  */
-export const dot = (model: Model<any>, graph: StateGraph): string => {
+export const dot = (model: AnyModel, graph: StateGraph): string => {
   const isInitial = new Set(graph.initial)
   const { edges, states } = labelGraph(model, graph)
   return [

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { StateGraph } from "../../engine/report.ts"
 import { arrowText, stateText } from "./mermaid-text.ts"
 import { labelGraph } from "./state-graph.ts"
@@ -32,7 +32,7 @@ import { labelGraph } from "./state-graph.ts"
  *
  * @category Diagrams
  */
-export const mermaid = (model: Model<any>, graph: StateGraph): string => {
+export const mermaid = (model: AnyModel, graph: StateGraph): string => {
   const { edges, states } = labelGraph(model, graph)
   return [
     "stateDiagram-v2",

@@ -4,7 +4,7 @@
  * @module
  */
 import { Data } from "effect"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, Trace, TraceStep } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { partOf, withAffectedMessage } from "../../../src/system/part.ts"
@@ -87,7 +87,7 @@ const entersCycle = ({ ends, sentAt }: Flight, loop = Infinity): boolean =>
  *
  * @category Diagrams
  */
-export const sequenceDiagram = (model: Model<any>, { loop, steps }: Trace): string => {
+export const sequenceDiagram = (model: AnyModel, { loop, steps }: Trace): string => {
   const { processes } = model
   if (processes === undefined) throw new NotASystem({ model: model.name })
   /** Participants are identified by index, since their names may be arbitrary text. */

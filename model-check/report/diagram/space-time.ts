@@ -5,7 +5,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, Trace, TraceStep } from "../../../src/model/trace.ts"
 import { partOf, withAffectedMessage } from "../../../src/system/part.ts"
 import { crashesIn, type End, eventOf, type Flight, flightsOf, isAlive } from "../trace/flight.ts"
@@ -182,7 +182,7 @@ const cellValuesOf = (values: ReadonlyArray<string>): ReadonlyArray<CellValue> =
   values.flatMap((value, row) => row > 0 && values[row - 1] === value ? [] : [{ row, value }])
 
 const stateOf = (
-  model: Model<any>,
+  model: AnyModel,
   { steps }: Trace,
   lanes: ReadonlyArray<string>,
   shown: Narration["state"],
@@ -210,7 +210,7 @@ const stateOf = (
  *
  * @param model - the model that the trace belongs to.
  */
-export const spaceTimeOf = (model: Model<any>, trace: Trace, narration: Narration = {}): SpaceTime => {
+export const spaceTimeOf = (model: AnyModel, trace: Trace, narration: Narration = {}): SpaceTime => {
   const { processes = [] } = model
   const { steps } = trace
   const flights = processes.length === 0 ? [] : flightsOf(model, trace)

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import { withAffectedMessage } from "../../../src/system/part.ts"
 import type { StateGraph } from "../../engine/report.ts"
 import { showAction } from "../text/value.ts"
@@ -22,7 +22,7 @@ export interface LabelledGraph {
 }
 
 /** Labels the states and edges of a state graph. */
-export const labelGraph = (model: Model<any>, { edges, initial, states }: StateGraph): LabelledGraph => {
+export const labelGraph = (model: AnyModel, { edges, initial, states }: StateGraph): LabelledGraph => {
   const whole = states.map((state) => stateLines(model, state))
   const isInitial = new Set(initial)
   const first = initial.map((index) => new Set(whole[index]))

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { CheckFailed } from "../../check/check.ts"
 import type { Report, Verdict } from "../../engine/report.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
@@ -19,7 +19,7 @@ export interface Outcome {
   readonly suite: string
   readonly configuration: string
   readonly constants: ConstantsOf
-  readonly model: Model<any>
+  readonly model: AnyModel
   readonly expected: Expected
   readonly report: Report
   /** The error that ended the check, if any. */

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { FairnessWitness, PropertyResult, Report } from "../../engine/report.ts"
 import type { SpaceTime } from "../diagram/space-time.ts"
@@ -51,8 +51,8 @@ export interface RenderedOutcome<Values, Step> extends Omit<Outcome, "model" | "
 /** How values and traces are rendered. */
 export interface Renderer<Values, Step> {
   readonly values: (record: { readonly [name: string]: unknown }) => Values
-  readonly trace: (model: Model<any>, trace: Trace) => RenderedTrace<Step>
-  readonly reason?: (model: Model<any>, result: PropertyResult) => string | undefined
+  readonly trace: (model: AnyModel, trace: Trace) => RenderedTrace<Step>
+  readonly reason?: (model: AnyModel, result: PropertyResult) => string | undefined
   /** Transforms user-supplied text, such as names and error messages. */
   readonly texts?: <A>(rendered: A) => A
 }
@@ -62,7 +62,7 @@ const identity = <A>(rendered: A): A => rendered
 /** Renders the result for a property. */
 export const renderProperty = <Values, Step>(
   result: PropertyResult,
-  model: Model<any>,
+  model: AnyModel,
   renderer: Renderer<Values, Step>,
 ): RenderedProperty<Values, Step> => {
   const { fairness, kind, name, parameters, reachedBy, replay, trace, verdict } = result

@@ -4,7 +4,7 @@
  * @module
  */
 import type { AnyState } from "../../../src/model/actions/action.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { isView } from "../../../src/model/variables/collection-view.ts"
 import { evaluator } from "../../engine/step/evaluator.ts"
@@ -58,7 +58,7 @@ const valueIn = (
  *
  * @category Reports
  */
-export const withShown = (model: Model<any>, trace: Trace, expressions: Expressions): Trace => {
+export const withShown = (model: AnyModel, trace: Trace, expressions: Expressions): Trace => {
   const named = Object.entries(expressions)
   if (named.length === 0) return trace
   const evaluate = evaluator(model)

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, Trace, TraceStep } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { channelsOf } from "../../../src/system/compile/variables.ts"
@@ -76,7 +76,7 @@ const ENDS: { readonly [action: string]: End["how"] } = {
 }
 
 /** The messages of a trace in sending order. Identical messages are matched first in, first out. */
-export const flightsOf = (model: Model<any>, trace: Trace): ReadonlyArray<Flight> => {
+export const flightsOf = (model: AnyModel, trace: Trace): ReadonlyArray<Flight> => {
   const { processes = [] } = model
   const all: Array<Flight & { readonly ends: Array<End> }> = []
   /** The messages still in flight. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, TraceStep } from "../../../src/model/trace.ts"
 import { partOf, withAffectedMessage } from "../../../src/system/part.ts"
 import { showAction, showValue } from "../text/value.ts"
@@ -61,7 +61,7 @@ const systemSentence = (
  * @param before - the state in which the step is taken.
  */
 export const stepSentence = (
-  { processes }: Pick<Model<any>, "processes">,
+  { processes }: Pick<AnyModel, "processes">,
   before: PlainState,
   step: Step,
 ): string => {

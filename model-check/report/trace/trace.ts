@@ -7,7 +7,7 @@
  * @module
  */
 import { emptyHistory, type History } from "../../../src/history/history.ts"
-import type { Model } from "../../../src/model/model.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, Trace, TraceStep } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { type Slot, slots } from "../../../src/model/variables/slot.ts"
@@ -123,10 +123,10 @@ const changesOfValue = (name: string, before: unknown, after: unknown): Readonly
 }
 
 /** Cached per model, since every step of a trace needs them. */
-const printedSlots = new WeakMap<Model<any>, ReadonlyArray<Slot>>()
+const printedSlots = new WeakMap<AnyModel, ReadonlyArray<Slot>>()
 
 /** The slots of a model, with one for each list: that of its length, which stands for the whole list. */
-const slotsOf = (model: Model<any>): ReadonlyArray<Slot> => {
+const slotsOf = (model: AnyModel): ReadonlyArray<Slot> => {
   const all = printedSlots.get(model) ?? slots(model.variables).flatMap((slot): ReadonlyArray<Slot> => {
     if (slot.place === undefined) return [slot]
     return slot.place === "length" ? [{ ...slot, path: slot.path.slice(0, -1) }] : []
@@ -139,7 +139,7 @@ const slotsOf = (model: Model<any>): ReadonlyArray<Slot> => {
  * The slots to print for these states. An observed field of a process is a separate variable that mirrors the local
  * state, so it is omitted if the two agree in all the given states.
  */
-export const shownSlots = (model: Model<any>, ...states: ReadonlyArray<PlainState>): ReadonlyArray<Slot> => {
+export const shownSlots = (model: AnyModel, ...states: ReadonlyArray<PlainState>): ReadonlyArray<Slot> => {
   const isSystem = model.processes !== undefined
   const repeats = ({ path }: Slot): boolean => {
     const [field, process] = path as readonly [string, string]
@@ -155,11 +155,11 @@ export const shownSlots = (model: Model<any>, ...states: ReadonlyArray<PlainStat
 const varies = ({ kind, values }: Slot): boolean => kind !== "value" || values?.length !== 1
 
 /** Whether a slot is a FIFO channel of a system. */
-const isQueue = (model: Model<any>, { path }: Slot): boolean =>
+const isQueue = (model: AnyModel, { path }: Slot): boolean =>
   path[0] === "channels" && path.length === 2 && model.processes !== undefined
 
 /** The name and formatted value of each slot of a state. */
-export const stateEntries = (model: Model<any>, state: PlainState): ReadonlyArray<readonly [string, string]> =>
+export const stateEntries = (model: AnyModel, state: PlainState): ReadonlyArray<readonly [string, string]> =>
   shownSlots(model, state).filter(varies).flatMap((slot): ReadonlyArray<readonly [string, string]> => {
     const { kind, name, path } = slot
     const value = at(state, path)
@@ -183,7 +183,7 @@ export const stateEntries = (model: Model<any>, state: PlainState): ReadonlyArra
  *
  * @category Formatting
  */
-export const stateLines = (model: Model<any>, state: PlainState): ReadonlyArray<string> =>
+export const stateLines = (model: AnyModel, state: PlainState): ReadonlyArray<string> =>
   stateEntries(model, state).map(([name, value]) => `${name} = ${value}`)
 
 /**
@@ -202,7 +202,7 @@ export const stateLines = (model: Model<any>, state: PlainState): ReadonlyArray<
  *
  * @category Formatting
  */
-export const changes = (model: Model<any>, before: PlainState, after: PlainState): ReadonlyArray<string> =>
+export const changes = (model: AnyModel, before: PlainState, after: PlainState): ReadonlyArray<string> =>
   shownSlots(model, before, after).flatMap((slot) => {
     const { kind, name, path } = slot
     const [old, now] = [at(before, path), at(after, path)]
@@ -214,7 +214,7 @@ export const changes = (model: Model<any>, before: PlainState, after: PlainState
 
 /** The lines below a step: its changes (none for an initial state) and the values of trace expressions. */
 export const linesBelow = (
-  model: Model<any>,
+  model: AnyModel,
   before: PlainState | undefined,
   { shown = {}, state }: TraceStep,
 ): ReadonlyArray<string> => {
@@ -226,7 +226,7 @@ export const linesBelow = (
 }
 
 /** The lines of each step of a trace. */
-export const stepLines = (model: Model<any>, { steps }: Trace): ReadonlyArray<ReadonlyArray<string>> =>
+export const stepLines = (model: AnyModel, { steps }: Trace): ReadonlyArray<ReadonlyArray<string>> =>
   steps.map((step, index) => {
     const { action, parameters, state } = step
     const former = action === null ? undefined : steps[index - 1]?.state
@@ -259,7 +259,7 @@ export const stepLines = (model: Model<any>, { steps }: Trace): ReadonlyArray<Re
  *
  * @category Formatting
  */
-export const traceLines = (model: Model<any>, trace: Trace): ReadonlyArray<string> => [
+export const traceLines = (model: AnyModel, trace: Trace): ReadonlyArray<string> => [
   ...stepLines(model, trace).flat(),
   ...[loopText(trace)].filter((words) => words !== undefined),
 ]

@@ -5,7 +5,7 @@
  */
 import { envoyHealthProperties, probedByEnvoy } from "../../../spec/balance/envoy-health-check.ts"
 import { type EnvoyHealthCheck, envoyHealthCheck, healthCheck } from "../../../src/balance/index.ts"
-import type { Model } from "../../../src/index.ts"
+import type { AnyModel } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
@@ -21,14 +21,14 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** Probe results are arbitrary. */
-const arbitraryResults = (constants: Constants): Model<any> => {
+const arbitraryResults = (constants: Constants): AnyModel => {
   const probed = probedByEnvoy(envoyHealthCheck(constants), constants)
   return probed.model(envoyHealthProperties(probed))
 }
 
 const broken =
   (property: string, change: (constants: Constants, check: EnvoyHealthCheck) => Partial<EnvoyHealthCheck>) =>
-  (constants: Constants): Model<any> => {
+  (constants: Constants): AnyModel => {
     const check = envoyHealthCheck(constants)
     const probed = probedByEnvoy({ ...check, ...change(constants, check) }, constants)
     return showing(probed, envoyHealthProperties(probed), property)

@@ -6,7 +6,7 @@
  */
 import { failingFast } from "../../../spec/balance/failing-fast.ts"
 import { backends, leastConnections, outlierEjection, roundRobin } from "../../../src/balance/index.ts"
-import { type Model, names } from "../../../src/index.ts"
+import { type AnyModel, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
@@ -25,7 +25,7 @@ const modelOf = (
   { backends: count, inFlight, mayFail }: Constants,
   balancer: typeof leastConnections | typeof roundRobin,
   failures?: number,
-): Model<any> => {
+): AnyModel => {
   const system = failingFast({
     balancer: balancer as typeof leastConnections,
     backends: backends(Object.fromEntries(names("b", count).map((name) => [name, 1]))),
@@ -38,16 +38,16 @@ const modelOf = (
 }
 
 /** Round robin, which includes the broken backend. */
-const withRoundRobin = (constants: Constants): Model<any> => modelOf(constants, roundRobin)
+const withRoundRobin = (constants: Constants): AnyModel => modelOf(constants, roundRobin)
 
 /** A backend is ejected after two consecutive failures. */
-const ejected = (constants: Constants): Model<any> => modelOf(constants, leastConnections, 2)
+const ejected = (constants: Constants): AnyModel => modelOf(constants, leastConnections, 2)
 
 /** Least connections, which always finds the broken backend idle. */
-const blackHole = (constants: Constants): Model<any> => modelOf(constants, leastConnections)
+const blackHole = (constants: Constants): AnyModel => modelOf(constants, leastConnections)
 
 /** A backend is ejected only after three consecutive failures. */
-const ejectedLate = (constants: Constants): Model<any> => modelOf(constants, leastConnections, 3)
+const ejectedLate = (constants: Constants): AnyModel => modelOf(constants, leastConnections, 3)
 
 /** The suite `failing-fast`. */
 export const failingFastSuite: Suite = suite({

@@ -10,7 +10,7 @@ import {
   withHealthChecks,
 } from "../../../spec/balance/unhealthy.ts"
 import { backends, type Health, healthCheck, outlierEjection, roundRobin } from "../../../src/balance/index.ts"
-import { type Model, names } from "../../../src/index.ts"
+import { type AnyModel, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
@@ -51,19 +51,19 @@ const checked = (
   })
 
 /** Probes and requests succeed or fail arbitrarily. */
-const arbitraryResults = (constants: Constants): Model<any> => {
+const arbitraryResults = (constants: Constants): AnyModel => {
   const system = checked(constants)
   return system.model(healthy(system))
 }
 
 /** The claim that there is always a candidate, for a balancer that never panics. */
-const noCandidates = (constants: Constants): Model<any> => {
+const noCandidates = (constants: Constants): AnyModel => {
   const system = checked(constants)
   return system.model({ neverRefused: system.always((s) => !s.refused) })
 }
 
 /** The claim that only available backends are selected, for a balancer that panics. */
-const unhealthySelected = (constants: Constants): Model<any> => {
+const unhealthySelected = (constants: Constants): AnyModel => {
   const system = checked(constants)
   const withoutPanic = healthy({ ...system, definition: { ...system.definition, panic: 0 } })
   return showing(system, withoutPanic, "onlyAble")
@@ -73,7 +73,7 @@ const broken = (
   property: string,
   change: (constants: Constants) => Variation,
 ) =>
-(constants: Constants): Model<any> => {
+(constants: Constants): AnyModel => {
   const system = checked(constants, change(constants))
   return showing(system, healthy(system), property)
 }
@@ -119,7 +119,7 @@ const slowEjection = broken("ejectedAtOnce", ({ failures, percent }) => ({
 }))
 
 /** An ejected backend is still selected. */
-const withoutEffect = (constants: Constants): Model<any> => {
+const withoutEffect = (constants: Constants): AnyModel => {
   const system = checked({ ...constants, panic: 100 })
   return showing(
     system,
@@ -128,7 +128,7 @@ const withoutEffect = (constants: Constants): Model<any> => {
   )
 }
 
-const holding = (change: (constants: Constants) => Variation) => (constants: Constants): Model<any> => {
+const holding = (change: (constants: Constants) => Variation) => (constants: Constants): AnyModel => {
   const system = checked(constants, change(constants))
   return system.model(healthy(system))
 }

@@ -6,7 +6,7 @@
 import { Schema } from "effect"
 import { oldView } from "../../../spec/balance/herd.ts"
 import { backends } from "../../../src/balance/index.ts"
-import { type Model, names } from "../../../src/index.ts"
+import { type AnyModel, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
@@ -26,7 +26,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** Balancers that select by their own view of the load. */
-const views = ({ backends: count, balancers, most, requests, view }: Constants): Model<any> => {
+const views = ({ backends: count, balancers, most, requests, view }: Constants): AnyModel => {
   const system = oldView({
     balancers: names("p", balancers),
     backends: backends(Object.fromEntries(names("b", count).map((name) => [name, 1]))),

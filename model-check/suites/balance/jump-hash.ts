@@ -9,7 +9,7 @@ import { balancerProperties, noBackendStarves } from "../../../spec/balance/fair
 import { everyBackendHasKeys, minimalDisruption } from "../../../spec/balance/hashing.ts"
 import { type LoadBalancingVariables } from "../../../spec/balance/load-balancing.ts"
 import { hashOf, jumpHash, jumpHashing } from "../../../src/balance/index.ts"
-import { type Model, names, type State, variant } from "../../../src/index.ts"
+import { type AnyModel, names, type State, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Row, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
@@ -26,7 +26,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** Lets only the last member leave, as the paper assumes, unless `leave` is `any`. */
-const leaving = (model: Model<any>, { leave }: Constants): Model<any> =>
+const leaving = (model: AnyModel, { leave }: Constants): AnyModel =>
   leave === "any" ? model : variant(model, model.name, () => ({
     actions: Object.fromEntries(
       Object.entries(model.actions).filter(([name]) => name === "leave").map(([name, leave]) => [

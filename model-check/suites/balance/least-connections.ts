@@ -9,7 +9,7 @@ import { accounted, leastLoaded } from "../../../spec/balance/counting.ts"
 import { balancerProperties, noBackendStarves } from "../../../spec/balance/fairness.ts"
 import { type LoadBalancingVariables } from "../../../spec/balance/load-balancing.ts"
 import { backends, leastConnections } from "../../../src/balance/index.ts"
-import { type Language, type Model, variant } from "../../../src/index.ts"
+import { type AnyModel, type Language, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
@@ -36,7 +36,7 @@ const allEvents = claiming({ events: ["fail", "die", "join"] }, balancerProperti
  * The balancer is not notified when a backend crashes with active requests. The backend looks busy after it recovers,
  * and receives nothing more.
  */
-const unreportedCrash = (constants: Constants): Model<any> =>
+const unreportedCrash = (constants: Constants): AnyModel =>
   variant(
     claiming({ events: ["die"] }, { accounted })(constants),
     "least connections, a death that nobody tells of",

@@ -7,7 +7,7 @@
 import { Schema } from "effect"
 import { retrying } from "../../../spec/balance/retrying.ts"
 import { retryBudget } from "../../../src/balance/index.ts"
-import { type Model, names } from "../../../src/index.ts"
+import { type AnyModel, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
@@ -24,13 +24,13 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** Clients that retry when they time out. */
-const unbudgeted = ({ cancels, clients, more, retries }: Constants): Model<any> => {
+const unbudgeted = ({ cancels, clients, more, retries }: Constants): AnyModel => {
   const system = retrying({ clients: names("c", clients), retries, cancels })
   return system.model({ noStorm: system.noStorm(more) })
 }
 
 /** Clients that retry, with a budget of 20 % and a minimum of one retry. */
-const budgeted = ({ cancels, clients, more, retries }: Constants): Model<any> => {
+const budgeted = ({ cancels, clients, more, retries }: Constants): AnyModel => {
   const mayRetry = retryBudget({ percent: 20, minimum: 1 })
   const system = retrying({ clients: names("c", clients), retries, cancels, mayRetry })
   return system.model({ noStorm: system.noStorm(more) })
@@ -40,7 +40,7 @@ const budgeted = ({ cancels, clients, more, retries }: Constants): Model<any> =>
  * A retry budget of `percent`. Checks that, when a retry starts, the load is at most `load` percent of the load without
  * retries.
  */
-const bounded = (percent: number, load: number) => ({ cancels, clients, retries }: Constants): Model<any> => {
+const bounded = (percent: number, load: number) => ({ cancels, clients, retries }: Constants): AnyModel => {
   const budget = { percent, minimum: 1 }
   const system = retrying({ clients: names("c", clients), retries, cancels, mayRetry: retryBudget(budget) })
   return system.model({ loadAtRetry: system.loadAtRetry({ percent: load, minimum: budget.minimum }) })

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Stabilization, stabilizing } from "../../../spec/stabilization.ts"
-import { type Model, unordered, variant } from "../../../src/index.ts"
+import { type AnyModel, unordered, variant } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { Fuzzing } from "../../suite-definition/expected.ts"
 
@@ -16,11 +16,11 @@ export const allDecided = ({ decision, vote }: AnyState): boolean =>
 export const recoveringTo = (goal: Stabilization["goal"]) => ({
   network: unordered({ loss: 10, duplication: 5 }),
   faults: { crashRecovery: 5 },
-  timers: (model: Model<any>) => stabilizing(model, { goal, inputs: ["vote"], within: 400 }),
+  timers: (model: AnyModel) => stabilizing(model, { goal, inputs: ["vote"], within: 400 }),
 })
 
 /** No fault occurs and no timer fires until all have voted. Otherwise almost every walk of a large system aborts. */
-export const withLateFaults = <K>(modelOf: (constants: K) => Model<any>) => (constants: K): Model<any> => {
+export const withLateFaults = <K>(modelOf: (constants: K) => AnyModel) => (constants: K): AnyModel => {
   const model = modelOf(constants)
   const hasAllVotes = ({ vote }: AnyState): boolean => !Object.values(vote).includes("none")
   const late = Object.entries(model.actions).filter(([name, { fault }]) => fault !== undefined || name === "timeout")

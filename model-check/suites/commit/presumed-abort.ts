@@ -27,13 +27,13 @@ import { mayBlock } from "../../../spec/commit/two-phase-commit.ts"
 import { forgetfulPresumedAbort, presumedAbort, type PresumedAbortPhase } from "../../../src/commit/index.ts"
 import {
   andThen,
+  type AnyModel,
   type BagOf,
   type Budget,
   type Envelope,
   type Faults,
   type Fields,
   fifo,
-  type Model,
   type Network,
   type Properties,
   type RecordOf,
@@ -103,7 +103,7 @@ type QuietVariables = {
  * Long timeouts: no timer fires while a message is in flight or a vote is pending, and no participant times out before
  * the coordinator has stopped waiting for votes.
  */
-const whenQuiet = (model: Model<any>): Model<any> =>
+const whenQuiet = (model: AnyModel): AnyModel =>
   variant(model, `${model.name}, timers when it is quiet`, () => ({
     assumption:
       "timers fire only when no message is in flight and all have voted; those of participants only after the voting phase",

@@ -27,13 +27,13 @@ import {
   unanimous,
 } from "../../../src/consensus/index.ts"
 import {
+  type AnyModel,
   eventuallySynchronous,
   type Faults,
   faultsEnd,
   fifo,
   ignore,
   isQuiet,
-  type Model,
   names,
   type Properties,
   range,
@@ -136,25 +136,24 @@ const redeliveryAssumption = ({ duplication, proposers }: Constants, propertySet
     : (properties: Properties) => properties
 
 /** Builds the model with these quorums, and these properties in addition to the safety properties. */
-const decide =
-  (quorums: Quorums, ...propertySets: ReadonlyArray<PropertySet>) => (constants: Constants): Model<any> => {
-    const { acceptors, crashes, crashing, proposers, stops } = constants
-    const definition = definitionOf(constants, quorums, {
-      crashRecovery: crashing === "all" ? crashes : { total: crashes, of: [crashing] },
-      crashStop: { total: stops, of: names("a", acceptors) },
-    })
-    const system = withVotes(singleDecreePaxos(definition), definition)
-    const extraProperties = propertySets.map((propertySet) =>
-      propertySet(system, names("p", proposers), names("a", acceptors))
-    )
-    const rounds = Object.fromEntries(definition.proposals.map(({ rounds }, index) => [`p${index + 1}`, rounds]))
-    const always = { ...singleDecree(system, definition), proposersWait: proposersWait(system, rounds) }
-    return system.model(redeliveryAssumption(constants, propertySets)(Object.assign(always, ...extraProperties)))
-  }
+const decide = (quorums: Quorums, ...propertySets: ReadonlyArray<PropertySet>) => (constants: Constants): AnyModel => {
+  const { acceptors, crashes, crashing, proposers, stops } = constants
+  const definition = definitionOf(constants, quorums, {
+    crashRecovery: crashing === "all" ? crashes : { total: crashes, of: [crashing] },
+    crashStop: { total: stops, of: names("a", acceptors) },
+  })
+  const system = withVotes(singleDecreePaxos(definition), definition)
+  const extraProperties = propertySets.map((propertySet) =>
+    propertySet(system, names("p", proposers), names("a", acceptors))
+  )
+  const rounds = Object.fromEntries(definition.proposals.map(({ rounds }, index) => [`p${index + 1}`, rounds]))
+  const always = { ...singleDecree(system, definition), proposersWait: proposersWait(system, rounds) }
+  return system.model(redeliveryAssumption(constants, propertySets)(Object.assign(always, ...extraProperties)))
+}
 
 /** Like `decide`, with long timeouts: a proposer starts a new ballot only when no message is in flight. */
 const withLongTimeouts =
-  (quorums: Quorums, ...propertySets: ReadonlyArray<PropertySet>) => (constants: Constants): Model<any> =>
+  (quorums: Quorums, ...propertySets: ReadonlyArray<PropertySet>) => (constants: Constants): AnyModel =>
     whenQuiet(decide(quorums, ...propertySets)(constants))
 
 /** Grid quorums with two columns. */
@@ -233,7 +232,7 @@ const voteMissing = ({ quorums, ...definition }: Definition): Definition => ({
  * @param change - an optional seeded bug in the proposers.
  */
 const unboundedBallots =
-  (assuming: (model: Model<any>) => Model<any>, change?: Sabotage["change"]) => (constants: Constants): Model<any> => {
+  (assuming: (model: AnyModel) => AnyModel, change?: Sabotage["change"]) => (constants: Constants): AnyModel => {
     const { proposals, ...definition } = definitionOf(constants, majority, {})
     const unboundedBallots = proposals.map(({ value }) => ({ value, rounds: "unbounded" } as const))
     const system = singleDecreePaxos({ ...definition, proposals: unboundedBallots })
@@ -293,7 +292,7 @@ const allFaults = {
 } as const
 
 /** The faults of the constants, and one duplicated message. Unbounded duplication would leave no trace for a witness. */
-const duplicatingOnce = (constants: Constants): Model<any> => {
+const duplicatingOnce = (constants: Constants): AnyModel => {
   const { acceptors, crashes, losses, proposers, stops } = constants
   const definition = {
     ...definitionOf(constants, majority, {

@@ -9,6 +9,7 @@
 import { Schema } from "effect"
 import type { multiPaxosServer } from "../../../src/consensus/index.ts"
 import {
+  type AnyModel,
   type BagOf,
   type CommonVariables,
   type CounterAbstraction,
@@ -16,7 +17,6 @@ import {
   ghost,
   type GhostStep,
   isQuiet,
-  type Model,
   type Processes,
   type RecordOf,
   type State,
@@ -70,17 +70,17 @@ export const ballotAbstraction = (leaders: number): CounterAbstraction => ({
  * @param may - whether a timer may fire.
  */
 export const withTiming = (
-  model: Model<any>,
+  model: AnyModel,
   name: string,
   assumption: string,
   may: (s: Observed, timer: Timer) => boolean,
-): Model<any> =>
+): AnyModel =>
   variant(timersWhen(model, assumption, may as (s: any, timer: Timer) => boolean), `${model.name}, ${name}`, () => ({}))
 
 const WHEN_QUIET = "timers fire only when no message is in flight"
 
 /** The model of a system whose timers fire only when no message is in flight. */
-export const whenQuiet = (model: Model<any>): Model<any> => withTiming(model, "patient", WHEN_QUIET, isQuiet)
+export const whenQuiet = (model: AnyModel): AnyModel => withTiming(model, "patient", WHEN_QUIET, isQuiet)
 
 /**
  * Gives long timeouts to the model of a service with the ghost {@link retransmissionCount}, `repeated`. A server
@@ -91,9 +91,9 @@ export const whenQuiet = (model: Model<any>): Model<any> => withTiming(model, "p
  * @param servers - their names.
  */
 export const withLongTimeouts = (
-  model: Model<any>,
+  model: AnyModel,
   { losses, servers }: { readonly losses: number; readonly servers: ReadonlyArray<string> },
-): Model<any> => {
+): AnyModel => {
   const hasLeader = ({ state }: Observed): boolean =>
     servers.some((name) => (state[name] as StateOf<ReturnType<typeof multiPaxosServer>>).role._tag === "Leader")
   const mayRetransmit = (s: Observed, process: string): boolean => {

@@ -11,7 +11,7 @@ import {
   leaderKeepsLease,
   mutualExclusion,
 } from "../../../spec/lock/index.ts"
-import { type Clock, type Faults, type Model, names, unordered } from "../../../src/index.ts"
+import { type AnyModel, type Clock, type Faults, names, unordered } from "../../../src/index.ts"
 import { type ElectionLease, leaderElection, minDuration } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
@@ -142,7 +142,7 @@ const stampWithoutSkew = claiming({ clock: { horizon: 6 }, expiryBy: "stamp", ..
  * The leader crashes permanently, and another candidate is eventually elected. Conflicting updates do not count towards
  * its budget, which could otherwise run out.
  */
-const reelection = (change: (process: AnyProcess) => Partial<AnyProcess>) => (constants: Constants): Model<any> => {
+const reelection = (change: (process: AnyProcess) => Partial<AnyProcess>) => (constants: Constants): AnyModel => {
   const original = elections(constants, { ...SHORT, faults: { crashStop: { total: 1, of: ["c1"] } } })
   const system = sabotaged(original, "attempts that meet a change not counted", (process, name) => {
     if (name !== "c2") return process

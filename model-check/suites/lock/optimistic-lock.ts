@@ -6,7 +6,7 @@
  */
 import { Schema } from "effect"
 import { conflicts, optimisticUpdates, updatesEnd } from "../../../spec/lock/optimistic-lock.ts"
-import { andThen, type Faults, fifo, type Model, type Network, unordered } from "../../../src/index.ts"
+import { andThen, type AnyModel, type Faults, fifo, type Network, unordered } from "../../../src/index.ts"
 import { type OptimisticComparison, optimisticLock } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
@@ -57,7 +57,7 @@ const duplicating = fifo({ duplication: 1 })
  * Counters wrap around to keep the state space finite. This is sound because only the last two versions and values are
  * in flight, and without duplication every response belongs to the latest attempt.
  */
-const competing = (rivalsRepeat: boolean) => (constants: Constants): Model<any> => {
+const competing = (rivalsRepeat: boolean) => (constants: Constants): AnyModel => {
   const client = ({ receive, ...process }: AnyProcess): AnyProcess => ({
     ...process,
     receive: {

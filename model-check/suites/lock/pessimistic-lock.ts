@@ -19,7 +19,7 @@ import {
   withReleases,
 } from "../../../spec/lock/index.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
-import { type Clock, type Faults, fifo, type Model, names, type Properties, unordered } from "../../../src/index.ts"
+import { type AnyModel, type Clock, type Faults, fifo, names, type Properties, unordered } from "../../../src/index.ts"
 import { minLease, pessimisticLock } from "../../../src/lock/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
@@ -112,7 +112,7 @@ const pausedBeforeHolding = ({ model, ...row }: Row<Constants>): Row<Constants> 
  * Clients retry after every rejection, so one may always lose the race. Request numbers are reused to keep the state
  * space finite, which is sound on FIFO channels.
  */
-const starves = (constants: Constants): Model<any> => {
+const starves = (constants: Constants): AnyModel => {
   const { term, ...sizes } = constants
   const { definition } = pessimisticLock({
     ...sizes,
@@ -129,7 +129,7 @@ const starves = (constants: Constants): Model<any> => {
 }
 
 /** The holder extends periodically. One message is lost, and the others take at most a tick. */
-const renewing = (resendsExtend: boolean) => (constants: Constants): Model<any> => {
+const renewing = (resendsExtend: boolean) => (constants: Constants): AnyModel => {
   const network = unordered({ loss: 1, delay: { min: 0, max: 1 } })
   const system = renewingLock({ ...constants, resendsExtend, network })
   return system.model({ ...mutualExclusion(system), ...keepsLock(system, constants.extensions) })

@@ -8,7 +8,7 @@ import { lockClientsOf, noDeadlock, starvationFree } from "../../../spec/lock/mu
 import { mayReadTogether, notOvertaken, readersAndWriters } from "../../../spec/lock/shared-lock.ts"
 import { sharedLockWaits } from "../../../spec/lock/timer-discipline.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
-import { andThen, type Clock, type Faults, fifo, type Model } from "../../../src/index.ts"
+import { andThen, type AnyModel, type Clock, type Faults, fifo } from "../../../src/index.ts"
 import { type Admission, minLeaseGranted, readerWriterLock, sharedLockServer } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
@@ -94,7 +94,7 @@ const readersFirst: Change = {
  * Clients request the lock forever. Request numbers are reused to keep the state space finite, which is sound on FIFO
  * channels.
  */
-const unboundedRequests = (server: Change) => (constants: Constants): Model<any> => {
+const unboundedRequests = (server: Change) => (constants: Constants): AnyModel => {
   const { definition } = locks(constants, {})
   const reusingNumbers = afterEachStep((state) => next(state.phase === "idle" ? { ...state, request: 0 } : state))
   const looping = sabotaged(

@@ -17,11 +17,11 @@ import {
 import { endsIn } from "../../../spec/quiescence.ts"
 import {
   andThen,
+  type AnyModel,
   type Clock,
   type Faults,
   fifo,
   ignore,
-  type Model,
   names,
   type Properties,
   unordered,
@@ -117,7 +117,7 @@ const delayedRestart = claiming(({ nodes }) => ({
  * A node crashes permanently. Clients time out on it within the tick of their request, and can still acquire the lock
  * repeatedly.
  */
-const oneDown = ({ clients, nodes, requests }: Constants): Model<any> => {
+const oneDown = ({ clients, nodes, requests }: Constants): AnyModel => {
   const system = redlock({
     nodes,
     clients,
@@ -142,7 +142,7 @@ const oneDown = ({ clients, nodes, requests }: Constants): Model<any> => {
  * other two can split the vote. Request numbers are reused to keep the state space finite, which is sound on FIFO
  * channels.
  */
-const retryingAfter = (after: ReadonlyArray<number>) => ({ clients, nodes }: Constants): Model<any> => {
+const retryingAfter = (after: ReadonlyArray<number>) => ({ clients, nodes }: Constants): AnyModel => {
   const { definition } = redlock({
     nodes,
     clients,

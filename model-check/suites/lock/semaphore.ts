@@ -8,7 +8,7 @@ import { noDeadlock, starvationFree } from "../../../spec/lock/mutual-exclusion.
 import { notOvertaken, permitsHeld } from "../../../spec/lock/shared-lock.ts"
 import { sharedLockWaits } from "../../../spec/lock/timer-discipline.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
-import { type Clock, type Faults, fifo, type Model, names, system, unordered } from "../../../src/index.ts"
+import { type AnyModel, type Clock, type Faults, fifo, names, system, unordered } from "../../../src/index.ts"
 import { minLeaseGranted, semaphore } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
@@ -83,7 +83,7 @@ const recovers = (process: string): Scenario => ({ faults: { crashRecovery: { to
  * Clients request permits forever. Request numbers are reused to keep the state space finite, which is sound on FIFO
  * channels.
  */
-const unboundedRequests = (constants: Constants): Model<any> => {
+const unboundedRequests = (constants: Constants): AnyModel => {
   const { definition } = semaphores(constants, {})
   const reusingNumbers = afterEachStep((state) => next(state.phase === "idle" ? { ...state, request: 0 } : state))
   const looping = sabotaged(

@@ -15,11 +15,11 @@ import { leaseRules, raftLemmas, raftRules, readLemmas } from "../../../spec/rep
 import { ruleInvariants, ruleViolations } from "../../../spec/replication/step-rules.ts"
 import { lasts } from "../../../spec/timer-discipline.ts"
 import {
+  type AnyModel,
   type Budget,
   type Faults,
   fifo,
   isQuiet,
-  type Model,
   names,
   type Network,
   range,
@@ -200,7 +200,7 @@ const { broken, claiming, violating } = configurationRows(clusters, [safe, lease
 const sabotage = raftReadsSabotage(object)
 
 /** s2 campaigns once s1 has committed and no message is in flight. */
-const inTurn = (model: Model<any>): Model<any> =>
+const inTurn = (model: AnyModel): AnyModel =>
   withTiming(
     model,
     "leading in turn",
@@ -210,7 +210,7 @@ const inTurn = (model: Model<any>): Model<any> =>
   )
 
 /** Like `inTurn`, but s1 has requested a lease by then, and c2 writes while s2 leads. */
-const writeInTurn = (model: Model<any>): Model<any> => {
+const writeInTurn = (model: AnyModel): AnyModel => {
   const { "c2.ask": ask } = model.actions
   const leased = withTiming(
     inTurn(model),
@@ -233,7 +233,7 @@ const writeInTurn = (model: Model<any>): Model<any> => {
  * s1 answers a read; then s2 takes over and commits a write. Neither s1 nor its reader learns of that, and the reader
  * reads again.
  */
-const replaced = (model: Model<any>): Model<any> => {
+const replaced = (model: AnyModel): AnyModel => {
   const completed = (s: any, client: string): number => s.history[client]?.completed.length ?? 0
   return stepsWhen(
     model,
@@ -250,7 +250,7 @@ const replaced = (model: Model<any>): Model<any> => {
 }
 
 /** s2 campaigns while a read is pending at s1, and s1 leads again in the next term. */
-const interrupted = (model: Model<any>): Model<any> =>
+const interrupted = (model: AnyModel): AnyModel =>
   withTiming(
     model,
     "a read is interrupted",

@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import { Raft, type RaftRule } from "../../../spec/replication/index.ts"
-import { type Model, names, variant } from "../../../src/index.ts"
+import { type AnyModel, names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Row, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
@@ -30,7 +30,7 @@ const without = (
   given: Constants,
   property: string,
   steps: number,
-  modelOf: (constants: Constants, missing: RaftRule) => Model<any> = Raft,
+  modelOf: (constants: Constants, missing: RaftRule) => AnyModel = Raft,
 ): Row<Constants> => {
   const model = (constants: Constants) => {
     const raft = modelOf(constants, rule)
@@ -54,7 +54,7 @@ const fifth = { ...changing, servers: 5, members: 4 }
  * The scenario of the membership bug of 2015: two leaders each append a change that the other has not seen. With the fix,
  * the second leader first commits a no-op, so logs need three entries. Leaders take turns to keep the model small.
  */
-const rivalChanges = (constants: Constants, missing?: RaftRule): Model<any> => {
+const rivalChanges = (constants: Constants, missing?: RaftRule): AnyModel => {
   const raft = Raft(constants, missing)
   const servers = names("s", constants.servers)
   const witnessed = variant(raft, raft.name, ({ reachable }) => ({

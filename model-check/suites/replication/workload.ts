@@ -6,10 +6,10 @@
  */
 import { Schema } from "effect"
 import {
+  type AnyModel,
   type Faults,
   ghost,
   type GhostStep,
-  type Model,
   type Processes,
   range,
   register,
@@ -143,8 +143,7 @@ export const everyPair = (...names: ReadonlyArray<string>): ReadonlyArray<string
 
 /** A model restricted to the steps that `allows` accepts. Reports state the `assumption`. */
 export const restricted =
-  (assumption: string, allows: (action: string, s: AnyState, args: any) => boolean) =>
-  (model: Model<any>): Model<any> =>
+  (assumption: string, allows: (action: string, s: AnyState, args: any) => boolean) => (model: AnyModel): AnyModel =>
     variant(model, `${model.name}, restricted`, () => ({
       assumption,
       actions: Object.fromEntries(

@@ -5,7 +5,7 @@
  */
 import { Schema } from "effect"
 import { linearizableRegister, linearizableRegisterServer } from "../../../spec/stateright/linearizable-register.ts"
-import type { Model } from "../../../src/index.ts"
+import type { AnyModel } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
@@ -23,7 +23,7 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** A server queries its peers, but ignores their values. */
-const answersIgnored = (given: Constants): Model<any> =>
+const answersIgnored = (given: Constants): AnyModel =>
   linearizableRegister(given, (self, servers) => {
     const server = linearizableRegisterServer(self, servers)
     const { AckQuery } = server.receive

@@ -4,7 +4,7 @@
  * @module
  */
 import { paxosRegister, registerServer } from "../../../spec/stateright/paxos-register.ts"
-import type { Model } from "../../../src/index.ts"
+import type { AnyModel } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
@@ -16,7 +16,7 @@ const constants = { clients: atLeast(1, "clients") }
 type Constants = ConstantsOf<typeof constants>
 
 /** A leader proposes its own client's write, regardless of what other servers have accepted. */
-const acceptedIgnored = ({ clients }: Constants): Model<any> =>
+const acceptedIgnored = ({ clients }: Constants): AnyModel =>
   paxosRegister({ clients }, (self) => {
     const server = registerServer(self)
     const { Prepared } = server.receive
@@ -30,7 +30,7 @@ const acceptedIgnored = ({ clients }: Constants): Model<any> =>
   })
 
 /** A server accepts proposals in ballots below its promise. */
-const promiseBroken = ({ clients }: Constants): Model<any> =>
+const promiseBroken = ({ clients }: Constants): AnyModel =>
   paxosRegister({ clients }, (self) => {
     const server = registerServer(self)
     const { Accept } = server.receive

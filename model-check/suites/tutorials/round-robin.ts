@@ -14,7 +14,7 @@ import {
   type RoundRobinState,
   uniformRandom,
 } from "../../../src/balance/index.ts"
-import { type Model, names } from "../../../src/index.ts"
+import { type AnyModel, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
@@ -42,13 +42,13 @@ const among = <S extends Membership, C>(
   })
 
 /** All fixes: the balancer rotates through a fixed list, and skips unhealthy backends. */
-const inTurn = (constants: Constants): Model<any> => {
+const inTurn = (constants: Constants): AnyModel => {
   const balanced = among(constants, roundRobin, ["fail", "die"])
   return balanced.model({ ...balancerProperties(balanced), evenly: evenly(balanced) })
 }
 
 /** Random selection under the name of round robin: `servers[Math.floor(Math.random() * servers.length)]`. */
-const random = (constants: Constants): Model<any> => {
+const random = (constants: Constants): AnyModel => {
   const balanced = among(constants, {
     ...uniformRandom,
     name: "a round robin that throws dice",
@@ -59,7 +59,7 @@ const random = (constants: Constants): Model<any> => {
 }
 
 /** A counter without a health check: `servers[i++ % servers.length]`. */
-const noHealthCheck = (constants: Constants): Model<any> => {
+const noHealthCheck = (constants: Constants): AnyModel => {
   const balancer: Turns = {
     ...roundRobin,
     name: "a round robin without a health check",
@@ -76,7 +76,7 @@ const noHealthCheck = (constants: Constants): Model<any> => {
  * A counter with a health check, `const up = servers.filter(isUp); up[i++ % up.length]`, which indexes a list that
  * changes. The model counts modulo a multiple of all possible lengths, which is equivalent.
  */
-const filtered = (constants: Constants): Model<any> => {
+const filtered = (constants: Constants): AnyModel => {
   const multiple = Array.from({ length: constants.backends }, (_, index) => index + 1).reduce(
     (product, n) => product * n,
     1,

@@ -6,7 +6,7 @@
  */
 import * as fc from "fast-check"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
-import { isModel, type Model, type PlainStateOf } from "../../../src/model/model.ts"
+import { type AnyModel, isModel, type PlainStateOf } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { validateFlags } from "../../../src/model/validation/flags.ts"
@@ -103,13 +103,13 @@ const shrinksOf = (values: IteratorObject<fc.Value<FuzzedBehaviour>>): Shrinks =
 /** The arbitrary behind {@link behaviours}. */
 export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements FuzzedBehaviours {
   readonly reachedBy: { [property: string]: number }
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #walkers: RenewingWalker
   readonly #walk: (seed: number) => Walk
   readonly #lassosOf: ((walker: Walker) => LassoFinder) | undefined
 
   /** @param stutters - whether steps that change nothing are taken. */
-  constructor(model: Model<any>, options: BehaviourOptions, stutters: boolean) {
+  constructor(model: AnyModel, options: BehaviourOptions, stutters: boolean) {
     super()
     const { depth = 100, guided = false } = options
     validateWalks({ depth })
@@ -210,7 +210,7 @@ export const validateArguments = (caller: string, model: unknown, options: Behav
  *
  * @category Fuzzing
  */
-export const behaviours = <M extends Model<any>>(
+export const behaviours = <M extends AnyModel>(
   model: M,
   options: BehaviourOptions = {},
 ): FuzzedBehaviours<PlainStateOf<M>> => {

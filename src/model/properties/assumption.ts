@@ -4,7 +4,7 @@
  * @module
  */
 import type { Action } from "../actions/action.ts"
-import type { Assumption, Model } from "../model.ts"
+import type { AnyModel, Assumption } from "../model.ts"
 import type { CounterAbstraction } from "../reduction/counter-scope.ts"
 import { isLiveness } from "./liveness.ts"
 
@@ -23,14 +23,14 @@ const declaredFairness = (actions: ReadonlyArray<readonly [string, Action<any>]>
   })
 
 /** The fairness of groups: a sentence for each. */
-const groupFairness = ({ fairness = {} }: Model<any>): ReadonlyArray<string> =>
+const groupFairness = ({ fairness = {} }: AnyModel): ReadonlyArray<string> =>
   Object.entries(fairness).map(([name, { actions, each = [], strength }]) =>
     `${strength} fairness of the group ${name} (${actions.join(" or ")})${
       each.length === 0 ? "" : `, for each ${each.join(", ")}`
     }`
   )
 
-const fairnessOf = (model: Model<any>): ReadonlyArray<string> => {
+const fairnessOf = (model: AnyModel): ReadonlyArray<string> => {
   const { described = [], descriptions = [] } = model.fairnessRules?.(model) ?? {}
   return [
     ...descriptions,
@@ -54,7 +54,7 @@ const viewOf = ({ difference = [], multiplesOf = 1, nothing = [], order = [], pe
 }
 
 /** The assumptions of a model, as far as its properties depend on them. */
-export const assumptionsOf = (model: Model<any>): ReadonlyArray<Assumption> => {
+export const assumptionsOf = (model: AnyModel): ReadonlyArray<Assumption> => {
   const { assumptions = [], constraint, numbers, properties } = model
   const isLive = Object.values(properties).some(isLiveness)
   const of = (kind: Assumption["kind"], all: ReadonlyArray<string>) => all.map((description) => ({ kind, description }))

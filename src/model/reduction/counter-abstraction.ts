@@ -14,7 +14,7 @@
 import { appended, isSequence, SEQUENCE } from "../actions/sequence.ts"
 import { FAULT } from "../actions/update.ts"
 import { InvalidDefinition } from "../errors.ts"
-import type { Model, Property } from "../model.ts"
+import type { AnyModel, Property } from "../model.ts"
 import { withKnownKeys } from "../validation/definition.ts"
 import { encode } from "../values/encoding.ts"
 import { isPlain } from "../values/plain.ts"
@@ -29,7 +29,7 @@ import { validateDistinctNames } from "./symmetric.ts"
  * Tests whether `after` can be a renumbering of `before` under the model's view: its numbers are equal or lower, and
  * everything else is equal. A message in flight is renumbered in this way when older ones disappear.
  */
-export const canRenumberTo = ({ numbers }: Model<any>): (before: unknown, after: unknown) => boolean => {
+export const canRenumberTo = ({ numbers }: AnyModel): (before: unknown, after: unknown) => boolean => {
   if (numbers === undefined) return (before, after) => encode(before) === encode(after)
   const root = new Scope(numbers)
   const partsOf = (value: unknown) => {
@@ -154,7 +154,7 @@ const ranks = (numbers: Iterable<number>): ReadonlyMap<number, number> =>
       .map((number, index) => [number, index + 1]),
   )
 
-const validateOwners = ({ variables }: Model<any>, numbers: CounterAbstraction, per: CounterOwners): void => {
+const validateOwners = ({ variables }: AnyModel, numbers: CounterAbstraction, per: CounterOwners): void => {
   const invalid = (reason: string) => new InvalidDefinition({ reason })
   const ownable = [...numbers.order ?? [], ...numbers.difference ?? []]
   if (typeof per !== "object" || per === null || Array.isArray(per)) {
@@ -234,7 +234,7 @@ const validateOwners = ({ variables }: Model<any>, numbers: CounterAbstraction, 
  *
  * @category State-space reduction
  */
-export const view = <M extends Model<any>>(model: M, numbers: CounterAbstraction): M => {
+export const view = <M extends AnyModel>(model: M, numbers: CounterAbstraction): M => {
   const { multiplesOf = 1 } = withKnownKeys("a view", numbers, [...KINDS, "multiplesOf", "per"])
   const invalid = (reason: string) => new InvalidDefinition({ reason })
   const named = KINDS.flatMap((kind) => numbers[kind] ?? [])
@@ -263,19 +263,19 @@ export const view = <M extends Model<any>>(model: M, numbers: CounterAbstraction
 }
 
 /** Removes the view from a model, so that its states have the actual numbers instead of their representatives. */
-export const withoutView = (viewed: Model<any>): Model<any> => {
+export const withoutView = (viewed: AnyModel): AnyModel => {
   const { numbers: _, ...model } = viewed
   return model
 }
 
 /** A model whose function calls are repeated under renumberings, with a canonical representative for each state. */
-export interface Viewed extends Model<any> {
+export interface Viewed extends AnyModel {
   /** The scope of its states, if they are replaced by their representatives. */
   readonly counters?: Scope
 }
 
 /** The model to explore: wrapped in its view, if it has one. */
-export const underView = (model: Model<any>): Viewed => {
+export const underView = (model: AnyModel): Viewed => {
   const { numbers, variables } = model
   if (numbers === undefined) return model
   const root = new Scope(numbers)

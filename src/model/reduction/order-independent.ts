@@ -4,22 +4,22 @@
  *
  * @module
  */
-import type { Model } from "../model.ts"
+import type { AnyModel } from "../model.ts"
 
-const partsOf = ({ actions, constraint, properties }: Model<any>): ReadonlyArray<unknown> => [
+const partsOf = ({ actions, constraint, properties }: AnyModel): ReadonlyArray<unknown> => [
   ...Object.values(actions),
   ...Object.values(properties),
   constraint,
 ]
 
 /** Declares that no function of a model depends on insertion order. */
-export const orderIndependent = (model: Model<any>): Model<any> => ({
+export const orderIndependent = (model: AnyModel): AnyModel => ({
   ...model,
   orderIndependent: new Set(partsOf(model)),
 })
 
 /** Whether the declaration covers all of a model's functions. A model derived with other functions is audited again. */
-export const isOrderIndependent = (model: Model<any>): boolean => {
+export const isOrderIndependent = (model: AnyModel): boolean => {
   const declared = model.orderIndependent
   return declared !== undefined && partsOf(model).every((part) => declared.has(part))
 }

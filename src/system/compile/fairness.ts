@@ -9,7 +9,7 @@
  */
 import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
 import { FAULT } from "../../model/actions/update.ts"
-import type { Model } from "../../model/model.ts"
+import type { AnyModel } from "../../model/model.ts"
 import type { EnabledStep, FairnessRules, Obligation, StepFairness } from "../../model/properties/fairness-rules.ts"
 import type { Blueprint } from "../blueprint.ts"
 import type { Timer } from "../environment/clock.ts"
@@ -48,7 +48,7 @@ class SystemFairness {
   readonly #plan: Blueprint
   readonly #steps: SystemSteps
   readonly #compiled: Actions<any>
-  readonly #model: Model<any>
+  readonly #model: AnyModel
   readonly #horizon: Horizon | undefined
   /** The processes that may be paused. */
   readonly #pausing: ReadonlyArray<string>
@@ -59,7 +59,7 @@ class SystemFairness {
   /** Whether a message may never reach its minimum delay. */
   readonly #mayStayYoung: boolean
 
-  constructor(plan: Blueprint, steps: SystemSteps, compiled: Actions<any>, model: Model<any>) {
+  constructor(plan: Blueprint, steps: SystemSteps, compiled: Actions<any>, model: AnyModel) {
     const { clock, definition: { network }, faults } = plan
     this.#plan = plan
     this.#steps = steps
@@ -218,7 +218,7 @@ export const fairnessRules = (
   plan: Blueprint,
   steps: SystemSteps,
   compiled: Actions<any>,
-  model: Model<any>,
+  model: AnyModel,
 ): FairnessRules => ({
   ...new SystemFairness(plan, steps, compiled, model).rules(),
   ...(retainsDelivered(plan.definition.network) && !plan.remembersArrivals && {

@@ -5,7 +5,7 @@
  * @module
  */
 import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
-import type { Model } from "../../model/model.ts"
+import type { AnyModel } from "../../model/model.ts"
 import type { DeadlockFree } from "../../model/properties/property.ts"
 import type { InertDelivery, Messaging, StoredMessage } from "../../model/reduction/messaging.ts"
 import { isSameValue } from "../../model/values/encoding.ts"
@@ -35,11 +35,11 @@ interface Compiled {
   readonly initial: unknown
 }
 
-const isOwn = ({ actions }: Compiled, model: Model<any>, name: string): boolean =>
+const isOwn = ({ actions }: Compiled, model: AnyModel, name: string): boolean =>
   (["run", "parameters", "fault"] as const).every((part) => actions[name]?.[part] === model.actions[name]?.[part])
 
 /** Whether steps that are no faults can always take a dead message out of flight, unless a deferred one precedes it. */
-const drains = (compiled: Compiled, model: Model<any>): boolean => {
+const drains = (compiled: Compiled, model: AnyModel): boolean => {
   const { network } = compiled.blueprint.definition
   return !retainsDelivered(network) && network.ignored === "dropped" && (network.delay?.min ?? 0) === 0 &&
     RECOVERIES.every((name) => isOwn(compiled, model, name))
@@ -50,12 +50,12 @@ const messageBudgets = ({ definition: { network } }: Blueprint): ReadonlyArray<s
   (["loss", "duplication"] as const).filter((fault) => network[fault] !== 0 && network[fault] !== "unbounded")
 
 /** The processes for whose messages the failure detector can wait forever. These messages must stay. */
-const awaitedSenders = (compiled: Compiled, model: Model<any>): ReadonlyArray<string> => {
+const awaitedSenders = (compiled: Compiled, model: AnyModel): ReadonlyArray<string> => {
   const { detector } = compiled.blueprint
   return detector?.kind === "failStop" && !drains(compiled, model) ? detector.of : []
 }
 
-const obstacleIn = (compiled: Compiled, model: Model<any>): string | undefined => {
+const obstacleIn = (compiled: Compiled, model: AnyModel): string | undefined => {
   const { actions, blueprint, initial } = compiled
   if (model.initial.some((state) => state !== initial)) return "a variant changes the initial state"
   // No function can be audited on a dead message, since no explored state has one.
@@ -135,7 +135,7 @@ const lostFor = (blueprint: Blueprint, { faults }: DeadlockFree): string | undef
   return faults === "allowed" && budget !== undefined ? `the remaining budget for ${budget}` : undefined
 }
 
-const audited = (compiled: Compiled, model: Model<any>, audit: MonotonicityAudit): Model<any> => {
+const audited = (compiled: Compiled, model: AnyModel, audit: MonotonicityAudit): AnyModel => {
   const { actions, goesOn, properties } = model
   return {
     ...model,
@@ -152,7 +152,7 @@ const audited = (compiled: Compiled, model: Model<any>, audit: MonotonicityAudit
 }
 
 /** The messages of a model that derives from a system, or the reason why none of them may be removed. */
-export const messagingOf = (compiled: Compiled, model: Model<any>): Messaging<Model<any>> | string => {
+export const messagingOf = (compiled: Compiled, model: AnyModel): Messaging<AnyModel> | string => {
   const obstacle = obstacleIn(compiled, model)
   if (obstacle !== undefined) return obstacle
   const { actions, blueprint } = compiled

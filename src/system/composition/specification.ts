@@ -9,7 +9,7 @@
  */
 import type { AnyState } from "../../model/actions/action.ts"
 import { variables } from "../../model/language.ts"
-import type { Model, Property, Refines } from "../../model/model.ts"
+import type { AnyModel, Property, Refines } from "../../model/model.ts"
 import type { SystemDefinition } from "../blueprint.ts"
 import { system } from "../system.ts"
 
@@ -30,9 +30,9 @@ export const implyingRefinement = <P extends Property>(specification: Specificat
  */
 export class Shown {
   readonly #by: string
-  readonly #model: Model<any> | undefined
+  readonly #model: AnyModel | undefined
 
-  constructor(by: string, model?: Model<any>) {
+  constructor(by: string, model?: AnyModel) {
     this.#by = by
     this.#model = model
   }
@@ -43,7 +43,7 @@ export class Shown {
   }
 
   /** The model of the configuration, with those properties alone. */
-  get model(): Model<any> | undefined {
+  get model(): AnyModel | undefined {
     return this.#model
   }
 }
@@ -68,7 +68,7 @@ export class Specification<A extends ReadonlyArray<any>, D extends SystemDefinit
    * @throws InvalidDefinition if the mapping lacks a variable, or has an unknown one.
    */
   refinement(given: A, mapping: { readonly [variable: string]: (state: AnyState) => unknown }): Refines {
-    const abstract: Model<any> = system<any, any, any, any, any>(this.#definition(...given)).model()
+    const abstract: AnyModel = system<any, any, any, any, any>(this.#definition(...given)).model()
     return implyingRefinement(this, variables<any>({}).refines(abstract, mapping as never))
   }
 

@@ -7,12 +7,12 @@
  * @module
  */
 import { InvalidDefinition } from "../../model/errors.ts"
-import type { Model } from "../../model/model.ts"
+import type { AnyModel } from "../../model/model.ts"
 
 // The identity of a liveness check contains a model's `assumes`, so rewording one would reject its checkpoints.
 const FAULTS_END = "faults eventually stop"
 
-const assuming = (model: Model<any>, assumes: string): Model<any> => {
+const assuming = (model: AnyModel, assumes: string): AnyModel => {
   const { withProperties } = model
   return {
     ...model,
@@ -50,7 +50,7 @@ const assuming = (model: Model<any>, assumes: string): Model<any> => {
  *
  * @category Time
  */
-export const faultsEnd = <M extends Model<any>>(model: M): M => assuming(model, FAULTS_END) as M
+export const faultsEnd = <M extends AnyModel>(model: M): M => assuming(model, FAULTS_END) as M
 
 /**
  * Assumes partial synchrony for liveness (Dwork, Lynch and Stockmeyer, *Consensus in the presence of partial
@@ -101,7 +101,7 @@ export const faultsEnd = <M extends Model<any>>(model: M): M => assuming(model, 
  *
  * @category Time
  */
-export const eventuallySynchronous = <M extends Model<any>>(model: M): M => {
+export const eventuallySynchronous = <M extends AnyModel>(model: M): M => {
   if (model.patient === undefined) {
     throw new InvalidDefinition({
       reason:

@@ -6,7 +6,7 @@
  */
 import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
-import type { Model } from "../../model/model.ts"
+import type { AnyModel, Model } from "../../model/model.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import type { State } from "../../model/variables/variable.ts"
@@ -19,13 +19,13 @@ const TIMEOUTS: ReadonlySet<string> = new Set(["timeout", "timeoutAndCrash", "ti
 
 /** Applies a guard to a model and to every model derived from it. The guard may depend on that model. */
 const guarding = (
-  given: Model<any>,
+  given: AnyModel,
   description: string,
-  guardOf: (model: Model<any>) => (s: AnyState, timer: Timer) => boolean,
-): Model<any> => {
+  guardOf: (model: AnyModel) => (s: AnyState, timer: Timer) => boolean,
+): AnyModel => {
   // `variant` recognises an unchanged model by the identity of its actions.
   const guardedActions = new WeakMap<object, Actions<any>>()
-  const guarded = (model: Model<any>): Model<any> => {
+  const guarded = (model: AnyModel): AnyModel => {
     const { actions, assumptions = [], patient, withProperties } = model
     const may = guardOf(model)
     const guard = (timeout: Action<any>): Action<any> => ({
@@ -50,7 +50,7 @@ const guarding = (
   return guarded(given)
 }
 
-const requireTimers = (caller: string, model: Model<any>): void => {
+const requireTimers = (caller: string, model: AnyModel): void => {
   if (model?.processes !== undefined && "timeout" in model.actions) return
   const reason = `${caller} needs the model of a system with timers, which ${model?.name ?? show(model)} is not`
   throw new InvalidDefinition({ reason })
@@ -89,7 +89,7 @@ const requireTimers = (caller: string, model: Model<any>): void => {
  *
  * @category Time
  */
-export const timersWhen = <M extends Model<any>>(
+export const timersWhen = <M extends AnyModel>(
   model: M,
   description: string,
   mayFire: (state: StateOfModel<M>, timer: Timer) => boolean,
@@ -130,7 +130,7 @@ export const timersWhen = <M extends Model<any>>(
  *
  * @category Time
  */
-export const longTimeouts = <M extends Model<any>>(
+export const longTimeouts = <M extends AnyModel>(
   model: M,
   options: { readonly timers?: ReadonlyArray<string> } = {},
 ): M => {

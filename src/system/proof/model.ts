@@ -8,7 +8,7 @@
  * @module
  */
 import type { AnyState } from "../../model/actions/action.ts"
-import type { Model } from "../../model/model.ts"
+import type { AnyModel } from "../../model/model.ts"
 import { range, subsets } from "../../model/variables/domain.ts"
 import { named, type SystemDefinition } from "../blueprint.ts"
 import { type Envelope, unordered } from "../environment/network.ts"
@@ -95,7 +95,7 @@ const concreteOf = (s: AnyState): ConcreteState => ({
 })
 
 /** The model of an instance. */
-export const instanceModel = (name: string, { statements, system: given }: ProofInstance): Model<any> => {
+export const instanceModel = (name: string, { statements, system: given }: ProofInstance): AnyModel => {
   const { always, model, step } = system<any, any, any, any, any>({
     ...definitionOf(name, given),
     ...(given.recovery !== false && {

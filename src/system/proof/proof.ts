@@ -4,7 +4,7 @@
  * @module
  */
 import { InvalidDefinition } from "../../model/errors.ts"
-import type { Model } from "../../model/model.ts"
+import type { AnyModel } from "../../model/model.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import { type InstanceValues, instantiate } from "./instance.ts"
@@ -38,7 +38,7 @@ export interface Proof {
    * A finite instance for the model checker, with the claims and lemmas as properties. Sizes and integers that are not
    * given are small: 2, or the least allowed value.
    */
-  readonly model: (values?: InstanceValues) => Model<any>
+  readonly model: (values?: InstanceValues) => AnyModel
 }
 
 /**

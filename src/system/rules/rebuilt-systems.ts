@@ -3,13 +3,13 @@
  *
  * @module
  */
-import type { Model, Properties } from "../../model/model.ts"
+import type { AnyModel, Properties } from "../../model/model.ts"
 import type { Processes } from "../blueprint.ts"
 import type { EarlierProcesses } from "./system-rules.ts"
 
 /** Builds the system again with other processes. With `asDeployed`, its model omits no input and no rule. */
 type Rebuild = (processes: Processes, asDeployed: boolean) => {
-  readonly model: (properties: Properties, constraint?: (state: any) => boolean) => Model<any>
+  readonly model: (properties: Properties, constraint?: (state: any) => boolean) => AnyModel
 }
 
 /** Builds each of these systems once, when a reader first needs it. */
@@ -23,7 +23,7 @@ export class RebuiltSystems {
   }
 
   /** The model with the settings of an earlier release. */
-  earlier({ id, processes }: EarlierProcesses, properties: Properties, isPatient: boolean): Model<any> {
+  earlier({ id, processes }: EarlierProcesses, properties: Properties, isPatient: boolean): AnyModel {
     const system = this.#earlier.get(id) ?? this.#rebuild(processes(), false)
     this.#earlier.set(id, system)
     const model = system.model(properties)
@@ -33,9 +33,9 @@ export class RebuiltSystems {
   /** The counterpart of a model that has every input and rule of these processes. */
   deployed(
     processes: Processes,
-    { constraint, initial, name, properties }: Model<any>,
+    { constraint, initial, name, properties }: AnyModel,
     isPatient: boolean,
-  ): Model<any> {
+  ): AnyModel {
     const system = this.#deployed.get(processes) ?? this.#rebuild(processes, true)
     this.#deployed.set(processes, system)
     const model = system.model(properties, constraint)

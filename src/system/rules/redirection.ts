@@ -8,7 +8,7 @@
  */
 import { Record } from "effect"
 import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
-import type { Model } from "../../model/model.ts"
+import type { AnyModel } from "../../model/model.ts"
 import { isSameValue } from "../../model/values/encoding.ts"
 
 /** The parts of a model, besides its actions, that depend on the rules of its processes. */
@@ -20,7 +20,7 @@ const RULE_DEPENDENT = [
 /** Redirects the functions of one compiled system. */
 export class Redirection {
   /** The earlier model, during a call of one of its derived actions. */
-  #target: Model<any> | undefined
+  #target: AnyModel | undefined
 
   /** Wraps the system's actions. */
   actions(own: Actions<any>): Actions<any> {
@@ -41,7 +41,7 @@ export class Redirection {
    * @param own - the system's model.
    * @param earlier - the same model, with the processes of `release`, or by default those of a deployment.
    */
-  rebase(derived: Model<any>, own: Model<any>, earlier: Model<any>, release?: string): Model<any> {
+  rebase(derived: AnyModel, own: AnyModel, earlier: AnyModel, release?: string): AnyModel {
     // These would lead back to the current rules.
     const { legacy: _, patient: __, withAliases: ___, withProperties: ____, ...kept } = derived
     const unchanged = RULE_DEPENDENT.filter((part) => part in earlier && derived[part] === own[part])
@@ -54,7 +54,7 @@ export class Redirection {
     return { ...kept, ...Object.fromEntries(unchanged.map((part) => [part, earlier[part]])), actions, initial, shipped }
   }
 
-  #within(earlier: Model<any>, action: Action<any>): Action<any> {
+  #within(earlier: AnyModel, action: Action<any>): Action<any> {
     return {
       ...action,
       run: (s, args) => {

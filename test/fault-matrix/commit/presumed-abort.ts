@@ -2,7 +2,7 @@ import { atomicCommitment } from "../../../spec/commit/atomic-commitment.ts"
 import { erasing, forgetting, withDecisions, withErasedDecisions } from "../../../spec/commit/presumed-abort.ts"
 import { stabilizing } from "../../../spec/stabilization.ts"
 import { forgetfulPresumedAbort, presumedAbort } from "../../../src/commit/index.ts"
-import type { Budget, Model } from "../../../src/index.ts"
+import type { AnyModel, Budget } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import { type Environment, faultMatrix, WITNESS } from "../declaration.ts"
 
@@ -17,7 +17,7 @@ const definitionOf = ({ faults, network }: Environment, retries: Budget) => ({
 })
 
 /** Every live process finishes, except that the coordinator must remember a commit for a participant that is down. */
-const finishing = (model: Model<any>): Model<any> =>
+const finishing = (model: AnyModel): AnyModel =>
   stabilizing(model, {
     goal: ({ phase, state, status }) => {
       const isStopped = (name: string): boolean => status[name] === "stopped"

@@ -11,15 +11,15 @@ import {
 } from "../../../model-check/check/check.ts"
 import type { Progress, Report } from "../../../model-check/engine/report.ts"
 import { Paxos, TwoPhase } from "../../../spec/tla/index.ts"
-import { add, type Model, range, record, remove, set, struct, variables } from "../../../src/index.ts"
+import { add, type AnyModel, range, record, remove, set, struct, variables } from "../../../src/index.ts"
 import { slow } from "../../support/slow.ts"
 
-const run = (model: Model<any>, options?: CheckOptions): Promise<Report> => Effect.runPromise(check(model, options))
+const run = (model: AnyModel, options?: CheckOptions): Promise<Report> => Effect.runPromise(check(model, options))
 
 /** The error of a check that is expected to fail. */
-const failure = async (model: Model<any>, options?: CheckOptions): Promise<CheckFailed> =>
+const failure = async (model: AnyModel, options?: CheckOptions): Promise<CheckFailed> =>
   Effect.runPromise(Effect.flip(check(model, options)))
-const message = async (model: Model<any>): Promise<string> => (await failure(model)).message
+const message = async (model: AnyModel): Promise<string> => (await failure(model)).message
 
 const property = ({ properties }: Report, name: string) => {
   const { trace, ...found } = properties.find((property) => property.name === name) as Report["properties"][number]
@@ -41,7 +41,7 @@ const endless = integers.model({
 
 /** Variables that accept any value, for models with one untyped action, as a JavaScript user could write. */
 const anything = variables({ value: Schema.Unknown, list: set(Schema.Unknown), by: record(["a", 1], Schema.Unknown) })
-const withAction = (run: (s: any, args: any) => unknown, parameters: object = {}): Model<any> =>
+const withAction = (run: (s: any, args: any) => unknown, parameters: object = {}): AnyModel =>
   anything.model({
     name: "anything",
     initial: { value: 0, list: [], by: () => 0 },

@@ -7,7 +7,7 @@ import { afterAll, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../model-check/check/check.ts"
 import { type Feature, FEATURES, RULES, type Trait } from "../../../model-check/check/features.ts"
 import { plan } from "../../../model-check/check/plan.ts"
-import { type Model, view } from "../../../src/index.ts"
+import { type AnyModel, view } from "../../../src/index.ts"
 import { staysPossible } from "../../support/custom-property.ts"
 import { runnersInMemory } from "../engine/cluster/runners-in-memory.ts"
 import { ballots, isStale } from "./ballots.ts"
@@ -36,9 +36,9 @@ const TRAITS: { readonly [trait in Trait]: readonly [label: string, options?: ()
 }
 const traits = Object.keys(TRAITS) as ReadonlyArray<Trait>
 
-const checkWith = (...given: ReadonlyArray<Trait>): [Model<any>, CheckOptions] => {
+const checkWith = (...given: ReadonlyArray<Trait>): [AnyModel, CheckOptions] => {
   const { live, model, safe } = ballots(2, given.includes("obsolete") ? isStale : undefined)
-  const plain: Model<any> = model({
+  const plain: AnyModel = model({
     safe,
     ...(given.includes("liveness") && { live }),
     ...(given.includes("graph") && { possible: staysPossible(() => true) }),

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it, vi } from "vitest"
 import { checkStream } from "../../../model-check/check/check-stream.ts"
 import { check, type CheckOptions } from "../../../model-check/check/check.ts"
 import { plan } from "../../../model-check/check/plan.ts"
-import type { Model } from "../../../src/index.ts"
+import type { AnyModel } from "../../../src/index.ts"
 import { ballots, isStale } from "./ballots.ts"
 
 afterEach(() => void vi.restoreAllMocks())
@@ -12,7 +12,7 @@ const { always, live, model, safe } = ballots(3, isStale)
 const few = always((s) => s.network.size <= 6)
 const threads = { count: 2, module: new URL("ballots.ts", import.meta.url) }
 
-const checked = (subject: Model<any>, options: CheckOptions) => {
+const checked = (subject: AnyModel, options: CheckOptions) => {
   const report = Effect.runSync(check(subject, options))
   return { ...report, verdicts: report.properties.map(({ verdict }) => verdict) }
 }
@@ -78,7 +78,7 @@ describe("the time limit", () => {
     return clock
   }
 
-  it.each<readonly [string, Model<any>, CheckOptions]>([
+  it.each<readonly [string, AnyModel, CheckOptions]>([
     ["a fallback", model({ few }), {}],
     ["two phases", model({ safe, live }), { maxStates: 40 }],
     ["iterative deepening", model({ safe }), { search: "dfid" }],

@@ -11,10 +11,10 @@ import { count, plain } from "../../../model-check/report/reporters/text.ts"
 import { TwoPhase } from "../../../spec/tla/two-phase.ts"
 import {
   add,
+  type AnyModel,
   fifo,
   list,
   machine,
-  type Model,
   named,
   range,
   record,
@@ -27,10 +27,10 @@ import {
 import { randomModel, soundDescription } from "../../support/random-model.ts"
 import { models, replay } from "../../support/replay.ts"
 
-const checked = (model: Model<any>, options: CheckOptions = {}): Report => Effect.runSync(check(model, options))
+const checked = (model: AnyModel, options: CheckOptions = {}): Report => Effect.runSync(check(model, options))
 
 /** A model whose functions advance the clock by fixed milliseconds; nothing else does. */
-const timed = (most: number, cost: { readonly count: number; readonly small: number }): Model<any> => {
+const timed = (most: number, cost: { readonly count: number; readonly small: number }): AnyModel => {
   let now = 0
   vi.spyOn(performance, "now").mockImplementation(() => now)
   const { action, always, model } = variables({

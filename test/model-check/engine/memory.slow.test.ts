@@ -6,7 +6,7 @@ import { CallCache } from "../../../model-check/engine/memo/call-cache.ts"
 import { LimitReached, Memory } from "../../../model-check/engine/memory.ts"
 import type { Report } from "../../../model-check/engine/report.ts"
 import { Layout } from "../../../model-check/engine/state/layout.ts"
-import { add, append, bag, type Model, range, remove, set, tail, variables } from "../../../src/index.ts"
+import { add, type AnyModel, append, bag, range, remove, set, tail, variables } from "../../../src/index.ts"
 import { slots } from "../../../src/model/variables/slot.ts"
 import { long } from "../../support/slow.ts"
 
@@ -45,7 +45,7 @@ describe("memory accounting", () => {
 })
 
 /** A model in which everything grows: elements, values, counts, field widths, instances, steps and paths. */
-const everything = (): Model<any> => {
+const everything = (): AnyModel => {
   const { action, always, each, model, reachable, refines, step } = variables({
     sent: set(Schema.Int),
     copies: bag(Schema.Int),

@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
-import type { Model } from "../../../src/index.ts"
+import type { AnyModel } from "../../../src/index.ts"
 import { agree, choices } from "../../support/agreement.ts"
 import { constrained } from "../../support/random-constraint.ts"
 import { modelDescription, randomModel, soundDescription } from "../../support/random-model.ts"
@@ -16,7 +16,7 @@ import { models, replay } from "../../support/replay.ts"
 /** Generates models from `described`. The naive twin is slow, so it skips those with more than `most` states. */
 const generator = <A>(
   described: fc.Arbitrary<A>,
-  modelOf: (description: A) => Model<any>,
+  modelOf: (description: A) => AnyModel,
   runs: number,
   most: number,
 ) => ({
@@ -55,7 +55,7 @@ it.each([
 }, 7_200_000)
 
 it("reports the same trace in every run", () => {
-  const traceOf = (model: Model<any>) => {
+  const traceOf = (model: AnyModel) => {
     const search = new ExplicitSearch(model, { keepGoing: true, maxStates: 500 })
     while (!search.run(60_000));
     return search.report().properties.find(({ trace }) => trace)?.trace ?? { steps: [] }

@@ -4,7 +4,7 @@ import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../model-check/engine/report.ts"
-import { type Model, names, type Properties, range, record, variables } from "../../../src/index.ts"
+import { type AnyModel, names, type Properties, range, record, variables } from "../../../src/index.ts"
 import { modelDescription, randomModel } from "../../support/random-model.ts"
 import {
   largeModel,
@@ -19,7 +19,7 @@ import { slow, slowRows } from "../../support/slow.ts"
 const withoutCosts = (report: Report) => ({ ...report, seconds: 0, memoryBytes: 0, peakMemoryBytes: 0 })
 
 /** The report of a search, or its error. */
-const outcome = (model: Model<any>, options: SearchOptions, milliseconds: number) => {
+const outcome = (model: AnyModel, options: SearchOptions, milliseconds: number) => {
   try {
     const search = new ExplicitSearch(model, options)
     try {
@@ -35,7 +35,7 @@ const outcome = (model: Model<any>, options: SearchOptions, milliseconds: number
 }
 
 /** The result of a search in zero-length slices, each of which makes one call, and its result in a single slice. */
-const outcomes = (model: Model<any>, options: SearchOptions) => ({
+const outcomes = (model: AnyModel, options: SearchOptions) => ({
   sliced: outcome(model, options, 0),
   whole: outcome(model, options, Infinity),
 })

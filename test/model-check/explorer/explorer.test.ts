@@ -8,7 +8,7 @@ import type { ExplorerPath } from "../../../model-check/report/trace/explorer-pa
 import { twoPhaseCommitSuite } from "../../../model-check/suites/commit/two-phase-commit.ts"
 import { replay as replayed } from "../../../model-check/testing/replay.ts"
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
-import { fifo, machine, type Model, named, names, record, system, unordered, variables } from "../../../src/index.ts"
+import { type AnyModel, fifo, machine, named, names, record, system, unordered, variables } from "../../../src/index.ts"
 import { randomModel, soundDescription } from "../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../support/random-system.ts"
 import { randomValueModel, valueModelDescription } from "../../support/random-value-model.ts"
@@ -329,7 +329,7 @@ describe("the explorer on random models", () => {
   }
 
   /** Asserts that the explorer confirms the counterexamples and witnesses of a check. */
-  const agrees = (model: Model<any>): void => {
+  const agrees = (model: AnyModel): void => {
     const report = Effect.runSync(
       check(model, { maxStates: 300 }).pipe(
         Effect.catchTag("CheckFailed", ({ report }) => Effect.succeed({ ...report, properties: [] })),

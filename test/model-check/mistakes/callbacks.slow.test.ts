@@ -8,9 +8,9 @@ import { sagaProperties, withJournal } from "../../../spec/service/index.ts"
 import { majority, multiPaxos } from "../../../src/consensus/index.ts"
 import { tryApply } from "../../../src/history/failed-operation.ts"
 import {
+  type AnyModel,
   expectingFailures,
   machine,
-  type Model,
   named,
   type SequentialObject,
   system,
@@ -33,12 +33,12 @@ const throwing = (error: Error): Stock =>
     throw error
   })
 
-const onRaft = (object: Stock, specified = object): Model<any> => {
+const onRaft = (object: Stock, specified = object): AnyModel => {
   const cluster = raftCluster({ object, servers, terms, clients: [{ operations, requests }], network, recording })
   const { runsOnce } = raftClusterProperties(cluster, { object, terms })
   return cluster.model({ ...replicatedService(cluster, { object: specified, requests }), runsOnce })
 }
-const onPaxos = (object: Stock, specified = object): Model<any> => {
+const onPaxos = (object: Stock, specified = object): AnyModel => {
   const quorums = majority(servers)
   const cluster = multiPaxos({ object, operations, quorums, rounds: [1], requests: [requests], network, recording })
   return cluster.model(replicatedLog(cluster, { servers, object: specified, requests }))

@@ -25,7 +25,7 @@ import {
 } from "../../../model-check/oracle/index.ts"
 import { Oracle } from "../../../model-check/oracle/traces/oracle.ts"
 import { objectOf } from "../../../model-check/testing/model-object.ts"
-import { emptyHistory, invoked, isLinearizable, type Model, returned } from "../../../src/index.ts"
+import { type AnyModel, emptyHistory, invoked, isLinearizable, returned } from "../../../src/index.ts"
 import { runToEnd } from "../engine/threads/report-summary.ts"
 import { asInputs, inModel, inSystem } from "./hosted.ts"
 import { type Mistake, plainResults } from "./mistakes.ts"
@@ -34,7 +34,7 @@ import { type Mistake, plainResults } from "./mistakes.ts"
 export type EntryPoint = (mistake: Mistake, name: string) => string | Promise<string>
 
 /** The report of a check. It throws the reason of a failure. */
-export const checked = (model: Model<any>, options: CheckOptions = {}): Report =>
+export const checked = (model: AnyModel, options: CheckOptions = {}): Report =>
   Effect.runSync(Effect.mapError(check(model, options), ({ reason }) => reason))
 
 const searching = (options: CheckOptions, host = inSystem): EntryPoint => (mistake) =>

@@ -4,14 +4,14 @@
  * @module
  */
 import { Schema } from "effect"
-import { machine, type Model, named, system, unordered, variables } from "../../../src/index.ts"
+import { type AnyModel, machine, named, system, unordered, variables } from "../../../src/index.ts"
 import { type Mistake, MISTAKES } from "./mistakes.ts"
 
 const messages = Schema.TaggedUnion({ Call: { operation: Schema.String } })
 const CLIENTS = ["c1", "c2"]
 
 /** The operations are messages that can be delivered repeatedly, so those that seem to change nothing look dead. */
-export const inSystem = ({ create, run, schema = Schema.Unknown }: Mistake): Model<any> => {
+export const inSystem = ({ create, run, schema = Schema.Unknown }: Mistake): AnyModel => {
   const { apply, initial } = create()
   const Server = machine({ volatile: { object: schema, result: Schema.String }, messages })
   const server = Server.process({
@@ -36,7 +36,7 @@ export const inSystem = ({ create, run, schema = Schema.Unknown }: Mistake): Mod
 }
 
 /** Each operation is an input, which the definition of a system already runs once. */
-export const asInputs = ({ create, run, schema = Schema.Unknown }: Mistake): Model<any> => {
+export const asInputs = ({ create, run, schema = Schema.Unknown }: Mistake): AnyModel => {
   const { apply, initial } = create()
   const { input, next, process } = machine({ volatile: { object: schema, result: Schema.String }, messages })
   const call = input({ operation: [...new Set(run)] }, (state, { operation }) => {
@@ -49,7 +49,7 @@ export const asInputs = ({ create, run, schema = Schema.Unknown }: Mistake): Mod
 }
 
 /** Each operation is an action. */
-export const inModel = ({ create, run, schema = Schema.Unknown }: Mistake): Model<any> => {
+export const inModel = ({ create, run, schema = Schema.Unknown }: Mistake): AnyModel => {
   const { apply, initial } = create()
   const { action, always, model } = variables({ object: schema, result: Schema.String })
   const actionOf = (operation: string) =>
@@ -66,4 +66,4 @@ export const inModel = ({ create, run, schema = Schema.Unknown }: Mistake): Mode
 }
 
 /** Builds the system in a worker thread. */
-export const load = (name: string): Model<any> => inSystem(MISTAKES[name])
+export const load = (name: string): AnyModel => inSystem(MISTAKES[name])

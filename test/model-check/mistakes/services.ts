@@ -4,7 +4,7 @@
  * @module
  */
 import { majority, multiPaxos } from "../../../src/consensus/index.ts"
-import { encode, fifo, type Model, system, unordered } from "../../../src/index.ts"
+import { type AnyModel, encode, fifo, system, unordered } from "../../../src/index.ts"
 import { atomicService } from "../../../src/replication/atomic-service.ts"
 import {
   chainReplication,
@@ -44,7 +44,7 @@ const partsOf = ({ create, run }: Mistake) => {
 
 interface Service {
   readonly always: (holds: (s: any) => boolean) => any
-  readonly model: (properties: any) => Model<any>
+  readonly model: (properties: any) => AnyModel
 }
 
 /** Each service stores the result of an operation, so the alarm shows in the state of some process. */

@@ -2,10 +2,10 @@ import { Schema } from "effect"
 import { expect, it } from "vitest"
 import { configurationRows } from "../../../model-check/suites/configuration-rows.ts"
 import {
+  type AnyModel,
   type Faults,
   ignore,
   machine,
-  type Model,
   named,
   names,
   system,
@@ -29,7 +29,7 @@ const counting = (most: number) =>
 
 interface Scenario {
   readonly faults?: Faults
-  readonly timers?: (model: Model<any>) => Model<any>
+  readonly timers?: (model: AnyModel) => AnyModel
 }
 const counters = (
   { counters, most }: { readonly counters: number; readonly most: number },
@@ -46,7 +46,7 @@ const { broken, claiming, violating } = configurationRows(
   [(system, { most }) => ({ small: system.always(({ count }) => (count["p1"] ?? 0) <= most) })],
   { faults: { crashRecovery: 1 } },
 )
-const found = (model: Model<any>) => naiveTwin(model, {})
+const found = (model: AnyModel) => naiveTwin(model, {})
 
 it("builds a model from a system, a scenario and properties", () => {
   const model = claiming(

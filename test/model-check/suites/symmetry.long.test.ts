@@ -2,7 +2,7 @@ import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import type { Configuration } from "../../../model-check/suite-definition/suite.ts"
 import { suites } from "../../../model-check/suites/index.ts"
-import type { Model } from "../../../src/index.ts"
+import type { AnyModel } from "../../../src/index.ts"
 
 /** The state count, estimated from the counterexample's length for a violated configuration. */
 const sizeOf = ({ expected }: Configuration): number =>
@@ -12,7 +12,7 @@ const sizeOf = ({ expected }: Configuration): number =>
  * Whether a model declares symmetric processes. Per-participant refinements are asymmetric, so those models are
  * skipped.
  */
-const declaresSymmetry = ({ alike, properties }: Model<any>): boolean =>
+const declaresSymmetry = ({ alike, properties }: AnyModel): boolean =>
   alike !== undefined && !("votes of p1" in properties)
 
 const declaring = suites.flatMap(({ configurations, name }) => {

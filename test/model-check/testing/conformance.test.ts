@@ -1,7 +1,7 @@
 import { Context, Effect, Fiber, Option, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { assertConforms, conforms } from "../../../model-check/testing/testing.ts"
-import { add, bag, list, type Model, names, record, remove, set, struct, variables } from "../../../src/index.ts"
+import { add, type AnyModel, bag, list, names, record, remove, set, struct, variables } from "../../../src/index.ts"
 
 const clients = names("c", 2)
 
@@ -227,7 +227,7 @@ describe("an observation", () => {
     },
   })
   const after = (observed: object) =>
-    conforms(shop as Model<any>, {
+    conforms(shop as AnyModel, {
       system: () => ({}),
       actions: { enter: () => {} },
       observe: () => observed,
@@ -327,7 +327,7 @@ describe("a vacuous or invalid test", () => {
       "locked: unknown key tock in the actions of the system for locked; expected one of: acquire, release",
     ],
   ])("is rejected: %#", async (model, options, expected) => {
-    expect(await failureOf(conforms(model as Model<any>, { ...nothing, ...options } as typeof nothing))).toBe(expected)
+    expect(await failureOf(conforms(model as AnyModel, { ...nothing, ...options } as typeof nothing))).toBe(expected)
   })
 
   it("does not compile", async () => {

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { behaviours, commands, type FuzzedBehaviour } from "../../../model-check/testing/fast-check/index.ts"
 import { fuzz } from "../../../model-check/testing/testing.ts"
-import { encode, fair, type Model, range, variables } from "../../../src/index.ts"
+import { type AnyModel, encode, fair, range, variables } from "../../../src/index.ts"
 import { naiveReplay } from "../../support/naive-twin.ts"
 import { randomSystem, systemDescription } from "../../support/random-system.ts"
 import { inFull, models, replay } from "../../support/replay.ts"
@@ -21,7 +21,7 @@ const counter = model({
   properties: { low: always((s) => s.n < 3), negative: reachable((s) => s.n < 0), far: reachable((s) => s.n > 3) },
 })
 const isCorrect = ({ violation }: FuzzedBehaviour<unknown>): boolean => violation === undefined
-const failureOf = (checked: Model<any>, guided = false) =>
+const failureOf = (checked: AnyModel, guided = false) =>
   fc.check(fc.property(behaviours(checked, { guided }), isCorrect), { seed: 1 }).counterexample![0]
 
 describe("behaviours", () => {

@@ -5,12 +5,12 @@ import { check } from "../../../model-check/check/check.ts"
 import { walks } from "../../../model-check/engine/walk/walk.ts"
 import { asJson, checkResult } from "../../../model-check/report/reporters/json.ts"
 import { replay, traceCodec } from "../../../model-check/testing/testing.ts"
-import { encode, isModelError, type Model, type Trace, variables } from "../../../src/index.ts"
+import { type AnyModel, encode, isModelError, type Trace, variables } from "../../../src/index.ts"
 import { randomValueModel, valueModelDescription } from "../../support/random-value-model.ts"
 import { inFull, models, replay as seeded } from "../../support/replay.ts"
 
 /** A trace after a round trip through JSON. */
-const written = (model: Model<any>, trace: Trace) => JSON.parse(JSON.stringify(asJson.trace(model, trace)))
+const written = (model: AnyModel, trace: Trace) => JSON.parse(JSON.stringify(asJson.trace(model, trace)))
 
 class Point extends Schema.Class<Point>("Point")({ x: Schema.Int }) {}
 
@@ -117,7 +117,7 @@ describe("replaying a stored counterexample", () => {
     expected: { verdict: "holds" },
     report: found,
   }).properties[0] ?? {}
-  const again = (model: Model<any>) => replay(model, JSON.parse(JSON.stringify(trace)))
+  const again = (model: AnyModel) => replay(model, JSON.parse(JSON.stringify(trace)))
 
   it("reproduces the violation if the model is unchanged", () => {
     const { difference, trace, violation } = again(lock())
@@ -128,7 +128,7 @@ describe("replaying a stored counterexample", () => {
     ["is not enabled", lock({ lose: action((s) => s.working.size === 0 && {}) }), 2, "lose is not enabled"],
     [
       "is not there",
-      { ...lock(), actions: { take: lock().actions["take"] } } as Model<any>,
+      { ...lock(), actions: { take: lock().actions["take"] } } as AnyModel,
       2,
       "lose is not enabled",
     ],

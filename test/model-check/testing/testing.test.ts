@@ -4,11 +4,11 @@ import { describe, expect, it } from "vitest"
 import { suite } from "../../../model-check/suite-definition/suite.ts"
 import { assertHolds, checkSuite, holds, violates } from "../../../model-check/testing/testing.ts"
 import "../../../model-check/testing/vitest.ts"
-import { implies, type Model, range, variables } from "../../../src/index.ts"
+import { type AnyModel, implies, range, variables } from "../../../src/index.ts"
 
 const { action, always, model } = variables({ n: Schema.Literals(range(0, 5)) })
 
-const counter = (properties: Model<any>["properties"], most = 3) =>
+const counter = (properties: AnyModel["properties"], most = 3) =>
   model({
     name: "a counter",
     initial: { n: 0 },

@@ -3,10 +3,10 @@ import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import { healthy, retrying, withHealthChecks } from "../../../spec/balance/index.ts"
 import { backends, healthCheck, outlierEjection, retryBudget, roundRobin } from "../../../src/balance/index.ts"
-import { type Model, names } from "../../../src/index.ts"
+import { type AnyModel, names } from "../../../src/index.ts"
 
 /** Checks by random simulation, because thresholds this high make the state space too large. */
-const simulate = (model: Model<any>) => {
+const simulate = (model: AnyModel) => {
   const { properties, verdict } = Effect.runSync(check(model, { search: "walk", walks: 50, depth: 100, seed: 1 }))
   return [verdict, ...properties.filter((one) => one.verdict === "violated").map(({ name }) => name)]
 }

@@ -2,7 +2,7 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
 import { mutualExclusion } from "../../../spec/lock/index.ts"
-import { type Model, unordered } from "../../../src/index.ts"
+import { type AnyModel, unordered } from "../../../src/index.ts"
 import {
   leaderElection,
   minLease,
@@ -18,7 +18,7 @@ import {
  * Returns the overall verdict, and whether `c1` ever held the lock. Uses random simulation, because these durations
  * make the state space too large.
  */
-const simulate = (model: Model<any>) => {
+const simulate = (model: AnyModel) => {
   const { properties, verdict } = Effect.runSync(check(model, { search: "walk", walks: 150, depth: 150, seed: 1 }))
   return [verdict, properties.find(({ name }) => name === "c1MayHold")?.verdict]
 }

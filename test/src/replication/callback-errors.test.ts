@@ -10,14 +10,21 @@ import { Threads } from "../../../model-check/engine/threads/threads.ts"
 import { THREAD_SIZES } from "../../../model-check/engine/thresholds.ts"
 import { Oracle } from "../../../model-check/oracle/traces/oracle.ts"
 import { assertRefines } from "../../../model-check/testing/trace-assertion.ts"
-import { eventuallySynchronous, expectingFailures, type Model, range, unordered, variant } from "../../../src/index.ts"
+import {
+  type AnyModel,
+  eventuallySynchronous,
+  expectingFailures,
+  range,
+  unordered,
+  variant,
+} from "../../../src/index.ts"
 import { primaryBackup } from "../../../src/replication/index.ts"
 import { slow } from "../../support/slow.ts"
 import { capturedWarnings } from "../../support/warnings.ts"
 import { type Given, load, SYSTEMS } from "./failing-objects.ts"
 
-const reportOf = (model: Model<any>, options: CheckOptions = {}) => Effect.runPromise(check(model, options))
-const errorOf = async (model: Model<any>, options: CheckOptions = {}): Promise<any> =>
+const reportOf = (model: AnyModel, options: CheckOptions = {}) => Effect.runPromise(check(model, options))
+const errorOf = async (model: AnyModel, options: CheckOptions = {}): Promise<any> =>
   Object(await Effect.runPromise(Effect.flip(check(model, options)))).reason
 
 const OVERDRAFT = { kind: "exception", callback: "apply", error: "RangeError: overdraft" }

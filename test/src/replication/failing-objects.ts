@@ -4,7 +4,7 @@
  * @module
  */
 import { majority, multiPaxos } from "../../../src/consensus/index.ts"
-import { fifo, type Model, type SequentialObject, unordered } from "../../../src/index.ts"
+import { type AnyModel, fifo, type SequentialObject, unordered } from "../../../src/index.ts"
 import {
   chainReplication,
   failover,
@@ -67,7 +67,7 @@ export interface Given {
 }
 
 /** A model whose invariant holds whatever the object does. */
-export const load = ({ isQuery, mistake, service = "primary-backup" }: Given): Model<any> => {
+export const load = ({ isQuery, mistake, service = "primary-backup" }: Given): AnyModel => {
   const apply: (state: unknown) => any = APPLY[mistake]
   const { always, model }: any = SYSTEMS[service]({
     initial: { hits: 0 },

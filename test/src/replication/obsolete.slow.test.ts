@@ -1,7 +1,7 @@
 import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
-import { type Model, register, unordered } from "../../../src/index.ts"
+import { type AnyModel, register, unordered } from "../../../src/index.ts"
 import { chainReplication, raftCluster } from "../../../src/replication/index.ts"
 import { all } from "../../support/replay.ts"
 
@@ -10,10 +10,10 @@ const reader = { operations: [{ _tag: "Read" }], requests: 1 }
 const common = { object: register(0), servers: ["s1", "s2"], clients: [writer], obsolete: true }
 const crashOf = (name: string) => ({ crashRecovery: { total: 1, of: [name] } })
 
-const raft = (options: Partial<Parameters<typeof raftCluster>[0]>): Model<any> =>
+const raft = (options: Partial<Parameters<typeof raftCluster>[0]>): AnyModel =>
   raftCluster({ ...common, terms: { s1: 2, s2: 0 }, network: unordered({ duplication: "unbounded" }), ...options })
     .model()
-const chain = (options: Partial<Parameters<typeof chainReplication>[0]>): Model<any> =>
+const chain = (options: Partial<Parameters<typeof chainReplication>[0]>): AnyModel =>
   chainReplication({ ...common, detector: "perfect", network: unordered(), ...options }).model()
 
 // The checker verifies a declaration on every state that it explores, so a part of each state space is a test already.

@@ -5,7 +5,7 @@ import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import type { PropertyResult } from "../../../model-check/engine/report.ts"
 import { replay as replayed } from "../../../model-check/testing/replay.ts"
-import { composedSystem, machine, type Model, named, subsystem, type System, system } from "../../../src/index.ts"
+import { type AnyModel, composedSystem, machine, named, subsystem, type System, system } from "../../../src/index.ts"
 import {
   definitionOf,
   type LiveSystem,
@@ -19,7 +19,7 @@ import { models, replay } from "../../support/replay.ts"
 /** A larger system is left `incomplete`, which contradicts nothing. */
 const MAX_STATES = 200
 
-const resultsOf = (model: Model<any>) => {
+const resultsOf = (model: AnyModel) => {
   const search = new ExplicitSearch(model, { keepGoing: true, maxStates: MAX_STATES })
   while (!search.run(Infinity));
   const { outside = 0, properties, stopped } = search.report()
@@ -34,7 +34,7 @@ const resultsOf = (model: Model<any>) => {
 const systemOf = (described: LiveSystem) => system(definitionOf(described)) as System<any>
 
 /** The model with the properties that depend on the processes' behaviour alone, and not on how it may stop. */
-const temporalModel = (described: LiveSystem, of = systemOf(described), prefix = ""): Model<any> => {
+const temporalModel = (described: LiveSystem, of = systemOf(described), prefix = ""): AnyModel => {
   // Exploration costs more than checking a property, so each system is checked for every process and goal.
   const properties = (["p", "q"] as const).flatMap((process) =>
     ([1, 2] as const).flatMap((goal) => {

@@ -6,13 +6,13 @@ import { checkResult } from "../../../model-check/report/reporters/json.ts"
 import { outcomeText } from "../../../model-check/report/reporters/outcome-text.ts"
 import { plain } from "../../../model-check/report/reporters/text.ts"
 import {
+  type AnyModel,
   emptyHistory,
   fifo,
   ignore,
   invoked,
   isLinearizable,
   machine,
-  type Model,
   named,
   range,
   record,
@@ -53,7 +53,7 @@ const ODD = [
 const MODES: ReadonlyArray<CheckOptions> = [{}, { search: "dfs", exact: true }]
 
 /** The counts and verdicts in each mode. It also checks that the reports render. */
-const found = (model: Model<any>) =>
+const found = (model: AnyModel) =>
   MODES.map((mode) => {
     const report = Effect.runSync(check(model, { keepGoing: true, ...mode }))
     const outcome = {
@@ -73,7 +73,7 @@ const found = (model: Model<any>) =>
 const object = (name: string, value: unknown): { readonly [name: string]: any } => Object.fromEntries([[name, value]])
 
 describe("a model is unaffected by naming its parts", () => {
-  const named = (name: string): Model<any> => {
+  const named = (name: string): AnyModel => {
     const { action, always, each, model, reachable } = variables(
       object(
         name,

@@ -2,7 +2,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
 import { TooLarge } from "../../../model-check/engine/explore/graph.ts"
-import { isLinearizable, isSequentiallyConsistent, type Model, register, variant } from "../../../src/index.ts"
+import { type AnyModel, isLinearizable, isSequentiallyConsistent, register, variant } from "../../../src/index.ts"
 import { agree, choices } from "../../support/agreement.ts"
 import { explore } from "../../support/explore.ts"
 import {
@@ -33,7 +33,7 @@ const textOf = (state: any): string =>
   })
 
 /** All steps of a model, by the state in which they can be taken. */
-const stepsOf = (model: Model<any>): ReadonlyMap<string, ReadonlySet<string>> => {
+const stepsOf = (model: AnyModel): ReadonlyMap<string, ReadonlySet<string>> => {
   const { edges, states } = explore(model, 2 * MAX_STATES)
   const texts = states.map(textOf)
   const steps = new Map(texts.map((state) => [state, new Set<string>()]))
@@ -207,7 +207,7 @@ it("the engine agrees with the naive twin on random systems", () => {
 }, 600_000)
 
 /** The states of a small model, without the replies and the history, which no process can observe. */
-const observableStates = (model: Model<any>): ReadonlySet<string> | undefined => {
+const observableStates = (model: AnyModel): ReadonlySet<string> | undefined => {
   try {
     const { states } = explore(model, MAX_STATES)
     return new Set(states.map((state) => textOf({ ...state, history: null, replies: [] })))

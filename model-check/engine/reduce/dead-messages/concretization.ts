@@ -7,7 +7,7 @@
  * @module
  */
 import type { AnyState } from "../../../../src/model/actions/action.ts"
-import type { Model } from "../../../../src/model/model.ts"
+import type { AnyModel } from "../../../../src/model/model.ts"
 import type { Messaging } from "../../../../src/model/reduction/messaging.ts"
 import type { PlainState, Trace } from "../../../../src/model/trace.ts"
 import { isSameValue } from "../../../../src/model/values/encoding.ts"
@@ -37,7 +37,7 @@ export class Concretization {
   readonly #consumers: ReadonlySet<string>
   readonly #frozen: ReadonlySet<number>
 
-  constructor(model: Model<any>, messaging: Messaging<unknown>) {
+  constructor(model: AnyModel, messaging: Messaging<unknown>) {
     this.#compiled = new CompiledModel(model)
     this.#index = new MessageIndex(this.#compiled.layout, messaging)
     this.#consumers = new Set(messaging.consumers)

@@ -5,7 +5,7 @@
  */
 import type { DependentParameters } from "../../../../src/model/actions/action.ts"
 import type { ModelCall } from "../../../../src/model/errors.ts"
-import type { Model } from "../../../../src/model/model.ts"
+import type { AnyModel } from "../../../../src/model/model.ts"
 import type { Dependence, Messaging } from "../../../../src/model/reduction/messaging.ts"
 import { isEach, isParameter } from "../../../../src/model/validation/definition.ts"
 import type { CallCache } from "../../memo/call-cache.ts"
@@ -28,7 +28,7 @@ export class MessageReaders implements Watcher {
   readonly dependences: Array<Dependence> = []
 
   readonly #calls: CallCache
-  readonly #messaging: Messaging<Model<any>>
+  readonly #messaging: Messaging<AnyModel>
   readonly #index: MessageIndex
   readonly #tainted: ReadonlySet<number>
   readonly #searches = new Set<number>()
@@ -37,7 +37,7 @@ export class MessageReaders implements Watcher {
   /** @param propertyOf - the property that a function belongs to, if any. */
   constructor(
     calls: CallCache,
-    messaging: Messaging<Model<any>>,
+    messaging: Messaging<AnyModel>,
     index: MessageIndex,
     propertyOf: (reader: Reader) => string | undefined,
   ) {

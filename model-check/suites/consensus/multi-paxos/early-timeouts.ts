@@ -5,7 +5,7 @@
  */
 import { slotVotes } from "../../../../spec/consensus/slot-votes.ts"
 import { type LogMessage, majority } from "../../../../src/consensus/index.ts"
-import { andThen, channelName, encode, type Model, type Properties } from "../../../../src/index.ts"
+import { andThen, type AnyModel, channelName, encode, type Properties } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { holds, violated } from "../../../suite-definition/suite.ts"
@@ -24,7 +24,7 @@ const pacing = (service: Service, servers: ReadonlyArray<string>): Properties =>
   }),
 })
 
-const modelOf = (heartbeats: number, change?: Change) => (given: ConstantsOf<typeof constants>): Model<any> => {
+const modelOf = (heartbeats: number, change?: Change) => (given: ConstantsOf<typeof constants>): AnyModel => {
   const definition = definitionOf(given, majority)
   const servers = definition.quorums.members
   const service = serviceOf(given, definition)

@@ -9,7 +9,7 @@ import { voteLemmas } from "../../../../spec/consensus/vote-lemmas.ts"
 import { ruleInvariants, type Rules, ruleViolations, sentIn } from "../../../../spec/replication/step-rules.ts"
 import { stabilizing } from "../../../../spec/stabilization.ts"
 import { type LogMessage, majority, multiPaxos } from "../../../../src/consensus/index.ts"
-import { type Model, names, type SequentialObject, system, unordered } from "../../../../src/index.ts"
+import { type AnyModel, names, type SequentialObject, system, unordered } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { fuzzed } from "../../../suite-definition/suite.ts"
@@ -37,7 +37,7 @@ const sizeRules = (batchBytes = Infinity): Rules<unknown> => ({
 const withOptions = ({ lostDisks = 0, ...options }: Options, bug?: SeededChange) =>
 (
   given: ConstantsOf<typeof constants>,
-): Model<any> => {
+): AnyModel => {
   const usual = definitionOf(given, majority)
   const clients = names("c", given.clients)
   const definition = {

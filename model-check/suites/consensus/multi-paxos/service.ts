@@ -27,10 +27,10 @@ import {
   type QuorumSystem,
 } from "../../../../src/consensus/index.ts"
 import {
+  type AnyModel,
   type Budget,
   encode,
   fifo,
-  type Model,
   names,
   type Network,
   type Properties,
@@ -195,13 +195,13 @@ const propertiesOf = (
 }
 
 /** Assumes long timeouts on networks that deliver each message once. */
-const timed = ({ losses, network }: Constants, model: Model<any>, { quorums }: Definition): Model<any> =>
+const timed = ({ losses, network }: Constants, model: AnyModel, { quorums }: Definition): AnyModel =>
   network === "kept" ? model : withLongTimeouts(model, { losses, servers: quorums.members })
 
 /** Builds the model of a service with these quorums, and these properties in addition to the safety properties. */
 export const serve =
   (quorums: (servers: Servers) => QuorumSystem, ...propertySets: ReadonlyArray<PropertySet>) =>
-  (constants: Constants): Model<any> => {
+  (constants: Constants): AnyModel => {
     const definition = definitionOf(constants, quorums)
     const service = serviceOf(constants, definition)
     return timed(constants, service.model(propertiesOf(constants, service, definition, propertySets)), definition)
@@ -271,13 +271,13 @@ export const inTurn = (
 })
 
 /** Delivers no `Chosen`, to save states. Only leaders learn entries, so every candidate lags. */
-export const unannounced = (modelOf: (constants: Constants) => Model<any>) => (constants: Constants): Model<any> =>
+export const unannounced = (modelOf: (constants: Constants) => AnyModel) => (constants: Constants): AnyModel =>
   restricted("no Chosen message arrives", (_, __, { envelope }) => envelope?.message._tag !== "Chosen")(
     modelOf(constants),
   )
 
 /** Partitions the two leaders from each other, so that they meet only in the other servers' promises and votes. */
-export const leadersApart = (modelOf: (constants: Constants) => Model<any>) => (constants: Constants): Model<any> =>
+export const leadersApart = (modelOf: (constants: Constants) => AnyModel) => (constants: Constants): AnyModel =>
   restricted(
     "no message between s1 and s2 arrives",
     (_, __, { envelope }) => ![envelope?.from, envelope?.to].every((end) => end === "s1" || end === "s2"),
@@ -306,7 +306,7 @@ const livenessModel = (
   constants: Constants,
   definition: { readonly rounds: ReadonlyArray<Budget>; readonly network: Network },
   bug?: Omit<Sabotage, "property">,
-): Model<any> => {
+): AnyModel => {
   const { recording: _, ...given } = definitionOf(constants, majority)
   const system = multiPaxos({ ...given, ...definition })
   const propertySets = (of: typeof system) => ({
@@ -318,14 +318,14 @@ const livenessModel = (
 }
 
 /** The first server leads, any message can be lost at any time, and waiting processes retransmit. */
-export const lossy = (bug?: Omit<Sabotage, "property">) => (constants: Constants): Model<any> =>
+export const lossy = (bug?: Omit<Sabotage, "property">) => (constants: Constants): AnyModel =>
   livenessModel(constants, { rounds: [1, 0], network: unordered({ loss: "unbounded", duplication: "unbounded" }) }, bug)
 
 /**
  * Two servers become candidates without bound, each as soon as it follows the other. The client retries when it has had
  * no response, and servers do not retransmit messages that are still in flight.
  */
-export const duellingLeaders = (constants: Constants): Model<any> => {
+export const duellingLeaders = (constants: Constants): AnyModel => {
   const rounds = names("s", constants.servers).map(() => "unbounded" as const)
   const guarded = withTiming(
     livenessModel(constants, { rounds, network: fifo() }),

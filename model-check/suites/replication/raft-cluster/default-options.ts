@@ -7,7 +7,7 @@
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { lastIndex, membersOf } from "../../../../spec/replication/raft-cluster.ts"
 import { sessionRules } from "../../../../spec/replication/raft-flow-rules.ts"
-import { fifo, isQuiet, type Model, unordered } from "../../../../src/index.ts"
+import { type AnyModel, fifo, isQuiet, unordered } from "../../../../src/index.ts"
 import { raftClient } from "../../../../src/replication/index.ts"
 import { holds } from "../../../suite-definition/suite.ts"
 import type { PropertySource } from "../../configuration-rows.ts"
@@ -45,7 +45,7 @@ const idle = { ...base, clients: 0, requests: 0 }
 const leads = ({ role }: any): boolean => role?._tag === "Leader"
 
 /** Like `stableLeaders`, and symmetric clients start in a fixed order. */
-const writingInOrder = (model: Model<any>): Model<any> =>
+const writingInOrder = (model: AnyModel): AnyModel =>
   stepsWhen(
     stableLeaders(model),
     "writing in order",
@@ -71,7 +71,7 @@ const mayFillWindow = ({ role }: any) => role?.inFlight?.s2?.length === 2 && rol
 const lossy: Scenario = { ...pipelined, network: fifo({ loss: 2 }) }
 
 /** Like `stableLeaders`, and the operator only asks to add one server, any number of times. */
-const adding = (joiner: string) => (model: Model<any>): Model<any> =>
+const adding = (joiner: string) => (model: AnyModel): AnyModel =>
   stepsWhen(stableLeaders(model), `${joiner} joins`, `the operator only asks to add ${joiner}`, {
     "s1.removeServer": () => false,
     "s1.change": (_, { server }) => server === joiner,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Model } from "../../../../src/index.ts"
+import type { AnyModel } from "../../../../src/index.ts"
 import type { RaftOptions } from "../../../../src/replication/index.ts"
 import { despiteRedelivery, extended } from "./scenarios.ts"
 
@@ -12,15 +12,15 @@ import { despiteRedelivery, extended } from "./scenarios.ts"
  * checkpoints are searched again.
  */
 export const withDeployedElections =
-  <K>(modelOf: (options: Partial<RaftOptions>) => (constants: K) => Model<any>, former: Partial<RaftOptions> = {}) =>
-  (constants: K): Model<any> => {
+  <K>(modelOf: (options: Partial<RaftOptions>) => (constants: K) => AnyModel, former: Partial<RaftOptions> = {}) =>
+  (constants: K): AnyModel => {
     const [model, released] = [{ ...extended, ...despiteRedelivery }, former].map((options) =>
       modelOf(options)(constants)
     )
     const earlier = released.shipped!.earlier.map((settings) => ({
       ...settings,
       isExact: false,
-      applyTo: ({ properties }: Model<any>) => settings.applyTo({ ...released, properties }),
+      applyTo: ({ properties }: AnyModel) => settings.applyTo({ ...released, properties }),
     }))
     return { ...model, shipped: { ...model.shipped!, earlier } }
   }

@@ -10,7 +10,7 @@ import { replicatedService } from "../../../../spec/replication/replicated-servi
 import { ruleInvariants } from "../../../../spec/replication/step-rules.ts"
 import { stabilizing } from "../../../../spec/stabilization.ts"
 import { keyValueStore } from "../../../../src/history/objects/key-value-store.ts"
-import { type Model, named, names, unordered, variables } from "../../../../src/index.ts"
+import { type AnyModel, named, names, unordered, variables } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import { raftClient } from "../../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
@@ -46,7 +46,7 @@ export const clientRestart = ({ leftOf: { crashRecovery } }: AnyState): boolean 
   Object.keys(crashRecovery).some((name) => name.startsWith("c") && crashRecovery[name] < CRASHES_EACH)
 
 /** After the faults end, one leader stays in office, answers every client, and brings every member up to date. */
-const withProgress = (model: Model<any>, { clients, terms }: Constants, { options }: Scenario): Model<any> => {
+const withProgress = (model: AnyModel, { clients, terms }: Constants, { options }: Scenario): AnyModel => {
   const servers: ReadonlyArray<string> = names("s", terms.length)
   const callers = names("c", clients)
   return stabilizing(model, {
@@ -122,7 +122,7 @@ const modelOf = (given: Scenario, witnesses: Witnesses, ...omitted: ReadonlyArra
   )
 
 /** The operator replaces a server's disk once all others know of its removal. Its messages may still be in flight. */
-const wipingRemoved = (model: Model<any>): Model<any> => {
+const wipingRemoved = (model: AnyModel): AnyModel => {
   const { parameters, run } = model.actions["wipe"]
   const servers = model.processes!.filter((name) => name.startsWith("s"))
   const isRemoved = (s: AnyState, server: string): boolean =>

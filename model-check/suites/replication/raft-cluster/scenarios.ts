@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { fifo, isQuiet, type Model } from "../../../../src/index.ts"
+import { type AnyModel, fifo, isQuiet } from "../../../../src/index.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import type { InitialDisks } from "./initial-disks.ts"
 import { awaitingLeader, lazyHeartbeats, type Scenario } from "./service.ts"
@@ -18,7 +18,7 @@ export const despiteRedelivery = { emptyHeartbeats: true, leaderNoOp: true } as 
 const leads = (s: any, server: string): boolean => s.state[server].role._tag === "Leader"
 
 /** Like `lazyHeartbeats`, and an election timer fires only when no message is in flight and `may` allows it. */
-const electingWhen = (assumption: string, may: (s: any, server: string) => boolean) => (model: Model<any>) =>
+const electingWhen = (assumption: string, may: (s: any, server: string) => boolean) => (model: AnyModel) =>
   withTiming(
     lazyHeartbeats(model),
     "long timeouts",
@@ -30,7 +30,7 @@ const electingWhen = (assumption: string, may: (s: any, server: string) => boole
 export const longTimeouts = electingWhen("", () => true)
 
 /** No leader is deposed by a timeout. Runs then end, so their terminal states can be checked for progress. */
-export const stableLeaders = (model: Model<any>): Model<any> =>
+export const stableLeaders = (model: AnyModel): AnyModel =>
   withTiming(
     lazyHeartbeats(model),
     "stable leaders",
@@ -40,7 +40,7 @@ export const stableLeaders = (model: Model<any>): Model<any> =>
   )
 
 /** The leader crashes, and the second server takes over. */
-export const afterCrash = (model: Model<any>): Model<any> =>
+export const afterCrash = (model: AnyModel): AnyModel =>
   stepsWhen(
     awaitingLeader(model),
     "after the crash",

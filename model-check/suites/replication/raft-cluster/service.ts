@@ -25,12 +25,12 @@ import { noPendingOperations } from "../../../../spec/replication/replicated-ser
 import { ruleInvariants, type Rules, ruleViolations } from "../../../../spec/replication/step-rules.ts"
 import { lasts } from "../../../../spec/timer-discipline.ts"
 import {
+  type AnyModel,
   type AnyNetwork,
   encode,
   type Faults,
   fifo,
   isQuiet,
-  type Model,
   names,
   type Network,
   range,
@@ -360,7 +360,7 @@ export const { broken, claiming, violating } = configurationRows(
 )
 
 /** Heartbeats are sent only when they are needed, which keeps the channels finite. */
-export const lazyHeartbeats = (model: Model<any>): Model<any> =>
+export const lazyHeartbeats = (model: AnyModel): AnyModel =>
   withTiming(
     model,
     "heartbeats when needed",
@@ -380,12 +380,12 @@ export const lazyHeartbeats = (model: Model<any>): Model<any> =>
     },
   )
 /** Like `lazyHeartbeats`, and the client waits for a leader. */
-export const awaitingLeader = (model: Model<any>): Model<any> =>
+export const awaitingLeader = (model: AnyModel): AnyModel =>
   stepsWhen(lazyHeartbeats(model), "asking a leader", "c1 sends a request only after it has learned of a leader", {
     "c1.ask": ({ state }) => state.c1.view.number > 0,
   })
 /** Like `lazyHeartbeats`, and a client retries only when no message is in flight. */
-export const retrying = (model: Model<any>): Model<any> =>
+export const retrying = (model: AnyModel): AnyModel =>
   withTiming(
     lazyHeartbeats(model),
     "asking again",
@@ -396,7 +396,7 @@ export const retrying = (model: Model<any>): Model<any> =>
  * Like `lazyHeartbeats`, with membership changes only in the first three entries. Compaction would otherwise allow
  * unboundedly many.
  */
-export const changingTwice = (model: Model<any>): Model<any> => {
+export const changingTwice = (model: AnyModel): AnyModel => {
   const isEarly = (server: string) => ({ state }: any) => lastIndex(state[server]) < 3
   return stepsWhen(lazyHeartbeats(model), "changing early", "membership changes only in the first three log entries", {
     "s1.change": isEarly("s1"),
@@ -404,13 +404,13 @@ export const changingTwice = (model: Model<any>): Model<any> => {
   })
 }
 /** Like `lazyHeartbeats`, with the history variable for the abstract Raft. */
-export const simulated = (model: Model<any>): Model<any> => simulatingRaft(lazyHeartbeats(model))
+export const simulated = (model: AnyModel): AnyModel => simulatingRaft(lazyHeartbeats(model))
 
 /**
  * s3 is partitioned from s1 permanently, and from s2 until s2 leads, which is after s1 has committed all requests. So
  * s3 lacks several entries of an earlier term, and with snapshots the leader may have discarded them.
  */
-export const fallingBehind = (requests: number) => (model: Model<any>): Model<any> => {
+export const fallingBehind = (requests: number) => (model: AnyModel): AnyModel => {
   const inTurn = withTiming(
     lazyHeartbeats(model),
     "leading in turn",

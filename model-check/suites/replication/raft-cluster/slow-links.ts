@@ -5,7 +5,7 @@
  * @module
  */
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
-import { fifo, isQuiet, type Model, unordered } from "../../../../src/index.ts"
+import { type AnyModel, fifo, isQuiet, unordered } from "../../../../src/index.ts"
 import { holds } from "../../../suite-definition/suite.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { raftSabotage } from "./sabotage.ts"
@@ -26,7 +26,7 @@ const sabotage = raftSabotage(counter)
 
 const inFlight = (s: any): number => "channels" in s ? Object.values(s.channels).flat().length : s.network.size
 
-const eagerHeartbeats = (limit: number) => (model: Model<any>): Model<any> =>
+const eagerHeartbeats = (limit: number) => (model: AnyModel): AnyModel =>
   withTiming(
     model,
     "a slow link",

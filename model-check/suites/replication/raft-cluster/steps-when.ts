@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Model, variant } from "../../../../src/index.ts"
+import { type AnyModel, variant } from "../../../../src/index.ts"
 
 /**
  * Adds guards to some actions of a model.
@@ -13,11 +13,11 @@ import { type Model, variant } from "../../../../src/index.ts"
  * @param may - the guards, by action name.
  */
 export const stepsWhen = (
-  model: Model<any>,
+  model: AnyModel,
   why: string,
   assumption: string,
   may: { readonly [action: string]: (s: any, args: any) => boolean },
-): Model<any> =>
+): AnyModel =>
   variant(model, `${model.name}, ${why}`, () => ({
     assumption,
     actions: Object.fromEntries(
@@ -31,10 +31,10 @@ export const stepsWhen = (
 
 /** The model of a system with FIFO channels, in which some channels drop their messages instead of delivering them. */
 export const dropping = (
-  model: Model<any>,
+  model: AnyModel,
   assumption: string,
   isPartitioned: (s: any, channel: { readonly from: string; readonly to: string }) => boolean,
-): Model<any> => {
+): AnyModel => {
   const deliver = model.actions["deliver"]
   const run = (s: any, args: any) => {
     if (!isPartitioned(s, args.channel)) return deliver.run(s, args)

@@ -19,11 +19,11 @@ import {
 import { ruleInvariants, ruleViolations } from "../../../../spec/replication/step-rules.ts"
 import { viewstampedLemmas, viewstampedRules } from "../../../../spec/replication/viewstamped-lemmas.ts"
 import {
+  type AnyModel,
   type CommonVariables,
   type Detector,
   type Envelope,
   type Faults,
-  type Model,
   names,
   type Network,
   type Processes,
@@ -178,11 +178,11 @@ export const learns: PropertySet = (system, { replicas }) => ({
 type Observed = State<Pick<CommonVariables<Processes>, "state" | "status">>
 
 /** Disables `Commit` messages, so backups learn the commit number only with the next request. */
-export const withoutCommitMessages = (model: Model<any>): Model<any> =>
+export const withoutCommitMessages = (model: AnyModel): AnyModel =>
   withTiming(model, "primaries are silent", "primaries send no Commit heartbeats", (_, { timer }) => timer !== "commit")
 
 /** At most f of 2f + 1 replicas are down or recovering at a time. */
-const boundConcurrentFailures = (model: Model<any>, { replicas }: Constants): Model<any> => {
+const boundConcurrentFailures = (model: AnyModel, { replicas }: Constants): AnyModel => {
   const hasFailed = (s: Observed, name: string): boolean =>
     s.status[name] === "down" ||
     (s.state[name] as StateOf<ReturnType<typeof viewstampedReplica>>).status._tag === "Recovering"
@@ -219,7 +219,7 @@ export const crashing = (constants: Constants): Scenario => ({
 const backups = ([, ...others]: ReadonlyArray<string>): ReadonlyArray<string> => others
 
 /** Only the second replica starts view changes. */
-export const onlySecondTimesOut = (model: Model<any>): Model<any> =>
+export const onlySecondTimesOut = (model: AnyModel): AnyModel =>
   withTiming(
     model,
     "r2 alone begins a view change",
@@ -297,7 +297,7 @@ interface HeartbeatRules {
  */
 export const byHeartbeats =
   (missing: number, { chunkLength, ...rules }: HeartbeatRules & Pick<Workload, "chunkLength"> = {}) =>
-  ({ recovery, replicas, stops, writers }: Constants): Model<any> => {
+  ({ recovery, replicas, stops, writers }: Constants): AnyModel => {
     const all = names("r", replicas)
     const delay = { min: 0, max: 1 }
     const { definition } = viewstampedReplicationByHeartbeats({
@@ -320,7 +320,7 @@ export const byHeartbeats =
   }
 
 /** The first primary never receives a message. */
-export const deafPrimary = (rules: HeartbeatRules = {}) => ({ recovery, replicas }: Constants): Model<any> => {
+export const deafPrimary = (rules: HeartbeatRules = {}) => ({ recovery, replicas }: Constants): AnyModel => {
   const delay = { min: 0, max: 1 }
   const { definition } = viewstampedReplicationByHeartbeats({
     object,

@@ -5,7 +5,7 @@ import type { Selected } from "../../../../model-check/cli/load/selection.ts"
 import type { Expressions } from "../../../../model-check/report/trace/expression.ts"
 import { withShown } from "../../../../model-check/report/trace/expression.ts"
 import { traceLines } from "../../../../model-check/report/trace/trace.ts"
-import { type Model, record, set, struct, variables } from "../../../../src/index.ts"
+import { type AnyModel, record, set, struct, variables } from "../../../../src/index.ts"
 import { hello } from "../../fixtures/hello.ts"
 
 const Log = Schema.Array(Schema.Struct({ term: Schema.Int }))
@@ -31,7 +31,7 @@ const state = {
 }
 const servers = model({ name: "servers", initial: state, actions: {} })
 
-const selected = (model: Model<any>, show: Expressions = {}): Selected => ({
+const selected = (model: AnyModel, show: Expressions = {}): Selected => ({
   suite: "s",
   configuration: "c",
   target: "",

@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
-import { type Model, range, record, variables } from "../../../../src/index.ts"
+import { type AnyModel, range, record, variables } from "../../../../src/index.ts"
 
 it("recognises every abstract initial state, even if packing them widens the vectors", () => {
   const { action, model, refines } = variables({ n: Schema.Int })
@@ -22,7 +22,7 @@ it("recognises every abstract initial state, even if packing them widens the vec
 
 describe("a previously allowed step is still refuted", () => {
   /** The length of the trace that refutes the refinement. */
-  const refutedAfter = (concrete: Model<any>): number | undefined => {
+  const refutedAfter = (concrete: AnyModel): number | undefined => {
     const search = new ExplicitSearch(concrete)
     while (!search.run(Infinity));
     return search.report().properties.find(({ name }) => name === "refined")?.trace?.steps.length

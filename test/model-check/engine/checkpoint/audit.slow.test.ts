@@ -7,10 +7,10 @@ import { afterAll, afterEach, beforeEach, expect, it, vi } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import {
+  type AnyModel,
   composedProcess,
   implies,
   machine,
-  type Model,
   named,
   range,
   system,
@@ -31,7 +31,7 @@ beforeEach(() => void vi.spyOn(fs, "fsyncSync").mockReturnValue())
 afterEach(() => void vi.restoreAllMocks())
 
 /** Writes a checkpoint of one model, and resumes it with another. Gives the report, or the error's message. */
-const resumed = async (before: Model<any>, after: Model<any>, maxDepth = 5) => {
+const resumed = async (before: AnyModel, after: AnyModel, maxDepth = 5) => {
   fs.rmSync(root, { recursive: true, force: true })
   const options = { checkpoint: { folder: root }, keepGoing: true }
   await Effect.runPromise(check(before, { ...options, maxDepth }))
@@ -41,7 +41,7 @@ const resumed = async (before: Model<any>, after: Model<any>, maxDepth = 5) => {
 const language = variables({ n: range(0, 20), isLogged: [false, true] })
 
 /** The source text is the same whatever the settings are, as when they come from the environment. */
-const batch = ({ bad = -1, end = 20, goal = 2, jump = -1, skipsLog = false } = {}): Model<any> =>
+const batch = ({ bad = -1, end = 20, goal = 2, jump = -1, skipsLog = false } = {}): AnyModel =>
   language.model({
     name: "batch",
     initial: { n: 0, isLogged: false },
@@ -78,7 +78,7 @@ it("accepts a model that differs only beyond the stored states", async () => {
 
 it("rejects a new successor in a cluster", async () => {
   fs.rmSync(root, { recursive: true, force: true })
-  const runCluster = (model: Model<any>, maxDepth: number) =>
+  const runCluster = (model: AnyModel, maxDepth: number) =>
     Promise.all(
       runnersInMemory(3).map((runners) => searchAsRunner(model, { maxDepth }, runners, join(root, `${runners.self}`))),
     )
@@ -98,7 +98,7 @@ const counters = [
 const alone = (one: any) => system({ name: "alone", processes: [named("p", one)], network: unordered() }).model()
 const withInvariant = (holds: (s: any) => boolean) => ({ ...batch(), properties: { low: language.always(holds) } })
 
-it.each<readonly [string, ReadonlyArray<Model<any>>]>([
+it.each<readonly [string, ReadonlyArray<AnyModel>]>([
   ["p.inputs.up", counters.map(alone)],
   ["p.roles.counter.inputs.up", counters.map((counter) => alone(composedProcess({ counter })))],
   ["low.conclusion", [

@@ -9,7 +9,7 @@ import { ResumableSearch } from "../../../../model-check/engine/checkpoint/resum
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { withoutLiveness } from "../../../../model-check/engine/explore/safety-model.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
-import { fair, implies, type Model, range, variables } from "../../../../src/index.ts"
+import { type AnyModel, fair, implies, range, variables } from "../../../../src/index.ts"
 import { naiveReplay } from "../../../support/naive-twin.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 import { runnersInMemory, searchAsRunner, TINY } from "../cluster/runners-in-memory.ts"
@@ -36,7 +36,7 @@ const blinking = lamp.model({
 const language = variables({ at: Schema.Int })
 
 /** The source text is the same for all tables, so only the audit can tell them apart. */
-const modelOf = (table: Table): Model<any> => {
+const modelOf = (table: Table): AnyModel => {
   const is = (row: keyof Table, value: number | undefined) => (s: { readonly at: number }) =>
     table[row]?.[s.at] === value
   const move = (row: keyof Table) =>
@@ -59,7 +59,7 @@ const modelOf = (table: Table): Model<any> => {
   })
 }
 
-type Run = (model: Model<any>, maxStates: number) => Promise<Report | Error>
+type Run = (model: AnyModel, maxStates: number) => Promise<Report | Error>
 
 const alone = (audit?: number): Run => async (model, maxStates) => {
   const sizes = { page: 1, rest: 1e6, ...audit !== undefined && { audit } }
@@ -84,7 +84,7 @@ const inCluster: Run = async (model, maxStates) => {
   return first
 }
 
-const resumed = async (run: Run, before: Model<any>, after: Model<any>, maxStates = 10_000) => {
+const resumed = async (run: Run, before: AnyModel, after: AnyModel, maxStates = 10_000) => {
   clear()
   await run(before, maxStates)
   return run(after, 10_000)

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { type Model, range, record, struct, variables } from "../../../../src/index.ts"
+import { type AnyModel, range, record, struct, variables } from "../../../../src/index.ts"
 
 /** The seeded bugs. */
 export type CheckpointBug =
@@ -39,7 +39,7 @@ export const checkpointProtocol = (
     readonly levels: number
     readonly mistake?: CheckpointBug
   },
-): Model<any> => {
+): AnyModel => {
   const all = range(0, threads - 1)
   const numbers = range(0, levels)
   const one = record(all, [false, true])

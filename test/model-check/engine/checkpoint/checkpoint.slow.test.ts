@@ -15,7 +15,7 @@ import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { storedIdentityOf } from "../../../../model-check/engine/transfer/identity.ts"
 import {
   add,
-  type Model,
+  type AnyModel,
   names,
   type Properties,
   range,
@@ -58,7 +58,7 @@ const noWorkers = new Threads(0)
 
 /** A search with checkpoints. */
 const checkpointed = (
-  model: Model<any>,
+  model: AnyModel,
   options: SearchOptions,
   { folder = join(root, "kept"), given, threads = noWorkers }: {
     readonly folder?: string
@@ -100,7 +100,7 @@ beforeEach(() => {
 afterEach(() => void vi.restoreAllMocks())
 
 /** Runs a search that crashes after each of these byte counts in turn, and then resumes it to completion. */
-const runWithCrashes = (model: Model<any>, options: SearchOptions, kills: ReadonlyArray<number>) => {
+const runWithCrashes = (model: AnyModel, options: SearchOptions, kills: ReadonlyArray<number>) => {
   fs.rmSync(join(root, "kept"), { recursive: true, force: true })
   for (const bytes of kills) {
     left = bytes
@@ -119,14 +119,14 @@ const kills = fc.array(fc.oneof(fc.nat(3_000), fc.nat(30_000)), { maxLength: 4 }
 const counted = (report: Report) => ({ distinct: report.distinct, properties: verdicts(report) })
 
 /** The twin's results. A partial or symmetry-reduced search is not comparable, so it gets its own results back. */
-const countedByTwin = (model: Model<any>, report: Report) => {
+const countedByTwin = (model: AnyModel, report: Report) => {
   if (report.stopped !== undefined || report.symmetric !== undefined) return counted(report)
   const { distinct, properties } = naiveTwin(model)
   return { distinct, properties }
 }
 
 /** The results of an uninterrupted single-threaded search; `undefined` if the model is too large or invalid. */
-const whole = (model: Model<any>, options: SearchOptions): unknown => {
+const whole = (model: AnyModel, options: SearchOptions): unknown => {
   const search = new ExplicitSearch(model, { ...options, maxStates: MAX_STATES })
   const one = outcome(search)
   return search.stopped === "max-states" || typeof one === "string" ? undefined : one
@@ -137,7 +137,7 @@ it.each(everyKind({ graphs: 40, models: 15, "models of rich values": 10, "symmet
   ({ described, kind, runs }) => {
     fc.assert(
       fc.property(described, options, kills, (described, options, kills) => {
-        const model: Model<any> = load({ kind, described })
+        const model: AnyModel = load({ kind, described })
         fc.pre(isDivisible(model) && !listsInstances(described))
         const one = whole(model, options)
         fc.pre(one !== undefined)
@@ -186,7 +186,7 @@ it.each(
   fc.assert(
     fc.property(described, options, interrupts, fc.nat(2), (described, options, interrupts, last) => {
       const given = { kind, described }
-      const model: Model<any> = load(given)
+      const model: AnyModel = load(given)
       fc.pre(isDivisible(model) && !listsInstances(described))
       const one = whole(model, options)
       fc.pre(one !== undefined)
@@ -260,7 +260,7 @@ const counter = (
     readonly step?: number
   } = {},
   properties: Properties = { low: language.always((s) => s.n <= 100) },
-): Model<any> =>
+): AnyModel =>
   language.model({
     name,
     initial: { n: first, other: 0 },
@@ -275,7 +275,7 @@ const checkpointAt = (name: string) => {
   return checkpoint
 }
 
-const rejection = async (model: Model<any>, options: CheckOptions) => {
+const rejection = async (model: AnyModel, options: CheckOptions) => {
   const { reason } = await Effect.runPromise(Effect.flip(check(model, options)))
   return reason.message
 }
@@ -287,7 +287,7 @@ it("resumes with different limits, and again after the search has finished", asy
   }
 })
 
-it.each<{ readonly other: Model<any>; readonly options?: CheckOptions; readonly reason: string }>([
+it.each<{ readonly other: AnyModel; readonly options?: CheckOptions; readonly reason: string }>([
   { other: counter({ name: "another" }), reason: "the model changed from counter to another" },
   { other: counter(), options: { seed: 7 }, reason: "the seed changed from 0 to 7" },
   { other: counter(), options: { keepGoing: true }, reason: "the option keepGoing changed from false to true" },
@@ -415,7 +415,7 @@ slow("restores set-valued lists and the permutation of a witness under symmetry 
 class Point extends Schema.Class<Point>("Point")({ x: Schema.Int }) {}
 
 /** Moves a point, and remembers where it was. */
-const moving = (point: typeof Point | typeof Schema.Any): Model<any> => {
+const moving = (point: typeof Point | typeof Schema.Any): AnyModel => {
   const { action, model } = variables({ at: point, before: Schema.Option(Schema.Int), seen: set(point) })
   return model({
     name: "moving",

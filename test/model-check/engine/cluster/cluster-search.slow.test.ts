@@ -13,7 +13,7 @@ import type { SearchOptions } from "../../../../model-check/engine/explore/searc
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { storedIdentityOf } from "../../../../model-check/engine/transfer/identity.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
-import { bag, type Model, range, variables } from "../../../../src/index.ts"
+import { type AnyModel, bag, range, variables } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
 import { replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
@@ -35,7 +35,7 @@ afterEach(() => void vi.restoreAllMocks())
 
 /** Runs the search on all runners, and returns the outcome of each. */
 const runCluster = (
-  model: Model<any>,
+  model: AnyModel,
   options: SearchOptions,
   all: ReadonlyArray<Runners>,
   hasCheckpoints = false,
@@ -67,7 +67,7 @@ it.each(everyKind({ graphs: 30, models: 10, "symmetric models": 10 }))(
         kills,
         fc.nat(3),
         async (described, options, count, kills, checkpointMode) => {
-          const model: Model<any> = load({ kind, described })
+          const model: AnyModel = load({ kind, described })
           fc.pre(isDivisible(model) && !listsInstances(described))
           const alone = new ExplicitSearch(model, { ...options, maxStates: MAX_STATES })
           const one = outcome(alone)

@@ -9,7 +9,7 @@ import { type Runners, ViewChanged } from "../../../../model-check/engine/cluste
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { storedIdentityOf } from "../../../../model-check/engine/transfer/identity.ts"
-import type { Model } from "../../../../src/index.ts"
+import type { AnyModel } from "../../../../src/index.ts"
 
 /** Sizes with which even the smallest model transfers states, and each level ends in a checkpoint. */
 export const TINY: ClusterSizes = { page: 2, batch: 3, transferSize: [1, 2], rest: 0, kernel: 0, probe: 4, audit: 8 }
@@ -59,7 +59,7 @@ export const runnersInMemory = (count: number, kills: ReadonlyArray<Kill> = []):
 
 /** Runs the search of one runner, restarting it after each kill. Returns its report or its error. */
 export const searchAsRunner = async (
-  model: Model<any>,
+  model: AnyModel,
   options: SearchOptions,
   runners: Runners,
   folder?: string,

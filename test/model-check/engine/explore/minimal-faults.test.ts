@@ -4,11 +4,11 @@ import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
 import { smallerBudgets } from "../../../../model-check/engine/explore/minimal-faults.ts"
 import {
+  type AnyModel,
   fault,
   ignore,
   list,
   machine,
-  type Model,
   named,
   type Properties,
   range,
@@ -24,7 +24,7 @@ import { randomSystem, systemDescription } from "../../../support/random-system.
 import { inFull, models, replay } from "../../../support/replay.ts"
 
 /** The actions of the trace of a model's only property. */
-const actionsOf = async (model: Model<any>, options: CheckOptions = {}): Promise<ReadonlyArray<string | null>> => {
+const actionsOf = async (model: AnyModel, options: CheckOptions = {}): Promise<ReadonlyArray<string | null>> => {
   const { properties } = await Effect.runPromise(check(model, options))
   return (properties[0]?.trace?.steps ?? []).map(({ action }) => action).slice(1)
 }
@@ -35,7 +35,7 @@ const { action, always, deadlockFree, model, reachable, sequence, step } = varia
 })
 
 /** Three steps lead to the end. The faults come first among the actions, and so are found first. */
-const road = (properties: Properties): Model<any> =>
+const road = (properties: Properties): AnyModel =>
   model({
     name: "road",
     initial: { faults: 0, end: false },
@@ -117,7 +117,7 @@ describe("in random models", () => {
     let traces = 0
     const random = fc.oneof(soundDescription.map(randomModel), systemDescription.map(randomSystem))
     await fc.assert(
-      fc.asyncProperty(random as fc.Arbitrary<Model<any>>, async (model) => {
+      fc.asyncProperty(random as fc.Arbitrary<AnyModel>, async (model) => {
         const { properties } = await Effect.runPromise(check(model, { keepGoing: true, maxStates: 300 }))
         for (const { name, parameters, trace } of properties) {
           if (trace === undefined) continue

@@ -7,7 +7,7 @@ import type { Frontier, Page } from "../../../../model-check/engine/state/fronti
 import { type Interner, OutsideDomain, slotEncoder } from "../../../../model-check/engine/state/interner.ts"
 import type { Layout } from "../../../../model-check/engine/state/layout.ts"
 import { snapshot } from "../../../../model-check/engine/state/snapshot.ts"
-import type { Model } from "../../../../src/index.ts"
+import type { AnyModel } from "../../../../src/index.ts"
 import type { Slot } from "../../../../src/model/variables/slot.ts"
 import { naiveTwin } from "../../../support/naive-twin.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
@@ -16,7 +16,7 @@ import { lower } from "../../../support/thresholds.ts"
 
 beforeEach(() => lower({ WORD_BITS: 1, INTERNED_BITS: 1, BATCH: 3 }))
 
-const explored = (model: Model<any>, parts: Parts, options: ConstructorParameters<typeof ExplicitSearch>[1] = {}) => {
+const explored = (model: AnyModel, parts: Parts, options: ConstructorParameters<typeof ExplicitSearch>[1] = {}) => {
   const search = new ExplicitSearch(model, { keepGoing: true, ...options }, parts)
   while (!search.run(0));
   return search.report()

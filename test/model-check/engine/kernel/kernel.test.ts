@@ -7,7 +7,7 @@ import type { SearchOptions } from "../../../../model-check/engine/explore/searc
 import { Kernel } from "../../../../model-check/engine/kernel/kernel.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
-import { add, fault, type Model, range, record, set, variables } from "../../../../src/index.ts"
+import { add, type AnyModel, fault, range, record, set, variables } from "../../../../src/index.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
@@ -50,7 +50,7 @@ const options: fc.Arbitrary<SearchOptions> = fc.record({
 }).map(({ maxDepth, ...others }) => maxDepth === undefined ? others : { ...others, maxDepth })
 
 /** The report of a search, including traces and call counts, but not time or memory. */
-const reportOf = (model: Model<any>, options: SearchOptions, kernel: number, slice = Infinity) => {
+const reportOf = (model: AnyModel, options: SearchOptions, kernel: number, slice = Infinity) => {
   try {
     const symmetry = plan(model, options).full.off.has("symmetry") && { symmetry: false }
     const search = new ExplicitSearch(model, { ...options, ...symmetry }, { kernel })

@@ -5,7 +5,7 @@
  * @module
  */
 import { Schema } from "effect"
-import type { Model, Property } from "../../../../src/model/model.ts"
+import type { AnyModel, Property } from "../../../../src/model/model.ts"
 
 const isLater = (state: any): boolean => state.isSecondRound
 
@@ -22,7 +22,7 @@ const later = (property: Property): Property =>
     : property
 
 /** Duplicates a model's states. Properties are off in the first round, and each state has a step to its copy. */
-export const withSecondRound = (model: Model<any>): Model<any> => ({
+export const withSecondRound = (model: AnyModel): AnyModel => ({
   ...model,
   variables: { ...model.variables, isSecondRound: Schema.Boolean },
   initial: model.initial.map((state: any) => ({ ...state, isSecondRound: false })),

@@ -11,7 +11,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
-import { type Model, variant } from "../../../../src/index.ts"
+import { type AnyModel, variant } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 import { releaseReservedMemory } from "../checkpoint/reserved-memory.ts"
 import { counters } from "./counters.ts"
@@ -111,8 +111,8 @@ it("a crash after a periodic cycle check loses no state of the page that waited 
   expect(finished(resumed)).toMatchObject({ verdict: "holds", distinct: 256, generated: 769 })
 })
 
-const checking = (model: Model<any>, options: CheckOptions = {}) => check(model, { ...options, checkpoint: { folder } })
-const checked = (model: Model<any>, options?: CheckOptions) => Effect.runPromise(checking(model, options))
+const checking = (model: AnyModel, options: CheckOptions = {}) => check(model, { ...options, checkpoint: { folder } })
+const checked = (model: AnyModel, options?: CheckOptions) => Effect.runPromise(checking(model, options))
 const verdicts = ({ properties }: Report) => properties.map(({ verdict }) => verdict)
 
 it("resumes in format 4 without exploring again, also after its fiber was interrupted", async () => {
@@ -147,7 +147,7 @@ it("rejects a checkpoint whose labels no longer match the model, and leaves it u
       properties: Object.fromEntries(order.map((name) => [name, eventually((s: any) => s.count.c1 === goal)])),
     }))
   await checked(reaching(3), { maxStates: 200 })
-  const reason = async (model: Model<any>) => (await Effect.runPromise(Effect.flip(checking(model)))).message
+  const reason = async (model: AnyModel) => (await Effect.runPromise(Effect.flip(checking(model)))).message
   expect(await reason(reaching(4))).toContain("the property first has a different result in a stored state")
   expect(await reason(reaching(3, ["second", "first"]))).toContain("their order or their arguments have changed")
   expect((await checked(reaching(3))).verdict).toBe("holds")

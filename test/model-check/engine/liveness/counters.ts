@@ -3,10 +3,10 @@
  *
  * @module
  */
-import { fair, type Model, names, range, record, symmetric, variables } from "../../../../src/index.ts"
+import { type AnyModel, fair, names, range, record, symmetric, variables } from "../../../../src/index.ts"
 
 /** Each counter counts up to `max`, and eventually all have. */
-export const counters = (count: number, max: number): Model<any> => {
+export const counters = (count: number, max: number): AnyModel => {
   const all = symmetric(names("c", count))
   const { action, always, eventually, model } = variables({ count: record(all, range(0, max)) })
   return model({
@@ -26,4 +26,4 @@ export const counters = (count: number, max: number): Model<any> => {
 }
 
 /** Builds the model in a worker thread. */
-export const load = (count: number): Model<any> => counters(count, 3)
+export const load = (count: number): AnyModel => counters(count, 3)

@@ -10,6 +10,7 @@ import { Explorer } from "../../../../model-check/explorer/explorer.ts"
 import { checkResult, outcomeText, plain } from "../../../../model-check/index.ts"
 import { lassoText } from "../../../../model-check/report/trace/lasso-text.ts"
 import {
+  type AnyModel,
   fair,
   type FairGroup,
   type FairGroups,
@@ -18,7 +19,6 @@ import {
   ignore,
   InvalidDefinition,
   machine,
-  type Model,
   named,
   record,
   system,
@@ -37,7 +37,7 @@ const actions = {
 }
 
 /** Each process takes one action while a flag is up, and another while it is down. */
-const workers = (fairness: FairGroups<any, any>, properties = {}, others = {}): Model<any> =>
+const workers = (fairness: FairGroups<any, any>, properties = {}, others = {}): AnyModel =>
   model({
     name: "workers",
     initial: { flag: false, done: () => false },
@@ -50,8 +50,8 @@ const perProcess = workers({ worker: { ...asWhole, each: ["p"] } })
 const together = workers({ worker: asWhole })
 const apart = workers({}, {}, { ifUp: fair(actions.ifUp, "weak"), ifDown: fair(actions.ifDown, "weak") })
 
-const reportOf = (model: Model<any>) => Effect.runSync(check(model, { keepGoing: true }))
-const verdictOf = (model: Model<any>) => reportOf(model).verdict
+const reportOf = (model: AnyModel) => Effect.runSync(check(model, { keepGoing: true }))
+const verdictOf = (model: AnyModel) => reportOf(model).verdict
 
 describe("a fair group", () => {
   it("guarantees progress if its actions are enabled alternately, per argument if so declared", () => {
@@ -95,7 +95,7 @@ describe("a fair group", () => {
   it("of an abstract model must be met by a refinement", () => {
     const abstract = variant(perProcess, "abstract", () => ({ properties: {} }))
     const mapping: Parameters<typeof refines>[1] = { flag: (s) => s.flag, done: (s) => (p: "p1" | "p2") => s.done[p] }
-    const refining = (of: Model<any>) =>
+    const refining = (of: AnyModel) =>
       variant(of, "refining", () => ({ properties: { refines: refines(abstract, mapping, { liveness: true }) } }))
     expect(verdictOf(refining(perProcess))).toBe("holds")
     const { parameters, trace } = reportOf(refining(apart)).properties[0]
@@ -104,7 +104,7 @@ describe("a fair group", () => {
   })
 
   it("is assumed by the explorer", async () => {
-    const find = (model: Model<any>) => Effect.runPromise(new Explorer(model).find([], { property: "works" }))
+    const find = (model: AnyModel) => Effect.runPromise(new Explorer(model).find([], { property: "works" }))
     expect(await find(perProcess)).toEqual({ none: "Not found in any of the 8 states reachable." })
     expect(await find(apart)).toEqual({ way: ["wave", "wave"], forever: "then steps 1 to 2 repeat forever" })
   })
@@ -201,7 +201,7 @@ describe("leadsToAlways", () => {
 })
 
 describe("the identity of a search", () => {
-  const changed = (before: Model<any>, after: Model<any>) => difference(identityOf(before, {}), identityOf(after, {}))
+  const changed = (before: AnyModel, after: AnyModel) => difference(identityOf(before, {}), identityOf(after, {}))
 
   it("includes the fairness and the triggers that liveness depends on", () => {
     const waving = (strength: "weak" | "strong") => workers({}, {}, { wave: fair(actions.wave, strength) })
@@ -217,7 +217,7 @@ describe("the identity of a search", () => {
       workers({}, { lasts: leadsToAlways(trigger, (s) => s.flag) })
     expect(changed(after((s) => s.flag), after((s) => !s.flag))).toBe("the function lasts.after has changed")
 
-    const refining = (abstract: Model<any>) =>
+    const refining = (abstract: AnyModel) =>
       workers({}, { refines: refines(abstract, { flag: (s) => s.flag, done: (s) => s.done }, { liveness: true }) })
     expect(changed(refining(perProcess), refining(together))).toBe("the liveness that refines requires has changed")
     const other = variant(together, "workers", () => ({ properties: { works: infinitelyOften((s) => s.flag) } }))

@@ -2,7 +2,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
-import { fault, faultsEnd, type Model, variables } from "../../../../src/index.ts"
+import { type AnyModel, fault, faultsEnd, variables } from "../../../../src/index.ts"
 import type { Obligation } from "../../../../src/model/properties/fairness-rules.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 
@@ -36,13 +36,13 @@ const graph = fc.record({
 type Graph = typeof graph extends fc.Arbitrary<infer A> ? A : never
 type Edge = Graph["edges"][number]
 
-const modelOf = ({ doFaultsEnd, edges, goal, pending }: Graph): Model<any> => {
+const modelOf = ({ doFaultsEnd, edges, goal, pending }: Graph): AnyModel => {
   const { action, infinitelyOften, model } = variables({ at: STATES })
   const actions = edges.map(({ from, isFault, to }) => {
     const step = action((s) => s.at === from && { at: to })
     return isFault ? fault(step) : step
   })
-  const ruled: Model<any> = {
+  const ruled: AnyModel = {
     ...model({
       name: "graph",
       initial: { at: 0 },

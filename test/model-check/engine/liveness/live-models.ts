@@ -7,15 +7,15 @@ import { Schema } from "effect"
 import * as fc from "fast-check"
 import type { Search } from "../../../../model-check/engine/explore/search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
-import { fair, fault, faultsEnd, type Model, range, system, variables, variant } from "../../../../src/index.ts"
+import { type AnyModel, fair, fault, faultsEnd, range, system, variables, variant } from "../../../../src/index.ts"
 import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../support/random-live-system.ts"
 import { symmetricDescription, symmetricModel } from "../../../support/random-symmetry.ts"
 
 /** Models that a failing test prints as their descriptions. */
 export const modelsOf = <A>(
   descriptions: fc.Arbitrary<A>,
-  make: (described: A) => Model<any>,
-): fc.Arbitrary<Model<any>> =>
+  make: (described: A) => AnyModel,
+): fc.Arbitrary<AnyModel> =>
   descriptions.map((described) => ({ ...make(described), [fc.toStringMethod]: () => fc.stringify(described) }))
 
 const strength = fc.constantFrom("weak" as const, "strong" as const, "weak" as const, undefined)
@@ -38,7 +38,7 @@ const graphs = (nodes: number) => {
 type Graph = ReturnType<typeof graphs> extends fc.Arbitrary<infer A> ? A : never
 
 /** A walker on a graph. Values are interned on discovery, so a resumed search meets some that have no bits yet. */
-const graphModel = ({ actions, bad, endsFaults, goal, trigger }: Graph, colours: number): Model<any> => {
+const graphModel = ({ actions, bad, endsFaults, goal, trigger }: Graph, colours: number): AnyModel => {
   const language = variables({ at: Schema.Int, colour: Schema.Int })
   const among = (nodes: ReadonlyArray<number>) => (s: { readonly at: number }) => nodes.includes(s.at)
   const steps = actions.map(({ isFault, offsets, strength }, index) => {
@@ -68,19 +68,19 @@ const graphModel = ({ actions, bad, endsFaults, goal, trigger }: Graph, colours:
 }
 
 /** Models that are small enough for `naive-liveness.ts`. Their state is the variable `at`. */
-export const smallGraphs: fc.Arbitrary<Model<any>> = modelsOf(graphs(8), (graph) => graphModel(graph, 1))
+export const smallGraphs: fc.Arbitrary<AnyModel> = modelsOf(graphs(8), (graph) => graphModel(graph, 1))
 
 /** Models of up to a few hundred states, whose steps recur often enough to be tabulated. */
-export const paintedGraphs: fc.Arbitrary<Model<any>> = modelsOf(graphs(24), (graph) => graphModel(graph, 12))
+export const paintedGraphs: fc.Arbitrary<AnyModel> = modelsOf(graphs(24), (graph) => graphModel(graph, 12))
 
 /** Systems, whose fairness has rules, with a constraint and a refinement that includes liveness. */
-export const liveSystems: fc.Arbitrary<Model<any>> = modelsOf(liveSystem, (described) => {
+export const liveSystems: fc.Arbitrary<AnyModel> = modelsOf(liveSystem, (described) => {
   const made = system<any, any, any, any, any>(definitionOf(described))
   return modelOf(described, made, propertiesOf(described, made))
 })
 
 /** Models with symmetric names. One liveness property singles out a name, which only safety properties may not do. */
-export const symmetricModels: fc.Arbitrary<Model<any>> = modelsOf(
+export const symmetricModels: fc.Arbitrary<AnyModel> = modelsOf(
   fc.tuple(symmetricDescription, strength),
   ([described, strength]) => {
     const model = symmetricModel(described)

@@ -5,7 +5,7 @@ import { check, type CheckOptions } from "../../../../model-check/check/check.ts
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { PropertyResult } from "../../../../model-check/engine/report.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
-import { fair, fault, faultsEnd, type Model, range, variables, variant } from "../../../../src/index.ts"
+import { type AnyModel, fair, fault, faultsEnd, range, variables, variant } from "../../../../src/index.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { shortestLasso, type SmallAction, type SmallGraph } from "./by-definition.ts"
 
@@ -75,7 +75,7 @@ const splitByTarget = (graph: SmallGraph): SmallGraph => ({
   ),
 })
 
-const resultOf = (model: Model<any>, options: CheckOptions = {}): PropertyResult =>
+const resultOf = (model: AnyModel, options: CheckOptions = {}): PropertyResult =>
   Effect.runSync(check(model, options)).properties[0]
 
 const lengthOf = ({ trace }: PropertyResult): number | undefined =>

@@ -11,7 +11,7 @@ import type { Report, Stopped } from "../../../../model-check/engine/report.ts"
 import { FingerprintSet } from "../../../../model-check/engine/state/visited-set.ts"
 import { progressLine } from "../../../../model-check/report/reporters/text.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
-import { fair, type Model, range, variables, view } from "../../../../src/index.ts"
+import { type AnyModel, fair, range, variables, view } from "../../../../src/index.ts"
 import { naiveLasso, naiveLiveness } from "../../../support/naive-liveness.ts"
 import { naiveInitial, naiveSteps } from "../../../support/naive-twin.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
@@ -21,7 +21,7 @@ import { finished, lengths, liveSystems, paintedGraphs, smallGraphs, timeless } 
 afterEach(() => void vi.restoreAllMocks())
 
 /** The values of `at` in each level of a small graph. */
-const levelsOf = (model: Model<any>): ReadonlyArray<ReadonlyArray<unknown>> => {
+const levelsOf = (model: AnyModel): ReadonlyArray<ReadonlyArray<unknown>> => {
   const levels = [naiveInitial(model)]
   const seen = new Set(levels[0]?.map((s) => s["at"]))
   for (const level of levels) {
@@ -33,12 +33,12 @@ const levelsOf = (model: Model<any>): ReadonlyArray<ReadonlyArray<unknown>> => {
 }
 
 /** By definition: the properties that have a lasso whose cycle stays in these states. */
-const violatedWithin = (model: Model<any>, expanded: ReadonlyArray<unknown>): ReadonlyArray<string> =>
+const violatedWithin = (model: AnyModel, expanded: ReadonlyArray<unknown>): ReadonlyArray<string> =>
   Object.entries(naiveLiveness({ ...model, constraint: (s) => expanded.includes(s.at) }, { most: 9 }) ?? {})
     .flatMap(([name, verdict]) => verdict === "violated" ? [name] : [])
 
 /** The properties with a lasso. Each lasso is validated independently against the whole model. */
-const lassosIn = (model: Model<any>, { properties }: Report): ReadonlyArray<string> => {
+const lassosIn = (model: AnyModel, { properties }: Report): ReadonlyArray<string> => {
   const lassos = properties.filter(({ trace }) => trace?.loop !== undefined)
   expect(lassos.flatMap((result) => naiveLasso(model, result) ?? [])).toEqual([])
   return lassos.map(({ name }) => name)
@@ -46,7 +46,7 @@ const lassosIn = (model: Model<any>, { properties }: Report): ReadonlyArray<stri
 
 const enabled = ({ coverage }: Report) => coverage.map(({ enabled }) => enabled)
 
-const withoutInvariant = (model: Model<any>): Model<any> => {
+const withoutInvariant = (model: AnyModel): AnyModel => {
   const { avoids: _, ...properties } = model.properties
   return { ...model, properties }
 }
@@ -242,7 +242,7 @@ describe("a livelock in a search that never ends", () => {
 })
 
 describe("when only the search for fair cycles is cut short", () => {
-  const stoppedInCycles = (model: Model<any>, reason: Stopped) => {
+  const stoppedInCycles = (model: AnyModel, reason: Stopped) => {
     const search = new ExplicitSearch(model)
     const phases = new Set<string>()
     while (search.progress().phase !== "liveness cycles" && !search.run(0)) {

@@ -8,13 +8,13 @@ import { safetyModel } from "../../../../model-check/engine/explore/safety-model
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
-import { type Model, variant } from "../../../../src/index.ts"
+import { type AnyModel, variant } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 import { counters } from "./counters.ts"
 import { finished, lengths, symmetricModels, timeless } from "./live-models.ts"
 
-const phased = (model: Model<any>, options: SearchOptions, firstCheck = 2 ** 20) =>
+const phased = (model: AnyModel, options: SearchOptions, firstCheck = 2 ** 20) =>
   runPlan(
     model,
     options,
@@ -66,7 +66,7 @@ it("a long safety phase gives turns to the liveness search, whose lasso ends the
   expect(sliced).toEqual(report)
 })
 
-const checked = (model: Model<any>, options: CheckOptions = {}) => {
+const checked = (model: AnyModel, options: CheckOptions = {}) => {
   const phases: Array<string> = []
   const report = Effect.runSync(check(model, {
     ...options,

@@ -6,11 +6,11 @@ import { WalkSearch } from "../../../../model-check/engine/walk/walk-search.ts"
 import {
   type Action,
   type Actions,
+  type AnyModel,
   fair,
   type FairGroups,
   fault,
   faultsEnd,
-  type Model,
   range,
   variables,
   variant,
@@ -66,7 +66,7 @@ type LiveDescription = typeof liveDescription extends fc.Arbitrary<infer A> ? A 
 
 const modelOf = (
   { conditions, constraint, description, fairness, goesOn, isSpent, ...given }: LiveDescription,
-): Model<any> => {
+): AnyModel => {
   const random = randomModel(description)
   const is = (at: number) => (s: any): boolean => holds(s, conditions[at])
   const model = variant(
@@ -95,7 +95,7 @@ const modelOf = (
   const boundOf = (s: any) =>
     isOver(s) ? "the horizon" : isSpent !== null && holds(s, isSpent) ? "the budget" : undefined
   const bounds = goesOn === null && isSpent === null ? {} : { goesOn: isOver, boundOf }
-  const assuming: Model<any> = { ...(given.faultsEnd ? faultsEnd(model) : model), ...bounds }
+  const assuming: AnyModel = { ...(given.faultsEnd ? faultsEnd(model) : model), ...bounds }
   const limited = constraint === null ? assuming : constrained(assuming, constraint)
   return naiveInitial(limited).every((state) => limited.constraint?.(state) !== false) ? limited : assuming
 }
@@ -106,9 +106,9 @@ const modelOf = (
  * @param partOf - the part of the model that a property is about.
  */
 const verdictsOf = (
-  model: Model<any>,
+  model: AnyModel,
   order: "bfs" | "dfs",
-  partOf: (property: string) => Model<any> = () => model,
+  partOf: (property: string) => AnyModel = () => model,
 ): { readonly [property: string]: string } => {
   const search = new ExplicitSearch(model, { search: order, keepGoing: true })
   while (!search.run(1_000));
@@ -166,7 +166,7 @@ const graph = fc.integer({ min: 2, max: 7 }).chain((states) => {
 type Graph = typeof graph extends fc.Arbitrary<infer A> ? A : never
 
 /** The disjoint union of several graphs, as one model. */
-const together = (graphs: ReadonlyMap<number, Graph>): Model<any> => {
+const together = (graphs: ReadonlyMap<number, Graph>): AnyModel => {
   const [of, at] = [[...graphs.keys()], range(0, 6)]
   const language = variables({ of, at })
   const each = <A>(make: (graph: Graph, g: number) => ReadonlyArray<readonly [string, A]>) =>
@@ -277,7 +277,7 @@ const grouped = fc.record({
 type Grouped = typeof grouped extends fc.Arbitrary<infer A> ? A : never
 
 /** The model with its groups; or, if `apart`, with the same fairness for each of their actions instead. */
-const groupedModel = ({ after, environment, groups, holds, steps }: Grouped, apart: boolean): Model<any> => {
+const groupedModel = ({ after, environment, groups, holds, steps }: Grouped, apart: boolean): AnyModel => {
   const { action, eventually, eventuallyAlways, infinitelyOften, leadsTo, leadsToAlways, model } = variables({
     at: PLACES,
   })

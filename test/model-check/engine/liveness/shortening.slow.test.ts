@@ -4,7 +4,7 @@ import { afterEach, expect, it, vi } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { FairComponents } from "../../../../model-check/engine/liveness/fair-components.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
-import { fair, type Model, range, variables } from "../../../../src/index.ts"
+import { type AnyModel, fair, range, variables } from "../../../../src/index.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { finished, modelsOf } from "./live-models.ts"
 
@@ -13,7 +13,7 @@ afterEach(() => void vi.restoreAllMocks())
 const { action, eventually, leadsTo, model } = variables({ delay: Schema.Int, holder: Schema.Int })
 
 /** Clients that preempt each other forever. A fair cycle needs all of them, in any order. */
-const livelocks = (delays: fc.Arbitrary<number>): fc.Arbitrary<Model<any>> =>
+const livelocks = (delays: fc.Arbitrary<number>): fc.Arbitrary<AnyModel> =>
   modelsOf(
     fc.tuple(delays, fc.integer({ min: 14, max: 40 }), fc.constantFrom("weak", "strong"), fc.boolean()),
     ([delay, clients, strength, hasTrigger]) => {
@@ -40,7 +40,7 @@ const useFastClock = (): void => {
   vi.spyOn(performance, "now").mockImplementation(() => now += 1_000)
 }
 
-const violationOf = (model: Model<any>, search: ExplicitSearch) =>
+const violationOf = (model: AnyModel, search: ExplicitSearch) =>
   replayed(model, finished(search).properties[0].trace!).violation?.property
 
 it("pauses while it shortens a lasso, and keeps the violation wherever it is stopped", () => {

@@ -2,10 +2,19 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { replay } from "../../../../model-check/testing/replay.ts"
-import { add, type CounterAbstraction, fair, type Model, remove, set, variables, view } from "../../../../src/index.ts"
+import {
+  add,
+  type AnyModel,
+  type CounterAbstraction,
+  fair,
+  remove,
+  set,
+  variables,
+  view,
+} from "../../../../src/index.ts"
 import { slow } from "../../../support/slow.ts"
 
-const resultOf = (model: Model<any>) => {
+const resultOf = (model: AnyModel) => {
   const [result] = Effect.runSync(check(model, { maxStates: 5_000 })).properties
   if (result?.trace !== undefined) expect(replay(model, result.trace).violation?.property).toBe(result.name)
   return result

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { CompiledModel } from "../../../../model-check/engine/step/compiled-model.ts"
 import { replay } from "../../../../model-check/testing/replay.ts"
-import { list, type Model, range, record, set, variables } from "../../../../src/index.ts"
+import { type AnyModel, list, type Model, range, record, set, variables } from "../../../../src/index.ts"
 import { orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
 import { slow } from "../../../support/slow.ts"
 
@@ -43,11 +43,11 @@ const post = action((s) => ({ sent: { add: [{ members: s.queue }] } }))
 
 type Parts = Partial<Pick<Model<typeof declared>, "actions" | "properties" | "constraint">>
 
-const modelOf = ({ actions, ...parts }: Parts): Model<any> =>
+const modelOf = ({ actions, ...parts }: Parts): AnyModel =>
   model({ name: "ordered", initial, actions: { count, rotate, ...actions }, ...parts })
 
 /** The verdict, or the message of the error. */
-const outcomeOf = (checked: Model<any>): string => {
+const outcomeOf = (checked: AnyModel): string => {
   const result = Effect.runSync(Effect.result(check(checked)))
   return Result.isSuccess(result) ? result.success.verdict : result.failure.reason.message
 }

@@ -5,7 +5,17 @@
  */
 import { Option, Schema } from "effect"
 import * as fc from "fast-check"
-import { ignore, machine, type Model, named, record, set, system, unordered, variables } from "../../../../src/index.ts"
+import {
+  type AnyModel,
+  ignore,
+  machine,
+  named,
+  record,
+  set,
+  system,
+  unordered,
+  variables,
+} from "../../../../src/index.ts"
 
 type Keys = ReadonlyArray<string>
 
@@ -148,7 +158,7 @@ export const inJavaScript = (program: Program): { verdict: string; distinct: num
 }
 
 /** The model of a program. */
-export const load = (program: Program): Model<any> => {
+export const load = (program: Program): AnyModel => {
   const { invariant, isSystem, keys, operations, representations } = program
   const [A, B, M] = representations.map((name): Representation => REPRESENTATIONS[name]) as [
     Representation,

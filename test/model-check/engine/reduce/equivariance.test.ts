@@ -5,11 +5,11 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { SymmetricModel } from "../../../../model-check/engine/reduce/symmetric-model.ts"
 import {
+  type AnyModel,
   bag,
   defer,
   list,
   machine,
-  type Model,
   named,
   names,
   NotSymmetric,
@@ -25,7 +25,7 @@ import { naiveInitial, naiveState, naiveSteps, plain, type State, text } from ".
 import { all, inFull, models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 
-const explored = (model: Model<any>, options: SearchOptions = {}) => {
+const explored = (model: AnyModel, options: SearchOptions = {}) => {
   const search = new ExplicitSearch(model, options)
   while (!search.run(60_000));
   return search.report()
@@ -91,7 +91,7 @@ it("rejects an action if and only if it is asymmetric in some reachable state, h
         mail: bag(Schema.Struct({ to: Schema.String })),
         up: record(P, [false, true]),
       })
-      const base: Model<any> = model({
+      const base: AnyModel = model({
         name: "needle",
         initial: { line: [], queue: [], seen: [], mail: [], up: () => false },
         actions: Object.fromEntries(
@@ -228,7 +228,7 @@ describe("the tick of a system", () => {
     timers: ["wait"],
   })
   /** Without `deliver`, only the tick calls the handler. */
-  const ticking = (deferring: Names): Model<any> => {
+  const ticking = (deferring: Names): AnyModel => {
     const one = (self: string) =>
       process({
         initial: {},
@@ -236,7 +236,7 @@ describe("the tick of a system", () => {
         receive: { Hello: (state) => deferring.includes(self) ? defer : next(state) },
         timers: { wait: (state) => next(state) },
       })
-    const whole: Model<any> = system({
+    const whole: AnyModel = system({
       name: "ticking",
       processes: ["p1", "p2"].map((name) => named(name, one(name))),
       network: unordered({ delay: { min: 0, max: 1 } }),

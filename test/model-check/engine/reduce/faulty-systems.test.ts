@@ -5,7 +5,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import type { Transitions } from "../../../../model-check/engine/step/transitions.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
-import { ignore, machine, type Model, named, system, unordered } from "../../../../src/index.ts"
+import { type AnyModel, ignore, machine, named, system, unordered } from "../../../../src/index.ts"
 import { models, replay } from "../../../support/replay.ts"
 
 const { input, next, process, send } = machine({
@@ -31,7 +31,7 @@ const description = fc.constantFrom<Array<string>>(["n1", "n2"], ["n1", "n2", "n
 )
 type Description = typeof description extends fc.Arbitrary<infer A> ? A : never
 
-const modelOf = ({ nodes, order, partitions, rack }: Description): Model<any> => {
+const modelOf = ({ nodes, order, partitions, rack }: Description): AnyModel => {
   const { always, model, reachable } = system({
     name: "nodes",
     processes: order.map((name) => named(name, name === "hub" ? hub : node)),
@@ -50,7 +50,7 @@ const modelOf = ({ nodes, order, partitions, rack }: Description): Model<any> =>
   })
 }
 
-const explored = (model: Model<any>, options: SearchOptions, parts = {}) => {
+const explored = (model: AnyModel, options: SearchOptions, parts = {}) => {
   const search = new ExplicitSearch(model, { keepGoing: true, ...options }, parts)
   while (!search.run(60_000));
   return search.report()

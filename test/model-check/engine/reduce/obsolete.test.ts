@@ -4,6 +4,7 @@ import { check, type CheckOptions } from "../../../../model-check/check/check.ts
 import { ObsoleteReaders } from "../../../../model-check/engine/reduce/obsolete-readers.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import {
+  type AnyModel,
   type AnyProcess,
   composedProcess,
   defer,
@@ -12,7 +13,6 @@ import {
   ignore,
   isQuiet,
   machine,
-  type Model,
   named,
   NotObsolete,
   subsystem,
@@ -58,8 +58,8 @@ const proposer = (...ballots: ReadonlyArray<number>): AnyProcess =>
 const ballots = (a = acceptor(), more: object = {}, p = proposer(1, 2, 3, 4)): any =>
   system({ name: "ballots", processes: [named("a", a), named("p", p)], network: unordered(), ...more })
 
-const report = (model: Model<any>, options?: CheckOptions) => Effect.runSync(check(model, options))
-const failure = (model: Model<any>) => Effect.runSync(Effect.flip(check(model))).reason
+const report = (model: AnyModel, options?: CheckOptions) => Effect.runSync(check(model, options))
+const failure = (model: AnyModel) => Effect.runSync(Effect.flip(check(model))).reason
 
 describe("a correct declaration", () => {
   const { always, deadlockFree, model, reachable, step } = ballots()
@@ -197,7 +197,7 @@ describe("the reduction is off, with the reason", () => {
     obsolete: () => true,
   })
 
-  const cases: ReadonlyArray<readonly [reason: string, model: Model<any>, options?: CheckOptions]> = [
+  const cases: ReadonlyArray<readonly [reason: string, model: AnyModel, options?: CheckOptions]> = [
     ["the property quiet can observe", model({ quiet: reachable(isQuiet) })],
     ["the property one can observe", model({ one: always((s: any) => s.network.count(ballot(1)) < 2) })],
     ["the property all can observe", model({ all: always({ e: each("network") }, () => true) })],

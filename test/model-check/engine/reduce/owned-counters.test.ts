@@ -5,12 +5,12 @@ import { check, type CheckOptions } from "../../../../model-check/check/check.ts
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { growingIn } from "../../../../model-check/report/diagnosis/growth.ts"
 import {
+  type AnyModel,
   bag,
   type CounterAbstraction,
   fair,
   fifo,
   list,
-  type Model,
   names,
   record,
   set,
@@ -24,8 +24,8 @@ import { naiveInitial, naiveState, naiveSteps, plain, type State, text } from ".
 import { inFull, models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 
-const checked = (model: Model<any>, options: CheckOptions = {}) => Effect.runSync(check(model, options))
-const errorOf = (model: Model<any>): string => Effect.runSync(Effect.flip(check(model, { maxStates: 200 }))).message
+const checked = (model: AnyModel, options: CheckOptions = {}) => Effect.runSync(check(model, options))
+const errorOf = (model: AnyModel): string => Effect.runSync(Effect.flip(check(model, { maxStates: 200 }))).message
 
 const C: ReadonlyArray<string> = names("c", 2)
 const Request = Schema.Struct({ client: Schema.String, id: Schema.Int })
@@ -95,7 +95,7 @@ slow("explores one state per class of renumberings, and rejects functions that m
       const scale = (s: unknown, c: string) =>
         numbersIn(s).filter(([owner]) => !isOwned || owner === c).map(([, holder, key]): number => holder[key])
       const stores = [...new Set([store, ...other === undefined || !isOwned ? [] : [other]])]
-      const unviewed: Model<any> = model({
+      const unviewed: AnyModel = model({
         name: "clients",
         initial,
         actions: {
@@ -248,7 +248,7 @@ slow("does not let the renumbering of one owner satisfy the fairness for the req
 })
 
 /** Two callers that call forever. */
-const callers = (): Model<any> => {
+const callers = (): AnyModel => {
   const { leadsTo, model } = callsThroughBreaker({
     callers: 2,
     calls: "unbounded",

@@ -4,7 +4,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import { Backtracking } from "../../../../model-check/engine/reduce/backtracking.ts"
 import { LazyPermutation } from "../../../../model-check/engine/reduce/lazy-permutation.ts"
 import { PermutedRun } from "../../../../model-check/engine/reduce/permuted-run.ts"
-import type { Model } from "../../../../src/index.ts"
+import type { AnyModel } from "../../../../src/index.ts"
 import { NotSymmetric } from "../../../../src/model/errors.ts"
 import { jobQueue } from "../../../bench/symmetric-models.ts"
 import { nearlySymmetricDescription, symmetricDescription, symmetricModel } from "../../../support/random-symmetry.ts"
@@ -17,7 +17,7 @@ const { answer } = PermutedRun.prototype
 const { replayTo } = LazyPermutation.prototype
 
 /** Every permuted run of a search, and how many of them were resumed. */
-const runsOf = (model: Model<any>, resumes: boolean) => {
+const runsOf = (model: AnyModel, resumes: boolean) => {
   const runs: Array<string> = []
   let resumed = 0
   if (!resumes) vi.spyOn(LazyPermutation.prototype, "shared", "get").mockReturnValue(-1)

@@ -8,12 +8,12 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import { ObsoleteSearch } from "../../../../model-check/engine/explore/obsolete-search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import {
+  type AnyModel,
   type AnyProcess,
   encode,
   FAULTS,
   ignore,
   isQuiet,
-  type Model,
   NotObsolete,
   system,
   timersWhen,
@@ -126,7 +126,7 @@ const describedBy = ({ description, fault, isAnyNetwork, sent }: Example): Syste
   }
 }
 
-const modelOf = (given: Example): Model<any> => {
+const modelOf = (given: Example): AnyModel => {
   const { declarations, ends, observer, stuck } = given
   const { definition } = systemOf(describedBy(given))
   const processes = definition.processes.map(({ name, process }, index) => ({
@@ -138,7 +138,7 @@ const modelOf = (given: Example): Model<any> => {
   const observes = (how: typeof observer) => isUnordered && observer === how
   const of = processes.map(({ name }) => name)
   const get = { _tag: "Envelope", from: "p", to: "p", message: { _tag: "Get" } }
-  const plain: Model<any> = model(
+  const plain: AnyModel = model(
     {
       spent: always((s: any) => s.state.p.fuel > 0 || s.state.p.lost === 0 || s.kept.p === 0),
       keeps: step({ of }, (before: any, after: any, { of }: any) => before.kept[of] <= after.kept[of]),
@@ -163,7 +163,7 @@ const modelOf = (given: Example): Model<any> => {
 }
 
 /** The full search, and the number of its states that differ in more than obsolete messages. */
-const unreduced = (model: Model<any>) => {
+const unreduced = (model: AnyModel) => {
   const states: Array<any> = []
   const { receivers } = model.obsolete!
   const search = new ExplicitSearch(model, { keepGoing: true, maxStates: MAX_STATES }, {

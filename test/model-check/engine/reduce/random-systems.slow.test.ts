@@ -2,7 +2,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
-import { isLinearizable, type Model, NotSymmetric, register, system } from "../../../../src/index.ts"
+import { type AnyModel, isLinearizable, NotSymmetric, register, system } from "../../../../src/index.ts"
 import { namesOf, type SystemDescription, systemDescription, systemOf } from "../../../support/random-system.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 
@@ -19,7 +19,7 @@ const repliesOnly = (part: unknown, mayReply: boolean): unknown => {
 }
 
 /** A system of identical processes. Faults, timers and ghosts may still single one out. */
-const symmetricSystem = (description: SystemDescription): Model<any> => {
+const symmetricSystem = (description: SystemDescription): AnyModel => {
   const [first] = description.behaviours
   const same = repliesOnly(first, false) as SystemDescription["behaviours"][number]
   const all = { ...description, behaviours: description.behaviours.map(() => same) }
@@ -43,7 +43,7 @@ const symmetricSystem = (description: SystemDescription): Model<any> => {
   })
 }
 
-const explored = (model: Model<any>, options: SearchOptions) => {
+const explored = (model: AnyModel, options: SearchOptions) => {
   const search = new ExplicitSearch(model, { keepGoing: true, maxStates: 1_500, ...options })
   while (!search.run(60_000));
   return search.report()

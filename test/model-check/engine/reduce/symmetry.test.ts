@@ -6,7 +6,7 @@ import type { SearchOptions } from "../../../../model-check/engine/explore/searc
 import { Paxos, TwoPhase, Voting } from "../../../../spec/tla/index.ts"
 import { twoPhaseCommit } from "../../../../src/commit/index.ts"
 import {
-  type Model,
+  type AnyModel,
   named,
   names,
   NotSymmetric,
@@ -22,14 +22,14 @@ import {
 import { machine } from "../../../../src/system/process/machine.ts"
 import { slow } from "../../../support/slow.ts"
 
-const explored = (model: Model<any>, options: SearchOptions = {}) => {
+const explored = (model: AnyModel, options: SearchOptions = {}) => {
   const search = new ExplicitSearch(model, { keepGoing: true, ...options })
   while (!search.run(60_000));
   return search.report()
 }
 
 /** Declares symmetric names on a model whose orbit counts are published. */
-const upTo = (model: Model<any>, ...symmetric: ReadonlyArray<ReadonlyArray<string>>): Model<any> => ({
+const upTo = (model: AnyModel, ...symmetric: ReadonlyArray<ReadonlyArray<string>>): AnyModel => ({
   ...model,
   symmetric,
 })
@@ -73,7 +73,7 @@ const elect = action({ p: P }, (s, { p }) => s.leader === "none" && s.up.has(p) 
 const usual = { name: "election", initial: start, actions: { fail, elect } }
 
 describe("asymmetry is reported if a name is singled out", () => {
-  it.each<readonly [what: string, model: Model<any>, message: string]>([
+  it.each<readonly [what: string, model: AnyModel, message: string]>([
     [
       "by an initial state",
       model({ ...usual, initial: { ...start, leader: "p1" } }),
@@ -178,7 +178,7 @@ describe("instances over the members of a set", () => {
     })
   const inboxOf = ({ p }: { readonly p: "p1" }) => each(["inbox", p])
 
-  it.each<readonly [string, Model<any>, string]>([
+  it.each<readonly [string, AnyModel, string]>([
     [
       "a pattern",
       dropping({ drop: { m: each("sent", { to: "p3" }) } }),

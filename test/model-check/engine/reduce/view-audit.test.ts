@@ -6,9 +6,9 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import {
   add,
+  type AnyModel,
   type CounterAbstraction,
   fair,
-  type Model,
   range,
   remove,
   set,
@@ -20,7 +20,7 @@ import { inFull, models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 
 /** The verdict, or the error that rejects the view. */
-const outcomeOf = (model: Model<any>, options: CheckOptions = {}): string | UnsoundView =>
+const outcomeOf = (model: AnyModel, options: CheckOptions = {}): string | UnsoundView =>
   Effect.runSync(
     check(model, options).pipe(
       Effect.map(({ verdict }) => verdict),
@@ -35,7 +35,7 @@ const { action, always, deadlockFree, each, eventually, model, step } = variable
   failed: Schema.Boolean,
 })
 type Definition = Omit<Parameters<typeof model>[0], "name" | "initial">
-const counters = (definition: Definition): Model<any> =>
+const counters = (definition: Definition): AnyModel =>
   model({ name: "counters", initial: { a: 1, b: 1, open: [], failed: false }, ...definition })
 
 const raise = action((s) => ({ a: s.a + 1 }))

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { format, inspect } from "node:util"
 import { beforeEach, describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
-import { encode, type Model, range, record, set, type State, variables } from "../../../../src/index.ts"
+import { type AnyModel, encode, type Model, range, record, set, type State, variables } from "../../../../src/index.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
 import { agree, choices } from "../../../support/agreement.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
@@ -25,7 +25,7 @@ const use = (drawn: object): void => lower(now = { ...SMALL, ...drawn })
 beforeEach(() => use({}))
 
 /** The report of a search without its costs, or its error; and the number of calls. */
-const searched = (model: Model<any>, isGrouped: boolean, slice = Infinity) => {
+const searched = (model: AnyModel, isGrouped: boolean, slice = Infinity) => {
   // Clusters change the order of steps, and grouped instances are in none.
   lower({ ...now, CLUSTER_BITS: -1, ...!isGrouped && { GROUPED_INSTANCES: Infinity } })
   try {

@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { beforeEach, describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
-import { type AnyState, type GraphObserver, type Model, variables } from "../../../../src/index.ts"
+import { type AnyModel, type AnyState, type GraphObserver, variables } from "../../../../src/index.ts"
 import { staysPossible } from "../../../support/custom-property.ts"
 import { explore } from "../../../support/explore.ts"
 import { naiveInitial, naiveSteps, naiveTwin, text } from "../../../support/naive-twin.ts"
@@ -18,7 +18,7 @@ beforeEach(() =>
 const MAX_STATES = 150
 
 /** All steps as strings, and the number of states from which no goal state is reachable. */
-const naively = (model: Model<any>, isGoal: (state: AnyState) => boolean) => {
+const naively = (model: AnyModel, isGoal: (state: AnyState) => boolean) => {
   const states = new Map(naiveInitial(model).map((state) => [text(state), state]))
   const steps: Array<string> = []
   const into = new Map<string, Array<string>>()
@@ -35,7 +35,7 @@ const naively = (model: Model<any>, isGoal: (state: AnyState) => boolean) => {
   return { steps: steps.toSorted(), lost: states.size - possible.size }
 }
 
-const search = (model: Model<any>, options: ConstructorParameters<typeof ExplicitSearch>[1]) => {
+const search = (model: AnyModel, options: ConstructorParameters<typeof ExplicitSearch>[1]) => {
   const search = new ExplicitSearch(model, options)
   // Many slices, to check that no event is delivered twice.
   while (!search.run(0));

@@ -6,17 +6,17 @@ import { DecisionTrees } from "../../../../model-check/engine/memo/decision-tree
 import { JointTrees } from "../../../../model-check/engine/step/joint-trees.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { TwoPCwithBTM } from "../../../../spec/tla/two-phase-backup.ts"
-import type { Model } from "../../../../src/index.ts"
+import type { AnyModel } from "../../../../src/index.ts"
 import { orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
 import { ChildTable } from "../../../../src/model/values/child-table.ts"
 import { dimensions } from "../../../bench/scaling-models.ts"
 
 afterEach(() => void vi.restoreAllMocks())
 
-const modelOf = (name: string, size: number): Model<any> =>
+const modelOf = (name: string, size: number): AnyModel =>
   dimensions.find((dimension) => dimension.name === name)!.model(size)
 
-const report = (model: Model<any>, maxStates = Infinity, parts: Parts = {}) => {
+const report = (model: AnyModel, maxStates = Infinity, parts: Parts = {}) => {
   // The audits would repeat calls.
   const search = new ExplicitSearch(orderIndependent(model), maxStates < Infinity ? { maxStates } : {}, parts)
   while (!search.run(Infinity));

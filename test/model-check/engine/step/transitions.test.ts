@@ -1,9 +1,9 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
-import { bag, type Model, range, set, variables } from "../../../../src/index.ts"
+import { type AnyModel, bag, range, set, variables } from "../../../../src/index.ts"
 
-const callsOf = (model: Model<any>) => {
+const callsOf = (model: AnyModel) => {
   const search = new ExplicitSearch(model)
   while (!search.run(Infinity));
   const { distinct, userCalls } = search.report()

@@ -9,7 +9,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { type SymbolicOptions, SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic-search.ts"
 import { isModelError, type ModelError } from "../../../../src/model/errors.ts"
-import type { Model } from "../../../../src/model/model.ts"
+import type { AnyModel } from "../../../../src/model/model.ts"
 import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
 import { constrained } from "../../../support/random-constraint.ts"
 import { modelDescription, randomModel } from "../../../support/random-model.ts"
@@ -18,7 +18,7 @@ import { randomSystem, systemDescription } from "../../../support/random-system.
 import { randomValueModel, valueModelDescription } from "../../../support/random-value-model.ts"
 
 /** Generators of models. Each value is a function, so that fast-check does not print the model. */
-export const generators: ReadonlyArray<{ readonly what: string; readonly modelOf: fc.Arbitrary<() => Model<any>> }> = [
+export const generators: ReadonlyArray<{ readonly what: string; readonly modelOf: fc.Arbitrary<() => AnyModel> }> = [
   { what: "models", modelOf: modelDescription.map((of) => () => randomModel(of)) },
   { what: "models of rich values", modelOf: valueModelDescription.map((of) => () => randomValueModel(of)) },
   {
@@ -81,7 +81,7 @@ export const counts = ({ coverage, distinct, generated, outside, reached, stoppe
 })
 
 /** The model without the properties that need the state graph. */
-export const withoutLiveness = (model: Model<any>): Model<any> => ({
+export const withoutLiveness = (model: AnyModel): AnyModel => ({
   ...model,
   properties: Object.fromEntries(
     Object.entries(model.properties).flatMap(([name, property]) =>
@@ -97,7 +97,7 @@ export const withoutLiveness = (model: Model<any>): Model<any> => ({
  *
  * @returns false if the model has more than `sizeLimit` states, and was not compared.
  */
-export const agree = (given: Model<any>, limits: Limits, sizeLimit: number, reached: Reached): boolean => {
+export const agree = (given: AnyModel, limits: Limits, sizeLimit: number, reached: Reached): boolean => {
   const model = withoutLiveness(given)
   const explicit = (options: SymbolicOptions) =>
     outcomeOf(() => new ExplicitSearch(model, { symmetry: false, ...options }))

@@ -9,11 +9,11 @@ import { saturate } from "../../../../model-check/engine/symbolic/saturation.ts"
 import { SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic-search.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
-import type { Model } from "../../../../src/index.ts"
+import type { AnyModel } from "../../../../src/index.ts"
 import { all } from "../../../support/replay.ts"
 import { compareWithPinned, expectAsExplicit } from "./pinned-results.ts"
 
-const reportOf = (model: Model<any>): Report => {
+const reportOf = (model: AnyModel): Report => {
   const search = new SymbolicSearch(model)
   while (!search.run(Infinity));
   return search.report()

@@ -9,7 +9,7 @@ import type { Report } from "../../../../model-check/engine/report.ts"
 import { SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic-search.ts"
 import { differences } from "../../../../model-check/report/outcome/judgement.ts"
 import type { Configuration } from "../../../../model-check/suite-definition/suite.ts"
-import type { Model } from "../../../../src/index.ts"
+import type { AnyModel } from "../../../../src/index.ts"
 import { counts, verdicts, withoutLiveness } from "./agreement.ts"
 
 /** Explicit search is not run on more states than this. */
@@ -24,7 +24,7 @@ const cpuSeconds = (): number => {
 }
 
 /** The report of a symbolic search, unless it needs more CPU time than this or abandons the tree of an action. */
-const reportWithin = (model: Model<any>, seconds: number): Report | undefined => {
+const reportWithin = (model: AnyModel, seconds: number): Report | undefined => {
   const deadline = cpuSeconds() + seconds
   const search = new SymbolicSearch(model)
   while (!search.run(20)) if (cpuSeconds() > deadline) return undefined
@@ -33,7 +33,7 @@ const reportWithin = (model: Model<any>, seconds: number): Report | undefined =>
 }
 
 /** Expects the verdicts, trace lengths and counts of explicit search. */
-export const expectAsExplicit = (model: Model<any>, found: Report): void => {
+export const expectAsExplicit = (model: AnyModel, found: Report): void => {
   const search = new ExplicitSearch(withoutLiveness(model), { symmetry: false })
   while (!search.run(Infinity));
   // After a violation, explicit search may have expanded part of one more level.

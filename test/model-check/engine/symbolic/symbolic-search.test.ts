@@ -11,22 +11,22 @@ import { CheckResult } from "../../../../model-check/report/reporters/result-sch
 import { plain, progressLine } from "../../../../model-check/report/reporters/text.ts"
 import { holds, violates } from "../../../../model-check/testing/testing.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
-import { add, bag, type Model, names, range, record, symmetric, variables } from "../../../../src/index.ts"
+import { add, type AnyModel, bag, names, range, record, symmetric, variables } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 import { counts, verdicts } from "./agreement.ts"
 
-const checked = (model: Model<any>, options: CheckOptions = {}) =>
+const checked = (model: AnyModel, options: CheckOptions = {}) =>
   Effect.runSync(check(model, { search: "symbolic", ...options }))
-const failure = (model: Model<any>, options: CheckOptions = {}) =>
+const failure = (model: AnyModel, options: CheckOptions = {}) =>
   Effect.runSync(Effect.flip(check(model, { search: "symbolic", ...options }))).reason
-const outcomeOf = (model: Model<any>, options: CheckOptions = {}) => ({
+const outcomeOf = (model: AnyModel, options: CheckOptions = {}) => ({
   ...{ suite: "", configuration: "model", constants: {}, expected: { verdict: "holds" as const } },
   model,
   report: checked(model, options),
 })
 
 /** Independent switches, each of which can be turned on: 2ⁿ states. */
-const switches = (count: number): Model<any> => {
+const switches = (count: number): AnyModel => {
   const keys = names("s", count)
   const { action, always, model } = variables({ on: record(keys, Schema.Boolean) })
   return model({
@@ -38,7 +38,7 @@ const switches = (count: number): Model<any> => {
 }
 
 const counter = variables({ n: Schema.Int })
-const counting = (properties: Model<any>["properties"], limit = Infinity): Model<any> =>
+const counting = (properties: AnyModel["properties"], limit = Infinity): AnyModel =>
   counter.model({
     name: "counter",
     initial: { n: 0 },
@@ -162,7 +162,7 @@ it("shows only the action counts that it knows", () => {
 })
 
 describe("errors", () => {
-  const throwingAt = (n: number, properties: Model<any>["properties"] = {}): Model<any> => ({
+  const throwingAt = (n: number, properties: AnyModel["properties"] = {}): AnyModel => ({
     ...counting(properties, 10),
     actions: {
       increment: counter.action((s) => {
@@ -255,7 +255,7 @@ describe("errors", () => {
 })
 
 it("is suggested when an explicit search hits a limit on a model that suits it", () => {
-  const textOf = (model: Model<any>, search: "bfs" | "symbolic") =>
+  const textOf = (model: AnyModel, search: "bfs" | "symbolic") =>
     outcomeText(outcomeOf(model, { search, maxStates: 8_000 }), plain)
   expect(textOf(switches(14), "bfs")).toContain("try --search symbolic")
   expect(textOf(switches(14), "symbolic")).not.toContain("try --search")

@@ -7,11 +7,11 @@ import { renderOutcome } from "../../../../model-check/report/outcome/rendered.t
 import { junit } from "../../../../model-check/report/reporters/junit.ts"
 import { textRenderer } from "../../../../model-check/report/reporters/outcome-text.ts"
 import type { Expected } from "../../../../model-check/suite-definition/expected.ts"
-import { type Model, names, record, variables } from "../../../../src/index.ts"
+import { type AnyModel, names, record, variables } from "../../../../src/index.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 import { finished, smallGraphs } from "../liveness/live-models.ts"
 
-const keeping = (model: Model<any>, kept: ReadonlyArray<string>): Model<any> => ({
+const keeping = (model: AnyModel, kept: ReadonlyArray<string>): AnyModel => ({
   ...model,
   properties: Object.fromEntries(kept.map((name) => [name, model.properties[name]])),
 })
@@ -61,7 +61,7 @@ const toggling = lamp.model({
 })
 
 /** Independent switches. The expensive properties read all of them, and so have a case for every state. */
-const switches = (size: number, hasConstraint: boolean): Model<any> => {
+const switches = (size: number, hasConstraint: boolean): AnyModel => {
   const keys = names("s", size)
   const { action, always, deadlockFree, model, reachable, refines, step } = variables({
     on: record(keys, [false, true]),

@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { type Model, range, record, struct, variables } from "../../../../src/index.ts"
+import { type AnyModel, range, record, struct, variables } from "../../../../src/index.ts"
 
 /** The seeded bugs. */
 export type BarrierBug =
@@ -43,7 +43,7 @@ export const levelProtocol = (
     readonly maySuspend?: boolean
     readonly mistake?: BarrierBug
   },
-): Model<any> => {
+): AnyModel => {
   const all = range(0, workers + late - 1)
   const few = range(0, pieces)
   const levels = range(1, pieces + 1)

@@ -5,7 +5,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { type ParallelOptions, ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
-import type { Model } from "../../../../src/index.ts"
+import type { AnyModel } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
 import { inFull, isSlice, replay } from "../../../support/replay.ts"
 import { everyKind, isDivisible, load, options } from "./random-source.ts"
@@ -21,7 +21,7 @@ const SOURCE = new URL("random-source.ts", import.meta.url).href
 const MAX_STATES = 200
 
 /** One state per page and a minimal table, so that even the smallest model transfers states and resizes the table. */
-const parallelOptions = (threads: Threads, model: Model<any>, given: unknown, again = 0): ParallelOptions => ({
+const parallelOptions = (threads: Threads, model: AnyModel, given: unknown, again = 0): ParallelOptions => ({
   threads,
   source: { module: SOURCE, model: model.name, given },
   sizes: {
@@ -38,7 +38,7 @@ const parallelOptions = (threads: Threads, model: Model<any>, given: unknown, ag
   },
 })
 
-const counterexamples = (model: Model<any>, { properties }: Report) =>
+const counterexamples = (model: AnyModel, { properties }: Report) =>
   properties.filter(({ name, trace }) => trace !== undefined && model.properties[name]?.sought === "counterexample")
 
 it.each(
@@ -55,7 +55,7 @@ it.each(
         fc.constantFrom(0, Infinity),
         (described, options, more, maxStates, again) => {
           const given = { kind, described }
-          const model: Model<any> = load(given)
+          const model: AnyModel = load(given)
           fc.pre(isDivisible(model))
           const alone = new ExplicitSearch(model, { ...options, maxStates: MAX_STATES })
           const one = outcome(alone)
@@ -109,7 +109,7 @@ it.each(everyKind(RUNS).filter(({ kind }) => kind === "grids" || !isSlice))(
       fc.property(described, options, fc.constantFrom(0, 0, 3), (described, given, alone) => {
         const options = { ...given, keepGoing: false, symmetry: false }
         const source = { kind, described }
-        const model: Model<any> = load(source)
+        const model: AnyModel = load(source)
         fc.pre(isDivisible(model))
         const single = new ExplicitSearch(model, { ...options, maxStates: MAX_STATES })
         const one = outcome(single)
@@ -150,7 +150,7 @@ it("reports a canonical counterexample that does not depend on the order in whic
   const model = load(GRID)
   const advance = model.actions["advance"]
   const reversed = { ...model, actions: { advance: { ...advance, parameters: { name: ["z", "y", "x"] } } } }
-  const lastState = (model: Model<any>, canonical: boolean) => {
+  const lastState = (model: AnyModel, canonical: boolean) => {
     const { sizes, ...rest } = parallelOptions(new Threads(0), model, GRID)
     const search = new ParallelSearch(model, {}, { ...rest, sizes: { ...sizes!, canonical } })
     return runToEnd(search).properties[0].trace!.steps.at(-1)!.state

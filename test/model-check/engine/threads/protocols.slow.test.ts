@@ -1,18 +1,18 @@
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
-import type { Model } from "../../../../src/index.ts"
+import type { AnyModel } from "../../../../src/index.ts"
 import { type CheckpointBug, checkpointProtocol } from "../checkpoint/checkpoint-protocol.ts"
 import { type BarrierBug, levelProtocol } from "./level-protocol.ts"
 import { type TableBug, tableProtocol } from "./table-protocol.ts"
 
-const checked = (model: Model<any>) => {
+const checked = (model: AnyModel) => {
   const search = new ExplicitSearch(model, { maxStates: 200_000 })
   while (!search.run(Infinity));
   return search.report()
 }
 
 /** The violated properties, with the lengths of their counterexamples. */
-const violated = (model: Model<any>) =>
+const violated = (model: AnyModel) =>
   checked(model).properties.filter(({ verdict }) => verdict === "violated")
     .map(({ name, trace }) => [name, (trace?.steps.length ?? 0) - 1])
 

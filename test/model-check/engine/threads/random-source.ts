@@ -7,7 +7,7 @@ import { Schema } from "effect"
 import * as fc from "fast-check"
 import { plan } from "../../../../model-check/check/plan.ts"
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
-import { add, bag, implies, type Model, variables } from "../../../../src/index.ts"
+import { add, type AnyModel, bag, implies, variables } from "../../../../src/index.ts"
 import { constrained } from "../../../support/random-constraint.ts"
 import { modelDescription, randomModel } from "../../../support/random-model.ts"
 import { symmetricDescription, symmetricModel } from "../../../support/random-symmetry.ts"
@@ -135,11 +135,11 @@ export const everyKind = (runs: { readonly [kind in Kind]?: number }) =>
   }))
 
 /** Makes the model of a description. */
-export const load = ({ described, kind }: { readonly kind: Kind; readonly described: any }): Model<any> =>
+export const load = ({ described, kind }: { readonly kind: Kind; readonly described: any }): AnyModel =>
   kinds[kind](described)
 
 /** Whether threads, checkpoints and clusters can divide the search of a model. */
-export const isDivisible = (model: Model<any>): boolean =>
+export const isDivisible = (model: AnyModel): boolean =>
   plan(model, { threads: { count: 2, module: "" } }).full.on.has("threads")
 
 /** Whether a variable's domain lists class instances. These have no Schema, so they cannot be checkpointed. */

@@ -11,7 +11,7 @@ import type { Search } from "../../../../model-check/engine/explore/search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import type { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
-import type { Model } from "../../../../src/model/model.ts"
+import type { AnyModel } from "../../../../src/model/model.ts"
 import type { Trace } from "../../../../src/model/trace.ts"
 
 /** Milliseconds after which threads on a small model count as deadlocked. No timer can end a test that never yields. */
@@ -35,7 +35,7 @@ export const runToEnd = (search: Search): Report => {
 }
 
 /** Runs a parallel search in a plan, which can fall back to one thread. Its pool of threads stays alive. */
-export const withFallback = (model: Model<any>, options: SearchOptions, search: ParallelSearch): Search => {
+export const withFallback = (model: AnyModel, options: SearchOptions, search: ParallelSearch): Search => {
   search.end = () => {}
   const threads = { count: 2, module: "", isDefault: true }
   const create = ({ on }: Phase) => on.has("threads") ? search : new ExplicitSearch(model, options)

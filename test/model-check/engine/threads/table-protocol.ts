@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { type Model, range, record, struct, variables } from "../../../../src/index.ts"
+import { type AnyModel, range, record, struct, variables } from "../../../../src/index.ts"
 
 /** The seeded bugs. */
 export type TableBug =
@@ -23,7 +23,7 @@ export type TableBug =
 const FINGERPRINTS = [[1, 1], [1, 1], [1, 2]] as const
 
 /** Threads that insert one fingerprint each, and one that resizes the table. */
-export const tableProtocol = (mistake: TableBug = "none"): Model<any> => {
+export const tableProtocol = (mistake: TableBug = "none"): AnyModel => {
   const threads = range(0, FINGERPRINTS.length - 1)
   const places = range(0, FINGERPRINTS.length - 1)
   const lane = [0, 1, 2]

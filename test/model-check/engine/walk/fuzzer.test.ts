@@ -3,11 +3,10 @@ import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
 import { checkResult, outcomeText } from "../../../../model-check/index.ts"
 import { fuzz } from "../../../../model-check/testing/testing.ts"
-import { fault, type Model, range, variables } from "../../../../src/index.ts"
+import { type AnyModel, fault, range, variables } from "../../../../src/index.ts"
 import { capturedWarnings } from "../../../support/warnings.ts"
 
-const fuzzed = (model: Model<any>, options: CheckOptions) =>
-  Effect.runSync(check(model, { search: "walk", ...options }))
+const fuzzed = (model: AnyModel, options: CheckOptions) => Effect.runSync(check(model, { search: "walk", ...options }))
 
 describe("a long protocol that any of many faults and timeouts aborts", () => {
   const { action, model, reachable } = variables({ done: range(0, 40), isAborted: Schema.Boolean })

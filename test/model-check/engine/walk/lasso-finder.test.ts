@@ -3,11 +3,11 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
 import {
+  type AnyModel,
   fair,
   type Fairness,
   fault,
   faultsEnd,
-  type Model,
   range,
   system,
   variables,
@@ -16,9 +16,9 @@ import {
 import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../support/random-live-system.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 
-const fuzzed = (model: Model<any>, options: CheckOptions = { walks: 50, depth: 40 }) =>
+const fuzzed = (model: AnyModel, options: CheckOptions = { walks: 50, depth: 40 }) =>
   Effect.runSync(check(model, { search: "walk", keepGoing: true, ...options })).properties
-const resultOf = (model: Model<any>, options?: CheckOptions) => fuzzed(model, options)[0]
+const resultOf = (model: AnyModel, options?: CheckOptions) => fuzzed(model, options)[0]
 
 describe("bounded liveness", () => {
   const { action, eventually, model } = variables({ at: ["a", "network", "b"] })
@@ -63,7 +63,7 @@ describe("bounded liveness", () => {
     expect([trace?.steps.map(({ state }) => state["n"]), trace?.loop]).toEqual([range(0, 3), 3])
   })
 
-  it.each<readonly [string, Model<any>]>([
+  it.each<readonly [string, AnyModel]>([
     ["the depth of the walks", counter(2_000)],
     ["the constraint", { ...counter(3), constraint: (s) => s.n < 3 }],
     ["a budget", { ...counter(3), boundOf: (s) => s.n === 3 ? "the budget" : undefined }],

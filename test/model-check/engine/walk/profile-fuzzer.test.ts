@@ -5,12 +5,12 @@ import { check, type CheckOptions } from "../../../../model-check/check/check.ts
 import { ProfileFuzzer } from "../../../../model-check/engine/walk/profile-fuzzer.ts"
 import { RenewingWalker } from "../../../../model-check/engine/walk/renewing-walker.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
-import { machine, type Model, named, system, unordered, variant } from "../../../../src/index.ts"
+import { type AnyModel, machine, named, system, unordered, variant } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 
-const fuzz = (model: Model<any>, options: CheckOptions = {}) =>
+const fuzz = (model: AnyModel, options: CheckOptions = {}) =>
   check(model, { search: "walk", scheduler: "profiles", walks: 20, depth: 60, ...options })
 
 it("a direct walk of a random system has the states and verdicts of the compiled model", () => {
@@ -84,7 +84,7 @@ describe("the scheduler profiles", () => {
   const acting = (run: (s: AnyState) => unknown) =>
     variant(model(), "mistaken", () => ({ actions: { mistake: { parameters: {}, run } } }))
 
-  it.each<[string, Model<any>]>([
+  it.each<[string, AnyModel]>([
     ["a handler that mutates its state", counting((state) => Object.assign(state, { n: 1 })).model()],
     ["an undeclared read", acting((s) => s.state.r)],
     ["an undeclared write", acting(() => ({ status: { r: "up" } }))],
@@ -95,7 +95,7 @@ describe("the scheduler profiles", () => {
   })
 
   it("rejects a model that is not a system, or has a constraint", () => {
-    const messageOf = (given: Model<any>) => Effect.runSync(Effect.flip(fuzz(given))).message
+    const messageOf = (given: AnyModel) => Effect.runSync(Effect.flip(fuzz(given))).message
     expect(messageOf(TwoPhase({ rms: 1 }))).toContain(`which is not a system; use "swarm"`)
     expect(messageOf(variant(model(), "small", () => ({ constraint: () => true })))).toContain("has a constraint")
   })

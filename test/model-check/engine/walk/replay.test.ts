@@ -2,15 +2,15 @@ import { Effect } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
-import { fair, fault, type Model, range, system, variables } from "../../../../src/index.ts"
+import { type AnyModel, fair, fault, range, system, variables } from "../../../../src/index.ts"
 import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../support/random-live-system.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 
-const fuzzed = (model: Model<any>, options: CheckOptions) =>
+const fuzzed = (model: AnyModel, options: CheckOptions) =>
   Effect.runSync(check(model, { search: "walk", ...options })).properties
 
 /** Expects the numbers of each decided property to reproduce its verdict without other options, and returns the names. */
-const expectReplays = (model: Model<any>, options: CheckOptions): ReadonlyArray<string> =>
+const expectReplays = (model: AnyModel, options: CheckOptions): ReadonlyArray<string> =>
   fuzzed(model, { walks: 30, depth: 30, keepGoing: true, ...options }).flatMap(({ name, replay, verdict }, index) => {
     if (replay === undefined) return []
     expect(fuzzed(model, { replay })[index]).toMatchObject({ name, verdict })

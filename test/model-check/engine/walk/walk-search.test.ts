@@ -6,20 +6,20 @@ import { type WalkOptions, WalkSearch } from "../../../../model-check/engine/wal
 import { walks } from "../../../../model-check/engine/walk/walk.ts"
 import { paxosRegister } from "../../../../spec/stateright/index.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
-import { encode, InvalidDefinition, type Model, type Trace, variables } from "../../../../src/index.ts"
+import { type AnyModel, encode, InvalidDefinition, type Trace, variables } from "../../../../src/index.ts"
 import { naiveReplay, naiveTrace, naiveTwin, type TakenStep } from "../../../support/naive-twin.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 
-const walked = (model: Model<any>, options: WalkOptions = {}): Report => {
+const walked = (model: AnyModel, options: WalkOptions = {}): Report => {
   const search = new WalkSearch(model, options)
   while (!search.run(1_000));
   return search.report()
 }
 
 /** Whether a trace still decides the property with one of its steps removed. */
-const isShorterWithout = (model: Model<any>, { steps }: Trace, decides: (trace: Trace) => boolean): boolean =>
+const isShorterWithout = (model: AnyModel, { steps }: Trace, decides: (trace: Trace) => boolean): boolean =>
   steps.slice(1).some((_, left) => {
     const others = steps.slice(1).filter((_, index) => index !== left) as ReadonlyArray<TakenStep>
     try {
@@ -30,7 +30,7 @@ const isShorterWithout = (model: Model<any>, { steps }: Trace, decides: (trace: 
   })
 
 /** Expects every verdict to be correct, and every trace to be a minimal, replayable behaviour of the model. */
-const expectSound = (model: Model<any>): number => {
+const expectSound = (model: AnyModel): number => {
   const report = walked(model, { walks: 30, depth: 20, keepGoing: true, seed: 5 })
   expect(report.verdict).not.toBe("holds")
   expect(report.walks).toBe(30)

@@ -5,8 +5,8 @@ import { type Walk, walks } from "../../../../model-check/engine/walk/walk.ts"
 import { paxosRegister } from "../../../../spec/stateright/index.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import {
+  type AnyModel,
   encode,
-  type Model,
   NoInitialState,
   range,
   remove,
@@ -24,7 +24,7 @@ import { slow } from "../../../support/slow.ts"
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
 
 /** A model that starts in a walk's initial state, and can take only that walk's steps, in order. */
-const along = (model: Model<any>, { trace: { steps } }: Walk): Model<any> => {
+const along = (model: AnyModel, { trace: { steps } }: Walk): AnyModel => {
   const [start, ...taken] = steps
   const { action, model: make, sequence } = variables({ ...model.variables, at: Schema.Int })
   const takes = taken.map(({ action: name, parameters }, index) => {
@@ -46,7 +46,7 @@ const along = (model: Model<any>, { trace: { steps } }: Walk): Model<any> => {
 }
 
 /** Expects the naive twin to agree with the verdicts of a walk. */
-const expectAgreement = (model: Model<any>, walk: Walk): void => {
+const expectAgreement = (model: AnyModel, walk: Walk): void => {
   const { distinct, properties } = naiveTwin(along(model, walk))
   expect(distinct).toBe(walk.length + 1)
   const decided = Object.entries(properties).filter(([, { steps }]) => steps !== undefined)

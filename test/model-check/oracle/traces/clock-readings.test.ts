@@ -5,7 +5,14 @@ import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
 import { TraceReader } from "../../../../model-check/oracle/traces/trace-reader.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
-import { type Clock as ClockDefinition, machine, type Model, named, system, unordered } from "../../../../src/index.ts"
+import {
+  type AnyModel,
+  type Clock as ClockDefinition,
+  machine,
+  named,
+  system,
+  unordered,
+} from "../../../../src/index.ts"
 import { naiveInitial, naiveSteps, plain, type State, text } from "../../../support/naive-twin.ts"
 import { namesOf, randomSystem, type SystemDescription, systemDescription } from "../../../support/random-system.ts"
 import { models, replay } from "../../../support/replay.ts"
@@ -78,7 +85,7 @@ const loggedParameters = ({ envelope, timer, ...others }: any): NonNullable<Trac
 
 /** The per-process logs of a random walk. */
 const logged = (
-  model: Model<any>,
+  model: AnyModel,
   names: ReadonlyArray<string>,
   { one }: ReturnType<typeof chooser>,
   length: number,
@@ -135,7 +142,7 @@ const logged = (
 
 /** Brute-force trace validation with explicit ticks, for logs that start with all clocks at 0. */
 const isNaivelyExplained = (
-  model: Model<any>,
+  model: AnyModel,
   names: ReadonlyArray<string>,
   logs: ReadonlyArray<ReadonlyArray<TraceEvent>>,
 ) => {
@@ -316,7 +323,7 @@ describe("clock readings", () => {
   })
 
   it("are rejected if they cannot be interpreted", () => {
-    const judging = (model: Model<any>, ...events: ReadonlyArray<TraceEvent>) => () => new Oracle(model).judge(events)
+    const judging = (model: AnyModel, ...events: ReadonlyArray<TraceEvent>) => () => new Oracle(model).judge(events)
     expect(judging(match({}), { ...serve, ticks: 3 })).toThrow("the start of ann is not logged; log it first")
     expect(judging(match({}), begin("ann", 1), { ...serve, parameters: {}, ticks: 6 })).toThrow(
       "ticks are logged, but not whose clock",
@@ -331,7 +338,7 @@ describe("clock readings", () => {
 
   it("are ignored if the model's actions were replaced", () => {
     const model = match({})
-    const timeout = { ...model.actions["timeout"], run: () => false } as Model<any>["actions"][string]
+    const timeout = { ...model.actions["timeout"], run: () => false } as AnyModel["actions"][string]
     const broken = { ...model, actions: { ...model.actions, timeout } }
     const trace = [begin("ann", 100), { ...serve, ticks: 105 }]
     expect(new Oracle(model).judge(trace).verdict).toBe("consistent")

@@ -2,12 +2,12 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import { TraceReader } from "../../../../model-check/oracle/traces/trace-reader.ts"
-import { type Model, range, variables } from "../../../../src/index.ts"
+import { type AnyModel, range, variables } from "../../../../src/index.ts"
 import { models, replay } from "../../../support/replay.ts"
 
 const NODES = range(0, 3)
 const { action, model } = variables({ at: NODES })
-const graph = (edges: ReadonlyArray<readonly [number, number]>): Model<any> =>
+const graph = (edges: ReadonlyArray<readonly [number, number]>): AnyModel =>
   model({
     name: "graph",
     initial: { at: 0 },
@@ -16,7 +16,7 @@ const graph = (edges: ReadonlyArray<readonly [number, number]>): Model<any> =>
     },
   })
 
-const read = (of: Model<any>, path: ReadonlyArray<number>, loop: unknown) => {
+const read = (of: AnyModel, path: ReadonlyArray<number>, loop: unknown) => {
   const reader = new TraceReader(of, "itf")
   const text = JSON.stringify({ vars: ["at"], states: path.map((at) => ({ at })), loop }, null, 1)
   return { events: [...reader.read(text), ...reader.end()], lines: reader.lines }

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
 import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
-import { add, fifo, type Model, record, remove, set, unordered, variables } from "../../../../src/index.ts"
+import { add, type AnyModel, fifo, record, remove, set, unordered, variables } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
@@ -21,7 +21,7 @@ const commitment = fc.record({
 describe("the logs of several machines", () => {
   it.each<{
     readonly what: string
-    readonly described: fc.Arbitrary<() => Model<any>>
+    readonly described: fc.Arbitrary<() => AnyModel>
     readonly runs: number
     readonly length: number
   }>([

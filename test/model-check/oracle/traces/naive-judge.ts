@@ -6,7 +6,7 @@
  */
 import * as fc from "fast-check"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
-import type { Model } from "../../../../src/index.ts"
+import type { AnyModel } from "../../../../src/index.ts"
 import { naiveInitial, naiveSteps, plain, text } from "../../../support/naive-twin.ts"
 
 type Values = { readonly [name: string]: unknown }
@@ -24,7 +24,7 @@ const matches = (whole: any, logged: any): boolean =>
 
 /** The maximum number of events that can be explained, over all interleavings of the logs. */
 export const naivelyExplained = (
-  model: Model<any>,
+  model: AnyModel,
   logs: ReadonlyArray<ReadonlyArray<TraceEvent>>,
   unlogged: number,
 ): number => {
@@ -80,7 +80,7 @@ const some = (values: Values, choose: (bound: number) => number): Values =>
 
 /** A partial log of a random walk: it omits parts of each step, and some steps entirely. */
 export const naivelyLogged = (
-  model: Model<any>,
+  model: AnyModel,
   { choose, one }: ReturnType<typeof chooser>,
   length: number,
   unlogged: number,
@@ -107,7 +107,7 @@ export const naivelyLogged = (
 
 /** Corrupts a trace: changes, drops or repeats one event, or swaps it with the next. */
 export const corrupted = (
-  model: Model<any>,
+  model: AnyModel,
   events: ReadonlyArray<TraceEvent>,
   { choose, one }: ReturnType<typeof chooser>,
 ): ReadonlyArray<TraceEvent> => {

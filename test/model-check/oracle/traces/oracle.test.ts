@@ -8,7 +8,17 @@ import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-eve
 import type { OracleOptions, TraceVerdict } from "../../../../model-check/oracle/traces/trace-verdict.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
-import { append, type Model, names, range, record, sampled, set, unordered, variables } from "../../../../src/index.ts"
+import {
+  type AnyModel,
+  append,
+  names,
+  range,
+  record,
+  sampled,
+  set,
+  unordered,
+  variables,
+} from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
@@ -116,7 +126,7 @@ describe("trace validation", () => {
 const named = (...actions: ReadonlyArray<string>) => actions.map((action): TraceEvent => ({ action }))
 
 describe("the report on a rejected trace", () => {
-  const judged = (model: Model<any>, events: ReadonlyArray<TraceEvent>, options?: OracleOptions) =>
+  const judged = (model: AnyModel, events: ReadonlyArray<TraceEvent>, options?: OracleOptions) =>
     new Oracle(model, options).judge(events)
 
   it("lists the steps that the model allows instead", () => {
@@ -136,7 +146,7 @@ describe("the report on a rejected trace", () => {
   })
 
   it("explains a disabled action by the values that it read", () => {
-    const reasons = (model: Model<any>, events: ReadonlyArray<TraceEvent>) => {
+    const reasons = (model: AnyModel, events: ReadonlyArray<TraceEvent>) => {
       const verdict = judged(model, events)
       return verdict.verdict === "inconsistent" ? verdict.nearest[0]?.next[0]?.reasons : undefined
     }

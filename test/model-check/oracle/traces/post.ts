@@ -4,7 +4,7 @@
  * @module
  */
 import * as fc from "fast-check"
-import { type Model, range, record, set, variables } from "../../../../src/index.ts"
+import { type AnyModel, range, record, set, variables } from "../../../../src/index.ts"
 
 const kinds = range(0, 2)
 const phases = range(0, 2)
@@ -26,7 +26,7 @@ export const post = (
   names: ReadonlyArray<string>,
   table: typeof reactions extends fc.Arbitrary<infer A> ? A : never,
   crowd: number,
-): Model<any> => {
+): AnyModel => {
   const { action, each, model } = variables({
     letters: set(names.flatMap((to) => kinds.map((kind) => ({ kind, to })))),
     phase: record(names, phases),

@@ -10,7 +10,7 @@ import { Symmetry } from "../../../../model-check/oracle/traces/symmetry.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
 import { TCommit } from "../../../../spec/tla/transaction-commit.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
-import { add, bag, type Model, record, symmetric, variables } from "../../../../src/index.ts"
+import { add, type AnyModel, bag, record, symmetric, variables } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { nearlySymmetricDescription, symmetricDescription, symmetricModel } from "../../../support/random-symmetry.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
@@ -33,7 +33,7 @@ const bare = (events: ReadonlyArray<TraceEvent>, { choose }: ReturnType<typeof c
 }
 
 /** A ring whose nodes look symmetric, except that each acts on its neighbour. */
-const ring = (size: number): Model<any> => {
+const ring = (size: number): AnyModel => {
   const names = Array.from({ length: size }, (_, place) => `n${place}`)
   const { action, model } = variables({ on: record(names, Schema.Boolean) })
   return model({
@@ -49,12 +49,12 @@ const ring = (size: number): Model<any> => {
   })
 }
 
-const undeclared = (model: Model<any>): Model<any> => ({ ...model, symmetric: [] })
+const undeclared = (model: AnyModel): AnyModel => ({ ...model, symmetric: [] })
 
 describe("interchangeable names", () => {
   it.each<{
     readonly what: string
-    readonly described: fc.Arbitrary<() => Model<any>>
+    readonly described: fc.Arbitrary<() => AnyModel>
     readonly runs: number
     readonly length: number
     /** The maximum number of random events to append. */

@@ -4,12 +4,12 @@ import { check, type CheckOptions } from "../../../../model-check/check/check.ts
 import { outcomeText } from "../../../../model-check/report/reporters/outcome-text.ts"
 import { plain } from "../../../../model-check/report/reporters/text.ts"
 import {
+  type AnyModel,
   bag,
   connections,
   fair,
   fifo,
   machine,
-  type Model,
   named,
   type Network,
   range,
@@ -22,7 +22,7 @@ import {
 } from "../../../../src/index.ts"
 
 /** The growth lines of a model's report. */
-const growth = (model: Model<any>, options: CheckOptions = { maxStates: 1_000 }): ReadonlyArray<string> => {
+const growth = (model: AnyModel, options: CheckOptions = { maxStates: 1_000 }): ReadonlyArray<string> => {
   const report = Effect.runSync(check(model, options))
   const about = { suite: "", configuration: model.name, constants: {}, expected: { verdict: "holds" } as const }
   return outcomeText({ ...about, model, report }, plain).split("\n").flatMap((line) =>

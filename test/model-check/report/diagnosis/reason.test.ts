@@ -2,7 +2,7 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { reasonOf } from "../../../../model-check/report/diagnosis/reason.ts"
-import { bag, list, type Model, names, record, set, variables } from "../../../../src/index.ts"
+import { type AnyModel, bag, list, names, record, set, variables } from "../../../../src/index.ts"
 
 const keys = names("k", 2)
 const { action, always, deadlockFree, model, refines, step } = variables({
@@ -24,7 +24,7 @@ const hall = model({
   },
 })
 
-const reasons = (properties: Model<any>["properties"]): ReadonlyArray<string | undefined> => {
+const reasons = (properties: AnyModel["properties"]): ReadonlyArray<string | undefined> => {
   const checked = { ...hall, properties }
   return Effect.runSync(check(checked, { keepGoing: true })).properties.map((result) => reasonOf(checked, result))
 }

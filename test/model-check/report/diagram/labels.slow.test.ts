@@ -7,7 +7,7 @@ import { expect, it } from "vitest"
 import { dot } from "../../../../model-check/report/diagram/dot.ts"
 import { mermaid } from "../../../../model-check/report/diagram/mermaid.ts"
 import { sequenceDiagram } from "../../../../model-check/report/diagram/sequence-diagram.ts"
-import { machine, type Model, named, system, unordered, variables } from "../../../../src/index.ts"
+import { type AnyModel, machine, named, system, unordered, variables } from "../../../../src/index.ts"
 import { inChromium } from "../../../support/chromium.ts"
 
 const ODD = [
@@ -56,7 +56,7 @@ const ODD = [
 const fields = Object.fromEntries(ODD.map((name) => [name, Schema.Int]))
 const { model } = variables(fields)
 const zeros = Object.fromEntries(ODD.map((name) => [name, 0]))
-const odd: Model<any> = model({ name: "odd & <b>", initial: zeros as any, actions: {} })
+const odd: AnyModel = model({ name: "odd & <b>", initial: zeros as any, actions: {} })
 /** Each name is that of a variable that changes, and of the action that changes it. */
 const graph = {
   states: [zeros, ...ODD.map((name) => ({ ...zeros, [name]: 1 }))],

@@ -4,11 +4,11 @@ import { beforeAll, describe, expect, it, vi } from "vitest"
 import { NotASystem, sequenceDiagram } from "../../../../model-check/report/diagram/sequence-diagram.ts"
 import { changes, stateLines, stepLines, traceLines } from "../../../../model-check/report/trace/trace.ts"
 import {
+  type AnyModel,
   type AnyNetwork,
   connections,
   fifo,
   machine,
-  type Model,
   named,
   type Network,
   system,
@@ -23,7 +23,7 @@ const channel = { _tag: "Channel", from: "a", to: "b" }
 const step = (action: string, parameters: TakenStep["parameters"] = {}): TakenStep => ({ action, parameters })
 const traceOf = (steps: ReadonlyArray<TakenStep>): Trace => naiveTrace(hello, steps)
 /** The lines of a diagram, without its participants. */
-const drawn = (model: Model<any>, steps: ReadonlyArray<TakenStep>): ReadonlyArray<string> =>
+const drawn = (model: AnyModel, steps: ReadonlyArray<TakenStep>): ReadonlyArray<string> =>
   sequenceDiagram(model, naiveTrace(model, steps)).trimEnd().split("\n").slice(1).map((line) => line.trim())
     .filter((line) => !line.startsWith("participant"))
 const lines = (steps: ReadonlyArray<TakenStep>): ReadonlyArray<string> => drawn(hello, steps)
@@ -64,7 +64,7 @@ const pings = process({
   restart: (state) => next(state, ping),
 })
 const receiver = process({ initial: {}, receive: { Ping: (state) => next(state) } })
-const restartingOver = (network: Network): Model<any> =>
+const restartingOver = (network: Network): AnyModel =>
   system({
     name: "lives",
     processes: [named("a", pings), named("b", receiver)],
@@ -75,7 +75,7 @@ const restartingOver = (network: Network): Model<any> =>
 const restarting = restartingOver(fifo())
 const restartingConnected = restartingOver(connections())
 /** The same system with an unbounded clock and no crashes. */
-const timedPings = (network: AnyNetwork): Model<any> =>
+const timedPings = (network: AnyNetwork): AnyModel =>
   system({ name: "timed", processes: [named("a", pings), named("b", receiver)], network, clock: {} }).model()
 
 describe("a sequence diagram", () => {
@@ -298,7 +298,7 @@ describe("a sequence diagram", () => {
   })
 
   it("rejects a model without processes", () => {
-    expect(() => sequenceDiagram(counter as Model<any>, { steps: [] })).toThrow(NotASystem)
+    expect(() => sequenceDiagram(counter as AnyModel, { steps: [] })).toThrow(NotASystem)
   })
 })
 

@@ -10,14 +10,14 @@ import {
   traceSvg,
 } from "../../../../model-check/report/diagram/space-time-drawing.ts"
 import { spaceTimeOf } from "../../../../model-check/report/diagram/space-time.ts"
-import { machine, type Model, named, system, unordered } from "../../../../src/index.ts"
+import { type AnyModel, machine, named, system, unordered } from "../../../../src/index.ts"
 import { naiveTrace } from "../../../support/naive-twin.ts"
 import { counter } from "../../fixtures/models.ts"
 
 const Call = Schema.TaggedStruct("Call", {})
 
 /** The first process broadcasts a call, and each receiver calls back. */
-const calling = (names: ReadonlyArray<string>, idle: ReadonlyArray<string> = []): Model<any> => {
+const calling = (names: ReadonlyArray<string>, idle: ReadonlyArray<string> = []): AnyModel => {
   const [caller = "", ...others] = names
   const { next, process, send } = machine({ messages: Call })
   const call = (to: string) => send(to, Call.make({}))

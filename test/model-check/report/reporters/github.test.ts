@@ -7,11 +7,10 @@ import { renderOutcome } from "../../../../model-check/report/outcome/rendered.t
 import { annotations } from "../../../../model-check/report/reporters/github.ts"
 import { junit, type Reported } from "../../../../model-check/report/reporters/junit.ts"
 import { errorText, textRenderer } from "../../../../model-check/report/reporters/outcome-text.ts"
-import type { TextOutcome } from "../../../../model-check/report/reporters/text.ts"
-import { type Model, variables } from "../../../../src/index.ts"
+import { type AnyModel, variables } from "../../../../src/index.ts"
 
 const { action, always, model } = variables({ n: [0, 1, 2] })
-const counter = (properties: Model<any>["properties"], increment = (n: number) => n + 1) =>
+const counter = (properties: AnyModel["properties"], increment = (n: number) => n + 1) =>
   model({
     name: "counter",
     initial: { n: 0 },
@@ -23,7 +22,7 @@ const throws = counter({}, () => {
   throw new Error("not today")
 })
 
-const reported = (model: Model<any>, suite: string, configuration: string): Reported => {
+const reported = (model: AnyModel, suite: string, configuration: string): Reported => {
   const about = { suite, configuration, constants: {}, model, expected: { verdict: "holds" } as const }
   const outcome = Result.match(Effect.runSync(Effect.result(check(model))), {
     onSuccess: (report): Outcome => ({ ...about, report }),

@@ -10,9 +10,9 @@ import { junit, type Reported } from "../../../../model-check/report/reporters/j
 import { errorText, outcomeText, textRenderer } from "../../../../model-check/report/reporters/outcome-text.ts"
 import { page } from "../../../../model-check/report/reporters/page.ts"
 import { jsonPieces } from "../../../../model-check/report/reporters/result.ts"
-import { plain, type TextOutcome } from "../../../../model-check/report/reporters/text.ts"
+import { plain } from "../../../../model-check/report/reporters/text.ts"
 import { legible, showString } from "../../../../model-check/report/text/string.ts"
-import { type Model, record, variables } from "../../../../src/index.ts"
+import { type AnyModel, record, variables } from "../../../../src/index.ts"
 
 /** A clear-screen sequence, an 8-bit colour sequence, DEL, bidirectional controls and a lone surrogate. */
 const ODD = "\u001b[2J\u009b31m\u007f\u202egnp\u2066\u061c\ud800"
@@ -20,7 +20,7 @@ const SHOWN = "\\u001b[2J\\u009b31m\\u007f\\u202egnp\\u2066\\u061c\\ud800"
 // oxlint-disable-next-line no-control-regex -- the output must have no control characters
 const unprintable = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]|\p{Cs}/u
 
-const outcome = (model: Model<any>, suite = "odd.ts"): Outcome => {
+const outcome = (model: AnyModel, suite = "odd.ts"): Outcome => {
   const about = { suite, configuration: model.name, constants: { [ODD]: ODD }, model, expected: { verdict: "holds" } }
   return Result.match(Effect.runSync(Effect.result(check(model))), {
     onSuccess: (report) => ({ ...about, report }) as Outcome,

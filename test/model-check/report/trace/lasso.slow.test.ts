@@ -11,11 +11,11 @@ import { textRenderer } from "../../../../model-check/report/reporters/outcome-t
 import { page, withDiagrams } from "../../../../model-check/report/reporters/page.ts"
 import { traceLines } from "../../../../model-check/report/trace/trace.ts"
 import { replay } from "../../../../model-check/testing/replay.ts"
-import type { Model, Trace } from "../../../../src/index.ts"
+import type { AnyModel, Trace } from "../../../../src/index.ts"
 import { retrying } from "../../fixtures/retrying.ts"
 import { touchstone } from "../../touchstone.ts"
 
-const found = (model: Model<any>) => {
+const found = (model: AnyModel) => {
   const report = Effect.runSync(check(model))
   const [result] = report.properties as readonly [PropertyResult & { readonly trace: Trace }]
   return { report, result }

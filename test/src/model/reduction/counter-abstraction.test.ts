@@ -6,10 +6,10 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { majority, singleDecreePaxos } from "../../../../src/consensus/index.ts"
 import {
+  type AnyModel,
   type CounterAbstraction,
   fair,
   machine,
-  type Model,
   named,
   names,
   range,
@@ -24,7 +24,7 @@ import { shortestLasso, type SmallGraph } from "../../../model-check/engine/live
 import { models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 
-const errorOf = (model: Model<any>): string => Effect.runSync(Effect.flip(check(model))).message
+const errorOf = (model: AnyModel): string => Effect.runSync(Effect.flip(check(model))).message
 
 /** Two counters of which only the difference matters, from −2 to 2, and a phase. */
 const GAPS = range(-2, 2)

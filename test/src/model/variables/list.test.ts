@@ -3,13 +3,13 @@ import { describe, expect, expectTypeOf, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { traceLines } from "../../../../model-check/report/trace/trace.ts"
 import {
+  type AnyModel,
   append,
   head,
   InputMutated,
   InvalidDefinition,
   list,
   LostUpdate,
-  type Model,
   record,
   type State,
   tail,
@@ -27,7 +27,7 @@ type Desk = State<{ readonly queue: ReturnType<typeof desks>; readonly done: typ
 const desks = () => list(Job, 3)
 const numbers = () => list([1, 2], 3)
 
-const checked = (model: Model<any>) => Effect.runSync(check(model))
+const checked = (model: AnyModel) => Effect.runSync(check(model))
 const errorOf = (update: (s: Desk) => any) => {
   const wrong = model({ name: "wrong", initial: { queue: [one], done: 0 }, actions: { step: action(update) } })
   return Effect.runSync(Effect.flip(check(wrong))).reason

@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
-import { type Clock, ignore, machine, type Model, named, system, unordered } from "../../../../src/index.ts"
+import { type AnyModel, type Clock, ignore, machine, named, system, unordered } from "../../../../src/index.ts"
 
 const Message = Schema.TaggedUnion({ Ask: {}, Answer: {} })
 
@@ -36,7 +36,7 @@ const clientAndServer = (
   return [named("client", client), named("server", server)] as const
 }
 
-const outcomeOf = (model: Model<any>) => {
+const outcomeOf = (model: AnyModel) => {
   const { properties: [result], remarks } = Effect.runSync(check(model))
   return [result?.verdict, ...remarks ?? []]
 }

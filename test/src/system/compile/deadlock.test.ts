@@ -2,6 +2,7 @@ import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import {
+  type AnyModel,
   type Clock,
   fault,
   type Faults,
@@ -9,7 +10,6 @@ import {
   type GraphProperty,
   ignore,
   machine,
-  type Model,
   named,
   range,
   system,
@@ -19,7 +19,7 @@ import {
 } from "../../../../src/index.ts"
 
 /** A model's verdict, the actions in the trace of its first property, and its vacuity warnings. */
-const outcomeOf = (model: Model<any>) => {
+const outcomeOf = (model: AnyModel) => {
   const search = new ExplicitSearch(model)
   while (!search.run(1_000));
   const { properties: [first], vacuous = [], verdict } = search.report()
@@ -157,11 +157,11 @@ describe("under unbounded duplication", () => {
   })
 
   it("undelivered messages are tracked only if a property needs them", () => {
-    const named = (model: Model<any>) => Object.keys(model.variables).includes("yet to arrive")
+    const named = (model: AnyModel) => Object.keys(model.variables).includes("yet to arrive")
     expect(named(isAnswered("none", 1, repeating))).toBe(true)
     expect(named(isAnswered("none", 1, repeating, {}, { faults: "allowed" }))).toBe(false)
     expect(named(isAnswered("none", 1))).toBe(false)
-    const safe = isAnswered("none", 2, repeating).withProperties?.({}) as Model<any>
+    const safe = isAnswered("none", 2, repeating).withProperties?.({}) as AnyModel
     expect(named(safe)).toBe(false)
     // A variant that adds deadlock freedom turns the tracking on.
     const withDeadlockCheck = variant(safe, "and it ends", ({ deadlockFree }) => ({
@@ -172,7 +172,7 @@ describe("under unbounded duplication", () => {
 })
 
 describe("the fault flag of a step", () => {
-  const faultFlags = (model: Model<any>) => {
+  const faultFlags = (model: AnyModel) => {
     const steps = new Set<string>()
     const follows: GraphProperty = {
       kind: "follows",

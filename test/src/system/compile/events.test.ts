@@ -3,11 +3,11 @@ import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { showAction } from "../../../../model-check/report/text/value.ts"
 import {
+  type AnyModel,
   defer,
   fifo,
   ignore,
   machine,
-  type Model,
   named,
   type Observation,
   system,
@@ -45,7 +45,7 @@ const oneShot = (...commands: ReadonlyArray<Parameters<typeof next>[1]>) => ({
 
 type Options = Partial<Parameters<typeof system>[0]>
 
-const modelOf = (options: Options, p: Partial<Behaviour> = {}, q: Partial<Behaviour> = {}): Model<any> =>
+const modelOf = (options: Options, p: Partial<Behaviour> = {}, q: Partial<Behaviour> = {}): AnyModel =>
   system(
     {
       name: "two",
@@ -53,11 +53,11 @@ const modelOf = (options: Options, p: Partial<Behaviour> = {}, q: Partial<Behavi
       network: unordered(),
       ...options,
     } as Parameters<typeof system>[0],
-  ).model() as Model<any>
+  ).model() as AnyModel
 
 /** The state after some steps, and the steps that can be taken then. */
 const after = (
-  model: Model<any>,
+  model: AnyModel,
   ...path: ReadonlyArray<string>
 ): { readonly s: any; readonly can: ReadonlyArray<string> } => {
   const { edges, initial: [start = 0], states } = explore(model, 20_000)
@@ -370,7 +370,7 @@ describe("a process with unforced fields", () => {
     processes: [named("p", writer)],
     network: unordered(),
     faults: { crashRecovery: 1 },
-  }).model() as Model<any>
+  }).model() as AnyModel
   const lost = (n: number) => `loseUnforced(p was {n: ${n}})`
 
   it("may lose any suffix of its unforced writes while it is down", () => {
@@ -400,7 +400,7 @@ describe("the network", () => {
       name: "three",
       processes: [named("p", member()), named("q", member()), named("r", member())],
       network: unordered({ partitions: 1 }),
-    }).model() as Model<any>
+    }).model() as AnyModel
     expect(after(three).can).toEqual(["cut(side: [q, r])", "cut(side: [q])", "cut(side: [r])"])
     expect(after(three, "cut(side: [r])").s).toMatchObject({ cut: ["r"], left: { partitions: 0 } })
     expect(after(three, "cut(side: [r])", "heal")).toMatchObject({ s: { cut: null }, can: [] })

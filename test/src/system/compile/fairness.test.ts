@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { replay } from "../../../../model-check/testing/replay.ts"
 import {
+  type AnyModel,
   type AnyNetwork,
   type Budget,
   composedProcess,
@@ -14,7 +15,6 @@ import {
   fifo,
   ignore,
   machine,
-  type Model,
   named,
   subsystem,
   system,
@@ -26,7 +26,7 @@ import {
 /**
  * The verdict on the only property of a model. A lasso must also pass the replay, which checks fairness independently.
  */
-const verdictOf = (model: Model<any>) => {
+const verdictOf = (model: AnyModel) => {
   const [result] = Effect.runSync(check(model, { maxStates: 5_000 })).properties
   if (result?.trace !== undefined) expect(replay(model, result.trace).violation?.property).toBe(result.name)
   return result?.verdict
@@ -58,7 +58,7 @@ const pair = (a: Definition, b: Definition, world: object = {}) => {
 }
 
 /** The model with the property that `a` is eventually done. */
-const finishing = (a: Definition, b: Definition = {}, world: object = {}): Model<any> => {
+const finishing = (a: Definition, b: Definition = {}, world: object = {}): AnyModel => {
   const { eventually, model } = pair(a, b, world)
   return model({ done: eventually((s) => s.state.a.done) })
 }

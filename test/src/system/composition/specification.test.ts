@@ -5,10 +5,10 @@ import { check, type CheckOptions } from "../../../../model-check/check/check.ts
 import { holds, shown, suite } from "../../../../model-check/suite-definition/suite.ts"
 import { primaryBackupSuite } from "../../../../model-check/suites/replication/primary-backup.ts"
 import {
+  type AnyModel,
   composedSystem,
   fifo,
   machine,
-  type Model,
   named,
   register,
   specification,
@@ -50,11 +50,11 @@ const evidence = (of: ReturnType<typeof dials>, allowed: ReadonlyArray<number>, 
   })
 }
 
-const whole = (part: any): Model<any> => {
+const whole = (part: any): AnyModel => {
   const { always, model } = composedSystem({ name: "whole", subsystems: [subsystem("part", part)], network: fifo() })
   return model({ anything: always(() => true) })
 }
-const remarksOn = (model: Model<any>, options: CheckOptions = {}) => {
+const remarksOn = (model: AnyModel, options: CheckOptions = {}) => {
   const { remarks, verdict } = Effect.runSync(check(model, options))
   expect(verdict).toBe("holds")
   return remarks

@@ -5,6 +5,7 @@ import { check } from "../../../../model-check/check/check.ts"
 import { WalkSearch } from "../../../../model-check/engine/walk/walk-search.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import {
+  type AnyModel,
   type AnyNetwork,
   composedSystem,
   connections,
@@ -13,7 +14,6 @@ import {
   InvalidDefinition,
   type LinkBudget,
   machine,
-  type Model,
   named,
   subsystem,
   system,
@@ -41,7 +41,7 @@ const star = (network: AnyNetwork) =>
   })
 const once = (...of: NonNullable<LinkBudget["of"]>): LinkBudget => ({ total: 1, of })
 const breaking = (...of: NonNullable<LinkBudget["of"]>) => star(connections({ disconnects: once(...of) }))
-const stepsOf = (model: Model<any>, action: string) => steps(model).filter((step) => step.startsWith(`${action}(`))
+const stepsOf = (model: AnyModel, action: string) => steps(model).filter((step) => step.startsWith(`${action}(`))
 
 describe("a fault restricted to some links", () => {
   it("cuts only those links, in the given direction", () => {

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { sequenceDiagram } from "../../../../model-check/report/diagram/sequence-diagram.ts"
 import {
+  type AnyModel,
   connections,
   defer,
   type Faults,
@@ -12,7 +13,6 @@ import {
   InvalidBudget,
   InvalidDefinition,
   machine,
-  type Model,
   named,
   type Network,
   NotTotal,
@@ -45,8 +45,7 @@ const two = (
   faults: Faults,
   a: ReturnType<typeof sender>,
   b: ReturnType<typeof receiver> = receiver(),
-): Model<any> =>
-  system({ name: "two", processes: [named("a", a), named("b", b)], network, faults }).model() as Model<any>
+): AnyModel => system({ name: "two", processes: [named("a", a), named("b", b)], network, faults }).model() as AnyModel
 
 const b = (fault: keyof Faults): Faults => ({ [fault]: { total: 1, of: ["b"] } })
 const a = (fault: keyof Faults): Faults => ({ [fault]: { total: 1, of: ["a"] } })

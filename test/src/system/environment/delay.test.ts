@@ -2,6 +2,7 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import {
+  type AnyModel,
   type AnyNetwork,
   connections,
   defer,
@@ -10,7 +11,6 @@ import {
   ignore,
   InvalidDefinition,
   machine,
-  type Model,
   named,
   type Reaction,
   system,
@@ -39,7 +39,7 @@ const takes = receiver(() => receiving.next({ got: true }))
 const sent = (network: AnyNetwork, { faults = {}, receiver: to = takes }: {
   readonly faults?: Faults
   readonly receiver?: ReturnType<typeof receiver>
-} = {}): Model<any> =>
+} = {}): AnyModel =>
   system({
     name: "sent",
     processes: [named("a", sender), named("b", to)],
@@ -49,12 +49,12 @@ const sent = (network: AnyNetwork, { faults = {}, receiver: to = takes }: {
   }).model()
 
 /** The sender's tick counts at which the message can be in flight. */
-const inFlightAt = (model: Model<any>): ReadonlyArray<string> => {
+const inFlightAt = (model: AnyModel): ReadonlyArray<string> => {
   const isInFlight = (s: any) => s.network === undefined ? s.channels["a → b"].length > 0 : s.network.length > 0
   return seen(model, (s) => isInFlight(s) ? s.state.a.time : "").filter((time) => time !== "")
 }
 /** The sender's tick counts at which the message can be delivered. */
-const arrivesAt = (model: Model<any>): ReadonlyArray<number> =>
+const arrivesAt = (model: AnyModel): ReadonlyArray<number> =>
   [0, 1, 2, 3, 4].filter((time) =>
     enabledWhere(model, (s) => s.state.a.time === time && s.timers.length > 0)
       .includes("deliver")

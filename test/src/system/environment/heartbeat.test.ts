@@ -6,7 +6,7 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
-import { machine, type Model, named, system, unordered } from "../../../../src/index.ts"
+import { type AnyModel, machine, named, system, unordered } from "../../../../src/index.ts"
 
 const Alive = Schema.TaggedStruct("Alive", {})
 
@@ -31,7 +31,7 @@ const watcher = (timeOut: number) => {
   })
 }
 
-const heartbeats = (period: number, delay: number, timeOut: number, mayCrash = false): Model<any> => {
+const heartbeats = (period: number, delay: number, timeOut: number, mayCrash = false): AnyModel => {
   const { always, deadlockFree, model } = system({
     name: "heartbeats",
     processes: [named("heart", heart(period)), named("watcher", watcher(timeOut))],
@@ -46,7 +46,7 @@ const heartbeats = (period: number, delay: number, timeOut: number, mayCrash = f
   })
 }
 
-const verdict = (model: Model<any>): string => Effect.runSync(check(model)).verdict
+const verdict = (model: AnyModel): string => Effect.runSync(check(model)).verdict
 
 describe("a live process is never suspected if and only if timeout > period + delay", () => {
   const tried = [1, 2, 3].flatMap((period) =>

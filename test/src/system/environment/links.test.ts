@@ -2,11 +2,11 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import {
+  type AnyModel,
   fifo,
   InvalidBudget,
   InvalidDefinition,
   machine,
-  type Model,
   named,
   type Network,
   system,
@@ -24,12 +24,12 @@ const member = (...to: ReadonlyArray<string>) =>
     receive: { Note: ({ got }) => next({ got: got + 1 }) },
   })
 
-const three = (network: Network, a: ReadonlyArray<string> = [], b: ReadonlyArray<string> = []): Model<any> =>
+const three = (network: Network, a: ReadonlyArray<string> = [], b: ReadonlyArray<string> = []): AnyModel =>
   system({
     name: "three",
     processes: [named("a", member(...a)), named("b", member(...b)), named("c", member())],
     network,
-  }).model() as Model<any>
+  }).model() as AnyModel
 
 const links = ["a → b", "a → c", "b → a", "b → c", "c → a", "c → b"]
 

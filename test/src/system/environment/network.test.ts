@@ -2,6 +2,7 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import {
+  type AnyModel,
   connections,
   defer,
   fifo,
@@ -9,7 +10,6 @@ import {
   InvalidDefinition,
   isQuiet,
   machine,
-  type Model,
   named,
   type Network,
   system,
@@ -104,7 +104,7 @@ describe("a network is quiet", () => {
       })
       const inFlight = (s: any) => (s.network ?? Object.values(s.channels).flat()).length
       const summary = (s: any) => `${isQuiet(s)} ${inFlight(s)} ${s.broken?.length ?? 0}`
-      const all = seen(model({}) as Model<any>, summary)
+      const all = seen(model({}) as AnyModel, summary)
       expect(all.filter((state) => state.startsWith("true"))).toEqual(["true 0 0"])
       expect(all).not.toContain("false 0 0")
       expect(Effect.runSync(check(model({ quiet: reachable(isQuiet) }))).properties[0]).toMatchObject({

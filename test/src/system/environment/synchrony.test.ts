@@ -3,12 +3,12 @@ import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { replay } from "../../../../model-check/testing/replay.ts"
 import {
+  type AnyModel,
   eventuallySynchronous,
   fair,
   faultsEnd,
   ignore,
   machine,
-  type Model,
   named,
   system,
   unordered,
@@ -16,7 +16,7 @@ import {
   variant,
 } from "../../../../src/index.ts"
 
-const verdictOf = (model: Model<any>) => {
+const verdictOf = (model: AnyModel) => {
   const { properties: [result], assumptions } = Effect.runSync(check(model))
   return {
     verdict: result?.verdict,
@@ -112,7 +112,7 @@ describe("eventual synchrony", () => {
     })
     const responds = eventuallySynchronous(model({ answered: eventually((s) => s.answered.client) }))
     expect(verdictOf(variant(responds, "the same", () => ({}))).verdict).toBe("holds")
-    const other = responds.withProperties?.({ answered: eventually((s) => s.answered.client) }) as Model<any>
+    const other = responds.withProperties?.({ answered: eventually((s) => s.answered.client) }) as AnyModel
     expect(verdictOf(other).verdict).toBe("holds")
   })
 

@@ -6,6 +6,7 @@ import { checkResult, outcomeText, plain } from "../../../../model-check/index.t
 import { singleDecreePaxosSuite } from "../../../../model-check/suites/consensus/single-decree-paxos.ts"
 import { majority, singleDecreePaxos } from "../../../../src/consensus/index.ts"
 import {
+  type AnyModel,
   eventuallySynchronous,
   fair,
   faultsEnd,
@@ -13,7 +14,6 @@ import {
   isQuiet,
   longTimeouts,
   machine,
-  type Model,
   named,
   type Network,
   system,
@@ -25,8 +25,8 @@ import {
   view,
 } from "../../../../src/index.ts"
 
-const reportOf = (model: Model<any>) => Effect.runSync(check(model, { keepGoing: true, maxStates: 5_000 }))
-const assumed = (model: Model<any>) =>
+const reportOf = (model: AnyModel) => Effect.runSync(check(model, { keepGoing: true, maxStates: 5_000 }))
+const assumed = (model: AnyModel) =>
   (reportOf(model).assumptions ?? []).map(({ description, kind }) => `${kind}: ${description}`)
 
 const Hello = Schema.TaggedStruct("Hello", {})
@@ -45,7 +45,7 @@ const waiting = (world: object = {}) => {
   const { always, model } = system({ name: "waiting", processes: [named("a", waiter)], network: unordered(), ...world })
   return model({ long: always((s) => s.state.a.fired !== "long"), short: always((s) => s.state.a.fired !== "short") })
 }
-const verdicts = (model: Model<any>) => reportOf(model).properties.map(({ verdict }) => verdict)
+const verdicts = (model: AnyModel) => reportOf(model).properties.map(({ verdict }) => verdict)
 
 describe("a timing assumption", () => {
   it("keeps the timers that it names from firing while a message can be delivered", () => {
@@ -61,7 +61,7 @@ describe("a timing assumption", () => {
   it("survives other properties, variants and eventual synchrony", () => {
     const guarded = timersWhen(waiting(), "quiet", isQuiet)
     const derived = [
-      guarded.withProperties?.(guarded.properties) as Model<any>,
+      guarded.withProperties?.(guarded.properties) as AnyModel,
       variant(guarded, "renamed", () => ({})),
       eventuallySynchronous(guarded),
     ]
@@ -162,7 +162,7 @@ describe("a guard that waits for the network", () => {
       quorums: majority(["a1", "a2"]),
       network,
     }).model()
-  const explored = (model: Model<any>) => {
+  const explored = (model: AnyModel) => {
     let timeouts = 0
     const search = new ExplicitSearch(model, { onCall: ({ name }) => void (timeouts += Number(name === "timeout")) })
     while (!search.run(1_000));

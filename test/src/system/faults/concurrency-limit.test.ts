@@ -2,11 +2,11 @@
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import {
+  type AnyModel,
   type Faults,
   InvalidBudget,
   InvalidDefinition,
   machine,
-  type Model,
   named,
   plan,
   system,
@@ -21,7 +21,7 @@ const idle = process({ initial: {} })
 /** Replies to every input, so it can crash mid-step. */
 const busy = process({ initial: {}, inputs: { ask: input((state) => next(state, reply(1))) } })
 
-const of = (member: typeof idle | typeof busy) => (faults: Faults): Model<any> =>
+const of = (member: typeof idle | typeof busy) => (faults: Faults): AnyModel =>
   system({
     name: "three",
     processes: [named("a", member), named("b", member), named("c", member)],
@@ -31,7 +31,7 @@ const of = (member: typeof idle | typeof busy) => (faults: Faults): Model<any> =
 const three = of(idle)
 
 /** The sets of processes that are not up, over all reachable states. */
-const failedSets = (model: Model<any>): ReadonlyArray<string> =>
+const failedSets = (model: AnyModel): ReadonlyArray<string> =>
   seen(model, ({ status }) => Object.keys(status).filter((name) => status[name] !== "up").join(""))
 
 describe("maxConcurrent", () => {

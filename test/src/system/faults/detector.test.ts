@@ -5,6 +5,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import { atomicCommitment } from "../../../../spec/commit/atomic-commitment.ts"
 import { threePhaseCommit } from "../../../../src/commit/index.ts"
 import {
+  type AnyModel,
   connections,
   type Detector,
   type DetectorKind,
@@ -13,7 +14,6 @@ import {
   InvalidBudget,
   InvalidDefinition,
   machine,
-  type Model,
   named,
   type Network,
   system,
@@ -59,11 +59,11 @@ const pair = (
     network,
     faults,
     ...(detector !== undefined && { detector }),
-  }).model() as Model<any>
+  }).model() as AnyModel
 
 const wrongly = (n: number): Detector => ({ kind: "eventuallyPerfect", wrongSuspicions: n })
 /** The projections of the states in which the backup leads. */
-const leadsWhen = (model: Model<any>, project: (s: any) => string): ReadonlyArray<string> =>
+const leadsWhen = (model: AnyModel, project: (s: any) => string): ReadonlyArray<string> =>
   seen(model, (s) => s.state.b.leads ? project(s) : "-").filter((text) => text !== "-")
 const status = (s: any): string => s.status.a
 
@@ -130,7 +130,7 @@ describe("a timer that is named after a process", () => {
       processes: [named("a", primary), named("b", other)],
       network: unordered(),
       detector: wrongly(2),
-    }).model() as Model<any>
+    }).model() as AnyModel
     expect(seen(model, (s) => s.left.wrongSuspicions)).toEqual(["0", "1", "2"])
     expect(enabledWhere(model, (s) => s.left.wrongSuspicions === 0)).not.toContain("timeout")
   })

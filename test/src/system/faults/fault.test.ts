@@ -2,12 +2,12 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import {
+  type AnyModel,
   type Faults,
   fifo,
   ignore,
   InvalidBudget,
   machine,
-  type Model,
   named,
   type Network,
   plan,
@@ -35,7 +35,7 @@ const counting = (faults: Faults) =>
   system({ name: "counting", processes: [named("p", counter)], network: unordered(), faults }).model()
 
 /** Disables `loseUnsent`, so that a crash never loses a sent message. */
-const withoutLoseUnsent = (model: Model<any>): Model<any> =>
+const withoutLoseUnsent = (model: AnyModel): AnyModel =>
   variant(model, `${model.name}, all sent`, ({ action }) => ({ actions: { loseUnsent: action(() => false) } }))
 
 /** The status, the durable count and the volatile count. */
@@ -147,7 +147,7 @@ describe("a process without a `restart` handler", () => {
       network: unordered({ loss: "unbounded" }),
       faults: { crashRecovery: { total: crashRecovery, of: ["p"] } },
     }).model()
-  const remarks = (model: Model<any>) => Effect.runSync(check(model)).remarks
+  const remarks = (model: AnyModel) => Effect.runSync(check(model)).remarks
 
   it("reruns `start` on its persisted fields and its initial volatile fields", () => {
     const summary = ({ state: { p }, status, timers }: any) =>
@@ -276,7 +276,7 @@ describe("a crash in the middle of sending", () => {
 
   /** The items that the receivers have in the terminal states. */
   const finalDeliveries = (
-    model: Model<any>,
+    model: AnyModel,
     mayBeLast: (state: any) => boolean = () => true,
   ): ReadonlyArray<string> => {
     const { edges, states } = explore(model, 10_000)
@@ -285,7 +285,7 @@ describe("a crash in the middle of sending", () => {
     return [...new Set(last.map(({ state: { b, c, d } }) => [b, c, d].map(({ got }) => got.join("")).join("")))]
       .toSorted()
   }
-  const unsent = (model: Model<any>): ReadonlyArray<string> =>
+  const unsent = (model: AnyModel): ReadonlyArray<string> =>
     steps(model).filter((step) => step.startsWith("loseUnsent"))
 
   it.each([unordered(), fifo()])("lets a broadcast reach any subset: %j", (network) => {
@@ -349,7 +349,7 @@ describe("a crash in the middle of sending", () => {
 
   it("needs loseUnsent over fifo even with unbounded duplication, since an undelivered message blocks the channel", () => {
     const model = sending(fifo({ duplication: "unbounded" }), recovers, sender([["b", 1]], [["b", 2]]))
-    const received = (model: Model<any>) => seen(model, (s) => s.state.b.got.join(""))
+    const received = (model: AnyModel) => seen(model, (s) => s.state.b.got.join(""))
     expect(received(model)).toContain("2")
     expect(received(withoutLoseUnsent(model))).not.toContain("2")
   })
@@ -385,7 +385,7 @@ describe("reliable broadcast", () => {
       }),
     })
   }
-  const result = (model: Model<any>) => {
+  const result = (model: AnyModel) => {
     const { properties: [agreement] } = Effect.runSync(check(model))
     return { verdict: agreement?.verdict, steps: agreement?.trace?.steps.slice(1).map(({ action }) => action) }
   }
@@ -426,7 +426,7 @@ describe("a budget", () => {
     }).model()
 
   /** The remaining budgets and the fault status in every state. */
-  const left = (model: Model<any>): ReadonlyArray<any> =>
+  const left = (model: AnyModel): ReadonlyArray<any> =>
     explore(model, 10_000).states.map(({ cut, left, leftOf, status }) => ({ cut, left, leftOf, status }))
 
   it("limits the total number of faults", () => {

@@ -4,13 +4,13 @@ import { describe, expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { majority, singleDecreePaxos } from "../../../../src/consensus/index.ts"
 import {
+  type AnyModel,
   type Faults,
   fifo,
   ghost,
   type GhostStep,
   ignore,
   machine,
-  type Model,
   named,
   names,
   type Observation,
@@ -38,7 +38,7 @@ const member = process({
 })
 const sinks = machine({ messages: Note })
 const sink = sinks.process({ initial: {}, receive: { Note: (state) => sinks.next(state) } })
-const counting = (faults: Faults, network: ReturnType<typeof fifo | typeof unordered> = unordered()): Model<any> =>
+const counting = (faults: Faults, network: ReturnType<typeof fifo | typeof unordered> = unordered()): AnyModel =>
   system({
     name: "counting",
     processes: [named("p", member), named("q", sink)],
@@ -52,7 +52,7 @@ const counting = (faults: Faults, network: ReturnType<typeof fifo | typeof unord
         next: (n, { event }: GhostStep<State>) => event._tag === "Restart" ? 5 : Math.min(n + 1, 4),
       }),
     },
-  }).model() as Model<any>
+  }).model() as AnyModel
 
 const once: Faults = { replacement: { total: 1, of: ["p"] } }
 
@@ -104,7 +104,7 @@ describe("a process that is wiped", () => {
         invocation: (seen: Observation) => ({ client: "c", operation: seen._tag }),
         response: () => undefined,
       },
-    }).model() as Model<any>
+    }).model() as AnyModel
     const recordedTags = ({ history, left, state, status }: any) => {
       const { abandoned = [], pending } = history.c
       const all = [...abandoned, pending].map(({ operation }: any) => operation).filter((tag) => tag !== "Delivered")

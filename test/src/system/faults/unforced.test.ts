@@ -2,13 +2,13 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import {
+  type AnyModel,
   DurableNotEncodable,
   type Faults,
   type Fields,
   ignore,
   InvalidDefinition,
   machine,
-  type Model,
   named,
   recovered,
   system,
@@ -20,7 +20,7 @@ import { seen, steps } from "../../explored.ts"
 const Note = Schema.TaggedStruct("Note", {})
 
 /** Logs the number of `write` inputs, up to three, and whether `commit` has occurred. */
-const logging = (kinds: { readonly durable?: Fields; readonly unforced?: Fields }, faults: Faults): Model<any> => {
+const logging = (kinds: { readonly durable?: Fields; readonly unforced?: Fields }, faults: Faults): AnyModel => {
   const { input, next, process } = machine({ ...kinds, messages: Note }) as any
   const log = process({
     initial: { written: 0, committed: false },
@@ -29,7 +29,7 @@ const logging = (kinds: { readonly durable?: Fields; readonly unforced?: Fields 
       commit: input((state: any) => state.committed ? ignore : next({ ...state, committed: true })),
     },
   })
-  return system({ name: "a log", processes: [named("p", log)], network: unordered(), faults }).model() as Model<any>
+  return system({ name: "a log", processes: [named("p", log)], network: unordered(), faults }).model() as AnyModel
 }
 
 const written = { written: Schema.Int }
@@ -40,7 +40,7 @@ const crash = { crashRecovery: 1 }
 const summary = (s: any): string => `${s.status.p} ${s.state.p.written}${s.state.p.committed ? " committed" : ""}`
 
 /** The transitions of `loseUnforced`, as `before → after`. */
-const losses = (model: Model<any>): ReadonlyArray<string> => {
+const losses = (model: AnyModel): ReadonlyArray<string> => {
   const { edges, states } = explore(model, 10_000)
   return [
     ...new Set(
@@ -56,7 +56,7 @@ describe("an unforced write", () => {
     const { input, next, process } = machine({ unforced: { written: Schema.optionalKey(Schema.Int) }, messages: Note })
     const p = process({ initial: {}, inputs: { write: input(() => next({ written: 1 })) } })
     const model = system({ name: "a log", processes: [named("p", p)], network: unordered(), faults: crash }).model()
-    const { edges, states } = explore(model as Model<any>, 100)
+    const { edges, states } = explore(model as AnyModel, 100)
     const after = edges.filter(({ action }) => action === "loseUnforced").map(({ to }): any => states[to])
     expect(after.map((s) => Object.keys(s.state.p))).toEqual([[]])
   })
@@ -201,7 +201,7 @@ describe("a store that acknowledges writes", () => {
     })
   })()
 
-  const storing = (kinds: { readonly durable?: Fields; readonly unforced?: Fields }): Model<any> => {
+  const storing = (kinds: { readonly durable?: Fields; readonly unforced?: Fields }): AnyModel => {
     const { next, process, send } = machine({ ...kinds, messages }) as any
     const store = process({
       initial: { data: false, record: false },

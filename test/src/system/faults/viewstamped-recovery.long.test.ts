@@ -11,11 +11,11 @@ import { Schema } from "effect"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import {
+  type AnyModel,
   connections,
   ignore,
   machine,
   type MachineState,
-  type Model,
   named,
   names,
   type Network,
@@ -185,7 +185,7 @@ type Setting = { readonly network: Network; readonly crashes: number; readonly f
  * The model with at most `failed` replicas failed at a time. `maxConcurrent` counts only those that are down, so an extra
  * guard also counts those that are recovering, which is protocol state.
  */
-const group = ({ crashes, failed, network }: Setting): Model<any> => {
+const group = ({ crashes, failed, network }: Setting): AnyModel => {
   const { always, model } = system({
     name: "viewstamped replication",
     processes: replicas.map((name) => named(name, replica(name))),
@@ -198,7 +198,7 @@ const group = ({ crashes, failed, network }: Setting): Model<any> => {
       s.replies.size === 0 || s.state.r2.status !== "normal" || s.state.r2.view === 0 || s.state.r2.has
     ),
     survives: always((s) => s.replies.size === 0 || replicas.some((name) => s.state[name].has)),
-  }) as Model<any>
+  }) as AnyModel
   return variant(all, "one failed at a time", ({ action }) => ({
     actions: Object.fromEntries(
       Object.entries(all.actions).filter(([name]) => name === "crash" || name.endsWith("AndCrash")).map(

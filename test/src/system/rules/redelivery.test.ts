@@ -6,7 +6,7 @@ import { countingOnRepeats } from "../../../../model-check/suites/repeats.ts"
 import { restricted } from "../../../../model-check/suites/replication/workload.ts"
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { majority, multiPaxos } from "../../../../src/consensus/index.ts"
-import { fifo, type Model, system, unordered } from "../../../../src/index.ts"
+import { type AnyModel, fifo, system, unordered } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import { raftCluster } from "../../../../src/replication/index.ts"
 import { rulesOf } from "../../../../src/system/rules/system-rules.ts"
@@ -27,7 +27,7 @@ const serviceWith = (options: object = {}) =>
     ...options,
   })
 
-const rulesOff = ({ shipped }: Model<any>): ReadonlyArray<string> =>
+const rulesOff = ({ shipped }: AnyModel): ReadonlyArray<string> =>
   shipped!.rules.flatMap(({ differences }) => differences.map(({ option }) => option))
 
 describe("paced retransmission under unbounded duplication", () => {
@@ -78,7 +78,7 @@ describe("paced retransmission under unbounded duplication", () => {
 })
 
 describe("Raft under unbounded duplication", () => {
-  const modelWith = (options: object): Model<any> =>
+  const modelWith = (options: object): AnyModel =>
     raftCluster({
       object: counter,
       servers: ["s1", "s2"],

@@ -6,11 +6,11 @@ import { explainTrace } from "../../../../model-check/oracle/traces/trace-explan
 import { check, type CheckOptions } from "../../../../model-check/touchstone.ts"
 import { majority, multiPaxos, singleDecreePaxos } from "../../../../src/consensus/index.ts"
 import {
+  type AnyModel,
   composedSystem,
   connections,
   fifo,
   longTimeouts,
-  type Model,
   register,
   subsystem,
   variant,
@@ -31,7 +31,7 @@ const paxos = (options: Options = {}) =>
     ...options,
   })
 
-const outcomeOf = (model: Model<any>, options: CheckOptions = { maxStates: 5 }) => ({
+const outcomeOf = (model: AnyModel, options: CheckOptions = { maxStates: 5 }) => ({
   ...{ suite: "paxos", configuration: "pair", constants: {}, expected: { verdict: "holds" } as const },
   model,
   report: Effect.runSync(check(model, options)),
@@ -71,7 +71,7 @@ describe("a report", () => {
     network: fifo(),
   } as const
   const single = { proposals: [{ value: "v", rounds: 1 }], quorums: majority(["a1"]), network: fifo() }
-  it.each<readonly [string, () => { readonly model: () => Model<any> }]>([
+  it.each<readonly [string, () => { readonly model: () => AnyModel }]>([
     ...SAFEGUARD_KEYS.map((key) =>
       [`safeguards.${key}`, () => failover({ ...service, detector: "perfect", safeguards: { [key]: false } })] as const
     ),

@@ -5,13 +5,13 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../../model-check/check/check.ts"
 import {
+  type AnyModel,
   type AnyNetwork,
   type Clock,
   fifo,
   ignore,
   isQuiet,
   machine,
-  type Model,
   named,
   system,
   timersWhen,
@@ -42,10 +42,10 @@ const ballots = (
   return system({ name: "ballots", processes: [named("p", p), named("a", a)], network, ...clock && { clock } })
 }
 
-const reduced = (model: Model<any>, options: CheckOptions = {}) =>
+const reduced = (model: AnyModel, options: CheckOptions = {}) =>
   Effect.runSync(check(model, { reduce: true, ...options }))
 
-const actionsOf = (model: Model<any>) => reduced(model).properties[0].trace!.steps.slice(1).map(({ action }) => action)
+const actionsOf = (model: AnyModel) => reduced(model).properties[0].trace!.steps.slice(1).map(({ action }) => action)
 
 it("removes the messages that their receiver ignores forever", () => {
   const { model } = ballots(unordered(), [1, 2, 3, 4])
@@ -140,7 +140,7 @@ describe("a function that can observe a dead message", () => {
     expect(reduced(both, { maxStates: 24 }).properties.map(({ verdict }) => verdict)).toEqual(["incomplete", "holds"])
   })
 
-  const plain: Model<any> = model()
+  const plain: AnyModel = model()
   const wrapping = (name: string, change: (update: any) => any) => {
     const action = plain.actions[name]
     return variant(plain, "wrapped", () => ({
@@ -179,7 +179,7 @@ it("keeps a message that only causes a dead reply, if its delivery is the only w
     network: unordered(),
     faults: { crashRecovery: { total: 1, of: ["a"] } },
   })
-  const plain: Model<any> = model({ isUp: always((s) => s.status.a === "up") })
+  const plain: AnyModel = model({ isUp: always((s) => s.status.a === "up") })
   const guarded = variant(
     plain,
     "busy",

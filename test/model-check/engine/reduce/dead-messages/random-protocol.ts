@@ -6,6 +6,7 @@
  */
 import { Schema } from "effect"
 import {
+  type AnyModel,
   connections,
   defer,
   encode,
@@ -17,7 +18,6 @@ import {
   isQuiet,
   longTimeouts,
   machine,
-  type Model,
   named,
   type Observation,
   system,
@@ -223,7 +223,7 @@ export const randomProtocol = (seed: number, spy: (seen: string) => void) => {
     mapsMessages: refines(inSteps, { phase: (s: any) => s.state.p.phase === 1 && observes(s) ? 2 : s.state.p.phase }),
   }
   const [feature, property] = pick(...Object.entries(special))
-  const plain: Model<any> = model({
+  const plain: AnyModel = model({
     states: always((s: any) => seen(textOf(s))),
     steps: step((before: any, after: any) => seen(encode([before.state.p, after.state.p, after.status.p]))),
     ends: deadlockFree((s: any) => seen(`ends ${textOf(s)}`), ends),
@@ -242,7 +242,7 @@ export const randomProtocol = (seed: number, spy: (seen: string) => void) => {
       return { actions: action === undefined ? {} : { [name]: { ...action, run } } }
     })
   const isUntimed = environment.clock === undefined && kind !== "set"
-  const whenQuiet = (given: Model<any>) => timersWhen(given, "quiet", (s: any) => isQuiet(s))
+  const whenQuiet = (given: AnyModel) => timersWhen(given, "quiet", (s: any) => isQuiet(s))
   const derived = pick(
     () => plain,
     pick(

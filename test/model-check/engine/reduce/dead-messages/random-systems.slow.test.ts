@@ -11,7 +11,7 @@ import { ExplicitSearch } from "../../../../../model-check/engine/explore/explic
 import { Fallback } from "../../../../../model-check/engine/explore/fallback.ts"
 import type { Report } from "../../../../../model-check/engine/report.ts"
 import { CompiledModel } from "../../../../../model-check/engine/step/compiled-model.ts"
-import type { Model, Trace } from "../../../../../src/index.ts"
+import type { AnyModel, Trace } from "../../../../../src/index.ts"
 import { inFull, models, replay } from "../../../../support/replay.ts"
 import { randomProtocol } from "./random-protocol.ts"
 
@@ -22,7 +22,7 @@ const MAX_STATES = 200
 const REGRESSIONS: Array<[number]> = [[82946506]]
 
 /** The report on the properties that the reduction supports, if it supports the model. */
-const reduced = (model: Model<any>, search: (model: Model<any>) => Report): Report | undefined => {
+const reduced = (model: AnyModel, search: (model: AnyModel) => Report): Report | undefined => {
   try {
     return deadMessageObstacle(model) === undefined ? search(model) : undefined
   } catch (error) {
@@ -34,7 +34,7 @@ const reduced = (model: Model<any>, search: (model: Model<any>) => Report): Repo
   }
 }
 
-const expectBehaviour = (model: Model<any>, { steps }: Trace): void => {
+const expectBehaviour = (model: AnyModel, { steps }: Trace): void => {
   const compiled = new CompiledModel(model)
   let state = compiled.initial()
   for (const { action, parameters } of steps.slice(1)) state = compiled.step(state, action!, parameters)!

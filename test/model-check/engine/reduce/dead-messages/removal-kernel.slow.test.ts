@@ -9,7 +9,7 @@ import { Fallback } from "../../../../../model-check/engine/explore/fallback.ts"
 import { safetyModel } from "../../../../../model-check/engine/explore/safety-model.ts"
 import { Kernel } from "../../../../../model-check/engine/kernel/kernel.ts"
 import { suites } from "../../../../../model-check/suites/index.ts"
-import type { Model } from "../../../../../src/index.ts"
+import type { AnyModel } from "../../../../../src/index.ts"
 import { inFull, models, replay } from "../../../../support/replay.ts"
 import { lower } from "../../../../support/thresholds.ts"
 import { randomProtocol } from "./random-protocol.ts"
@@ -28,7 +28,7 @@ const thresholds = fc.record({
 })
 
 /** The report, including traces and call counts, but not time or memory; or the reason for a fallback. */
-const reportOf = (model: Model<any>, symmetry: boolean, kernel: number) => {
+const reportOf = (model: AnyModel, symmetry: boolean, kernel: number) => {
   try {
     const search = new DeadMessageSearch(model, { keepGoing: true, maxStates: 2_000, symmetry }, { kernel })
     search.run(Infinity)
