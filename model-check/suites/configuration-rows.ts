@@ -75,7 +75,7 @@ export const configurationRows = <K, C extends Timing, S extends { readonly mode
   }
   return {
     /** Builds models of the system with some of its properties. */
-    claiming:
+    modelWith:
       (under: ScenarioSource<K, C>, ...some: ReadonlyArray<PropertySource<S, K, C>>) => (constants: K): AnyModel => {
         const scenario = scenarioOf(under, constants)
         const system = systemOf(constants, scenario)

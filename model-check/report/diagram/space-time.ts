@@ -31,7 +31,7 @@ export interface Message {
 }
 
 /** A step. */
-export interface Row {
+interface Row {
   /** The step as a sentence. */
   readonly says: string
   /** The step's changes, one line per variable, if they are shown. */

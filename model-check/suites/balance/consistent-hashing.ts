@@ -33,7 +33,7 @@ type Constants = ConstantsOf<typeof constants>
 /** Virtual nodes per backend on the hash ring. */
 const POINTS = 3
 
-const { claiming, violating } = balancing(
+const { modelWith, violating } = balancing(
   ({ backends, inFlight, keys, percent }: Constants) => ({
     balancer: consistentHashing({ percent, points: POINTS }),
     backends: weighted(backends),
@@ -53,7 +53,7 @@ const { claiming, violating } = balancing(
 
 /** Without a bound. */
 const withoutBound = { balancer: consistentHashing({ points: POINTS }) }
-const unbounded = claiming({ ...withoutBound, events: ["fail", "die", "join"] }, balancerProperties, {
+const unbounded = modelWith({ ...withoutBound, events: ["fail", "die", "join"] }, balancerProperties, {
   accounted,
   onlyItsKeysMove: minimalDisruption,
   everybodyHasKeys: everyBackendHasKeys,
@@ -61,7 +61,7 @@ const unbounded = claiming({ ...withoutBound, events: ["fail", "die", "join"] },
 })
 
 /** Bounded loads, while backends join, leave, become unhealthy and crash. */
-const bounded = claiming(
+const bounded = modelWith(
   { events: ["fail", "die", "join"] },
   balancerProperties,
   { accounted },
@@ -86,7 +86,7 @@ export const consistentHashingSuite: Suite = suite({
     holds(
       "all-keys-asked",
       { ...base, keys: 12, inFlight: 1, percent: 100 },
-      claiming(withoutBound, { nobodyStarves: noBackendStarves }),
+      modelWith(withoutBound, { nobodyStarves: noBackendStarves }),
     ),
     holds("bounded-2", { ...base, backends: 2, inFlight: 5 }, bounded),
     covering(holds("bounded-3", { ...base, inFlight: 3 }, bounded), "unhealthy + removed"),

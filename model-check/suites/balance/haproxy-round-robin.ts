@@ -21,7 +21,7 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-const { claiming, violating } = balancing(
+const { modelWith, violating } = balancing(
   ({ scale, weights }: Constants) => ({
     // The type is widened so that a seeded bug can substitute another balancer.
     balancer: haproxyRounds(scale) as Balancer<any, any>,
@@ -33,15 +33,15 @@ const { claiming, violating } = balancing(
 )
 
 /** No membership or health changes. */
-const stable = claiming({}, balancerProperties, { proportionally, nobodyStarves: noBackendStarves })
+const stable = modelWith({}, balancerProperties, { proportionally, nobodyStarves: noBackendStarves })
 
 /**
  * Churn starves no backend: a rejoining one is scheduled up to one interval ahead, behind those that are already due.
  */
-const othersRejoin = claiming({ events: ["join"], window: undefined }, { nobodyStarves: noBackendStarves })
+const othersRejoin = modelWith({ events: ["join"], window: undefined }, { nobodyStarves: noBackendStarves })
 
 /** Checks only proportional shares, under the given backend events. */
-const sharesAlone = (...events: ReadonlyArray<"fail">) => claiming({ events }, { proportionally })
+const sharesAlone = (...events: ReadonlyArray<"fail">) => modelWith({ events }, { proportionally })
 
 /** The suite `haproxy-round-robin`. */
 export const haproxyRoundRobinSuite: Suite = suite({
@@ -56,13 +56,13 @@ export const haproxyRoundRobinSuite: Suite = suite({
     holds("stable-5-1-1", { weights: [5, 1, 1], scale: 16 }, stable),
     holds("stable-3-2", { weights: [3, 2], scale: 16 }, stable),
     holds("drained-2-1-0", { weights: [2, 1, 0], scale: 16 }, stable),
-    holds("sick-2-1", { weights: [2, 1], scale: 1 }, claiming({ events: ["fail", "die"] }, balancerProperties)),
-    holds("joining-2-1", { weights: [2, 1], scale: 1 }, claiming({ events: ["join"] }, balancerProperties)),
+    holds("sick-2-1", { weights: [2, 1], scale: 1 }, modelWith({ events: ["fail", "die"] }, balancerProperties)),
+    holds("joining-2-1", { weights: [2, 1], scale: 1 }, modelWith({ events: ["join"] }, balancerProperties)),
     holds("others-rejoin-1-1-1", { weights: [1, 1, 1], scale: 1 }, othersRejoin),
     fuzzed(
       "anything-5",
       { weights: [5, 3, 2, 1, 1], scale: 16 },
-      claiming({ events: ["fail", "die", "join"] }, balancerProperties),
+      modelWith({ events: ["fail", "die", "join"] }, balancerProperties),
       { walks: 30, depth: 100 },
       "unhealthy + removed",
     ),

@@ -40,7 +40,7 @@ const leaving = (model: AnyModel, { leave }: Constants): AnyModel =>
     ),
   }))
 
-const { claiming, violating } = balancing(
+const { modelWith, violating } = balancing(
   ({ backends, keys }: Constants) => ({
     balancer: jumpHashing,
     backends: weighted(backends),
@@ -71,19 +71,19 @@ export const jumpHashSuite: Suite = suite({
     holds(
       "sick-4",
       { ...base, backends: 4 },
-      claiming({ events: ["fail", "die"] }, balancerProperties, {
+      modelWith({ events: ["fail", "die"] }, balancerProperties, {
         onlyItsKeysMove: minimalDisruption,
         everybodyHasKeys: everyBackendHasKeys,
       }),
     ),
     // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
-    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves: noBackendStarves })),
+    holds("all-keys-asked", base, modelWith({ events: [] }, { nobodyStarves: noBackendStarves })),
     lastLeaves(
       covering(
         holds(
           "anything-3",
           base,
-          claiming({}, balancerProperties, {
+          modelWith({}, balancerProperties, {
             onlyItsKeysMove: minimalDisruption,
             everybodyHasKeys: everyBackendHasKeys,
           }),

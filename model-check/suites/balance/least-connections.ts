@@ -24,13 +24,13 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-const { claiming, violating } = balancing(
+const { modelWith, violating } = balancing(
   ({ inFlight, weights }: Constants) => ({ balancer: leastConnections, backends: weighted(weights), inFlight }),
   [balancerProperties, { accounted, leastLoaded, nobodyStarves: noBackendStarves }],
 )
 
-const stable = claiming({}, balancerProperties, { accounted, leastLoaded })
-const allEvents = claiming({ events: ["fail", "die", "join"] }, balancerProperties, { accounted, leastLoaded })
+const stable = modelWith({}, balancerProperties, { accounted, leastLoaded })
+const allEvents = modelWith({ events: ["fail", "die", "join"] }, balancerProperties, { accounted, leastLoaded })
 
 /**
  * The balancer is not notified when a backend crashes with active requests. The backend looks busy after it recovers,
@@ -38,7 +38,7 @@ const allEvents = claiming({ events: ["fail", "die", "join"] }, balancerProperti
  */
 const unreportedCrash = (constants: Constants): AnyModel =>
   variant(
-    claiming({ events: ["die"] }, { accounted })(constants),
+    modelWith({ events: ["die"] }, { accounted })(constants),
     "least connections, a death that nobody tells of",
     ({ action }: Language<LoadBalancingVariables>) => ({
       actions: {
@@ -73,7 +73,7 @@ export const leastConnectionsSuite: Suite = suite({
     holds(
       "fair-dice-1-1-1",
       { weights: [1, 1, 1], inFlight: 1 },
-      claiming({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
+      modelWith({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
     ),
     violated("silent-death", base, unreportedCrash, "accounted", 2),
     // The random choice can be the same forever.

@@ -38,7 +38,7 @@ const allProperties = (balanced: BalancedSystem, { moved, size }: Constants) => 
   takenInTurn: slotsClaimedInTurn(balanced),
 })
 
-const { claiming, violating } = balancing(
+const { modelWith, violating } = balancing(
   ({ backends, keys, size }: Constants) => ({
     balancer: maglev(size),
     backends: weighted(backends),
@@ -62,11 +62,11 @@ export const maglevSuite: Suite = suite({
   pairwise: backendEvents,
   configurations: [
     covering(
-      holds("anything-3", { ...base, moved: 1 }, claiming({ events: ["fail", "join"] }, allProperties)),
+      holds("anything-3", { ...base, moved: 1 }, modelWith({ events: ["fail", "join"] }, allProperties)),
       "unhealthy + removed",
     ),
-    holds("sick-4", { ...base, backends: 4, size: 53, moved: 4 }, claiming({}, allProperties)),
-    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves: noBackendStarves })),
+    holds("sick-4", { ...base, backends: 4, size: 53, moved: 4 }, modelWith({}, allProperties)),
+    holds("all-keys-asked", base, modelWith({ events: [] }, { nobodyStarves: noBackendStarves })),
     // The claim that only the keys of an added or removed backend move.
     violating("others-move", base, "onlyItsKeysMove", 1, { events: ["fail", "join"] }),
     // The claim that even fewer slots change owner.

@@ -26,7 +26,7 @@ const allProperties = (balanced: BalancedSystem, { inFlight }: Constants) => ({
   fullestAvoided: fullestAvoided(balanced, inFlight),
 })
 
-const { claiming, violating } = balancing(
+const { modelWith, violating } = balancing(
   ({ backends, inFlight }: Constants) => ({ balancer: powerOfTwoChoices, backends: weighted(backends), inFlight }),
   [allProperties, { leastLoaded, nobodyStarves: noBackendStarves }],
 )
@@ -46,15 +46,15 @@ export const powerOfTwoChoicesSuite: Suite = suite({
   constants,
   pairwise: backendEvents,
   configurations: [
-    holds("anything-2", { ...base, inFlight: 4 }, claiming({ events: ["fail", "die", "join"] }, allProperties)),
+    holds("anything-2", { ...base, inFlight: 4 }, modelWith({ events: ["fail", "die", "join"] }, allProperties)),
     covering(
-      holds("anything-3", { ...base, backends: 3 }, claiming({ events: ["fail", "die", "join"] }, allProperties)),
+      holds("anything-3", { ...base, backends: 3 }, modelWith({ events: ["fail", "die", "join"] }, allProperties)),
       "unhealthy + removed",
     ),
     holds(
       "fair-dice-3",
       { backends: 3, inFlight: 1 },
-      claiming({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
+      modelWith({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
     ),
     // The guarantee of least connections: no backend is less loaded than the selected one.
     violating("not-the-least", { backends: 3, inFlight: 3 }, "leastLoaded", 2, {}),

@@ -18,7 +18,7 @@ const constants = { backends: atLeast(1, "backends"), keys: atLeast(1, "distinct
 
 type Constants = ConstantsOf<typeof constants>
 
-const { claiming, violating } = balancing(
+const { modelWith, violating } = balancing(
   ({ backends, keys }: Constants) => ({
     balancer: rendezvous,
     backends: weighted(backends),
@@ -29,7 +29,7 @@ const { claiming, violating } = balancing(
   [balancerProperties, { onlyItsKeysMove: minimalDisruption, everybodyHasKeys: everyBackendHasKeys, highestScore }],
 )
 
-const allEvents = claiming({}, balancerProperties, {
+const allEvents = modelWith({}, balancerProperties, {
   onlyItsKeysMove: minimalDisruption,
   everybodyHasKeys: everyBackendHasKeys,
   highestScore,
@@ -50,7 +50,7 @@ export const rendezvousSuite: Suite = suite({
     covering(holds("anything-3", base, allEvents), "unhealthy + removed"),
     holds("anything-4", { backends: 4, keys: 16 }, allEvents),
     // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
-    holds("all-keys-asked", base, claiming({ events: [] }, { nobodyStarves: noBackendStarves })),
+    holds("all-keys-asked", base, modelWith({ events: [] }, { nobodyStarves: noBackendStarves })),
     // The hash modulo the backend count selects the backend, so almost all keys move on each change.
     violating("sabotage-remainder", base, "onlyItsKeysMove", 1, {
       change: {

@@ -18,7 +18,7 @@ const constants = { backends: atLeast(1, "backends"), inFlight: atLeast(1, "maxi
 
 type Constants = ConstantsOf<typeof constants>
 
-const { claiming, violating } = balancing(
+const { modelWith, violating } = balancing(
   ({ backends, inFlight }: Constants) => ({
     balancer: roundRobin,
     backends: weighted(backends),
@@ -29,9 +29,9 @@ const { claiming, violating } = balancing(
 )
 
 const fair = (...events: ReadonlyArray<"fail" | "die">) =>
-  claiming({ events }, balancerProperties, { evenly, nobodyStarves: noBackendStarves })
+  modelWith({ events }, balancerProperties, { evenly, nobodyStarves: noBackendStarves })
 const joining = (absent: ReadonlyArray<string>, ...events: ReadonlyArray<"fail" | "die" | "join">) =>
-  claiming({ events, absent }, balancerProperties, { evenly })
+  modelWith({ events, absent }, balancerProperties, { evenly })
 
 const all = ({ members }: State) => backends(Object.fromEntries(members.map((name) => [name, 1])))
 

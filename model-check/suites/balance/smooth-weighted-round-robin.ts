@@ -25,7 +25,7 @@ const constants = { weights: Schema.Array(Schema.Int).annotate({ description: "t
 
 type Constants = ConstantsOf<typeof constants>
 
-const { claiming, violating } = balancing(
+const { modelWith, violating } = balancing(
   ({ weights }: Constants) => ({
     // The type is widened so that a seeded bug can substitute another balancer.
     balancer: smoothWeightedRoundRobin as Balancer<any, any>,
@@ -37,15 +37,15 @@ const { claiming, violating } = balancing(
 )
 
 /** No membership or health changes. */
-const stable = claiming({}, balancerProperties, { proportionally, nobodyStarves: noBackendStarves })
+const stable = modelWith({}, balancerProperties, { proportionally, nobodyStarves: noBackendStarves })
 
 /**
  * Churn starves no backend: a rejoining one starts without credit, and a waiting one gains credit with each request.
  */
-const othersRejoin = claiming({ events: ["join"], window: undefined }, { nobodyStarves: noBackendStarves })
+const othersRejoin = modelWith({ events: ["join"], window: undefined }, { nobodyStarves: noBackendStarves })
 
 /** Backends become unhealthy and recover, with the claim that the shares hold immediately afterwards. */
-const sharesAfterRecovery = claiming({ events: ["fail"] }, { proportionally })
+const sharesAfterRecovery = modelWith({ events: ["fail"] }, { proportionally })
 
 /** The selected backend's credit is reduced by the weights of all members, including unhealthy ones. */
 const totalOfAll = (balancer: Balancer<State, null>, total: number): Partial<Balancer<State, null>> => ({
@@ -75,13 +75,13 @@ export const smoothWeightedRoundRobinSuite: Suite = suite({
     holds("stable-7-5-3-1", { weights: [7, 5, 3, 1] }, stable),
     holds("drained-2-1-0", { weights: [2, 1, 0] }, stable),
     holds("equal-1-1-1", { weights: [1, 1, 1] }, sharesAfterRecovery),
-    holds("sick-2-1-1", { weights: [2, 1, 1] }, claiming({ events: ["fail", "die"] }, balancerProperties)),
-    holds("joining-2-1-1", { weights: [2, 1, 1] }, claiming({ events: ["join"] }, balancerProperties)),
+    holds("sick-2-1-1", { weights: [2, 1, 1] }, modelWith({ events: ["fail", "die"] }, balancerProperties)),
+    holds("joining-2-1-1", { weights: [2, 1, 1] }, modelWith({ events: ["join"] }, balancerProperties)),
     holds("others-rejoin-1-1-1", { weights: [1, 1, 1] }, othersRejoin),
     fuzzed(
       "anything-5",
       { weights: [5, 3, 2, 1, 1] },
-      claiming({ events: ["fail", "die", "join"] }, balancerProperties),
+      modelWith({ events: ["fail", "die", "join"] }, balancerProperties),
       {
         walks: 30,
         depth: 100,

@@ -17,7 +17,7 @@ const constants = { backends: atLeast(1, "backends") }
 
 type Constants = ConstantsOf<typeof constants>
 
-const { claiming, violating } = balancing(
+const { modelWith, violating } = balancing(
   ({ backends }: Constants) => ({
     balancer: uniformRandom,
     backends: weighted(backends),
@@ -28,7 +28,7 @@ const { claiming, violating } = balancing(
 )
 
 /** Backends join, leave, become unhealthy and crash. */
-const allEvents = claiming({ events: ["fail", "die", "join"] }, balancerProperties, {
+const allEvents = modelWith({ events: ["fail", "die", "join"] }, balancerProperties, {
   asLikelyAsWeighted: probabilityMatchesWeight,
   thrownAsLikely: samplingMatchesDistribution,
 })
@@ -50,7 +50,7 @@ export const uniformRandomSuite: Suite = suite({
     holds(
       "fair-dice",
       { backends: 3 },
-      claiming({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
+      modelWith({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
     ),
     // The guarantee of round robin: request counts differ by at most one.
     violating("uneven", { backends: 2 }, "evenly", 2, { events: [], window: "itself" }),

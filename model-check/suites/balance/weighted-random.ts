@@ -17,7 +17,7 @@ const constants = { weights: Schema.Array(Schema.Int).annotate({ description: "t
 
 type Constants = ConstantsOf<typeof constants>
 
-const { claiming, violating } = balancing(
+const { modelWith, violating } = balancing(
   ({ weights }: Constants) => ({
     balancer: weightedRandom,
     backends: weighted(weights),
@@ -32,7 +32,7 @@ const { claiming, violating } = balancing(
 )
 
 /** Backends join, leave, become unhealthy and crash. */
-const allEvents = claiming({ events: ["fail", "die", "join"] }, balancerProperties, {
+const allEvents = modelWith({ events: ["fail", "die", "join"] }, balancerProperties, {
   asLikelyAsWeighted: probabilityMatchesWeight,
   thrownAsLikely: samplingMatchesDistribution,
 })
@@ -55,7 +55,7 @@ export const weightedRandomSuite: Suite = suite({
     holds(
       "fair-dice-2-1-0",
       { weights: [2, 1, 0] },
-      claiming({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
+      modelWith({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
     ),
     // The guarantee of smooth weighted round robin: every backend is close to its share in every window.
     violating("far-off", { weights: [2, 1] }, "proportionally", 4, { events: [], window: "anybody" }),

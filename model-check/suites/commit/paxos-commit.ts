@@ -99,7 +99,7 @@ const early: PropertySet = (system, constants, { ballots = 2 }) => decidesEarly(
  */
 const unreliable: Scenario = { asks: 0, network: unordered({ duplication: "unbounded" }) }
 
-const { broken, claiming } = configurationRows(systemOf, [safety, progress, lemmas, { terminates }], unreliable)
+const { broken, modelWith } = configurationRows(systemOf, [safety, progress, lemmas, { terminates }], unreliable)
 
 /** Properties of the history of sent messages. */
 const messageProperties: PropertySource<ReturnType<typeof withMessages>, Constants, Scenario> = (
@@ -122,10 +122,10 @@ const withHistory = configurationRows(
   unreliable,
 )
 
-const asynchronous = (scenario: Scenario = {}) => claiming({ ...unreliable, ...scenario }, safety, waiting, early)
+const asynchronous = (scenario: Scenario = {}) => modelWith({ ...unreliable, ...scenario }, safety, waiting, early)
 
 const specified = (scenario: Scenario = {}) =>
-  withHistory.claiming({ ...unreliable, ...scenario }, safety, messageProperties)
+  withHistory.modelWith({ ...unreliable, ...scenario }, safety, messageProperties)
 
 const crash = { faults: { crashRecovery: 1 } }
 const allRecover = asynchronous({ asks: 1, faults: { crashRecovery: "unbounded" } })
@@ -148,10 +148,10 @@ const stops = (of: ReadonlyArray<string>, total = 1): Scenario => ({
   timers: failStop,
 })
 const failing = (of: ReadonlyArray<string>, scenario: Scenario = {}) =>
-  claiming({ ...stops(of), ...scenario }, safety, progress, waiting)
+  modelWith({ ...stops(of), ...scenario }, safety, progress, waiting)
 
 const ALL_PROCESSES = ["l1", "l2", "a1", "a2", "a3", "p1"]
-const droppingRequests = claiming(
+const droppingRequests = modelWith(
   { ...stops(ALL_PROCESSES), ballots: 3, network: unordered() },
   safety,
   waiting,
@@ -163,11 +163,16 @@ const leaderAndAcceptorStop = failing([], {
 })
 
 /** A participant crashes. Ballots rotate among the F + 1 leaders, and the first leader may need a second one. */
-const participantStops = claiming(({ F }) => ({ ...stops(["p1"]), ballots: F + 2, asks: 0 }), safety, progress, waiting)
+const participantStops = modelWith(
+  ({ F }) => ({ ...stops(["p1"]), ballots: F + 2, asks: 0 }),
+  safety,
+  progress,
+  waiting,
+)
 
 /** Processes are fail-stop, and one recovers. It learns the decision, and no process blocks on it. */
 const failStopRecovery = (process: string, network = unordered()) =>
-  claiming({ network, faults: recovery(process), timers: failStop }, safety, progress, waiting)
+  modelWith({ network, faults: recovery(process), timers: failStop }, safety, progress, waiting)
 
 /**
  * Processes are fail-stop, and one crashes. The timer `ballot` is independent of the failure detector, so a leader may
@@ -184,12 +189,12 @@ const preemption = (
   detector: "failStop",
 })
 const abandonedBallots = (...setting: Parameters<typeof preemption>) =>
-  claiming(preemption(...setting), safety, progress, waiting)
+  modelWith(preemption(...setting), safety, progress, waiting)
 
-const abandonedBallotsSafety = claiming(preemption("l1", 4, fifo()), safety, { abortsForCause })
+const abandonedBallotsSafety = modelWith(preemption("l1", 4, fifo()), safety, { abortsForCause })
 
 /** Checks termination, which depends on which processes survive. */
-const termination = (of: ReadonlyArray<string>, total?: number) => claiming(stops(of, total), { terminates })
+const termination = (of: ReadonlyArray<string>, total?: number) => modelWith(stops(of, total), { terminates })
 
 /** A participant retries without bound, each time after the previous response. */
 const unboundedRetries = (of: ReadonlyArray<string>): Scenario => ({
@@ -240,7 +245,7 @@ const abortIsFinal: Change = {
 const long = <R>(row: R) => ({ ...row, long: true })
 
 /** Every kind of fault, with timers that can fire at any time. */
-const allFaults = claiming(
+const allFaults = modelWith(
   ({ F }) => ({
     ballots: F + 2,
     asks: F,
@@ -313,9 +318,9 @@ export const paxosCommitProcessesSuite: Suite = suite({
     // A request that arrives too early gets no response, so its sender can block.
     holds("ballot-given-up-by-other-fifo-1-F1", { participants: 1, F: 1 }, abandonedBallotsSafety),
     holds("ballot-given-up-fifo-1-F1", { participants: 1, F: 1 }, abandonedBallots("p1", 5, fifo())),
-    holds("step-lemmas-2-F0", { participants: 2, F: 0 }, claiming({ ...unreliable, ...crash, ballots: 3 }, lemmas)),
-    holds("step-lemmas-1-F1", { participants: 1, F: 1 }, claiming(secondBallot, lemmas)),
-    holds("wrong-suspicions-1-F1", { participants: 1, F: 1 }, claiming(wrongSuspicions, safety, lemmas, unblocked)),
+    holds("step-lemmas-2-F0", { participants: 2, F: 0 }, modelWith({ ...unreliable, ...crash, ballots: 3 }, lemmas)),
+    holds("step-lemmas-1-F1", { participants: 1, F: 1 }, modelWith(secondBallot, lemmas)),
+    holds("wrong-suspicions-1-F1", { participants: 1, F: 1 }, modelWith(wrongSuspicions, safety, lemmas, unblocked)),
     covering(
       holds("all-faults-1-F0", { participants: 1, F: 0 }, allFaults),
       `commit + ${ALL_FEATURES}`,
@@ -324,7 +329,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     fuzzed(
       "stabilizes-2-F1",
       { participants: 2, F: 1 },
-      claiming({ ...recoveringTo(allDecided), asks: "unbounded", ballots: 100 }, safety),
+      modelWith({ ...recoveringTo(allDecided), asks: "unbounded", ballots: 100 }, safety),
       RECOVERY_WALKS,
     ),
     fuzzed(
@@ -339,7 +344,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     violated(
       "blocked-forever-1-F0",
       { participants: 1, F: 0 },
-      claiming(unboundedRetries(["l1"]), { terminates }),
+      modelWith(unboundedRetries(["l1"]), { terminates }),
       "terminates",
       4,
     ),

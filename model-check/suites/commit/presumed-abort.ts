@@ -133,7 +133,7 @@ const retrying = (crashRecovery: Budget): Scenario => ({
   faults: { crashRecovery },
 })
 
-const { broken, claiming } = configurationRows(
+const { broken, modelWith } = configurationRows(
   systemOf,
   [safety, completion, { abortsForCause, nobodyGivesUp: retriesUntilForgotten, terminates }],
   retrying(1),
@@ -141,7 +141,7 @@ const { broken, claiming } = configurationRows(
 
 /** No message loss, crashes or spurious timeouts. */
 const faultFree: Scenario = { asks: 0, announces: 0, timers: failStop }
-const nothingFails = claiming(
+const nothingFails = modelWith(
   faultFree,
   safety,
   (system, { participants }) => ({
@@ -152,17 +152,17 @@ const nothingFails = claiming(
 )
 
 /** All messages arrive, but timers may fire at any time. */
-const prematureTimeouts = claiming({}, safety, completion)
+const prematureTimeouts = modelWith({}, safety, completion)
 
 /** After finitely many crashes, every process decides and forgets the transaction. */
-const boundedCrashes = (crashes: number) => claiming(retrying(crashes), safety, completion)
-const oneCrashWithRetransmission = claiming(
+const boundedCrashes = (crashes: number) => modelWith(retrying(crashes), safety, completion)
+const oneCrashWithRetransmission = modelWith(
   retrying(1),
   (system) => countingOnRepeats({ ...safety(system), nonBlocking: nonBlocking(system), allForget: allForget(system) }),
 )
 
 /** FIFO channels, with one lost message and one crash-recovery. */
-const fifoFails = claiming({ network: fifo({ loss: 1 }), faults: { crashRecovery: 1 } }, safety, {
+const fifoFails = modelWith({ network: fifo({ loss: 1 }), faults: { crashRecovery: 1 } }, safety, {
   nobodyGivesUp: retriesUntilForgotten,
 })
 
@@ -181,7 +181,7 @@ const stopping = (stops: string): Scenario => ({
 })
 
 /** Safety holds, but participants may block. */
-const coordinatorStops = claiming(stopping("coordinator"), safety, {
+const coordinatorStops = modelWith(stopping("coordinator"), safety, {
   abortsForCause,
   mayBlock: (system) => mayBlock(system, "coordinator"),
 })
@@ -194,10 +194,10 @@ const retryingUnder = (faults: Faults, loss: Budget = 0): Scenario => ({
 })
 
 /** Every process that recovers and stays up eventually decides and forgets the transaction. */
-const termination = (faults: Faults, loss?: Budget) => claiming(retryingUnder(faults, loss), { terminates, forgets })
+const termination = (faults: Faults, loss?: Budget) => modelWith(retryingUnder(faults, loss), { terminates, forgets })
 
 /** Termination fails if the coordinator crashes permanently, or is down whenever a request arrives. */
-const undecided = (faults: Faults, loss?: Budget) => claiming(retryingUnder(faults, loss), { terminates })
+const undecided = (faults: Faults, loss?: Budget) => modelWith(retryingUnder(faults, loss), { terminates })
 
 /** The coordinator may crash and recover infinitely often. */
 const crashLoop: Faults = { crashRecovery: { total: "unbounded", of: ["coordinator"] } }
@@ -229,7 +229,7 @@ const erased = configurationRows(
 )
 
 /** Every kind of fault, for processes that erase their records. */
-const allFaults = erased.claiming(
+const allFaults = erased.modelWith(
   {
     asks: 1,
     announces: 0,
@@ -238,14 +238,14 @@ const allFaults = erased.claiming(
   },
   atomicCommitment,
 )
-const erasesUnderDuplication = erased.claiming(
+const erasesUnderDuplication = erased.modelWith(
   { asks: 0, announces: 0, network: unordered({ duplication: 1 }), timers: failStop },
   atomicCommitment,
 )
 const FAULTS = "loss + duplication + crashStop + crashRecovery"
 
 /** After the faults end, all decide and forget. */
-const stabilizes = claiming(
+const stabilizes = modelWith(
   {
     ...recoveringTo((s) => allDecided(s) && Object.values(s.phase).every((phase) => phase === "forgotten")),
     asks: "unbounded",
@@ -255,7 +255,7 @@ const stabilizes = claiming(
 )
 
 /** After the faults end, every process may erase its records. */
-const erasesAndStabilizes = erased.claiming(
+const erasesAndStabilizes = erased.modelWith(
   recoveringTo(({ life, phase }) =>
     Object.keys(life).every((name) => life[name] !== "open" || phase[name] === "forgotten")
   ),
@@ -292,38 +292,38 @@ export const presumedAbortSuite: Suite = suite({
     holds("nothing-fails-3", three, nothingFails),
     holds("impatient-2", two, prematureTimeouts),
     holds("impatient-3", three, prematureTimeouts),
-    holds("all-recover-2", two, claiming(retrying("unbounded"), safety)),
+    holds("all-recover-2", two, modelWith(retrying("unbounded"), safety)),
     holds("no-crash-2", two, boundedCrashes(0)),
     holds("no-crash-3", three, boundedCrashes(0)),
     { ...holds("two-crashes-2", two, boundedCrashes(2)), long: true },
     holds("crash-3", three, oneCrashWithRetransmission),
     // One process crashes and participants never send requests. Each participant still receives and acknowledges a
     // commit.
-    holds("nobody-asks-2", two, claiming({ ...retrying(1), asks: 0 }, safety, { commitsAreForgotten })),
+    holds("nobody-asks-2", two, modelWith({ ...retrying(1), asks: 0 }, safety, { commitsAreForgotten })),
     holds(
       "loses-2",
       two,
-      claiming({ network: unordered({ loss: 1 }), faults: { crashRecovery: 0 } }, safety, {
+      modelWith({ network: unordered({ loss: 1 }), faults: { crashRecovery: 0 } }, safety, {
         nobodyGivesUp: retriesUntilForgotten,
       }),
     ),
     // The coordinator never retransmits. A participant that requests the decision receives it.
-    holds("asks-2", two, claiming(losesTwo(2, 0), atomicCommitment, { nonBlocking })),
+    holds("asks-2", two, modelWith(losesTwo(2, 0), atomicCommitment, { nonBlocking })),
     // Participants never send requests. Each still receives and acknowledges a commit.
-    holds("announces-2", two, claiming(losesTwo(0, 2), atomicCommitment, { commitsAreForgotten })),
+    holds("announces-2", two, modelWith(losesTwo(0, 2), atomicCommitment, { commitsAreForgotten })),
     holds("ends-2", two, termination({ crashRecovery: { total: 1, of: ["coordinator"] } })),
     holds("ends-lossy-1", one, termination({ crashRecovery: 1 }, "unbounded")),
     covering(holds("fifo-2", two, fifoFails), "commit + readOnly + loss + crashRecovery"),
-    holds("participant-stops-2", two, claiming(stopping("p1"), safety, { abortsForCause, nonBlocking })),
+    holds("participant-stops-2", two, modelWith(stopping("p1"), safety, { abortsForCause, nonBlocking })),
     covering(holds("coordinator-stops-2", two, coordinatorStops), "readOnly + crashStop"),
     {
-      ...holds("erases-2", two, erased.claiming(retrying(1), atomicCommitment, erasing)),
+      ...holds("erases-2", two, erased.modelWith(retrying(1), atomicCommitment, erasing)),
       long: true,
     },
     holds(
       "erases-lossy-1",
       one,
-      erased.claiming(retryingUnder({ crashRecovery: 2 }, "unbounded"), atomicCommitment, erasing),
+      erased.modelWith(retryingUnder({ crashRecovery: 2 }, "unbounded"), atomicCommitment, erasing),
     ),
     covering(
       holds("all-faults-1", one, allFaults),
@@ -343,14 +343,14 @@ export const presumedAbortSuite: Suite = suite({
     fuzzed("late-faults-4", { participants: 4 }, withLateFaults(allFaults), { walks: 400, depth: 80 }),
     covering(holds("erases-duplicates-2", two, erasesUnderDuplication), "readOnly + duplication"),
     // The coordinator crashes permanently, which blocks the participants.
-    violated("blocked-2", two, claiming(stopping("coordinator"), { nonBlocking }), "nonBlocking", 7),
+    violated("blocked-2", two, modelWith(stopping("coordinator"), { nonBlocking }), "nonBlocking", 7),
     violated("blocked-forever-2", two, undecided({ crashStop: { total: 1, of: ["coordinator"] } }), "terminates", 4),
     violated("never-heard-1", one, undecided(crashLoop, "unbounded"), "terminates", 8),
     // The coordinator retransmits a commit only once.
     violated(
       "too-few-announcements-2",
       two,
-      claiming(losesTwo(0, 1), { commitsAreForgotten }),
+      modelWith(losesTwo(0, 1), { commitsAreForgotten }),
       "commitsAreForgotten",
       11,
     ),

@@ -74,7 +74,7 @@ const deciding: PropertySet = { allDecideOnceBack: (system) => allDecideAfterRec
 const requestBudget: PropertySet = (system, _, { maxDecisionRequests = 0 }) =>
   boundedDecisionRequests(system, { p1: "coordinator", coordinator: "p1" }, maxDecisionRequests as number)
 
-const { broken, claiming } = configurationRows(
+const { broken, modelWith } = configurationRows(
   systemOf,
   [safety, learning, limitedBlocking, clientNotified, deciding, { abortsForCause, terminates }],
   { faults: { crashStop: 2 }, detector: "failStop" },
@@ -93,7 +93,7 @@ const backupReplies: PropertySet = {
 }
 
 const stopping = (crashStop: number, network?: Network) =>
-  claiming(stops(crashStop, network), ...crashStop > 0 ? [backupReplies] : [], safety, (system, { participants }) => ({
+  modelWith(stops(crashStop, network), ...crashStop > 0 ? [backupReplies] : [], safety, (system, { participants }) => ({
     nobodyElseVotes: onlyParticipantsVote(system, participants),
   }), { abortsForCause, nonBlocking })
 
@@ -103,7 +103,7 @@ const stopping = (crashStop: number, network?: Network) =>
  * never fires: a recovered process sends only one request.
  */
 const recovering = (crashRecovery: number) =>
-  claiming({ faults: { crashRecovery }, timers: failStop }, safety, { abortsForCause }, learning)
+  modelWith({ faults: { crashRecovery }, timers: failStop }, safety, { abortsForCause }, learning)
 
 /**
  * At most `total` processes crash and recover, once each, and stay suspected. A recovered process sends at most
@@ -127,29 +127,29 @@ const afterRecovery = [safety, learning, { abortsForCause }, limitedBlocking]
 
 /** At most `total` processes crash and recover, and the others proceed without them. */
 const failed = (total: number, asks = 1) =>
-  claiming(fails(total, asks), ...afterRecovery, clientNotified, requestBudget)
+  modelWith(fails(total, asks), ...afterRecovery, clientNotified, requestBudget)
 
 /**
  * An early request is dropped and not retried, so the coordinator may never learn the decision to report to the client.
  */
-const failedFifo = claiming({ ...fails(1), network: fifo() }, ...afterRecovery)
+const failedFifo = modelWith({ ...fails(1), network: fifo() }, ...afterRecovery)
 
 /** Total failure: safety holds, but processes may block. */
-const totalFailure = claiming(allFail, ...afterRecovery, clientNotified, deciding, {
+const totalFailure = modelWith(allFail, ...afterRecovery, clientNotified, deciding, {
   mayBlock: (system) => mayBlockAfterTotalFailure(system, "coordinator"),
 })
 
 /** The only property that is violated. */
 const agreement: PropertySet = (system) => ({ agreement: atomicCommitment(system)["agreement"] })
 
-const partitioned = (network: Network) => claiming({ network, detector: "failStop" }, agreement)
+const partitioned = (network: Network) => modelWith({ network, detector: "failStop" }, agreement)
 
-const unnoticed = claiming({ ...fails(1), detector: { kind: "failStop", recovered: "trusted" } }, limitedBlocking)
+const unnoticed = modelWith({ ...fails(1), detector: { kind: "failStop", recovered: "trusted" } }, limitedBlocking)
 
 const mute: HandlerOverride = (usual) => without(usual(), () => true)
 
 /** Every kind of fault that the protocol tolerates. */
-const allFaults = claiming(
+const allFaults = modelWith(
   {
     ...fails(1),
     network: unordered({ duplication: 1 }),
@@ -202,20 +202,20 @@ export const threePhaseCommitSuite: Suite = suite({
     holds("failed-once-3", three, failed(1)),
     holds("failed-once-asking-again-3", three, failed(1, 2)),
     // A recovered process sends no decision requests, so the coordinator may never reply to the client.
-    holds("failed-never-asking-1", one, claiming(fails(1, 0), safety, requestBudget)),
+    holds("failed-never-asking-1", one, modelWith(fails(1, 0), safety, requestBudget)),
     holds("failed-once-fifo-2", two, failedFifo),
     holds("failed-twice-2", two, failed(2)),
     holds("total-failure-1", one, totalFailure),
     holds("total-failure-2", two, totalFailure),
     // Termination depends on which processes fail, and on the guarantees of the network and the failure detector.
-    holds("ends-2", two, claiming(stops(2), { terminates })),
-    holds("ends-after-recovery-2", two, claiming(fails(1), { terminates })),
+    holds("ends-2", two, modelWith(stops(2), { terminates })),
+    holds("ends-after-recovery-2", two, modelWith(fails(1), { terminates })),
     covering(
       holds("all-faults-1", one, allFaults),
       `commit + ${ALL_FEATURES}`,
       `abort + ${ALL_FEATURES}`,
     ),
-    fuzzed("two-recover-4", { participants: 4 }, claiming(fails(2), safety, limitedBlocking), RECOVERY_WALKS),
+    fuzzed("two-recover-4", { participants: 4 }, modelWith(fails(2), safety, limitedBlocking), RECOVERY_WALKS),
     fuzzed(
       "all-faults-4",
       { participants: 4 },
@@ -225,14 +225,14 @@ export const threePhaseCommitSuite: Suite = suite({
     ),
     // The detector reports only which processes are down, so a process that waits for a quickly recovered one blocks.
     violated("recovered-unnoticed-2", two, unnoticed, "blocksOnlyAfterTotalFailure", 4),
-    violated("message-lost-2", two, claiming(stops(0, unordered({ loss: 1 })), { terminates }), "terminates", 4),
+    violated("message-lost-2", two, modelWith(stops(0, unordered({ loss: 1 })), { terminates }), "terminates", 4),
     // After one timeout, a participant sets no timer for the next leader.
     broken("sabotage-unwatched-leader", two, "terminates", 5, "everybody", tryingOnce),
     // The network is partitioned, and each side suspects the processes on the other.
     violated("partition-2", two, partitioned(unordered({ partitions: 1 })), "agreement", 13),
     violated("partition-fifo-2", two, partitioned(fifo({ partitions: 1 })), "agreement", 13),
     // Nothing fails, but timers may fire at any time.
-    violated("impatient-2", two, claiming({}, agreement), "agreement", 11),
+    violated("impatient-2", two, modelWith({}, agreement), "agreement", 11),
     // The coordinator skips the pre-commit phase, and commits as soon as it has all votes.
     broken("sabotage-no-pre-commit", two, "agreement", 12, "coordinator", ({ receive, restart }) => ({
       receive: {
@@ -307,6 +307,6 @@ export const threePhaseCommitSuite: Suite = suite({
       restart: (_, state) =>
         next(state, state.vote === "yes" && state.decision === "none" ? [setTimer("coordinator")] : []),
     }, { faults: { crashRecovery: 2 }, detector: "failStop" }),
-    violated("all-failed-1", one, claiming(allRetry, { terminates }), "terminates", 5),
+    violated("all-failed-1", one, modelWith(allRetry, { terminates }), "terminates", 5),
   ],
 })

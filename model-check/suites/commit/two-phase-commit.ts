@@ -60,36 +60,36 @@ const announced: PropertySet = { everybodyIsTold: (system) => decisionAnnounced(
 const requestBudget: PropertySet = (system, _, { asks = 1 }) =>
   boundedDecisionRequests(system, { p1: "coordinator" }, asks as number)
 
-const { broken, claiming } = configurationRows(
+const { broken, modelWith } = configurationRows(
   systemOf,
   [safety, announced, onlyUncertain, { abortsForCause, nonBlocking, terminates }],
   { faults: { crashRecovery: 1 } },
 )
 
 /** No message loss, crashes or spurious timeouts. */
-const nothingFails = claiming({ timers: failStop }, safety, { abortsForCause, nonBlocking })
+const nothingFails = modelWith({ timers: failStop }, safety, { abortsForCause, nonBlocking })
 
 /** All messages arrive, but timers may fire at any time. */
-const prematureTimeouts = claiming({}, safety, { nonBlocking })
+const prematureTimeouts = modelWith({}, safety, { nonBlocking })
 
 /**
  * Messages are duplicated, reordered and delayed, any number of them; those that are never delivered are lost.
  * Processes crash and recover any number of times.
  */
-const allRecover = claiming(
+const allRecover = modelWith(
   { network: unordered({ duplication: "unbounded" }), faults: { crashRecovery: "unbounded" } },
   safety,
 )
 
 /** FIFO channels, with one lost message and one crash-recovery. */
-const fifoFails = claiming({ network: fifo({ loss: 1 }), faults: { crashRecovery: 1 } }, safety)
+const fifoFails = modelWith({ network: fifo({ loss: 1 }), faults: { crashRecovery: 1 } }, safety)
 
 /** A request that arrives too early stays in flight, so a single request models retrying until there is a response. */
 const retainingNetwork = ({ duplication = 0, loss = 0 } = {}) => unordered({ loss, duplication, ignored: "kept" })
 
 /** A process that crashes will restart. */
 const recovering = (network: Network, crashRecovery: number, asks = 1) =>
-  claiming(
+  modelWith(
     { network, faults: { crashRecovery }, asks },
     safety,
     { nonBlocking },
@@ -110,18 +110,18 @@ const stopping = (stops: string, network = unordered()): Scenario => ({
   faults: { crashStop: { total: 1, of: [stops] } },
   timers: failStop,
 })
-const participantStops = claiming(stopping("p1"), safety, { abortsForCause, nonBlocking })
+const participantStops = modelWith(stopping("p1"), safety, { abortsForCause, nonBlocking })
 
 /** Safety holds, but participants may block. */
-const coordinatorStops = claiming(stopping("coordinator"), safety, {
+const coordinatorStops = modelWith(stopping("coordinator"), safety, {
   abortsForCause,
   mayBlock: (system) => mayBlock(system, "coordinator"),
 })
 
 /** The coordinator crashes permanently, and early requests stay in flight. */
-const uncertain = claiming(stopping("coordinator", retainingNetwork()), safety, onlyUncertain)
+const uncertain = modelWith(stopping("coordinator", retainingNetwork()), safety, onlyUncertain)
 
-const blocking = claiming(stopping("coordinator"), safety, { nonBlocking })
+const blocking = modelWith(stopping("coordinator"), safety, { nonBlocking })
 
 /**
  * Participants retry until they learn the decision, under unbounded duplication and at most `loss` lost messages.
@@ -137,7 +137,7 @@ const unboundedRetries = (faults: Faults, loss: Budget = 0): Scenario => ({
 const coordinatorCrashLoop: Faults = { crashRecovery: { total: "unbounded", of: ["coordinator"] } }
 
 /** Every kind of fault, with timers that can fire at any time. */
-const allFaults = claiming(
+const allFaults = modelWith(
   { network: unordered({ loss: 1, duplication: 1 }), faults: { crashStop: 1, crashRecovery: 1 } },
   safety,
 )
@@ -177,7 +177,7 @@ export const twoPhaseCommitSuite: Suite = suite({
     holds(
       "participant-back-2",
       two,
-      claiming(participantCrashes, safety, { nonBlocking }, announced, { abortsForCause }),
+      modelWith(participantCrashes, safety, { nonBlocking }, announced, { abortsForCause }),
     ),
     holds("participant-stops-2", two, participantStops),
     holds("participant-stops-3", three, participantStops),
@@ -187,8 +187,8 @@ export const twoPhaseCommitSuite: Suite = suite({
     holds("coordinator-stops-3", three, coordinatorStops),
     holds("uncertain-2", two, uncertain),
     holds("uncertain-3", three, uncertain),
-    holds("ends-2", two, claiming(unboundedRetries(coordinatorCrashLoop), { terminates })),
-    holds("ends-lossy-1", one, claiming(unboundedRetries(coordinatorCrashLoop, "unbounded"), { terminates })),
+    holds("ends-2", two, modelWith(unboundedRetries(coordinatorCrashLoop), { terminates })),
+    holds("ends-lossy-1", one, modelWith(unboundedRetries(coordinatorCrashLoop, "unbounded"), { terminates })),
     covering(
       holds("all-faults-1", one, allFaults),
       `commit + ${ALL_FEATURES}`,
@@ -197,7 +197,7 @@ export const twoPhaseCommitSuite: Suite = suite({
     fuzzed(
       "stabilizes-4",
       { participants: 4 },
-      claiming({ ...recoveringTo(allDecided), asks: "unbounded" }, safety),
+      modelWith({ ...recoveringTo(allDecided), asks: "unbounded" }, safety),
       RECOVERY_WALKS,
     ),
     fuzzed(
@@ -214,14 +214,14 @@ export const twoPhaseCommitSuite: Suite = suite({
     violated(
       "blocked-forever-2",
       two,
-      claiming(unboundedRetries({ crashStop: { total: 1, of: ["coordinator"] } }), { terminates }),
+      modelWith(unboundedRetries({ crashStop: { total: 1, of: ["coordinator"] } }), { terminates }),
       "terminates",
       7,
     ),
     violated(
       "never-up-together-1",
       one,
-      claiming(unboundedRetries({ crashRecovery: "unbounded" }), { terminates }),
+      modelWith(unboundedRetries({ crashRecovery: "unbounded" }), { terminates }),
       "terminates",
       9,
     ),

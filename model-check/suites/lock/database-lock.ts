@@ -44,10 +44,10 @@ const allProperties = (system: ReturnType<typeof locking>, { entries }: Constant
   noDeadlock: noDeadlock(system),
 })
 
-const { broken, claiming, violating } = configurationRows(locking, [allProperties, { starvationFree }], {})
+const { broken, modelWith, violating } = configurationRows(locking, [allProperties, { starvationFree }], {})
 
 /** A row lock under disconnects and crashes: it protects only database updates, and is eventually released. */
-const rowLockUnderFaults = claiming({}, (system, constants) => {
+const rowLockUnderFaults = modelWith({}, (system, constants) => {
   const { exclusive: _exclusive, ...databaseProperties } = allProperties(system, constants)
   return databaseProperties
 })
@@ -55,7 +55,7 @@ const rowLockUnderFaults = claiming({}, (system, constants) => {
 /**
  * A unique row under disconnects and crashes: it also protects work outside the database, but may never be released.
  */
-const uniqueRowUnderFaults = claiming({}, (system, constants) => {
+const uniqueRowUnderFaults = modelWith({}, (system, constants) => {
   const { noDeadlock: _noDeadlock, ...safe } = allProperties(system, constants)
   return safe
 })
@@ -84,7 +84,7 @@ export const databaseLockSuite: Suite = suite({
     excluded: { "rowLock + uniqueRow": "They are alternative ways to store the lock." },
   },
   configurations: [
-    holds("row-3", { ...row, clients: 3 }, claiming({}, allProperties, { starvationFree })),
+    holds("row-3", { ...row, clients: 3 }, modelWith({}, allProperties, { starvationFree })),
     holds("row-crashes-2", { ...row, disconnects: 1, crashes: 1 }, rowLockUnderFaults),
     holds("unique-row-crashes-2", { ...uniqueRow, disconnects: 1, crashes: 1 }, uniqueRowUnderFaults),
     holds("row-dies-2", { ...row, entries: 2, disconnects: 2, stops: 1 }, rowLockUnderFaults),

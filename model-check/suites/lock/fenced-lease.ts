@@ -108,10 +108,10 @@ const answered = (system: Leases, { clients }: Constants) => ({
   ),
 })
 
-const { broken, claiming, violating } = configurationRows(leases, [all], { fencing: "all" })
+const { broken, modelWith, violating } = configurationRows(leases, [all], { fencing: "all" })
 
 /** No faults, but unbounded message delay. */
-const slow = claiming({ fencing: "all" }, all, answered, {
+const slow = modelWith({ fencing: "all" }, all, answered, {
   mayReleaseInTime: released(true),
   mayReleaseLate: released(false),
 })
@@ -140,7 +140,7 @@ const recovers = (process: string): Scenario => ({
 const base = { clients: 2, term: 1, requests: 1 }
 
 /** Every kind of fault. Two clients can believe that they hold the lease, but the resource accepts only one. */
-const allFaults = claiming({ fencing: "all", loss: 1, faults: { crashRecovery: 1, pause: 1 } }, resourceProperties)
+const allFaults = modelWith({ fencing: "all", loss: 1, faults: { crashRecovery: 1, pause: 1 } }, resourceProperties)
 
 /** The suite `lock/fenced-lease`. */
 export const fencedLeaseSuite: Suite = suite({
@@ -159,18 +159,18 @@ export const fencedLeaseSuite: Suite = suite({
   configurations: [
     holds("asks-again-1", { ...base, clients: 1, requests: 2 }, slow),
     holds("slow-2", base, slow),
-    holds("loses-2", base, claiming({ fencing: "all", loss: 1 }, all)),
+    holds("loses-2", base, modelWith({ fencing: "all", loss: 1 }, all)),
     // A client, the server or the resource crashes and recovers.
-    holds("crashes-2", base, claiming({ fencing: "all", faults: { crashRecovery: 1 } }, all)),
-    holds("paused-2", base, claiming(pause, resourceProperties)),
+    holds("crashes-2", base, modelWith({ fencing: "all", faults: { crashRecovery: 1 } }, all)),
+    holds("paused-2", base, modelWith(pause, resourceProperties)),
     // The resource checks no tokens, or only those of writes. That is safe here, because no client is paused and the
     // lease covers every message delay.
-    holds("nobody-paused-2", base, claiming(bounded("none"), all, answered)),
-    holds("nobody-paused-writes-2", base, claiming(bounded("writes"), all, answered)),
+    holds("nobody-paused-2", base, modelWith(bounded("none"), all, answered)),
+    holds("nobody-paused-writes-2", base, modelWith(bounded("writes"), all, answered)),
     // With a pause added, only the token keeps the resource safe.
-    holds("paused-prompt-2", base, claiming(pauseOnly("all"), resourceProperties)),
+    holds("paused-prompt-2", base, modelWith(pauseOnly("all"), resourceProperties)),
     // The lease is far too short. Safety does not depend on knowing when it ends.
-    holds("too-short-2", { ...base, term: 2 }, claiming({ fencing: "all", lease: 1 }, resourceProperties)),
+    holds("too-short-2", { ...base, term: 2 }, modelWith({ fencing: "all", lease: 1 }, resourceProperties)),
     fuzzed("all-faults-5", { ...base, clients: 5, term: 2 }, omitting(allFaults, "mayBeWrittenByAll", "mayGrantAll"), {
       walks: 100,
       depth: 120,

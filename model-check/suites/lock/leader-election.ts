@@ -104,15 +104,15 @@ const leading: PropertySet = (system, { candidates, updates }) => ({
   leadsOn: leaderKeepsLease(system, names("c", candidates), updates),
 })
 
-const { broken, claiming, violating } = configurationRows(elections, [allProperties(), leading], {})
+const { broken, modelWith, violating } = configurationRows(elections, [allProperties(), leading], {})
 
 /** The leader stops, and another one leads. */
-const leaderStops = claiming({ faults: { crashStop: { total: 1, of: ["c1"] } } }, allProperties(), {
+const leaderStops = modelWith({ faults: { crashStop: { total: 1, of: ["c1"] } } }, allProperties(), {
   mayFollow: ({ reachable }) => reachable((s) => s.phase["c2"] === "holding" && s.status["c1"] === "stopped"),
 })
 
 /** A candidate crashes and recovers. */
-const crashes = claiming({ faults: { crashRecovery: { total: 1, of: ["c1", "c2"] } } }, allProperties(1))
+const crashes = modelWith({ faults: { crashRecovery: { total: 1, of: ["c1", "c2"] } } }, allProperties(1))
 
 /** A candidate polls twice, so a second record is in flight ahead of the confirmation of its update when it crashes. */
 const restartsAfterTimeout: Scenario = {
@@ -126,7 +126,7 @@ const restartsAfterTimeout: Scenario = {
 const partitioned: Scenario = { ...SHORT, partitions: 1, timeout: 9, clock: { horizon: 6 } }
 
 /** The store or the only candidate crashes. The horizon bounds the messages that accumulate while the store is down. */
-const anyProcessCrashes = claiming({ clock: { horizon: 7 }, faults: { crashRecovery: 1 } }, allProperties(1))
+const anyProcessCrashes = modelWith({ clock: { horizon: 7 }, faults: { crashRecovery: 1 } }, allProperties(1))
 
 /** The store crashes, and recovers the leader record. */
 const storeCrashes = (horizon: number): Scenario => ({
@@ -136,7 +136,7 @@ const storeCrashes = (horizon: number): Scenario => ({
 })
 
 /** With synchronised clocks, expiry by timestamp is safe. */
-const stampWithoutSkew = claiming({ clock: { horizon: 6 }, expiryBy: "stamp", ...SHORT }, allProperties())
+const stampWithoutSkew = modelWith({ clock: { horizon: 6 }, expiryBy: "stamp", ...SHORT }, allProperties())
 
 /**
  * The leader crashes permanently, and another candidate is eventually elected. Conflicting updates do not count towards
@@ -160,7 +160,7 @@ const neverExpires = reelection(({ timers }) => ({ timers: { ...timers, over: (s
 const base = { candidates: 2, updates: 1 }
 
 /** Any process restarts, and a candidate stops. */
-const allFaults = claiming(
+const allFaults = modelWith(
   ({ candidates }) => ({
     renewDeadline: 5,
     faults: { crashStop: { total: 1, of: names("c", candidates) }, crashRecovery: 1 },
@@ -170,7 +170,7 @@ const allFaults = claiming(
 )
 
 /** A partition, with the crashes that the protocol tolerates during one: a candidate must not restart. */
-const partitionAndCrashes = claiming(
+const partitionAndCrashes = modelWith(
   ({ candidates }) => ({
     renewDeadline: 5,
     partitions: 1,
@@ -205,21 +205,21 @@ export const leaderElectionSuite: Suite = suite({
       }),
       long: true,
     },
-    holds("in-time-2", { ...base, updates: 2 }, claiming({}, allProperties())),
+    holds("in-time-2", { ...base, updates: 2 }, modelWith({}, allProperties())),
     holds("leader-stops-2", base, leaderStops),
     holds("elected-again-2", base, reelection(() => ({}))),
     { ...holds("crashes-2", base, crashes), long: true },
     holds(
       "restarts-after-timeout-2",
       { ...base, updates: 2 },
-      claiming(restartsAfterTimeout, mutualExclusion, leaderElectionWaits),
+      modelWith(restartsAfterTimeout, mutualExclusion, leaderElectionWaits),
     ),
-    holds("partitioned-2", base, claiming(partitioned, allProperties())),
+    holds("partitioned-2", base, modelWith(partitioned, allProperties())),
     holds("anybody-crashes-1", { candidates: 1, updates: 2 }, anyProcessCrashes),
-    holds("store-crashes-2", base, claiming(storeCrashes(4), allProperties())),
+    holds("store-crashes-2", base, modelWith(storeCrashes(4), allProperties())),
     holds("stamp-without-skew-2", base, stampWithoutSkew),
     // The deadline leaves time for the four messages of a renewal.
-    holds("healthy-1", { candidates: 1, updates: 3 }, claiming({ renewDeadline: 5 }, allProperties(), leading)),
+    holds("healthy-1", { candidates: 1, updates: 3 }, modelWith({ renewDeadline: 5 }, allProperties(), leading)),
     fuzzed(
       "all-faults-5",
       { candidates: 5, updates: 3 },

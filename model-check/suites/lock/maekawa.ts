@@ -62,10 +62,10 @@ const allProperties = (system: ReturnType<typeof nodes>, { requestSets }: Consta
   }
 }
 
-const { broken, claiming, violating } = configurationRows(nodes, [allProperties, { starvationFree }], {})
+const { broken, modelWith, violating } = configurationRows(nodes, [allProperties, { starvationFree }], {})
 
 /** Adds a witness that a node relinquishes a permission. */
-const withRelinquish = claiming({}, allProperties, { mayRelinquish })
+const withRelinquish = modelWith({}, allProperties, { mayRelinquish })
 
 /** Seeded bug: a member omits the matching messages when it handles a request. */
 const withoutSending = (isLeftOut: (tag: string, to: string, from: string) => boolean): Change => ({
@@ -94,7 +94,7 @@ export const maekawaSuite: Suite = suite({
   },
   configurations: [
     holds("all-compete-3", all, withRelinquish),
-    holds("two-compete-twice-3", { ...all, entries: [2, 2] }, claiming({}, allProperties, { starvationFree })),
+    holds("two-compete-twice-3", { ...all, entries: [2, 2] }, modelWith({}, allProperties, { starvationFree })),
     holds("all-ask-two-3", sharedRequestSet, withRelinquish),
     fuzzed("all-compete-7", { requestSets: "plane of 7", entries: [1, 1, 1, 1, 1, 1, 1] }, withRelinquish, {
       walks: 40,

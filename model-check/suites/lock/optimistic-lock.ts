@@ -43,10 +43,10 @@ const safety: PropertySet = (system, { updates }) => optimisticUpdates(system, u
 const termination: PropertySet = (system, { updates }) => ({ updatesEnd: updatesEnd(system, updates) })
 const conflicting: PropertySet = (system, { updates }) => conflicts(system, updates)
 
-const { broken, claiming, violating } = configurationRows(lock, [safety, termination], {})
+const { broken, modelWith, violating } = configurationRows(lock, [safety, termination], {})
 
 /** One lost message, and up to two processes that crash and recover once each. */
-const failing = claiming({ network: unordered({ loss: 1 }), faults: { crashRecovery: { total: 2, each: 1 } } }, safety)
+const failing = modelWith({ network: unordered({ loss: 1 }), faults: { crashRecovery: { total: 2, each: 1 } } }, safety)
 
 /** FIFO channels with one duplicated message. */
 const duplicating = fifo({ duplication: 1 })
@@ -101,13 +101,13 @@ export const optimisticLockSuite: Suite = suite({
   },
   configurations: [
     // All messages arrive. Every client gets a response, and one may starve.
-    holds("conflict-3", { ...twice, updates: [1, 2, 4] }, claiming({}, safety, conflicting, termination)),
+    holds("conflict-3", { ...twice, updates: [1, 2, 4] }, modelWith({}, safety, conflicting, termination)),
     holds("loses-and-crashes-2", twice, failing),
     covering(
       holds(
         "message-repeated-3",
         { ...twice, updates: [1, -1, 4] },
-        claiming({ network: duplicating }, safety, termination),
+        modelWith({ network: duplicating }, safety, termination),
       ),
       "retry + duplication",
     ),
@@ -116,7 +116,7 @@ export const optimisticLockSuite: Suite = suite({
     holds(
       "value-compared-3",
       { updates: [1, -1, 1], maxAttempts: 3 },
-      claiming({ compares: "value" }, safety, termination),
+      modelWith({ compares: "value" }, safety, termination),
     ),
     fuzzed(
       "loses-and-crashes-5",

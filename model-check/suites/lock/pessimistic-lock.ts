@@ -82,10 +82,10 @@ const allProperties = (system: ReturnType<typeof locks>, { clients, requests }: 
   serverEnds: endsIn(system, ["server"], { owner: null, request: 0 }),
 })
 
-const { broken, claiming, violating } = configurationRows(locks, [allProperties], {})
+const { broken, modelWith, violating } = configurationRows(locks, [allProperties], {})
 
 /** No faults, but unbounded message delay. */
-const slow = claiming({}, allProperties, { answersAreDue: waitersHaveMessageInFlight })
+const slow = modelWith({}, allProperties, { answersAreDue: waitersHaveMessageInFlight })
 
 const clientCrashes: Scenario = { faults: { crashRecovery: { total: 1, of: ["c1"] } } }
 /** A client crashes permanently, and its lock still becomes free. */
@@ -97,7 +97,7 @@ const clientPauses: Scenario = { faults: { pause: { total: 1, of: ["c1"] } } }
 const clockDrift: Scenario = { clock: { rate: { min: 1, max: 2 }, late: 1 } }
 
 /** A client is paused. The server's guarantees still hold. */
-const pausedClient = claiming({ faults: { pause: { total: 1, of: ["c1", "c2"] } } }, (system, constants) => {
+const pausedClient = modelWith({ faults: { pause: { total: 1, of: ["c1", "c2"] } } }, (system, constants) => {
   const { exclusive: _exclusive, holdersOwn: _holdersOwn, ...others } = allProperties(system, constants)
   return others
 })
@@ -140,7 +140,7 @@ const base = { clients: 2, term: 1, requests: 1, extensions: 0 }
 const extending = { ...base, extensions: 1 }
 
 /** Every kind of fault that the lock tolerates, with drifting clocks. */
-const allFaults = claiming(({ clients }) => ({
+const allFaults = modelWith(({ clients }) => ({
   ...clockDrift,
   loss: 1,
   duplication: 1,
@@ -174,24 +174,24 @@ export const pessimisticLockSuite: Suite = suite({
     holds("paused-client-2", extending, pausedClient),
     holds("extension-lost-1", watchdog, renewing(true)),
     holds("extended-twice-2", { ...base, extensions: 2 }, slow),
-    covering(holds("loses-2", extending, claiming({ loss: 1 }, allProperties)), "extension + loss"),
+    covering(holds("loses-2", extending, modelWith({ loss: 1 }, allProperties)), "extension + loss"),
     covering(
-      holds("duplicates-2", extending, claiming({ duplication: 1 }, allProperties)),
+      holds("duplicates-2", extending, modelWith({ duplication: 1 }, allProperties)),
       "extension + duplication",
     ),
-    holds("client-crashes-2", { ...base, requests: 2 }, claiming(clientCrashes, allProperties)),
+    holds("client-crashes-2", { ...base, requests: 2 }, modelWith(clientCrashes, allProperties)),
     covering(
-      holds("client-crashes-extending-2", extending, claiming(clientCrashes, allProperties)),
+      holds("client-crashes-extending-2", extending, modelWith(clientCrashes, allProperties)),
       "extension + crashRecovery",
     ),
     covering(
-      holds("client-stops-2", extending, claiming(clientStops, allProperties)),
+      holds("client-stops-2", extending, modelWith(clientStops, allProperties)),
       "extension + crashStop",
     ),
-    holds("server-crashes-2", extending, claiming(serverCrashes, allProperties)),
-    holds("clocks-run-apart-2", extending, claiming(clockDrift, allProperties)),
+    holds("server-crashes-2", extending, modelWith(serverCrashes, allProperties)),
+    holds("clocks-run-apart-2", extending, modelWith(clockDrift, allProperties)),
     pausedBeforeHolding(
-      holds("paused-before-check-2", extending, claiming(clientPauses, allProperties)),
+      holds("paused-before-check-2", extending, modelWith(clientPauses, allProperties)),
     ),
     fuzzed(
       "all-faults-5",

@@ -44,22 +44,22 @@ const allProperties = (system: ReturnType<typeof pooled>, { clients }: Constants
   databaseEnds: endsIn(system, ["database"], { holds: 0 }),
 })
 
-const { broken, claiming, violating } = configurationRows(pooled, [allProperties, {
+const { broken, modelWith, violating } = configurationRows(pooled, [allProperties, {
   freedByAsManyUnlocks,
   starvationFree,
 }], {})
 
 /** Each client keeps its session for as long as it has the lock. */
-const pinned = claiming({}, allProperties, { starvationFree })
+const pinned = modelWith({}, allProperties, { starvationFree })
 
 /**
  * The pool reuses sessions in LIFO order, as PgBouncer does. A single client always gets the same session, which hides
  * the bug.
  */
-const singleClient = claiming({ reuse: "last" }, mutualExclusion, { noDeadlock, poolIsFree })
+const singleClient = modelWith({ reuse: "last" }, mutualExclusion, { noDeadlock, poolIsFree })
 
 /** Two clients share the session that owns the lock, so it is acquired reentrantly and needs two unlocks. */
-const takenTwice = claiming({}, { freedByAsManyUnlocks }, {
+const takenTwice = modelWith({}, { freedByAsManyUnlocks }, {
   mayHaveItTwice: ({ reachable }) => reachable((s) => s.state.database.holds === 2),
 }, { poolIsFree })
 

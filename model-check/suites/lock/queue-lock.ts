@@ -61,15 +61,15 @@ const allProperties = (system: ReturnType<typeof lock>, { clients }: Constants) 
   ensembleEnds: endsIn(system, ["ensemble"], { nodes: [], watches: [] }),
 })
 
-const { broken, claiming, violating } = configurationRows(lock, [allProperties, { starvationFree }], {})
+const { broken, modelWith, violating } = configurationRows(lock, [allProperties, { starvationFree }], {})
 
-const queued = claiming({}, allProperties)
+const queued = modelWith({}, allProperties)
 
 /** Every waiting client eventually gets the lock, if its predecessors release it or crash. */
-const served = claiming({}, { starvationFree })
+const served = modelWith({}, { starvationFree })
 
 /** The ensemble crashes, and recovers its durable state. */
-const restarting = claiming({ faults: { crashRecovery: { total: 1, of: ["ensemble"] } } }, allProperties)
+const restarting = modelWith({ faults: { crashRecovery: { total: 1, of: ["ensemble"] } } }, allProperties)
 
 /** A client restarts, possibly before its session has expired. */
 const clientRestarts: Scenario = { faults: { crashRecovery: { total: 1, of: ["c1"] } } }
@@ -81,7 +81,7 @@ const expires: Scenario = { detector: { kind: "eventuallyPerfect", wrongSuspicio
  * With a premature expiry, two clients may hold the lock. Their sequence numbers still order them, and the queue makes
  * progress.
  */
-const expiring = claiming(expires, (system, constants) => {
+const expiring = modelWith(expires, (system, constants) => {
   const { exclusive: _, ...properties } = allProperties(system, constants)
   return properties
 })
@@ -91,7 +91,7 @@ const alone = { ...base, clients: 1, disconnects: 1 }
 
 /** Every kind of fault. A session can expire while its client is alive, so `exclusive` is not checked. */
 const allFaults = omitting(
-  claiming({ ...expires, faults: { crashRecovery: { total: 1, of: ["ensemble"] } } }, allProperties),
+  modelWith({ ...expires, faults: { crashRecovery: { total: 1, of: ["ensemble"] } } }, allProperties),
   "exclusive",
 )
 
@@ -121,7 +121,7 @@ export const queueLockSuite: Suite = suite({
     holds(
       "client-restarts-2",
       { ...base, disconnects: 1 },
-      claiming(clientRestarts, allProperties, { starvationFree }),
+      modelWith(clientRestarts, allProperties, { starvationFree }),
     ),
     fuzzed("all-faults-5", { ...base, clients: 5, entries: 2, disconnects: 1, stops: 1 }, allFaults, {
       walks: 50,

@@ -70,10 +70,10 @@ const allProperties = (system: ReturnType<typeof locks>, { requests }: Constants
   serverEnds: endsIn(system, ["server"], { held: [], queue: [] }),
 })
 
-const { broken, claiming, violating } = configurationRows(locks, [allProperties], {})
+const { broken, modelWith, violating } = configurationRows(locks, [allProperties], {})
 
 /** Clients and the server crash and recover, and lose the messages that they have not sent yet. */
-const crashing = claiming({ faults: { crashRecovery: 1 } }, safety, sharedLockWaits, { noDeadlock })
+const crashing = modelWith({ faults: { crashRecovery: 1 } }, safety, sharedLockWaits, { noDeadlock })
 
 /** A server with a different admission rule. */
 const admitting = (admits: Admission) => ({ timers }: AnyProcess) =>
@@ -110,7 +110,7 @@ const base = { readers: 1, writers: 1, requests: 1 }
 const twoWriters = { ...base, readers: 0, writers: 2 }
 
 /** Every kind of fault that the lock tolerates, with drifting clocks. */
-const allFaults = claiming(
+const allFaults = modelWith(
   { clock: DRIFTING, faults: { crashStop: { total: 1, of: ["r1", "w1"] }, crashRecovery: 2 } },
   safety,
   sharedLockWaits,
@@ -135,13 +135,13 @@ export const readerWriterLockSuite: Suite = suite({
     excluded: { pause: { violated: "paused" } },
   },
   configurations: [
-    holds("two-readers", { ...base, readers: 2 }, claiming({}, allProperties, { mayReadTogether })),
-    holds("two-writers", { ...base, writers: 2 }, claiming({}, allProperties)),
-    holds("uneven-clocks", base, claiming({ clock: DRIFTING }, allProperties)),
+    holds("two-readers", { ...base, readers: 2 }, modelWith({}, allProperties, { mayReadTogether })),
+    holds("two-writers", { ...base, writers: 2 }, modelWith({}, allProperties)),
+    holds("uneven-clocks", base, modelWith({ clock: DRIFTING }, allProperties)),
     holds("crashes", { ...base, requests: 2 }, crashing),
     holds("nobody-starves", base, unboundedRequests({})),
     // The leases of crashed clients expire.
-    holds("stops", base, claiming({ faults: { crashStop: { total: 1, of: ["r1", "w1"] } } }, allProperties)),
+    holds("stops", base, modelWith({ faults: { crashStop: { total: 1, of: ["r1", "w1"] } } }, allProperties)),
     fuzzed(
       "all-faults-5",
       { readers: 3, writers: 2, requests: 2 },

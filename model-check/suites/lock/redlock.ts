@@ -89,10 +89,10 @@ const allProperties = (system: ReturnType<typeof locks>, { clients, nodes, reque
   nodesEnd: endsIn(system, names("n", nodes), { owner: null, request: 0, silent: false }),
 })
 
-const { broken, claiming, violating } = configurationRows(locks, [allProperties], {})
+const { broken, modelWith, violating } = configurationRows(locks, [allProperties], {})
 
 /** No faults, but unbounded message delay. */
-const slow = claiming({}, allProperties, { answersAreDue: waitersHaveMessageInFlight })
+const slow = modelWith({}, allProperties, { answersAreDue: waitersHaveMessageInFlight })
 
 /** Clock rates differ by up to a factor of two. */
 const RATE: Clock = { rate: { min: 1, max: 2 } }
@@ -105,10 +105,10 @@ const nodeCrashes = (persistence: RedlockPersistence) => ({ nodes }: Constants):
   persistence,
   faults: { crashRecovery: { total: 1, of: [nodes === 1 ? "n1" : "n2"] } },
 })
-const onDisk = claiming(nodeCrashes("disk"), allProperties)
+const onDisk = modelWith(nodeCrashes("disk"), allProperties)
 
 /** A node loses its keys in a crash, and stays unavailable for one lease. */
-const delayedRestart = claiming(({ nodes }) => ({
+const delayedRestart = modelWith(({ nodes }) => ({
   persistence: "delayedRestart",
   faults: { crashRecovery: { total: 1, of: names("n", nodes) } },
 }), allProperties)
@@ -188,13 +188,13 @@ const oneNode = { ...base, nodes: 1 }
  * keeps its key, so `nodesEnd` replaces `becomesFree`: it checks the live nodes.
  */
 const allFaults = omitting(
-  claiming({ clock: RATE, persistence: "delayedRestart", faults: { crashStop: 1, crashRecovery: 2 } }, allProperties),
+  modelWith({ clock: RATE, persistence: "delayedRestart", faults: { crashStop: 1, crashRecovery: 2 } }, allProperties),
   "becomesFree",
 )
 
 /** One node crashes permanently, and another restarts with a delay. The other three are still a majority. */
 const twoNodesFail = omitting(
-  claiming({
+  modelWith({
     persistence: "delayedRestart",
     faults: { crashStop: { total: 1, of: ["n5"] }, crashRecovery: { total: 1, of: ["n4"] } },
   }, allProperties),
@@ -221,7 +221,7 @@ export const redlockSuite: Suite = suite({
   },
   configurations: [
     {
-      ...pausedBeforeHolding(holds("paused-before-check-3", base, claiming(pause, allProperties))),
+      ...pausedBeforeHolding(holds("paused-before-check-3", base, modelWith(pause, allProperties))),
       long: true,
     },
     holds("one-node-2", { ...oneNode, requests: 2 }, slow),
@@ -231,7 +231,7 @@ export const redlockSuite: Suite = suite({
     holds(
       "one-node-client-crashes-2",
       oneNode,
-      claiming({ faults: { crashRecovery: { total: 1, of: ["c1"] } } }, allProperties),
+      modelWith({ faults: { crashRecovery: { total: 1, of: ["c1"] } } }, allProperties),
     ),
     holds("alone-3", { ...base, clients: 1, requests: 2 }, slow),
     fuzzed(
@@ -242,15 +242,15 @@ export const redlockSuite: Suite = suite({
       "delayedRestart + crashStop + crashRecovery",
     ),
     holds("slow-3", base, slow),
-    holds("clocks-run-apart-3", base, claiming({ clock: RATE }, allProperties)),
-    holds("client-stops-3", base, claiming(clientStops, allProperties)),
+    holds("clocks-run-apart-3", base, modelWith({ clock: RATE }, allProperties)),
+    holds("client-stops-3", base, modelWith(clientStops, allProperties)),
     holds("on-disk-3", base, onDisk),
     holds("delayed-restart-3", base, delayedRestart),
     holds("one-down-3", { ...base, clients: 1, requests: 2 }, oneDown),
     { ...holds("one-down-for-two-3", base, oneDown), long: true },
     holds("tried-again-at-different-times-3", base, retryingAfter([1, 2])),
     pausedBeforeHolding(
-      holds("one-node-paused-before-check-2", oneNode, claiming(pause, allProperties)),
+      holds("one-node-paused-before-check-2", oneNode, modelWith(pause, allProperties)),
     ),
     fuzzed(
       "all-faults-5",

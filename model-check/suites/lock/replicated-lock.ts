@@ -50,19 +50,19 @@ const allProperties = (system: ReturnType<typeof locks>, { clients, requests }: 
   serversEnd: endsIn(system, ["primary", "replica"], { owner: null }),
 })
 
-const { broken, claiming, violating } = configurationRows(locks, [allProperties], {})
+const { broken, modelWith, violating } = configurationRows(locks, [allProperties], {})
 
 /**
  * Some processes wrongly suspect the primary, which keeps serving the others. Once the replica rejects replication, a
  * client may block until it suspects the primary too.
  */
-const suspected = claiming({ detector: "unreliable", faults: {} }, mutualExclusion)
+const suspected = modelWith({ detector: "unreliable", faults: {} }, mutualExclusion)
 
 /**
  * The primary and the clients crash and restart, and the primary stays suspected. In a terminal state, the lock has no
  * owner and no client waits.
  */
-const restarting = claiming(({ clients }) => ({
+const restarting = modelWith(({ clients }) => ({
   detector: { kind: "perfect", recovered: "suspected" },
   faults: { crashRecovery: { total: 2, each: 1, of: ["primary", ...names("c", clients)] } },
 }), (system, constants) => {
@@ -87,7 +87,7 @@ const base = { clients: 2, requests: 1 }
 
 /** Every kind of fault, with a failure detector that can be wrong. */
 const allFaults = (further: Scenario["faults"] = {}) =>
-  claiming({
+  modelWith({
     detector: { kind: "eventuallyPerfect", wrongSuspicions: 2 },
     faults: { crashStop: 1, crashRecovery: 2, ...further },
   }, mutualExclusion)
@@ -106,11 +106,11 @@ export const replicatedLockSuite: Suite = suite({
   },
   configurations: [
     // The primary grants the lock only after the replica knows the owner.
-    holds("fails-over-2", { ...base, requests: 2 }, claiming({}, allProperties)),
+    holds("fails-over-2", { ...base, requests: 2 }, modelWith({}, allProperties)),
     holds("wrongly-suspected-2", { ...base, requests: 2 }, suspected),
     holds("restarts-2", base, restarting),
-    holds("replica-restarts-2", base, claiming(replicaRestarts, mutualExclusion, replicatedLockWaits)),
-    holds("primary-replaced-2", base, claiming(replaced, mutualExclusion, replicatedLockWaits)),
+    holds("replica-restarts-2", base, modelWith(replicaRestarts, mutualExclusion, replicatedLockWaits)),
+    holds("primary-replaced-2", base, modelWith(replaced, mutualExclusion, replicatedLockWaits)),
     fuzzed(
       "all-faults-5",
       { clients: 5, requests: 2 },

@@ -41,9 +41,9 @@ const allProperties = (system: ReturnType<typeof nodes>, constants: Constants) =
   nodesEnd: endsIn(system, names("p", constants.nodes), { phase: "idle", awaited: [], deferred: [], entries: 0 }),
 })
 
-const { broken, claiming, violating } = configurationRows(nodes, [allProperties, { starvationFree }], {})
+const { broken, modelWith, violating } = configurationRows(nodes, [allProperties, { starvationFree }], {})
 
-const nothingFails = claiming({}, allProperties, { starvationFree })
+const nothingFails = modelWith({}, allProperties, { starvationFree })
 
 /** A node does not remember the numbers that it has received, or has sent. */
 const highestForgotten: HandlerOverride = (usual, { highest }) =>
@@ -76,7 +76,7 @@ export const ricartAgrawalaSuite: Suite = suite({
       holds(
         "one-stops-3",
         { ...base, nodes: 3 },
-        claiming({ faults: { crashStop: 1 } }, mutualExclusion, requestOrder),
+        modelWith({ faults: { crashStop: 1 } }, mutualExclusion, requestOrder),
       ),
       "deferral + crashStop",
     ),

@@ -70,12 +70,12 @@ const allProperties = (system: ReturnType<typeof semaphores>, constants: Constan
   serverEnds: endsIn(system, ["server"], { held: [], queue: [] }),
 })
 
-const { broken, claiming, violating } = configurationRows(semaphores, [allProperties], {})
+const { broken, modelWith, violating } = configurationRows(semaphores, [allProperties], {})
 
-const leased = claiming({}, allProperties)
+const leased = modelWith({}, allProperties)
 
 /** Clients and the server crash and recover, and lose the messages that they have not sent yet. */
-const crashing = claiming({ faults: { crashRecovery: 1 } }, safety, sharedLockWaits, { noDeadlock })
+const crashing = modelWith({ faults: { crashRecovery: 1 } }, safety, sharedLockWaits, { noDeadlock })
 
 const recovers = (process: string): Scenario => ({ faults: { crashRecovery: { total: 1, of: [process] } } })
 
@@ -97,7 +97,7 @@ const unboundedRequests = (constants: Constants): AnyModel => {
 const base = { permits: 1, clients: 2, requests: 1 }
 
 /** Every kind of fault that the lock tolerates, with drifting clocks. */
-const allFaults = claiming(
+const allFaults = modelWith(
   { clock: DRIFTING, duplication: 1, faults: { crashStop: { total: 1, of: ["c1", "c2"] }, crashRecovery: 2 } },
   safety,
   sharedLockWaits,
@@ -122,12 +122,12 @@ export const semaphoreSuite: Suite = suite({
   },
   configurations: [
     holds("two-of-three", { ...base, permits: 2, clients: 3 }, leased),
-    holds("uneven-clocks-2", base, claiming({ clock: DRIFTING }, allProperties)),
+    holds("uneven-clocks-2", base, modelWith({ clock: DRIFTING }, allProperties)),
     holds("ask-twice-2", { ...base, requests: 2 }, leased),
     holds("crashes-2", { ...base, requests: 2 }, crashing),
     holds("nobody-starves-2", base, unboundedRequests),
     // The permits of crashed clients are returned.
-    holds("stops-2", base, claiming({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, allProperties)),
+    holds("stops-2", base, modelWith({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, allProperties)),
     fuzzed(
       "all-faults-5",
       { permits: 2, clients: 5, requests: 2 },

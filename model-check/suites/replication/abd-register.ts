@@ -100,7 +100,7 @@ const answered = (system: Register, constants: Constants, scenario: Scenario) =>
   answered: abdAnswers(system, definitionOf(constants, scenario)),
 })
 
-const { broken, claiming, violating } = configurationRows(registerOf, [safe, answered], {})
+const { broken, modelWith, violating } = configurationRows(registerOf, [safe, answered], {})
 
 /** FIFO channels. */
 const inOrder: Scenario = { network: fifo() }
@@ -161,20 +161,20 @@ export const abdRegisterSuite: Suite = suite({
     progress: completes,
   },
   configurations: [
-    holds("one-writer", base, claiming({}, safe, answered)),
+    holds("one-writer", base, modelWith({}, safe, answered)),
     // A message may be delivered any number of times, or never.
-    holds("duplicated", base, claiming({ network: unordered({ duplication: "unbounded" }) }, safe)),
-    holds("reads-again", { ...base, reads: 2 }, claiming(inOrder, safe, answered)),
-    holds("writes-again", { ...base, writes: 2 }, claiming(inOrder, safe)),
-    holds("two-readers", { ...two, readers: 2 }, claiming({}, safe, answered)),
-    holds("two-writers", { ...two, writers: 2 }, claiming({}, safe, answered)),
-    { ...holds("two-readers-3", { ...base, readers: 2 }, claiming(inOrder, safe)), long: true },
+    holds("duplicated", base, modelWith({ network: unordered({ duplication: "unbounded" }) }, safe)),
+    holds("reads-again", { ...base, reads: 2 }, modelWith(inOrder, safe, answered)),
+    holds("writes-again", { ...base, writes: 2 }, modelWith(inOrder, safe)),
+    holds("two-readers", { ...two, readers: 2 }, modelWith({}, safe, answered)),
+    holds("two-writers", { ...two, writers: 2 }, modelWith({}, safe, answered)),
+    { ...holds("two-readers-3", { ...base, readers: 2 }, modelWith(inOrder, safe)), long: true },
     // One of three replicas stops, and every operation still completes.
-    holds("minority-stops", { ...base, stops: 1 }, claiming({}, safe, answered)),
+    holds("minority-stops", { ...base, stops: 1 }, modelWith({}, safe, answered)),
     fuzzed(
       "all-faults-5",
       { ...base, replicas: 5, writers: 2, reads: 2 },
-      claiming(
+      modelWith(
         { network: unordered({ duplication: 2 }), faults: everyCrash(names("r", 5), names("c", 3)) },
         safe,
         answered,
@@ -193,14 +193,14 @@ export const abdRegisterSuite: Suite = suite({
     // Two of three replicas stop. Safety holds, but operations block.
     violating("majority-stops", { ...base, readers: 0, stops: 2 }, "answered", 5, {}),
     // A replica crashes, and recovers its durable state.
-    holds("replica-crashes", { ...base, crashes: 1 }, claiming({}, safe, answered)),
+    holds("replica-crashes", { ...base, crashes: 1 }, modelWith({}, safe, answered)),
     // A client crashes, and starts a new operation after recovery.
-    holds("writer-crashes", writerCrashes, claiming({}, safe, answered)),
-    holds("reader-crashes", readerCrashes, claiming({}, safe, answered)),
+    holds("writer-crashes", writerCrashes, modelWith({}, safe, answered)),
+    holds("reader-crashes", readerCrashes, modelWith({}, safe, answered)),
     // A write needs one replica, and a read all of them.
-    holds("writes-to-one", two, claiming({ quorums: writeToOne }, safe, answered)),
+    holds("writes-to-one", two, modelWith({ quorums: writeToOne }, safe, answered)),
     // A read asks one replica, and a write needs all of them.
-    holds("reads-from-one", two, claiming({ quorums: readFromOne }, safe, answered)),
+    holds("reads-from-one", two, modelWith({ quorums: readFromOne }, safe, answered)),
     // One response counts as a quorum in both phases.
     violating("sabotage-one-answer", base, "linearizable", 8, {
       quorums: (members) => quorumSystem({ members, phase1: members.map((member) => [member]), mayBeDisjoint: true }),

@@ -143,7 +143,7 @@ const members: PropertySet = (system, { servers }) => ({ servesAsMember: servesA
 /** Each failure causes at most two view changes: the removal and the rejoin. */
 const views: PropertySet = (system, { failures }) => viewsChange(system, { changes: 2 * failures, views: "views" })
 
-const { broken, claiming, violating } = configurationRows(chains, [safe, answers, keeps], {})
+const { broken, modelWith, violating } = configurationRows(chains, [safe, answers, keeps], {})
 
 /** Any server may crash permanently, and the view service detects it. */
 const stops = ({ failures, servers }: Constants): Scenario => ({
@@ -253,29 +253,29 @@ export const chainReplicationSuite: Suite = suite({
     excluded: { "localReads + wrongSuspicions": { violated: "only-slow" } },
   },
   configurations: [
-    holds("in-any-order", { ...base, writers: 2 }, claiming(inAnyOrder, safe, answers, acknowledges)),
-    holds("reads-anywhere", { ...base, readers: 3 }, claiming({}, safe, answers)),
-    holds("stops", base, claiming(stops, safe, answers, acknowledges)),
-    holds("reads-anywhere-stops", { ...pair, readers: 2 }, claiming(stops, safe, answers)),
-    holds("restarts", { ...writes, servers: 2 }, claiming(restarts, safe, answers, acknowledges)),
-    holds("joins", { ...writes, servers: 2, failures: 0 }, claiming({ members: ["s1"] }, safe, answers, acknowledges)),
+    holds("in-any-order", { ...base, writers: 2 }, modelWith(inAnyOrder, safe, answers, acknowledges)),
+    holds("reads-anywhere", { ...base, readers: 3 }, modelWith({}, safe, answers)),
+    holds("stops", base, modelWith(stops, safe, answers, acknowledges)),
+    holds("reads-anywhere-stops", { ...pair, readers: 2 }, modelWith(stops, safe, answers)),
+    holds("restarts", { ...writes, servers: 2 }, modelWith(restarts, safe, answers, acknowledges)),
+    holds("joins", { ...writes, servers: 2, failures: 0 }, modelWith({ members: ["s1"] }, safe, answers, acknowledges)),
     holds(
       "state-in-chunks",
       pairWrites,
-      claiming((constants) => ({ ...restarts(constants), chunkLength: 100 }), safe, answers),
+      modelWith((constants) => ({ ...restarts(constants), chunkLength: 100 }), safe, answers),
     ),
-    holds("idle-and-restarts", { ...idle, failures: 2 }, claiming(restarts, safe, views)),
-    holds("idle-and-slow", { ...idle, failures: 2 }, claiming(slow(unordered()), safe, acknowledges, views)),
-    holds("restarts-3", writes, claiming(restarts, safe, answers)),
-    { ...holds("restarts-read", pair, claiming(restarts, safe, answers)), long: true },
+    holds("idle-and-restarts", { ...idle, failures: 2 }, modelWith(restarts, safe, views)),
+    holds("idle-and-slow", { ...idle, failures: 2 }, modelWith(slow(unordered()), safe, acknowledges, views)),
+    holds("restarts-3", writes, modelWith(restarts, safe, answers)),
+    { ...holds("restarts-read", pair, modelWith(restarts, safe, answers)), long: true },
     // The tail does not know that it has been removed from the chain.
     violating("only-slow", pair, "linearizable", 8, (constants) => ({ ...slow()(constants), reads: "anywhere" })),
-    holds("only-slow-writes", { ...writes, servers: 2 }, claiming(slow(), safe, answers, acknowledges)),
-    { ...holds("only-slow-ordered-reads", pair, claiming(slow(), safe, answers)), long: true },
+    holds("only-slow-writes", { ...writes, servers: 2 }, modelWith(slow(), safe, answers, acknowledges)),
+    { ...holds("only-slow-ordered-reads", pair, modelWith(slow(), safe, answers)), long: true },
     holds(
       "only-slow-in-any-order",
       { ...writes, servers: 2 },
-      claiming(slow(unordered()), safe, answers, acknowledges),
+      modelWith(slow(unordered()), safe, answers, acknowledges),
     ),
     // s1 is wrongly removed, so s2 acknowledges a write alone, and then loses it.
     violating(
@@ -289,45 +289,45 @@ export const chainReplicationSuite: Suite = suite({
       ...holds(
         "slow-and-stops-3",
         { ...writes, failures: 2 },
-        claiming(suspicionAnd("crashStop", ["s2"]), safe, keeps),
+        modelWith(suspicionAnd("crashStop", ["s2"]), safe, keeps),
       ),
       long: true,
     },
     fuzzed(
       "slow-and-restarts-3",
       { ...writes, failures: 2 },
-      claiming(({ servers }) => suspicionAnd("crashRecovery", names("s", servers)), safe, keeps),
+      modelWith(({ servers }) => suspicionAnd("crashRecovery", names("s", servers)), safe, keeps),
       { walks: 100, depth: 100 },
       "wrongSuspicions + crashRecovery",
     ),
-    holds("counter-stops", pairWrites, claiming(counts, safe, answers)),
+    holds("counter-stops", pairWrites, modelWith(counts, safe, answers)),
     covering(
-      holds("client-restarts", pairWrites, claiming(clientRestarts, safe, finish)),
+      holds("client-restarts", pairWrites, modelWith(clientRestarts, safe, finish)),
       "clientRestart + crashRecovery",
     ),
     covering(
-      holds("head-fails-after-join", pairWrites, claiming(afterJoin, safe, answers)),
+      holds("head-fails-after-join", pairWrites, modelWith(afterJoin, safe, answers)),
       "join + crashStop",
       "join + crashRecovery",
     ),
     covering(
-      holds("joiner-restarts", pairWrites, claiming(joinerRestarts, safe, answers, members)),
+      holds("joiner-restarts", pairWrites, modelWith(joinerRestarts, safe, answers, members)),
       "join + crashRecovery",
     ),
     covering(
       holds(
         "middle-joiner-restarts",
         { ...writes, servers: 4 },
-        omitting(claiming(middleJoinerRestarts, safe, acknowledges), "forgetsSent", "nobodyWaits"),
+        omitting(modelWith(middleJoinerRestarts, safe, acknowledges), "forgetsSent", "nobodyWaits"),
       ),
       "join + crashRecovery",
     ),
     covering(
-      holds("middle-stops-during-join", base, claiming(middleStopsDuringJoin, safe)),
+      holds("middle-stops-during-join", base, modelWith(middleStopsDuringJoin, safe)),
       "localReads + join + crashStop",
     ),
     covering(
-      holds("joins-and-stops-4", { ...writes, servers: 4 }, claiming(joining, safe, acknowledges, members)),
+      holds("joins-and-stops-4", { ...writes, servers: 4 }, modelWith(joining, safe, acknowledges, members)),
       "join + crashStop",
     ),
     {
@@ -335,7 +335,7 @@ export const chainReplicationSuite: Suite = suite({
         holds(
           "joins-and-two-stop-4",
           { ...writes, servers: 4, failures: 2 },
-          claiming(joining, safe, acknowledges, members),
+          modelWith(joining, safe, acknowledges, members),
         ),
         "join + crashStop",
       ),
@@ -344,14 +344,14 @@ export const chainReplicationSuite: Suite = suite({
     fuzzed(
       "all-crashes-5",
       five,
-      omitting(claiming(allFaults("anywhere"), safe, finish, acknowledges, members), "mayAnswerAll"),
+      omitting(modelWith(allFaults("anywhere"), safe, finish, acknowledges, members), "mayAnswerAll"),
       { walks: 10, depth: 400 },
       ...bothModes.map((name) => `localReads + ${name}`),
     ),
     fuzzed(
       "all-faults-5",
       five,
-      omitting(claiming(allFaults("asUpdates"), safe, finish), "mayAnswerAll"),
+      omitting(modelWith(allFaults("asUpdates"), safe, finish), "mayAnswerAll"),
       { walks: 20, depth: 400 },
       ...everyPair(...bothModes, "wrongSuspicions"),
     ),

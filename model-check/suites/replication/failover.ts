@@ -191,7 +191,7 @@ const yields: PropertySet = (
   deafServerYields: eventuallyAlways(({ state }: any) => !state.manager.view.members.includes(deaf)),
 })
 
-const { broken, claiming, violating } = configurationRows(services, [safe, copied, answers, stableLeader, yields], {})
+const { broken, modelWith, violating } = configurationRows(services, [safe, copied, answers, stableLeader, yields], {})
 
 type Missing = ReadonlyArray<keyof Safeguards>
 
@@ -276,64 +276,64 @@ export const failoverSuite: Suite = suite({
     },
   },
   configurations: [
-    holds("stops", reads, claiming(stops(), safe, copied, answers)),
-    holds("restarts", base, claiming(restarts, safe, copied, answers, viewInvariants)),
-    holds("only-slow", reads, claiming(slow(), safe, copied, answers)),
+    holds("stops", reads, modelWith(stops(), safe, copied, answers)),
+    holds("restarts", base, modelWith(restarts, safe, copied, answers, viewInvariants)),
+    holds("only-slow", reads, modelWith(slow(), safe, copied, answers)),
     holds(
       "two-replicas-stop",
       { ...base, servers: 3 },
-      claiming(stops(), safe, copied, answers, viewInvariants, moved),
+      modelWith(stops(), safe, copied, answers, viewInvariants, moved),
     ),
-    holds("two-of-three-stop", { ...twice, servers: 3 }, claiming(stops(), safe, copied, answers)),
-    holds("two-replicas-slow", { ...base, servers: 3 }, claiming(slow(), safe, copied, answers, viewInvariants)),
+    holds("two-of-three-stop", { ...twice, servers: 3 }, modelWith(stops(), safe, copied, answers)),
+    holds("two-replicas-slow", { ...base, servers: 3 }, modelWith(slow(), safe, copied, answers, viewInvariants)),
     // s1 is wrongly removed, so s2 acknowledges a write alone, and then loses it.
     violating("slow-and-restarts", twice, "keepsAcknowledged", 8, suspicionAnd("crashRecovery", ["s2"])),
-    holds("slow-and-stops-3", { ...twice, servers: 3 }, claiming(suspicionAnd("crashStop", ["s2"]), safe, copied)),
+    holds("slow-and-stops-3", { ...twice, servers: 3 }, modelWith(suspicionAnd("crashStop", ["s2"]), safe, copied)),
     fuzzed(
       "slow-and-restarts-3",
       { ...twice, servers: 3 },
-      claiming(({ servers }) => suspicionAnd("crashRecovery", names("s", servers)), safe, copied),
+      modelWith(({ servers }) => suspicionAnd("crashRecovery", names("s", servers)), safe, copied),
       { walks: 100, depth: 100 },
       "wrongSuspicions + crashRecovery",
     ),
-    holds("moved-twice", { ...switchover, promotions: 2 }, claiming({}, safe, copied, answers, viewInvariants, moved)),
+    holds("moved-twice", { ...switchover, promotions: 2 }, modelWith({}, safe, copied, answers, viewInvariants, moved)),
     holds(
       "moved-and-stops",
       { ...switchover, failures: 1 },
-      claiming(stops(), safe, copied, answers, viewInvariants, moved),
+      modelWith(stops(), safe, copied, answers, viewInvariants, moved),
     ),
-    holds("moved-and-slow", { ...switchover, failures: 1 }, claiming(slow(), safe, copied, answers)),
+    holds("moved-and-slow", { ...switchover, failures: 1 }, modelWith(slow(), safe, copied, answers)),
     holds(
       "state-in-chunks",
       base,
-      claiming((constants) => ({ ...restarts(constants), chunkLength: 100 }), safe, copied, answers),
+      modelWith((constants) => ({ ...restarts(constants), chunkLength: 100 }), safe, copied, answers),
     ),
-    holds("moved-to-joining", switchoverToSpare, claiming({}, safe, copied, answers, viewInvariants)),
+    holds("moved-to-joining", switchoverToSpare, modelWith({}, safe, copied, answers, viewInvariants)),
 
-    holds("idle-moved-and-restarts", idle, claiming(restarts, safe, copied, viewInvariants)),
-    holds("idle-moved-and-slow", { ...idle, servers: 1, spares: 1 }, claiming(slow(), safe, copied, viewInvariants)),
+    holds("idle-moved-and-restarts", idle, modelWith(restarts, safe, copied, viewInvariants)),
+    holds("idle-moved-and-slow", { ...idle, servers: 1, spares: 1 }, modelWith(slow(), safe, copied, viewInvariants)),
 
-    holds("counter-stops", base, claiming(counts, safe, copied, answers)),
+    holds("counter-stops", base, modelWith(counts, safe, copied, answers)),
     covering(
-      holds("client-restarts", base, claiming(clientRestarts, safe, finish)),
+      holds("client-restarts", base, modelWith(clientRestarts, safe, finish)),
       "clientRestart + crashRecovery",
     ),
     covering(
-      holds("primary-restarts-after-join", alone, claiming(restartsUnnoticed, safe, copied, answers)),
+      holds("primary-restarts-after-join", alone, modelWith(restartsUnnoticed, safe, copied, answers)),
       "join + crashRecovery",
     ),
-    fuzzed("all-faults-5", five, omitting(claiming(allFaults, safe, copied, finish), "mayAnswerAll"), {
+    fuzzed("all-faults-5", five, omitting(modelWith(allFaults, safe, copied, finish), "mayAnswerAll"), {
       walks: 70,
       depth: 400,
     }, ...everyPair("wrongSuspicions", ...bothDetectors.toSorted())),
     fuzzed(
       "heartbeats-all-crashes",
       { ...five, servers: 3 },
-      omitting(claiming(allFaultsTimed, safe, copied, finish), "mayAnswerAll"),
+      omitting(modelWith(allFaultsTimed, safe, copied, finish), "mayAnswerAll"),
       { walks: 25, depth: 400 },
       ...bothDetectors.map((name) => `heartbeats + ${name}`),
     ),
-    holds("successor-is-dead", idleThree, claiming(restartsAndStops, safe, copied)),
+    holds("successor-is-dead", idleThree, modelWith(restartsAndStops, safe, copied)),
     // Only the new primary learns of a view. If it is dead, its replicas keep watching the old one.
     broken("sabotage-replicas-not-told", idleThree, "regainsCopies", 4, "manager", {
       receive: { Join: (usual) => without(usual(), ({ message, to }) => message.view.members?.indexOf(to) > 0) },
@@ -346,30 +346,30 @@ export const failoverSuite: Suite = suite({
     violating("moved-behind-its-back", switchover, "keepsAcknowledged", 6, {
       without: ["waitsForCopies", "handsOver"],
     }),
-    holds("handed-over", switchover, claiming({ without: ["waitsForCopies"] }, safe, answers, viewInvariants, moved)),
+    holds("handed-over", switchover, modelWith({ without: ["waitsForCopies"] }, safe, answers, viewInvariants, moved)),
     holds(
       "moved-after-copy",
       switchover,
-      claiming({ without: ["handsOver"] }, safe, copied, answers, viewInvariants, moved),
+      modelWith({ without: ["handsOver"] }, safe, copied, answers, viewInvariants, moved),
     ),
 
     // The old primary is re-elected with stale state: patroni/patroni#2787.
     violating("stale-primary-wins", { ...twice, writers: 0 }, "isSuccessor", 5, slow(["comparesViews"])),
-    holds("stale-primary-refused", twice, claiming(slow(), safe, copied, answers)),
+    holds("stale-primary-refused", twice, modelWith(slow(), safe, copied, answers)),
 
     // An isolated primary keeps acknowledging writes: elastic/elasticsearch#14252.
     violating("isolated-primary-answers", base, "mayTakeOver", 4, slow(["waitsForManager"])),
-    holds("isolated-primary-waits", base, claiming(slow(), safe, copied, answers, viewInvariants)),
+    holds("isolated-primary-waits", base, modelWith(slow(), safe, copied, answers, viewInvariants)),
 
     // A server without the state is promoted: rabbitmq/rabbitmq-server#2749.
     violating("moved-to-empty", { ...switchoverToSpare, writers: 0 }, "leadsWithState", 3, {
       without: ["leadsWithState", "handsOver"],
     }),
-    holds("moved-when-complete", switchoverToSpare, claiming({ without: ["handsOver"] }, safe, copied, answers)),
+    holds("moved-when-complete", switchoverToSpare, modelWith({ without: ["handsOver"] }, safe, copied, answers)),
 
     // A replica has missed the latest view, and its promotion is rejected without a reason: valkey-io/valkey#2169.
     violating("never-elected", joins, "nobodyWaits", 6, stops(["tellsRefused"])),
-    holds("elected-when-told", joins, claiming(stops(), safe, copied, answers)),
+    holds("elected-when-told", joins, modelWith(stops(), safe, copied, answers)),
 
     // The primary of the next view still acknowledges requests that the old primary replicates to it.
     violating("not-fenced", base, "keepsAcknowledged", 8, slow(["fences"])),
@@ -377,7 +377,7 @@ export const failoverSuite: Suite = suite({
     holds(
       "heartbeats",
       base,
-      claiming(
+      modelWith(
         (given) => ({ ...withHeartbeats(given), rules: plainHeartbeats }),
         safe,
         copied,
@@ -387,21 +387,21 @@ export const failoverSuite: Suite = suite({
         moved,
       ),
     ),
-    holds("deaf-replica", idleThree, claiming(deafReplica, yields)),
+    holds("deaf-replica", idleThree, modelWith(deafReplica, yields)),
     violating("sabotage-deaf-primary-stays", idleThree, "deafServerYields", 39, {
       ...deafReplica,
       rules: plainHeartbeats,
     }),
-    holds("deaf-primary", idleThree, claiming({ clock: {}, deaf: "s1" }, yields)),
-    holds("deaf-replica-of-two", base, claiming(deafReplica, safe, copied, answers, yields)),
-    holds("deaf-primary-of-two", base, claiming({ clock: {}, deaf: "s1" }, safe, copied, answers, yields)),
-    holds("deaf-joiner", alone, claiming(deafReplica, safe, copied, answers)),
+    holds("deaf-primary", idleThree, modelWith({ clock: {}, deaf: "s1" }, yields)),
+    holds("deaf-replica-of-two", base, modelWith(deafReplica, safe, copied, answers, yields)),
+    holds("deaf-primary-of-two", base, modelWith({ clock: {}, deaf: "s1" }, safe, copied, answers, yields)),
+    holds("deaf-joiner", alone, modelWith(deafReplica, safe, copied, answers)),
     violating("sabotage-deaf-replica-promoted", base, "answers", 51, deafAndUnaware),
     violating("sabotage-deaf-joiner-stays", alone, "answers", 15, deafAndUnaware),
     holds(
       "heartbeats-full",
       base,
-      claiming(withHeartbeats, safe, copied, answers, stableLeader, viewInvariants, moved),
+      modelWith(withHeartbeats, safe, copied, answers, stableLeader, viewInvariants, moved),
     ),
     // A heartbeat comes just too late.
     violating("heartbeats-too-rare", base, "undisturbed", 11, { clock: {}, missing: 1 }),

@@ -49,7 +49,7 @@ const completeness: PropertySet = (system, { servers }) => detects(system, names
 const accuracy: PropertySet = (system, { servers }) => accurate(system, names("s", servers))
 
 const drifting: HeartbeatClock = { rate: { min: 1, max: 2 }, late: 1 }
-const { broken, claiming, violating } = configurationRows(systemOf, [completeness, accuracy], {
+const { broken, modelWith, violating } = configurationRows(systemOf, [completeness, accuracy], {
   faults: { crashStop: { total: 1, of: ["s1"] } },
 })
 
@@ -70,23 +70,23 @@ export const heartbeatSuite: Suite = suite({
     holds(
       "stops",
       { ...base, servers: 2 },
-      claiming({ faults: { crashStop: { total: 1, of: ["s1", "s2"] } } }, completeness, accuracy),
+      modelWith({ faults: { crashStop: { total: 1, of: ["s1", "s2"] } } }, completeness, accuracy),
     ),
     holds(
       "drifting",
       base,
-      claiming({ clock: drifting, faults: { crashStop: { total: 1, of: ["s1"] } } }, completeness, accuracy),
+      modelWith({ clock: drifting, faults: { crashStop: { total: 1, of: ["s1"] } } }, completeness, accuracy),
     ),
-    holds("restarts", base, claiming({ faults: { crashRecovery: { total: 1, of: ["s1"] } } }, completeness)),
+    holds("restarts", base, modelWith({ faults: { crashRecovery: { total: 1, of: ["s1"] } } }, completeness)),
     holds(
       "finer-clocks",
       { ...base, period: 3 },
-      claiming({ ...finer, faults: { crashStop: { total: 1, of: ["s1"] } } }, completeness, accuracy),
+      modelWith({ ...finer, faults: { crashStop: { total: 1, of: ["s1"] } } }, completeness, accuracy),
     ),
     fuzzed(
       "all-faults-5",
       { ...base, servers: 4 },
-      claiming({
+      modelWith({
         clock: { late: 1 },
         faults: {
           crashStop: { total: 1, of: ["s1"] },

@@ -129,7 +129,7 @@ const copies: PropertySet = (system, { failures, servers }) => ({
   ...viewsChange(system, { changes: 2 * failures, views: "views" }),
 })
 
-const { broken, claiming, violating } = configurationRows(services, [safe, answers, copies], {})
+const { broken, modelWith, violating } = configurationRows(services, [safe, answers, copies], {})
 
 /** Servers crash permanently, and the view service detects it. */
 const stops = (network: Network = fifo()) => ({ failures, servers }: Constants): Scenario => ({
@@ -232,22 +232,22 @@ export const primaryBackupSuite: Suite = suite({
   },
   pairwise: { features, progress: completes },
   configurations: [
-    holds("stops", twice, claiming(stops(), safe, answers)),
-    holds("stops-unordered", twice, claiming(stops(unordered()), safe, answers)),
+    holds("stops", twice, modelWith(stops(), safe, answers)),
+    holds("stops-unordered", twice, modelWith(stops(unordered()), safe, answers)),
     // Any message may be redelivered indefinitely, including a copy that the backup has already applied.
-    holds("stops-repeated", twice, claiming(stops(unordered({ duplication: "unbounded" })), safe, answers, copies)),
-    holds("only-slow", base, claiming(slow(), safe, answers)),
-    holds("only-slow-twice", { ...writes, failures: 2 }, claiming(slow(), safe, answers)),
-    { ...holds("only-slow-unordered", base, claiming(slow(unordered()), safe, answers)), long: true },
-    holds("restarts", writes, claiming(restarts, safe, answers, copies)),
-    { ...holds("restarts-read", base, claiming(restarts, safe, answers)), long: true },
-    holds("two-backups-slow", { ...writes, servers: 3 }, claiming(slow(), safe, answers, copies)),
-    holds("two-backups-stop", { ...base, servers: 3 }, claiming(stops(), safe, answers)),
-    holds("two-of-three-stop", { ...writes, servers: 3, failures: 2 }, claiming(stops(), safe, answers)),
+    holds("stops-repeated", twice, modelWith(stops(unordered({ duplication: "unbounded" })), safe, answers, copies)),
+    holds("only-slow", base, modelWith(slow(), safe, answers)),
+    holds("only-slow-twice", { ...writes, failures: 2 }, modelWith(slow(), safe, answers)),
+    { ...holds("only-slow-unordered", base, modelWith(slow(unordered()), safe, answers)), long: true },
+    holds("restarts", writes, modelWith(restarts, safe, answers, copies)),
+    { ...holds("restarts-read", base, modelWith(restarts, safe, answers)), long: true },
+    holds("two-backups-slow", { ...writes, servers: 3 }, modelWith(slow(), safe, answers, copies)),
+    holds("two-backups-stop", { ...base, servers: 3 }, modelWith(stops(), safe, answers)),
+    holds("two-of-three-stop", { ...writes, servers: 3, failures: 2 }, modelWith(stops(), safe, answers)),
     holds(
       "two-of-three-stop-unordered",
       { ...writes, servers: 3, failures: 2 },
-      claiming(stops(unordered()), safe, answers),
+      modelWith(stops(unordered()), safe, answers),
     ),
     // s1 is wrongly removed, so s2 acknowledges a write alone, and then loses it.
     violating(
@@ -260,37 +260,37 @@ export const primaryBackupSuite: Suite = suite({
     holds(
       "slow-and-stops-3",
       { ...writes, servers: 3, failures: 2 },
-      claiming(suspicionAnd("crashStop", ["s2"]), safe),
+      modelWith(suspicionAnd("crashStop", ["s2"]), safe),
     ),
     fuzzed(
       "slow-and-restarts-3",
       { ...writes, servers: 3, failures: 2 },
-      claiming(({ servers }) => suspicionAnd("crashRecovery", names("s", servers)), safe),
+      modelWith(({ servers }) => suspicionAnd("crashRecovery", names("s", servers)), safe),
       { walks: 100, depth: 100 },
       "wrongSuspicions + crashRecovery",
     ),
-    holds("idle-and-slow", { ...idle, servers: 3 }, claiming(slow(), safe, copies)),
-    holds("idle-and-slow-unordered", idle, claiming(slow(unordered()), safe, copies)),
-    holds("state-in-chunks", writes, claiming(inChunks, safe, answers, copies)),
-    holds("restarts-between-chunks", writes, omitting(claiming(joinsInChunks, safe, answers), "mayTakeOver")),
-    holds("counter-stops", writes, claiming(counts, safe, answers)),
+    holds("idle-and-slow", { ...idle, servers: 3 }, modelWith(slow(), safe, copies)),
+    holds("idle-and-slow-unordered", idle, modelWith(slow(unordered()), safe, copies)),
+    holds("state-in-chunks", writes, modelWith(inChunks, safe, answers, copies)),
+    holds("restarts-between-chunks", writes, omitting(modelWith(joinsInChunks, safe, answers), "mayTakeOver")),
+    holds("counter-stops", writes, modelWith(counts, safe, answers)),
     covering(
-      holds("client-restarts", writes, claiming(clientRestarts, safe, finish)),
+      holds("client-restarts", writes, modelWith(clientRestarts, safe, finish)),
       "clientRestart + crashStop",
     ),
     covering(
-      holds("sessions-expire", expiring, claiming(expires, safe, finish)),
+      holds("sessions-expire", expiring, modelWith(expires, safe, finish)),
       "expiry + duplication",
     ),
     covering(
-      holds("primary-fails-after-join", writes, claiming(afterJoin, safe, answers)),
+      holds("primary-fails-after-join", writes, modelWith(afterJoin, safe, answers)),
       "join + crashStop",
       "join + crashRecovery",
     ),
     fuzzed(
       "all-faults-5",
       { ...twice, servers: 5, writers: 2 },
-      omitting(claiming(allFaults, safe, finish), "mayAnswerAll"),
+      omitting(modelWith(allFaults, safe, finish), "mayAnswerAll"),
       { walks: 20, depth: 400 },
       ...everyPair(...Object.keys(features), "duplication", "crashStop", "crashRecovery", "wrongSuspicions"),
     ),

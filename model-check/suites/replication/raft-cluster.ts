@@ -38,7 +38,6 @@ import {
   catchesUp,
   changes,
   changingTwice,
-  claiming,
   clientConduct,
   constants,
   crashing,
@@ -50,6 +49,7 @@ import {
   lemmas,
   linearizability,
   makesProgress,
+  modelWith,
   patience,
   reaching,
   retrying,
@@ -198,20 +198,20 @@ export const raftClusterSuite: Suite = suite({
   },
   pairwise: { features, progress, excluded: { replacement: { violated: "disk-lost" } } },
   configurations: [
-    holds("one-leader", { ...base, requests: 2 }, claiming(repeating, safe)),
-    holds("answered-in-the-end", base, claiming(repeating, answers)),
-    holds("client-seeks", { ...base, terms: [1, 2] }, claiming({ ...repeating, seeking }, safe, leaderDiscovery)),
+    holds("one-leader", { ...base, requests: 2 }, modelWith(repeating, safe)),
+    holds("answered-in-the-end", base, modelWith(repeating, answers)),
+    holds("client-seeks", { ...base, terms: [1, 2] }, modelWith({ ...repeating, seeking }, safe, leaderDiscovery)),
     // The client starts with s1, but s2 leads.
     holds(
       "client-asks-another",
       { ...base, terms: [0, 1] },
-      withDeployedElections((options) => claiming({ ...duplicating, options, seeking }, safe, leaderDiscovery)),
+      withDeployedElections((options) => modelWith({ ...duplicating, options, seeking }, safe, leaderDiscovery)),
     ),
     // A request from before the crash may arrive after a later one, and is then skipped.
     holds(
       "client-crashes",
       { ...base, terms: [1, 0], requests: 2, crashes: 1 },
-      claiming(crashing({ ...duplicating, seeking, of: ["c1"] }), linearizability, leaderDiscovery),
+      modelWith(crashing({ ...duplicating, seeking, of: ["c1"] }), linearizability, leaderDiscovery),
     ),
     // After a hint that led nowhere, the client tries the successor of the hinted server.
     broken("sabotage-hint-cycle", { ...base, terms: [0, 1] }, "escapesHints", 8, "c", {
@@ -227,24 +227,28 @@ export const raftClusterSuite: Suite = suite({
       { forgets: ["reserved"] },
       crashing({ ...duplicating, seeking, of: ["c1"] }),
     ),
-    holds("leader-change", changing, claiming({ timers: simulated }, safe, makesProgress, simulates)),
-    holds("split-vote", { ...base, terms: [1, 1, 1] }, claiming({ timers: simulated }, safe, makesProgress, simulates)),
+    holds("leader-change", changing, modelWith({ timers: simulated }, safe, makesProgress, simulates)),
+    holds(
+      "split-vote",
+      { ...base, terms: [1, 1, 1] },
+      modelWith({ timers: simulated }, safe, makesProgress, simulates),
+    ),
     holds(
       "leads-again",
       { ...base, terms: [3, 2], clients: 2 },
-      claiming({ timers: simulated }, safe, makesProgress, simulates),
+      modelWith({ timers: simulated }, safe, makesProgress, simulates),
     ),
     // Without clients: a leader that sees a later term steps down, and may be re-elected.
-    holds("rivals", { ...elections, terms: [2, 2, 0] }, claiming(watched, safe, lemmas, settled)),
+    holds("rivals", { ...elections, terms: [2, 2, 0] }, modelWith(watched, safe, lemmas, settled)),
     holds(
       "falls-behind",
       { ...changing, requests: 2 },
-      claiming({ isWatched: true, timers: fallingBehind(2) }, safe, lemmas, makesProgress, catchesUp),
+      modelWith({ isWatched: true, timers: fallingBehind(2) }, safe, lemmas, makesProgress, catchesUp),
     ),
     holds(
       "falls-behind-snapshot",
       { ...changing, requests: 2 },
-      claiming(
+      modelWith(
         { isWatched: true, takesSnapshots: true, timers: fallingBehind(2) },
         safe,
         lemmas,
@@ -252,37 +256,37 @@ export const raftClusterSuite: Suite = suite({
         catchesUp,
       ),
     ),
-    holds("repeated", { ...base, terms: [1, 2] }, claiming({ ...repeating, isWatched: true }, safe, lemmas)),
+    holds("repeated", { ...base, terms: [1, 2] }, modelWith({ ...repeating, isWatched: true }, safe, lemmas)),
     holds(
       "later-log-leads",
       { ...base, terms: [4, 0, 0] },
-      claiming({ ...watched, past: diverged, timers: awaitingLeader }, safe, lemmas, settled, makesProgress),
+      modelWith({ ...watched, past: diverged, timers: awaitingLeader }, safe, lemmas, settled, makesProgress),
     ),
     holds(
       "longer-log-leads",
       { ...base, terms: [0, 4, 0] },
-      claiming({ ...watched, past: diverged, timers: awaitingLeader }, safe, lemmas, settled, makesProgress),
+      modelWith({ ...watched, past: diverged, timers: awaitingLeader }, safe, lemmas, settled, makesProgress),
     ),
     holds(
       "logs-differ",
       { ...withoutClients, terms: [4, 4, 4] },
-      claiming({ ...watched, past: diverged }, safe, lemmas, settled),
+      modelWith({ ...watched, past: diverged }, safe, lemmas, settled),
     ),
     holds(
       "candidate-behind",
       { ...withoutClients, terms: [0, 1, 0] },
-      claiming({ ...watched, past: { s1: ahead, s3: ahead } }, safe, lemmas, settled),
+      modelWith({ ...watched, past: { s1: ahead, s3: ahead } }, safe, lemmas, settled),
     ),
     holds(
       "crash-repeated",
       { ...base, terms: [2, 0], crashes: 1 },
-      claiming(crashing({ ...repeating, isWatched: true, of: ["s1"], timers: (model) => model }), safe, lemmas),
+      modelWith(crashing({ ...repeating, isWatched: true, of: ["s1"], timers: (model) => model }), safe, lemmas),
     ),
     holds(
       "answer-lost",
       { ...base, terms: [1] },
       withDeployedElections((options) =>
-        claiming(
+        modelWith(
           { options, network: fifo({ loss: 1 }), seeking, timers: retrying },
           linearizability,
           leaderDiscovery,
@@ -293,27 +297,27 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "snapshot-repeated",
       { ...base, terms: [3, 0, 0] },
-      claiming({ ...repeating, isWatched: true, takesSnapshots: true, past: compacted }, safe, lemmas),
+      modelWith({ ...repeating, isWatched: true, takesSnapshots: true, past: compacted }, safe, lemmas),
     ),
     holds(
       "snapshot-late",
       { ...withoutClients, terms: [3, 4, 0] },
-      claiming({ ...repeating, isWatched: true, past: compacted }, safe, lemmas),
+      modelWith({ ...repeating, isWatched: true, past: compacted }, safe, lemmas),
     ),
     holds(
       "entries-repeated",
       { ...base, terms: [1, 0], requests: 2 },
-      claiming({ ...duplicating, isWatched: true, takesSnapshots: true }, safe, lemmas),
+      modelWith({ ...duplicating, isWatched: true, takesSnapshots: true }, safe, lemmas),
     ),
     holds(
       "terms-repeated",
       { ...withoutClients, terms: [3, 2] },
-      claiming({ ...duplicating, isWatched: true }, safe, lemmas),
+      modelWith({ ...duplicating, isWatched: true }, safe, lemmas),
     ),
     holds(
       "members-compacted",
       { ...withoutClients, terms: [2, 2] },
-      claiming(
+      modelWith(
         { ...watched, ...withoutLearners, members: ["s1"], changes: 2, takesSnapshots: true, timers: changingTwice },
         safe,
         lemmas,
@@ -324,7 +328,7 @@ export const raftClusterSuite: Suite = suite({
       "client-waits",
       { ...base, terms: [1], requests: 3 },
       withDeployedElections((options) =>
-        claiming(
+        modelWith(
           { ...duplicating, options, isWatched: true, clock: {}, seeking: { numbers: 2, retryTimeout: 3 } },
           linearizability,
           leaderDiscovery,
@@ -332,25 +336,25 @@ export const raftClusterSuite: Suite = suite({
         )
       ),
     ),
-    holds("crash", { ...base, terms: [2, 0, 0], crashes: 1 }, claiming(crashing(), safe, makesProgress)),
-    holds("lost", { ...base }, claiming({ ...watched, network: fifo({ loss: 1 }) }, safe, lemmas)),
+    holds("crash", { ...base, terms: [2, 0, 0], crashes: 1 }, modelWith(crashing(), safe, makesProgress)),
+    holds("lost", { ...base }, modelWith({ ...watched, network: fifo({ loss: 1 }) }, safe, lemmas)),
     {
       ...holds(
         "snapshots-leader-change",
         changing,
-        claiming({ takesSnapshots: true, timers: lazyHeartbeats }, safe, makesProgress),
+        modelWith({ takesSnapshots: true, timers: lazyHeartbeats }, safe, makesProgress),
       ),
       long: true,
     },
     holds(
       "snapshots",
       { ...base, terms: [2, 0, 0], crashes: 1 },
-      claiming(crashing({ takesSnapshots: true }), safe, makesProgress),
+      modelWith(crashing({ takesSnapshots: true }), safe, makesProgress),
     ),
     holds(
       "joins",
       base,
-      claiming(
+      modelWith(
         { ...watched, ...withoutLearners, members: ["s1", "s2"], changes: 1 },
         safe,
         lemmas,
@@ -361,29 +365,29 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "leaves",
       { ...withoutClients, terms: [1, 0, 0] },
-      claiming({ ...watched, ...withoutLearners, changes: 2 }, safe, lemmas, changes, makesProgress),
+      modelWith({ ...watched, ...withoutLearners, changes: 2 }, safe, lemmas, changes, makesProgress),
     ),
     holds(
       "every-tick",
       { ...withoutClients, terms: [1] },
-      withDeployedElections((options) => claiming({ options, clock: {} }, safe, timerDurations)),
+      withDeployedElections((options) => modelWith({ options, clock: {} }, safe, timerDurations)),
     ),
     holds(
       "members-change",
       withoutClients,
-      claiming({ ...withoutLearners, changes: 2, timers: lazyHeartbeats }, safe, changes),
+      modelWith({ ...withoutLearners, changes: 2, timers: lazyHeartbeats }, safe, changes),
     ),
     covering(
       holds(
         "leader-crashes",
         { ...changing, crashes: 1 },
-        claiming(crashing({ of: ["s1"], timers: afterCrash }), safe, makesProgress),
+        modelWith(crashing({ of: ["s1"], timers: afterCrash }), safe, makesProgress),
       ),
       "leaderChange + crashRecovery",
     ),
     {
       ...covering(
-        holds("crash-two-candidates", { ...changing, crashes: 1 }, claiming(crashing(), safe, makesProgress)),
+        holds("crash-two-candidates", { ...changing, crashes: 1 }, modelWith(crashing(), safe, makesProgress)),
         "leaderChange + crashRecovery",
       ),
       long: true,
@@ -392,7 +396,7 @@ export const raftClusterSuite: Suite = suite({
       ...holds(
         "three-terms-crash",
         { ...base, terms: [3, 0, 0], requests: 2, crashes: 1 },
-        claiming(crashing(), safe, makesProgress, usesAll),
+        modelWith(crashing(), safe, makesProgress, usesAll),
       ),
       long: true,
     },
@@ -401,7 +405,7 @@ export const raftClusterSuite: Suite = suite({
         "three-terms-crash-two-candidates",
         { ...base, terms: [3, 1, 0], requests: 2, crashes: 1 },
         // The largest search has only the rules of figure 2, which keep it within the nightly run.
-        claiming(crashing({ options: basicRaft }), safe, makesProgress, usesAll),
+        modelWith(crashing({ options: basicRaft }), safe, makesProgress, usesAll),
       ),
       long: true,
     },
@@ -409,7 +413,7 @@ export const raftClusterSuite: Suite = suite({
       ...holds(
         "crash-repeated-3",
         { ...base, terms: [2, 0, 0], crashes: 1 },
-        claiming(duplicatingAndCrashing, safe, usesAll),
+        modelWith(duplicatingAndCrashing, safe, usesAll),
       ),
       long: true,
     },
@@ -417,7 +421,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "removed-leader-crashes",
       selfRemoval,
-      claiming(
+      modelWith(
         crashing({ of: ["s1"], changes: 1, isWatched: true }),
         safe,
         lemmas,
@@ -433,7 +437,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "pre-vote",
       { ...withoutClients, terms: [2, 2, 0] },
-      claiming(
+      modelWith(
         { isWatched: true, options: extended, timers: longTimeouts },
         safe,
         lemmas,
@@ -446,20 +450,20 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "pre-vote-repeated",
       { ...withoutClients, terms: [1, 2] },
-      claiming({ ...duplicating, isWatched: true, options: extended }, safe, lemmas, reaching({ mayPreVote })),
+      modelWith({ ...duplicating, isWatched: true, options: extended }, safe, lemmas, reaching({ mayPreVote })),
     ),
     holds(
       "pre-vote-logs-differ",
       { ...withoutClients, terms: [4, 4, 4] },
       withDeployedElections(
-        (options) => claiming({ isWatched: true, past: diverged, options, timers: longTimeouts }, safe, lemmas),
+        (options) => modelWith({ isWatched: true, past: diverged, options, timers: longTimeouts }, safe, lemmas),
         { preVote: true },
       ),
     ),
     holds(
       "removed-server",
       { ...withoutClients, terms: [1, 0, 2] },
-      claiming(
+      modelWith(
         removedServer,
         safe,
         stable,
@@ -469,16 +473,16 @@ export const raftClusterSuite: Suite = suite({
         }),
       ),
     ),
-    holds("check-quorum", changing, claiming(deafLeader, safe, served)),
+    holds("check-quorum", changing, modelWith(deafLeader, safe, served)),
     holds(
       "random-timeouts",
       { ...withoutClients, terms: [3, 3] },
-      claiming(inLockstep(5), safe, elects, reaching({ mayLead: ({ role }) => role._tag === "Leader" })),
+      modelWith(inLockstep(5), safe, elects, reaching({ mayLead: ({ role }) => role._tag === "Leader" })),
     ),
     holds(
       "learner-joins",
       { ...base, terms: [1, 0] },
-      claiming(
+      modelWith(
         { isWatched: true, members: ["s1"], changes: 1, options: extended, timers: longTimeouts },
         safe,
         lemmas,
@@ -489,12 +493,12 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "learner-unreachable",
       { ...base, terms: [1, 0] },
-      claiming(unreachableJoiner(true), safe, served, reaching({ mayLearn })),
+      modelWith(unreachableJoiner(true), safe, served, reaching({ mayLearn })),
     ),
     holds(
       "batches",
       { ...base, terms: [2, 0] },
-      claiming(
+      modelWith(
         { ...limited, past: { ...lagging, s1: { term: 1, votedFor: "s1", log: [1, 1, 1] } }, timers: awaitingLeader },
         safe,
         lemmas,
@@ -506,7 +510,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "chunks-repeated",
       { ...withoutClients, terms: [2, 0] },
-      claiming(
+      modelWith(
         { ...duplicating, ...limited, options: { ...limited.options, ...resending }, past: lagging },
         safe,
         lemmas,
@@ -517,7 +521,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "chunks-crash",
       { ...base, terms: [2, 0], crashes: 1 },
-      claiming(
+      modelWith(
         crashing({ ...limited, of: ["s2"], past: lagging, timers: awaitingLeader }),
         safe,
         lemmas,
@@ -530,7 +534,7 @@ export const raftClusterSuite: Suite = suite({
       holds(
         "automatic-snapshots",
         { ...base, terms: [2, 0], requests: 2, crashes: 1 },
-        claiming(
+        modelWith(
           crashing({ isWatched: true, options: { limits: { snapshotEntries: 1 } } }),
           safe,
           lemmas,
@@ -542,7 +546,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "client-redirected",
       { ...base, terms: [0, 1] },
-      claiming(
+      modelWith(
         { ...duplicating, isWatched: true, seeking: { ...seeking, hints: true } },
         safe,
         clientConduct,
@@ -555,7 +559,7 @@ export const raftClusterSuite: Suite = suite({
         "session-expires",
         { ...base, terms: [1], clients: 2 },
         withDeployedElections((options) =>
-          claiming({ ...duplicating, seeking, options: { ...options, maxSessions: 1 } }, safeIfSkipped)
+          modelWith({ ...duplicating, seeking, options: { ...options, maxSessions: 1 } }, safeIfSkipped)
         ),
       ),
       "sessionExpiry",
@@ -565,7 +569,7 @@ export const raftClusterSuite: Suite = suite({
       "announced-client-crashes",
       { ...base, terms: [1], crashes: 1 },
       withDeployedElections((options) =>
-        claiming(
+        modelWith(
           crashing({ ...duplicating, options, of: ["c1"] }),
           safeIfSkipped,
           reaching({
@@ -669,7 +673,7 @@ export const raftClusterSuite: Suite = suite({
       crashing({ of: ["s3"] }),
     ),
     violating("disk-lost", elections, "electionSafety", 8, { faults: { replacement: { total: 1, of: ["s3"] } } }),
-    holds("four-servers-vote", twoElections, claiming(watched, safe, lemmas)),
+    holds("four-servers-vote", twoElections, modelWith(watched, safe, lemmas)),
     broken(
       "sabotage-stale-vote-counted",
       twoElections,
@@ -683,33 +687,33 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "rejections-repeated",
       { ...base, terms: [1, 0], requests: 2 },
-      claiming({ ...duplicating, options: despiteRedelivery, isWatched: true, takesSnapshots: true }, safe, lemmas),
+      modelWith({ ...duplicating, options: despiteRedelivery, isWatched: true, takesSnapshots: true }, safe, lemmas),
     ),
     holds(
       "no-op-repeated",
       { ...base, terms: [1, 2] },
-      claiming({ ...duplicating, options: { ...resending, leaderNoOp: true }, isWatched: true }, safe, lemmas),
+      modelWith({ ...duplicating, options: { ...resending, leaderNoOp: true }, isWatched: true }, safe, lemmas),
     ),
     holds(
       "defaults-later-log-leads",
       { ...base, terms: [4, 0, 0] },
-      claiming({ ...deployed, past: diverged }, safe, lemmas, settled, makesProgress),
+      modelWith({ ...deployed, past: diverged }, safe, lemmas, settled, makesProgress),
     ),
     holds(
       "defaults-longer-log-leads",
       { ...base, terms: [0, 4, 0] },
-      claiming({ ...deployed, past: diverged }, safe, lemmas, settled, makesProgress),
+      modelWith({ ...deployed, past: diverged }, safe, lemmas, settled, makesProgress),
     ),
-    holds("defaults-lost", base, claiming({ ...deployed, network: fifo({ loss: 1 }) }, safe, lemmas)),
+    holds("defaults-lost", base, modelWith({ ...deployed, network: fifo({ loss: 1 }) }, safe, lemmas)),
     holds(
       "defaults-joins",
       base,
-      claiming({ ...deployed, members: ["s1", "s2"], changes: 1 }, safe, lemmas, changes, makesProgress),
+      modelWith({ ...deployed, members: ["s1", "s2"], changes: 1 }, safe, lemmas, changes, makesProgress),
     ),
     holds(
       "defaults-chunks-crash",
       { ...base, terms: [2, 0], crashes: 1 },
-      claiming(
+      modelWith(
         crashing({ ...deployedAndLimited, of: ["s2"], past: lagging }),
         safe,
         lemmas,
@@ -721,7 +725,7 @@ export const raftClusterSuite: Suite = suite({
     holds(
       "defaults-snapshots",
       { ...base, terms: [2, 0], requests: 2, crashes: 1 },
-      claiming(crashing({ ...deployed, takesSnapshots: true }), safe, lemmas, makesProgress, usesAll),
+      modelWith(crashing({ ...deployed, takesSnapshots: true }), safe, lemmas, makesProgress, usesAll),
     ),
     ...withDefaultOptions,
     ...withSlowLinks,

@@ -195,7 +195,7 @@ const contested: PropertySet = ({ reachable }) => ({
   }),
 })
 
-const { broken, claiming, violating } = configurationRows(clusters, [safe, leased, makesProgress, oldest], {})
+const { broken, modelWith, violating } = configurationRows(clusters, [safe, leased, makesProgress, oldest], {})
 
 const sabotage = raftReadsSabotage(object)
 
@@ -349,57 +349,57 @@ export const raftReadsSuite: Suite = suite({
   },
   pairwise: { features, progress },
   configurations: [
-    holds("asks-each-time", { terms: [1, 0, 0], writes: 1, reads: 2 }, claiming({}, safe, makesProgress)),
+    holds("asks-each-time", { terms: [1, 0, 0], writes: 1, reads: 2 }, modelWith({}, safe, makesProgress)),
     holds(
       "asks-once-in-a-while",
       { terms: [1, 0, 0], writes: 0, reads: 2 },
-      claiming({ clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress),
+      modelWith({ clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress),
     ),
     // A single server needs no confirmations.
     holds(
       "alone",
       { terms: [1], writes: 0, reads: 2 },
       withDeployedElections((options) =>
-        claiming({ options, clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress)
+        modelWith({ options, clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress)
       ),
     ),
     holds(
       "two-readers",
       { terms: [1, 0], writes: 0, reads: 1 },
-      claiming({ ...watched, readers: 2 }, safe, lemmas, makesProgress),
+      modelWith({ ...watched, readers: 2 }, safe, lemmas, makesProgress),
     ),
-    holds("takes-over", { ...readOnly, terms: [1, 2] }, claiming({ ...watched, network: unordered() }, safe, lemmas)),
+    holds("takes-over", { ...readOnly, terms: [1, 2] }, modelWith({ ...watched, network: unordered() }, safe, lemmas)),
     holds(
       "leads-again",
       { ...readOnly, terms: [3, 2] },
-      claiming({ ...watched, network: unordered(), timers: interrupted }, safe, lemmas),
+      modelWith({ ...watched, network: unordered(), timers: interrupted }, safe, lemmas),
     ),
-    holds("replaced", { ...base, reads: 2 }, claiming({ ...watched, timers: replaced }, unanswered, lemmas)),
+    holds("replaced", { ...base, reads: 2 }, modelWith({ ...watched, timers: replaced }, unanswered, lemmas)),
     holds(
       "short-lease",
       { terms: [1, 0], writes: 0, reads: 2 },
-      claiming({ ...watched, clock: {}, lease: 1, election: 3 }, safe, leased, lemmas, singleRound, timerDurations),
+      modelWith({ ...watched, clock: {}, lease: 1, election: 3 }, safe, leased, lemmas, singleRound, timerDurations),
     ),
     holds(
       "loyal",
       { ...readOnly, terms: [2, 3] },
-      claiming({ ...watched, clock: {}, lease: 2 }, safe, leased, lemmas, timerDurations),
+      modelWith({ ...watched, clock: {}, lease: 2 }, safe, leased, lemmas, timerDurations),
     ),
-    holds("asks", base, claiming({ timers: inTurn }, safe, makesProgress)),
-    holds("lease", readOnly, claiming({ ...drifting, timers: inTurn }, safe, leased)),
+    holds("asks", base, modelWith({ timers: inTurn }, safe, makesProgress)),
+    holds("lease", readOnly, modelWith({ ...drifting, timers: inTurn }, safe, leased)),
     {
       ...holds(
         "lease-read",
         { ...base, reads: 2 },
-        claiming({ clock: {}, lease: 2, election: 2, timers: writeInTurn }, safe, leased),
+        modelWith({ clock: {}, lease: 2, election: 2, timers: writeInTurn }, safe, leased),
       ),
       long: true,
     },
-    holds("under-load", { ...readOnly, terms: [1, 0, 0] }, claiming(underLoad, linearizable, oldest, overlapping)),
+    holds("under-load", { ...readOnly, terms: [1, 0, 0] }, modelWith(underLoad, linearizable, oldest, overlapping)),
     holds(
       "two-readers-lease",
       { ...readOnly, terms: [1, 0] },
-      claiming(
+      modelWith(
         { ...watched, readers: 2, clock: {}, lease: 2, network: unordered() },
         safe,
         leased,
@@ -408,13 +408,13 @@ export const raftReadsSuite: Suite = suite({
       ),
     ),
     covering(
-      holds("members-shrink", { ...readOnly, terms: [1, 0] }, claiming(shrinking, safe, makesProgress)),
+      holds("members-shrink", { ...readOnly, terms: [1, 0] }, modelWith(shrinking, safe, makesProgress)),
       "membership",
     ),
     fuzzed(
       "lease-all-faults-3",
       { terms: [50, 50, 50], writes: 5, reads: 10 },
-      claiming(
+      modelWith(
         {
           clock: {},
           election: 4,
@@ -435,7 +435,7 @@ export const raftReadsSuite: Suite = suite({
     fuzzed(
       "everything-5",
       { terms: [4, 4, 4, 4, 4], writes: 3, reads: 4 },
-      claiming(
+      modelWith(
         {
           clock: {},
           election: 4,
@@ -471,7 +471,7 @@ export const raftReadsSuite: Suite = suite({
       sabotage.readStranded,
       shrinking,
     ),
-    holds("lease-restart", readOnly, claiming(restarting, safe, leased, contested)),
+    holds("lease-restart", readOnly, modelWith(restarting, safe, leased, contested)),
     broken("sabotage-lease-forgotten", readOnly, "leaseIsExclusive", 28, "s", sabotage.leaseForgotten, restarting),
     // This lease would be safe without drift.
     violating("clocks-apart", readOnly, "leaseIsExclusive", 21, { ...tooLong, timers: inTurn }),

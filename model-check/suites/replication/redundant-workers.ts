@@ -54,7 +54,7 @@ const completion = (system: Task, { workers }: Constants) => ({
   inTheEnd: taskEventuallyDone(system, names("w", workers)),
 })
 
-const { broken, claiming, violating } = configurationRows(task, [once, completion], {})
+const { broken, modelWith, violating } = configurationRows(task, [once, completion], {})
 
 const base = { workers: 2, keyOf: "task", attempts: 1, crashes: 0 } as const
 
@@ -80,15 +80,15 @@ export const redundantWorkersSuite: Suite = suite({
       Object.keys(after.isDone).some((worker) => after.isDone[worker] && !before.isDone[worker]),
   },
   configurations: [
-    holds("same-key", base, claiming({}, once, supervision, completion)),
-    holds("crashes", { ...base, attempts: 3, crashes: 2 }, claiming({ loss: 1, duplication: 1 }, once, supervision)),
-    holds("one-crash", { ...base, attempts: 2, crashes: 1 }, claiming({ loss: 1 }, once, supervision)),
+    holds("same-key", base, modelWith({}, once, supervision, completion)),
+    holds("crashes", { ...base, attempts: 3, crashes: 2 }, modelWith({ loss: 1, duplication: 1 }, once, supervision)),
+    holds("one-crash", { ...base, attempts: 2, crashes: 1 }, modelWith({ loss: 1 }, once, supervision)),
     // Under unbounded loss, each worker retries until it learns that the task is done.
-    holds("lossy", base, claiming(lossy, once, completion)),
+    holds("lossy", base, modelWith(lossy, once, completion)),
     fuzzed(
       "all-faults-5",
       { ...base, workers: 4, attempts: 3, crashes: 2 },
-      claiming({ loss: 2, duplication: 2 }, once, supervision),
+      modelWith({ loss: 2, duplication: 2 }, once, supervision),
       { walks: 100, depth: 100 },
       "retry + loss + duplication + crashRecovery",
     ),

@@ -44,7 +44,7 @@ const ends: PropertySet = (system, constants) => ({
   ends: sagaEnds(system, ordersOf(constants), (order) => [outcomeOf(constants)(order)]),
 })
 
-const { broken, claiming, violating } = configurationRows(shop, [safety, ends], {})
+const { broken, modelWith, violating } = configurationRows(shop, [safety, ends], {})
 
 /** Services crash and recover without bound, one at a time. */
 const crashes: Scenario = { faults: { crashRecovery: { total: "unbounded", maxConcurrent: 1 } } }
@@ -69,18 +69,18 @@ export const choreographedSagaSuite: Suite = suite({
   constants: orderConstants,
   pairwise: { features: { compensation: hasCompensated }, progress: sagaEnded },
   configurations: [
-    holds("all-done", accepted, claiming({ network: unordered() }, safety, ends)),
-    holds("crashes", refused, claiming(crashes, safety, ends)),
-    holds("crashes-accepted", accepted, claiming({ ...crashes, hasPivot: true }, safety, ends)),
-    holds("two-orders", { ...refused, orders: 2 }, claiming(crashes, safety)),
+    holds("all-done", accepted, modelWith({ network: unordered() }, safety, ends)),
+    holds("crashes", refused, modelWith(crashes, safety, ends)),
+    holds("crashes-accepted", accepted, modelWith({ ...crashes, hasPivot: true }, safety, ends)),
+    holds("two-orders", { ...refused, orders: 2 }, modelWith(crashes, safety)),
     fuzzed(
       "all-faults",
       { ...refused, orders: 5 },
-      claiming({ network: unordered({ duplication: 2 }), faults: { crashRecovery: 2 } }, safety, ends),
+      modelWith({ network: unordered({ duplication: 2 }), faults: { crashRecovery: 2 } }, safety, ends),
       { walks: 60, depth: 150 },
       "compensation + duplication + crashRecovery",
     ),
-    holds("step-throws", refused, claiming({ ...crashes, throws: true }, safety, ends)),
+    holds("step-throws", refused, modelWith({ ...crashes, throws: true }, safety, ends)),
     holds<OrderConstants>("lock-on-fifo", { ...accepted, orders: 2 }, lockOnFifo(true)),
     violated<OrderConstants>(
       "sabotage-waiting-blocks-channel",

@@ -90,7 +90,7 @@ const ends = (system: Breaker, { callers }: Constants) => ({ callsEnd: callsEnd(
 const recovers = (system: Breaker, { outages }: Constants) => boundedOutages(system, outages)
 const hasReason = (system: Breaker) => ({ opensForAReason: opensOnlyDuringOutage(system) })
 
-const { broken, claiming, violating } = configurationRows(breaker, [always, closes, ends, hasReason], {})
+const { broken, modelWith, violating } = configurationRows(breaker, [always, closes, ends, hasReason], {})
 
 const base = { callers: 1, calls: 2, failures: 1, outages: 0 }
 
@@ -165,18 +165,18 @@ export const circuitBreakerSuite: Suite = suite({
     progress: callEnded,
   },
   configurations: [
-    holds("somebody-calls", base, claiming({ ...unboundedCalls, isDue: true }, always, timerDurations, closes, ends)),
-    holds("two-callers", { ...base, callers: 2 }, claiming({}, always, passes, ends)),
+    holds("somebody-calls", base, modelWith({ ...unboundedCalls, isDue: true }, always, timerDurations, closes, ends)),
+    holds("two-callers", { ...base, callers: 2 }, modelWith({}, always, passes, ends)),
     holds(
       "two-failures",
       { ...base, calls: 4, failures: 2, outages: 1 },
-      claiming({ network: unordered({ loss: 1 }) }, always, recovers),
+      modelWith({ network: unordered({ loss: 1 }) }, always, recovers),
     ),
     holds("caller-restarts", base, callerRestarts()),
     fuzzed(
       "all-faults-5",
       { callers: 3, calls: 4, failures: 2, outages: 2 },
-      claiming(
+      modelWith(
         { network: unordered({ loss: 1 }), faults: { crashRecovery: { total: 2, of: ["service"] } } },
         always,
         recovers,
@@ -185,7 +185,7 @@ export const circuitBreakerSuite: Suite = suite({
       "probe + outage + loss + crashRecovery",
     ),
     violated("sabotage-ids-reused", base, callerRestarts({ restart: (_, state) => next(state) }), "ownAnswer", 8),
-    holds("call-overtaken", { ...base, calls: 1 }, claiming(restarting, ends)),
+    holds("call-overtaken", { ...base, calls: 1 }, modelWith(restarting, ends)),
     broken("sabotage-overtaken-call", { ...base, calls: 1 }, "callsEnd", 11, "breaker", overtakenCall, restarting),
     // The service is healthy, but no call arrives to close the breaker.
     violating("nobody-calls", base, "closes", 7, {}),

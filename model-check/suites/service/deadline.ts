@@ -52,7 +52,7 @@ const properties = (system: Calls, { timeouts }: Constants) => ({
 
 const timerProperties = (system: Calls, { timeouts }: Constants) => deadlineTimers(system, names("s", timeouts.length))
 
-const { broken, claiming, violating } = configurationRows(calls, [properties], {})
+const { broken, modelWith, violating } = configurationRows(calls, [properties], {})
 
 /** The suite `service/deadline`. */
 export const deadlineSuite: Suite = suite({
@@ -62,14 +62,14 @@ export const deadlineSuite: Suite = suite({
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 22, Addressing Cascading Failures",
   constants,
   configurations: [
-    holds("two-services", { timeouts: [7, 3], horizon: 9 }, claiming({}, properties, timerProperties)),
-    holds("three-services", { timeouts: [8, 4, 2], horizon: 9 }, claiming({}, properties, timerProperties)),
+    holds("two-services", { timeouts: [7, 3], horizon: 9 }, modelWith({}, properties, timerProperties)),
+    holds("three-services", { timeouts: [8, 4, 2], horizon: 9 }, modelWith({}, properties, timerProperties)),
     // The second service has one tick.
-    holds("just-in-time", { timeouts: [5, 1], horizon: 6 }, claiming({}, properties, timerProperties)),
+    holds("just-in-time", { timeouts: [5, 1], horizon: 6 }, modelWith({}, properties, timerProperties)),
     fuzzed(
       "chain-5",
       { timeouts: [12, 8, 6, 4], horizon: 13 },
-      omitting(claiming({}, properties, timerProperties), "gone"),
+      omitting(modelWith({}, properties, timerProperties), "gone"),
       {
         walks: 100,
         depth: 80,

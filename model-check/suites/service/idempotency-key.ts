@@ -93,7 +93,7 @@ const liveness = (system: Keyed, { clients }: Constants) => ({
 
 const perClient = (system: Keyed, { clients }: Constants) => effectPerClient(system, names("c", clients))
 
-const { broken, claiming, violating } = configurationRows(keyed, [once, liveness, perClient], {})
+const { broken, modelWith, violating } = configurationRows(keyed, [once, liveness, perClient], {})
 
 const base = { clients: 2, attempts: 1, crashes: 0 }
 const singleClient = { ...base, clients: 1, attempts: 2 }
@@ -131,33 +131,33 @@ export const idempotencyKeySuite: Suite = suite({
   },
   configurations: [
     // Each client sends one request, and both can get a result.
-    holds("asked-twice", base, claiming({}, once, timerProperties)),
+    holds("asked-twice", base, modelWith({}, once, timerProperties)),
     holds(
       "crashes",
       { ...base, attempts: 2, crashes: 1 },
-      claiming({ loss: 1, duplication: 1 }, once, timerProperties),
+      modelWith({ loss: 1, duplication: 1 }, once, timerProperties),
     ),
-    holds("lossy", { ...base, clients: 1 }, claiming(lossy, once, liveness)),
+    holds("lossy", { ...base, clients: 1 }, modelWith(lossy, once, liveness)),
     // Two clients choose the same key for different requests.
-    holds("key-reused", { ...base, attempts: 2, crashes: 1 }, claiming({ reused: true }, once, timerProperties)),
+    holds("key-reused", { ...base, attempts: 2, crashes: 1 }, modelWith({ reused: true }, once, timerProperties)),
     holds(
       "forgotten-in-time",
       { ...singleClient, attempts: 3 },
-      claiming({ loss: 1, forgotten: { ...exact, missing: 0 } }, once, timerProperties),
+      modelWith({ loss: 1, forgotten: { ...exact, missing: 0 } }, once, timerProperties),
     ),
-    holds("forgotten-drifting", singleClient, claiming({ loss: 1, forgotten: { ...drifting, missing: 0 } }, once)),
+    holds("forgotten-drifting", singleClient, modelWith({ loss: 1, forgotten: { ...drifting, missing: 0 } }, once)),
     covering(
       holds(
         "keys-per-client",
         { ...base, attempts: 2 },
-        claiming({ keyScope: "client", loss: 1 }, perClient, timerProperties),
+        modelWith({ keyScope: "client", loss: 1 }, perClient, timerProperties),
       ),
       "retry + clientScope + loss",
     ),
     fuzzed(
       "all-faults-5",
       { clients: 4, attempts: 3, crashes: 1 },
-      claiming(
+      modelWith(
         {
           keyScope: "client",
           loss: 2,
@@ -171,7 +171,7 @@ export const idempotencyKeySuite: Suite = suite({
       { walks: 100, depth: 150 },
       "retry + clientScope + expiry + loss + duplication + crashRecovery",
     ),
-    holds("operation-throws", singleClient, claiming({ ...lossy, throws: true }, liveness)),
+    holds("operation-throws", singleClient, modelWith({ ...lossy, throws: true }, liveness)),
     // An exception abandons the request, without a result.
     broken("sabotage-failure-unanswered", singleClient, "inTheEnd", 4, "service", {
       timers: { work: (_, state) => next({ ...state, working: [] }) },

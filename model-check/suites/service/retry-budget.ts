@@ -59,7 +59,7 @@ const ends = (system: Chain, { callers }: Constants) => ({
   oneAtATime: oneCallAtATime(system, names("c", callers)),
 })
 
-const { broken, claiming, violating } = configurationRows(chain, [load, addUp, ends], {})
+const { broken, modelWith, violating } = configurationRows(chain, [load, addUp, ends], {})
 
 /** A caller restarts, and makes a new call while the previous one is outstanding. */
 const restartingCaller = (constants: Constants, { breaker }: Scenario) => {
@@ -98,37 +98,37 @@ export const retryBudgetSuite: Suite = suite({
     },
   },
   configurations: [
-    holds("budget", budgeted, claiming({}, load, addUp, ends)),
-    holds("budget-grows", { ...budgeted, calls: 2, services: 2, callsPerRetry: 2 }, claiming({}, load, ends)),
-    holds("two-callers", { ...budgeted, callers: 2, services: 2, calls: 1 }, claiming({}, load, ends)),
+    holds("budget", budgeted, modelWith({}, load, addUp, ends)),
+    holds("budget-grows", { ...budgeted, calls: 2, services: 2, callsPerRetry: 2 }, modelWith({}, load, ends)),
+    holds("two-callers", { ...budgeted, callers: 2, services: 2, calls: 1 }, modelWith({}, load, ends)),
     // The breaker's timeouts count as failures. Calls that it rejects are not retried.
-    holds("breaker", { ...budgeted, attempts: 2 }, claiming({ breaker: { failures: 1 } }, load, ends)),
+    holds("breaker", { ...budgeted, attempts: 2 }, modelWith({ breaker: { failures: 1 } }, load, ends)),
     holds(
       "breaker-two-callers",
       { ...base, callers: 2, services: 1 },
-      claiming({ breaker: { failures: 1 } }, load, ends),
+      modelWith({ breaker: { failures: 1 } }, load, ends),
     ),
     // The response to an earlier call is duplicated.
     holds(
       "answers-repeated",
       { ...base, calls: 2, services: 0 },
-      claiming({ network: unordered({ duplication: 1 }) }, ends),
+      modelWith({ network: unordered({ duplication: 1 }) }, ends),
     ),
     // One call is amplified to 27.
-    holds("three-services", { ...budgeted, reserve: 0 }, claiming({}, load, ends)),
+    holds("three-services", { ...budgeted, reserve: 0 }, modelWith({}, load, ends)),
     fuzzed(
       "all-features-5",
       { ...budgeted, callers: 2, calls: 2, services: 2 },
-      omitting(claiming({ breaker: { failures: 2 } }, load, ends), "reached"),
+      omitting(modelWith({ breaker: { failures: 2 } }, load, ends), "reached"),
       { walks: 100, depth: 150 },
       "retry + budgetSpent + breakerOpen",
     ),
-    holds("caller-restarts", { ...base, services: 1 }, restarting.claiming({}, afterRestart)),
+    holds("caller-restarts", { ...base, services: 1 }, restarting.modelWith({}, afterRestart)),
     covering(
       holds(
         "caller-restarts-behind-breaker",
         { ...budgeted, services: 1, attempts: 2 },
-        restarting.claiming({ breaker: { failures: 1 } }, afterRestart),
+        restarting.modelWith({ breaker: { failures: 1 } }, afterRestart),
       ),
       "retry + budgetSpent + breakerOpen + crashRecovery",
     ),

@@ -38,7 +38,7 @@ type PropertySet = PropertySource<ReturnType<typeof systemOf>, {}, Scenario>
 const isolation: PropertySet = (system, _, { sagas, services }) => ({ isolated: isolated(system, sagas, services) })
 const ends: PropertySet = (system, _, { sagas }) => ({ ends: sagaEnds(system, sagas) })
 
-const { claiming, violating } = configurationRows(systemOf, [isolation, ends], { sagas: {}, services: {} })
+const { modelWith, violating } = configurationRows(systemOf, [isolation, ends], { sagas: {}, services: {} })
 
 /** Takes an item, if one is left. */
 const take: SagaStep<number> = {
@@ -142,7 +142,7 @@ export const sagaIsolationSuite: Suite = suite({
     fuzzed(
       "all-faults-5",
       {},
-      claiming(
+      modelWith(
         {
           ...crossed,
           sagas: { ...crossed.sagas, order3: crossed.sagas["order1"] },
@@ -158,17 +158,17 @@ export const sagaIsolationSuite: Suite = suite({
     ),
     // A cancellation returns the item, another order takes it, and the cancellation is then compensated.
     violating("dirty-read", {}, "isolated", 10, dirtyRead),
-    holds("semantic-lock", {}, claiming({ ...locked, deadline: true }, isolation, ends)),
-    holds("pessimistic-view", {}, claiming(pessimistic, isolation, ends)),
+    holds("semantic-lock", {}, modelWith({ ...locked, deadline: true }, isolation, ends)),
+    holds("pessimistic-view", {}, modelWith(pessimistic, isolation, ends)),
     // One order's compensation overwrites another order's update.
     violating("old-value-restored", {}, "isolated", 10, declinedOrder(restored, simplyTaken, { left: 2, found: {} })),
-    holds("commutative-updates", {}, claiming(declinedOrder(take, take, 2), isolation, ends)),
+    holds("commutative-updates", {}, modelWith(declinedOrder(take, take, 2), isolation, ends)),
     // Lost update: two orders compute their writes from the same value.
     violating("stale-value", {}, "isolated", 10, readFirst(stale)),
-    holds("reread-value", {}, claiming(readFirst(reread.change), isolation, ends)),
+    holds("reread-value", {}, modelWith(readFirst(reread.change), isolation, ends)),
     // Each saga waits for the other's semantic lock.
     violating("deadlock", {}, "ends", 6, crossed),
-    holds("deadlock-ends", {}, claiming({ ...crossed, deadline: true }, isolation, ends)),
+    holds("deadlock-ends", {}, modelWith({ ...crossed, deadline: true }, isolation, ends)),
   ],
   unreachable: {
     "callBack.does succeeds": "it is always rejected, so that the earlier steps are compensated",

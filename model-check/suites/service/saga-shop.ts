@@ -48,7 +48,7 @@ type Shop = ReturnType<typeof shopOf>
 const safe = (system: Shop, constants: Constants) => sagaShopProperties(system, servicesOf(constants))
 const liveness = (system: Shop) => ({ ends: sagaShopEnds(system) })
 
-const { broken, claiming } = configurationRows(shopOf, [safe, liveness], {})
+const { broken, modelWith } = configurationRows(shopOf, [safe, liveness], {})
 
 const base = { books: 1, money: 1, crashes: 0 }
 
@@ -65,10 +65,10 @@ export const sagaShopSuite: Suite = suite({
     progress: sagaEnded,
   },
   configurations: [
-    holds("bought", base, claiming({}, safe, liveness)),
-    holds("no-money", { ...base, money: 0 }, claiming({}, safe, liveness)),
-    holds("crashes", { ...base, money: 0, crashes: 1 }, claiming({}, safe, liveness)),
-    fuzzed("all-faults", { ...base, money: 0, crashes: 2 }, claiming({ loss: 2, duplication: 2 }, safe, liveness), {
+    holds("bought", base, modelWith({}, safe, liveness)),
+    holds("no-money", { ...base, money: 0 }, modelWith({}, safe, liveness)),
+    holds("crashes", { ...base, money: 0, crashes: 1 }, modelWith({}, safe, liveness)),
+    fuzzed("all-faults", { ...base, money: 0, crashes: 2 }, modelWith({ loss: 2, duplication: 2 }, safe, liveness), {
       walks: 60,
       depth: 150,
     }, "compensation + loss + duplication + crashRecovery"),

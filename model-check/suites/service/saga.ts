@@ -69,7 +69,7 @@ const ends: PropertySet = (system, constants, { deadline = false }) => ({
   ends: sagaEnds(system, ordersOf(constants), (order) => deadline ? ["done", "undone"] : [outcomeOf(constants)(order)]),
 })
 
-const { broken, claiming, violating } = configurationRows(shop, [safety, ends], {})
+const { broken, modelWith, violating } = configurationRows(shop, [safety, ends], {})
 
 /** Any message may be lost, at any time. */
 const lossy: Scenario = { network: unordered({ duplication: "unbounded", loss: "unbounded" }) }
@@ -107,34 +107,34 @@ export const sagaSuite: Suite = suite({
     progress: sagaEnded,
   },
   configurations: [
-    holds("all-done", accepted, claiming({ network: unordered(), timers: failStop }, safety, ends)),
-    holds("refused", refused, claiming({}, safety, ends)),
-    holds("refused-at-once", { ...rejectedEarly, refused: 1 }, claiming({}, safety, ends)),
-    holds("lossy", rejectedEarly, claiming(lossy, safety, ends)),
-    holds("crashes", rejectedEarly, claiming(crashes, safety, ends)),
-    holds("crashes-3", refused, claiming({ ...crashes, deadline: true }, safety)),
-    holds("deadline", rejectedEarly, claiming({ ...crashes, deadline: true }, safety, ends)),
+    holds("all-done", accepted, modelWith({ network: unordered(), timers: failStop }, safety, ends)),
+    holds("refused", refused, modelWith({}, safety, ends)),
+    holds("refused-at-once", { ...rejectedEarly, refused: 1 }, modelWith({}, safety, ends)),
+    holds("lossy", rejectedEarly, modelWith(lossy, safety, ends)),
+    holds("crashes", rejectedEarly, modelWith(crashes, safety, ends)),
+    holds("crashes-3", refused, modelWith({ ...crashes, deadline: true }, safety)),
+    holds("deadline", rejectedEarly, modelWith({ ...crashes, deadline: true }, safety, ends)),
     holds(
       "deadline-pivot",
       { ...rejectedEarly, refused: 0 },
-      claiming({ ...lossy, deadline: true, hasPivot: true }, safety, ends),
+      modelWith({ ...lossy, deadline: true, hasPivot: true }, safety, ends),
     ),
     holds(
       "in-time",
       rejectedEarly,
-      claiming(
+      modelWith(
         { deadline: true, clock: {}, network: unordered({ delay: { min: 0, max: 1 } }) },
         safety,
         timerDurations,
       ),
     ),
-    holds("two-orders", { ...rejectedEarly, orders: 2 }, claiming({ deadline: true }, safety)),
-    holds("last-item", { ...refused, orders: 2 }, claiming({ hasOneItem: true }, safety)),
-    holds("item-comes-back", { ...refused, orders: 2 }, claiming({ isPatient: true }, safety, ends)),
+    holds("two-orders", { ...rejectedEarly, orders: 2 }, modelWith({ deadline: true }, safety)),
+    holds("last-item", { ...refused, orders: 2 }, modelWith({ hasOneItem: true }, safety)),
+    holds("item-comes-back", { ...refused, orders: 2 }, modelWith({ isPatient: true }, safety, ends)),
     fuzzed(
       "all-faults-5",
       { ...refused, orders: 2 },
-      claiming(
+      modelWith(
         { deadline: true, network: unordered({ loss: 2, duplication: 2 }), faults: { crashRecovery: 2 } },
         safety,
         ends,
@@ -142,8 +142,8 @@ export const sagaSuite: Suite = suite({
       { walks: 300, depth: 150, scheduler: "profiles" },
       "compensation + deadline + loss + duplication + crashRecovery",
     ),
-    holds("step-throws", rejectedEarly, claiming({ throws: true }, safety, ends)),
-    holds("deadline-fifo", rejectedEarly, claiming(waitsOnFifo, safety, ends)),
+    holds("step-throws", rejectedEarly, modelWith({ throws: true }, safety, ends)),
+    holds("deadline-fifo", rejectedEarly, modelWith(waitsOnFifo, safety, ends)),
     // An exception in a step drops its request, as the runtime does for any handler that throws.
     broken(
       "sabotage-exception-drops-request",

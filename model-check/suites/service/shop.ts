@@ -144,7 +144,7 @@ const releasesLoad = ({ deadlockFree }: Shop) => ({
   ),
 })
 
-const { broken, claiming, violating } = configurationRows(shopOf, [
+const { broken, modelWith, violating } = configurationRows(shopOf, [
   safe,
   liveness,
   finishes,
@@ -233,14 +233,14 @@ export const shopSuite: Suite = suite({
       names("c", orders).some((client) => before.state[client].answer === null && after.state[client].answer !== null),
   },
   configurations: [
-    holds("one-order", base, claiming({}, safe, costs)),
-    holds("last-book", { ...base, orders: 2 }, claiming({}, safe)),
-    holds("no-money", { ...base, orders: 2, attempts: 1, money: 0 }, claiming({}, safe, releasesReservations, costs)),
-    holds("service-stops", { ...base, orders: 2, stops: 1 }, claiming({}, safe)),
-    holds("answered-in-the-end", { ...base, stops: 1 }, claiming(unboundedRetries, safe, liveness)),
-    holds("stores-fail-over", { ...base, services: 1, attempts: 1, inventory: 2, payment: 2 }, claiming({}, safe)),
+    holds("one-order", base, modelWith({}, safe, costs)),
+    holds("last-book", { ...base, orders: 2 }, modelWith({}, safe)),
+    holds("no-money", { ...base, orders: 2, attempts: 1, money: 0 }, modelWith({}, safe, releasesReservations, costs)),
+    holds("service-stops", { ...base, orders: 2, stops: 1 }, modelWith({}, safe)),
+    holds("answered-in-the-end", { ...base, stops: 1 }, modelWith(unboundedRetries, safe, liveness)),
+    holds("stores-fail-over", { ...base, services: 1, attempts: 1, inventory: 2, payment: 2 }, modelWith({}, safe)),
     covering(
-      holds("payment-fails-over", { ...base, payment: 2 }, claiming({}, safe)),
+      holds("payment-fails-over", { ...base, payment: 2 }, modelWith({}, safe)),
       "storeFailover + crashStop",
     ),
     // Transactions and unknown items may have any name, including those of `Object.prototype` members.
@@ -251,13 +251,13 @@ export const shopSuite: Suite = suite({
         transactions: ["t1", "constructor"],
       })),
     covering(
-      holds("customer-gives-up", abandoned, claiming({ recovers: true }, safe, finishes)),
+      holds("customer-gives-up", abandoned, modelWith({ recovers: true }, safe, finishes)),
       "recovery + crashStop",
     ),
     fuzzed(
       "all-faults-5",
       { ...base, orders: 2, services: 5, stops: 1, inventory: 2, payment: 2 },
-      claiming({ recovers: true, isHarsh: true }, safe, finishes),
+      modelWith({ recovers: true, isHarsh: true }, safe, finishes),
       { walks: 20, depth: 500 },
       "retry + recovery + storeFailover + duplication + crashRecovery",
     ),
@@ -265,15 +265,19 @@ export const shopSuite: Suite = suite({
     fuzzed(
       "service-faults-5",
       { ...base, orders: 2, services: 5, stops: 1 },
-      claiming({ recovers: true, isHarsh: true }, safe, finishes),
+      modelWith({ recovers: true, isHarsh: true }, safe, finishes),
       { walks: 25, depth: 300 },
       "retry + recovery + duplication + crashStop + crashRecovery",
     ),
-    holds("stop-and-restart", abandoned, claiming(stopAndRestart(true), safe, finishes)),
-    holds("payment-throws", { ...base, money: 0 }, claiming(paymentThrows, safe, releasesReservations, finishes)),
-    holds("payment-throws-on-retry", base, claiming(paymentThrows, safe, finishes)),
-    holds("restart-on-paxos", { ...base, services: 1, money: 0 }, claiming(restartOnPaxos, safe, releasesReservations)),
-    holds("bounded-load", base, claiming(boundedLoad, safe, releasesLoad)),
+    holds("stop-and-restart", abandoned, modelWith(stopAndRestart(true), safe, finishes)),
+    holds("payment-throws", { ...base, money: 0 }, modelWith(paymentThrows, safe, releasesReservations, finishes)),
+    holds("payment-throws-on-retry", base, modelWith(paymentThrows, safe, finishes)),
+    holds(
+      "restart-on-paxos",
+      { ...base, services: 1, money: 0 },
+      modelWith(restartOnPaxos, safe, releasesReservations),
+    ),
+    holds("bounded-load", base, modelWith(boundedLoad, safe, releasesLoad)),
     violating("recovery-spent", abandoned, "neverBlocked", 8, stopAndRestart(false)),
     broken(
       "sabotage-failure-is-yes",
@@ -301,7 +305,7 @@ export const shopSuite: Suite = suite({
     violating("key-of-attempt", { ...base, books: 2, money: 2, transactionOf: "attempt" }, "chargedOnce", 23, {}),
     violating("no-version", { ...base, orders: 2, attempts: 1, goods: "always" }, "neverNegative", 10, {}),
     // One-phase commit is harmless as long as the card has funds.
-    holds("one-phase-paid", { ...base, commitment: "onePhase" }, claiming({}, safe, costs)),
+    holds("one-phase-paid", { ...base, commitment: "onePhase" }, modelWith({}, safe, costs)),
     violating("one-phase", { ...base, attempts: 1, money: 0, commitment: "onePhase" }, "agree", 9, {}),
     violating("one-service", { ...base, services: 1, stops: 1 }, "answered", 2, unboundedRetries),
     violating("sticky-balancer", { ...base, stops: 1, balancer: "rendezvous" }, "answered", 2, unboundedRetries),

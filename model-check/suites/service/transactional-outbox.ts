@@ -51,7 +51,7 @@ const liveness = (system: Ordering, constants: Constants) => outboxLiveness(syst
 const numbered = (system: Ordering) => ({ numberedOnce: numberedOnce(system) })
 const pollInterval = (system: Ordering) => lasts(system, "service", { relay: 1 })
 
-const { broken, claiming } = configurationRows(ordering, [events, liveness], {})
+const { broken, modelWith } = configurationRows(ordering, [events, liveness], {})
 
 const base = { orders: 1, crashes: 0 }
 
@@ -75,10 +75,10 @@ export const transactionalOutboxSuite: Suite = suite({
     progress: (before, after) => after.object.consumer.length > before.object.consumer.length,
   },
   configurations: [
-    holds("two-orders", { ...base, orders: 2 }, claiming({}, events, numbered, liveness)),
-    holds("crashes", { ...base, orders: 2, crashes: 1 }, claiming({}, events, liveness)),
-    holds("every-tick", base, claiming({ clock: {} }, events, pollInterval)),
-    fuzzed("all-faults", { orders: 5, crashes: 2 }, claiming({ loss: 2, duplication: 2 }, events, liveness), {
+    holds("two-orders", { ...base, orders: 2 }, modelWith({}, events, numbered, liveness)),
+    holds("crashes", { ...base, orders: 2, crashes: 1 }, modelWith({}, events, liveness)),
+    holds("every-tick", base, modelWith({ clock: {} }, events, pollInterval)),
+    fuzzed("all-faults", { orders: 5, crashes: 2 }, modelWith({ loss: 2, duplication: 2 }, events, liveness), {
       walks: 100,
       depth: 120,
     }, "concurrentTransactions + loss + duplication + crashRecovery"),

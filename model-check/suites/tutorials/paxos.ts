@@ -84,7 +84,7 @@ const decided: PropertySet = (system, { proposers }) => ({
   isDecided: system.eventually(({ decided }) => names("p", proposers).some((p) => decided[p] !== null)),
 })
 
-const { broken, claiming, violating } = configurationRows(consensus, [safety, decided], {})
+const { broken, modelWith, violating } = configurationRows(consensus, [safety, decided], {})
 
 /** Any number of messages can be delayed, duplicated or lost, and every process can crash repeatedly. */
 const anything: Scenario = {
@@ -111,18 +111,18 @@ export const tutorialConsensusSuite: Suite = suite({
     "p2 receives Refused": "a proposer ignores a rejection, since it cannot retry",
   },
   configurations: [
-    holds("safe", two, claiming(anything, safety)),
-    holds("alone", alone, claiming({}, safety, decided)),
+    holds("safe", two, modelWith(anything, safety)),
+    holds("alone", alone, modelWith({}, safety, decided)),
     holds(
       "proposer-crashes",
       alone,
-      claiming({ faults: { crashRecovery: { total: 1, of: ["p1"] } } }, safety, decided),
+      modelWith({ faults: { crashRecovery: { total: 1, of: ["p1"] } } }, safety, decided),
     ),
     violating("voter-stops", alone, "decides", 5, { faults: stopping }),
     violating("two-proposers", two, "isDecided", 8, {}),
     // A majority suffices, so one voter can crash.
-    holds("majority-stops", alone, claiming({ quorums: majority, faults: stopping }, safety, decided)),
-    holds("majority-safe", majorityOf, claiming({ quorums: majority }, safety)),
+    holds("majority-stops", alone, modelWith({ quorums: majority, faults: stopping }, safety, decided)),
+    holds("majority-safe", majorityOf, modelWith({ quorums: majority }, safety)),
     violating("majority-never-learns", majorityOf, "decides", 12, { quorums: majority }),
     // Voters accept every value that they receive.
     violating("votes-change", majorityOf, "agreement", 8, { quorums: majority, changes: true }),

@@ -43,10 +43,10 @@ const answered = (system: ReturnType<typeof locks>, { clients }: Constants) => (
   ),
 })
 
-const { claiming, violating } = configurationRows(locks, [mutualExclusion, { onlyTheOwnerReleases }], {})
+const { modelWith, violating } = configurationRows(locks, [mutualExclusion, { onlyTheOwnerReleases }], {})
 
 /** Every client finishes before its lease expires. */
-const inTime = claiming({}, mutualExclusion, { onlyTheOwnerReleases }, answered)
+const inTime = modelWith({}, mutualExclusion, { onlyTheOwnerReleases }, answered)
 
 const base = { clients: 2, lease: 3, work: 1 }
 

@@ -54,7 +54,7 @@ const agreeing = only("agreement", "validity", "stability", "votedWhenAsked")
 /** Participants that can still reject a commit need not agree. */
 const withoutAgreement = only("validity", "stability", "votedWhenAsked", "mayCommit", "mayAbort")
 
-const { claiming, violating } = configurationRows(commits, [atomicCommitment, { terminates }, commitHonoured], {})
+const { modelWith, violating } = configurationRows(commits, [atomicCommitment, { terminates }, commitHonoured], {})
 
 /** A participant can crash permanently. */
 const stopping: Faults = { crashStop: { total: 1, of: ["p1"] } }
@@ -76,15 +76,15 @@ export const tutorialCommitSuite: Suite = suite({
     holds(
       "nothing-fails-2",
       base,
-      claiming({ rules: { timeout: "none" } }, atomicCommitment, { abortsForCause }, commitHonoured),
+      modelWith({ rules: { timeout: "none" } }, atomicCommitment, { abortsForCause }, commitHonoured),
     ),
-    holds("repaired-2", base, claiming({ faults: stopping }, atomicCommitment, { terminates }, commitHonoured)),
-    holds("two-at-once-2", { ...base, coordinators: 2 }, claiming({}, agreeing, { terminates })),
-    holds("coordinator-crashes-2", base, claiming({ faults: forgetting }, atomicCommitment)),
+    holds("repaired-2", base, modelWith({ faults: stopping }, atomicCommitment, { terminates }, commitHonoured)),
+    holds("two-at-once-2", { ...base, coordinators: 2 }, modelWith({}, agreeing, { terminates })),
+    holds("coordinator-crashes-2", base, modelWith({ faults: forgetting }, atomicCommitment)),
     holds(
       "asks-again-2",
       base,
-      claiming({ rules: { commit: "asksAgain" } }, withoutAgreement, { terminates }, commitHonoured),
+      modelWith({ rules: { commit: "asksAgain" } }, withoutAgreement, { terminates }, commitHonoured),
     ),
     // The object that should notify the participants is `None`.
     violating("nobody-commits", base, "terminates", 6, { rules: { commit: "never" } }),

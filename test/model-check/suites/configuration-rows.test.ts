@@ -41,7 +41,7 @@ const counters = (
     network: unordered(),
     faults,
   })
-const { broken, claiming, violating } = configurationRows(
+const { broken, modelWith, violating } = configurationRows(
   counters,
   [(system, { most }) => ({ small: system.always(({ count }) => (count["p1"] ?? 0) <= most) })],
   { faults: { crashRecovery: 1 } },
@@ -49,7 +49,7 @@ const { broken, claiming, violating } = configurationRows(
 const found = (model: AnyModel) => naiveTwin(model, {})
 
 it("builds a model from a system, a scenario and properties", () => {
-  const model = claiming(
+  const model = modelWith(
     ({ counters }) => ({ faults: { crashStop: counters }, timers: (made) => variant(made, "timed", () => ({})) }),
     { goesOn: (system) => system.always(({ status }) => status["p1"] === "up") },
     (system, { most }, { faults }) => ({

@@ -19,13 +19,13 @@ import {
   appliesLog,
   broken,
   changes,
-  claiming,
   crashing,
   followersCatchUp,
   furtherRules,
   joinsOnce,
   lemmas,
   makesProgress,
+  modelWith,
   reaching,
   retrying,
   safe,
@@ -213,26 +213,26 @@ export const withDefaultOptions = [
   holds(
     "defaults-crash",
     { ...base, terms: [2, 2, 0], crashes: 1 },
-    claiming(crashing(defaults), safe, lemmas, makesProgress, usesAll),
+    modelWith(crashing(defaults), safe, lemmas, makesProgress, usesAll),
   ),
   {
     ...holds(
       "defaults-three-candidates",
       { ...base, terms: [2, 2, 2], crashes: 1 },
-      claiming(crashing({ ...defaults, timers: longTimeouts }), safe, lemmas, usesAll),
+      modelWith(crashing({ ...defaults, timers: longTimeouts }), safe, lemmas, usesAll),
     ),
     long: true,
   },
   holds(
     "defaults-three-candidates-one-term",
     { ...base, terms: [1, 1, 1] },
-    claiming({ ...defaults, timers: longTimeouts }, safe, lemmas, usesAll),
+    modelWith({ ...defaults, timers: longTimeouts }, safe, lemmas, usesAll),
   ),
-  holds("pipeline", burst, claiming(pipelined, safe, lemmas, makesProgress, sendsOnce, reaching({ mayFillWindow }))),
+  holds("pipeline", burst, modelWith(pipelined, safe, lemmas, makesProgress, sendsOnce, reaching({ mayFillWindow }))),
   holds(
     "pipeline-reordered",
     burst,
-    claiming(
+    modelWith(
       { ...pipelined, network: unordered() },
       safe,
       lemmas,
@@ -241,11 +241,11 @@ export const withDefaultOptions = [
       reaching({ mayFillWindow }),
     ),
   ),
-  holds("pipeline-lost", burst, claiming(lossy, safe, lemmas, followersCatchUp, reaching({ mayFillWindow }))),
+  holds("pipeline-lost", burst, modelWith(lossy, safe, lemmas, followersCatchUp, reaching({ mayFillWindow }))),
   holds(
     "learner-writes",
     { ...base, terms: [1, 0, 0], requests: 2 },
-    claiming(
+    modelWith(
       { ...defaults, members: ["s1", "s2"], changes: 1, timers: adding("s3") },
       safe,
       lemmas,
@@ -258,7 +258,7 @@ export const withDefaultOptions = [
   holds(
     "snapshot-retained",
     { ...base, requests: 3 },
-    claiming(
+    modelWith(
       compacting(3),
       safe,
       lemmas,
@@ -273,7 +273,7 @@ export const withDefaultOptions = [
   holds(
     "snapshot-outdated",
     { ...base, requests: 3 },
-    claiming(
+    modelWith(
       compacting(1),
       safe,
       lemmas,
@@ -288,18 +288,18 @@ export const withDefaultOptions = [
   holds(
     "joined-leader-crashes",
     twoCrashes,
-    claiming(joining(true), safe, lemmas, changes, makesProgress, reaching({ mayLeadAfterLeaving })),
+    modelWith(joining(true), safe, lemmas, changes, makesProgress, reaching({ mayLeadAfterLeaving })),
   ),
   // Without pre-vote, futile elections use up the terms, so a leaderless cluster reaches a terminal state.
   holds(
     "joined-leader-no-pre-vote",
     twoCrashes,
-    claiming(joining(false), safe, lemmas, changes, makesProgress, reaching({ mayLeadAfterLeaving })),
+    modelWith(joining(false), safe, lemmas, changes, makesProgress, reaching({ mayLeadAfterLeaving })),
   ),
   holds(
     "disk-replaced",
     { ...base, terms: [1, 0, 0] },
-    claiming(
+    modelWith(
       replacing("s3"),
       safe,
       changes,
@@ -311,13 +311,13 @@ export const withDefaultOptions = [
   holds(
     "disk-replaced-leader",
     { ...base, terms: [3, 3] },
-    claiming(replacing("s1", longTimeouts), safe, changes, reaching({ mayRejoin: hasCommittedTwoChanges })),
+    modelWith(replacing("s1", longTimeouts), safe, changes, reaching({ mayRejoin: hasCommittedTwoChanges })),
   ),
-  holds("learner-wiped", { ...idle, terms: [1, 2, 0] }, claiming(wipedLearner, safe, countsLostEntries)),
+  holds("learner-wiped", { ...idle, terms: [1, 2, 0] }, modelWith(wipedLearner, safe, countsLostEntries)),
   holds(
     "client-disk-replaced",
     base,
-    claiming(
+    modelWith(
       losingClientDisk(raftClient({ servers: [], operations: [], requests: 0, numbers: 2 })),
       safeIfSkipped,
       reaching({ mayWriteAgain: ({ sessions }) => sessions?.object === 2 }),
@@ -326,15 +326,15 @@ export const withDefaultOptions = [
   holds(
     "learner-joins-three",
     ofFour,
-    claiming(joiningThree, safe, lemmas, changes, makesProgress, reaching({ mayReachOnlyLearner })),
+    modelWith(joiningThree, safe, lemmas, changes, makesProgress, reaching({ mayReachOnlyLearner })),
   ),
-  holds("snapshot-overtaken", twoWrites, claiming(overtakenSnapshot, safe, lemmas, makesProgress)),
+  holds("snapshot-overtaken", twoWrites, modelWith(overtakenSnapshot, safe, lemmas, makesProgress)),
   holds(
     "cluster-restarts",
     restart,
-    claiming(crashing(defaults), safe, lemmas, appliesLog, reaching({ mayApplyInherited })),
+    modelWith(crashing(defaults), safe, lemmas, appliesLog, reaching({ mayApplyInherited })),
   ),
-  holds("session-after-restart", secondTerm, claiming(openingSession, safe, furtherRules, makesProgress)),
+  holds("session-after-restart", secondTerm, modelWith(openingSession, safe, furtherRules, makesProgress)),
   broken("sabotage-learner-counted", ofFour, "commitsWithMajority", 13, "s", sabotage.learnerCounted, joiningThree),
   broken(
     "sabotage-suffix-dropped",

@@ -23,10 +23,10 @@ import { extended } from "./scenarios.ts"
 import {
   bounded,
   changes,
-  claiming,
   type constants,
   fuzzable,
   leaderDiscovery,
+  modelWith,
   reaching,
   type Scenario,
 } from "./service.ts"
@@ -97,7 +97,7 @@ const allFeatures = (given: Scenario) => (constants: Constants): Scenario => {
 /** The model of a scenario, with a seeded bug if one is given. */
 const modelOf = (given: Scenario, witnesses: Witnesses, ...omitted: ReadonlyArray<string>) => (bug?: SeededChange) =>
   omitting(
-    claiming(
+    modelWith(
       allFeatures({ ...given, ...bug && { bug } }),
       fuzzable,
       changes,

@@ -337,7 +337,7 @@ export const usesAll: PropertySet = ({ reachable }, constants) => ({
   }),
 })
 
-export const { broken, claiming, violating } = configurationRows(
+export const { broken, modelWith, violating } = configurationRows(
   clusters,
   [
     safe,

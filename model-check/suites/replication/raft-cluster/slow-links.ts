@@ -12,9 +12,9 @@ import { raftSabotage } from "./sabotage.ts"
 import { extended, lagging, tinyMessages } from "./scenarios.ts"
 import {
   broken,
-  claiming,
   followersCatchUp,
   lemmas,
+  modelWith,
   reaching,
   safe,
   type Scenario,
@@ -66,11 +66,11 @@ const claims = [safe, lemmas, sendsOnce, followersCatchUp]
 
 /** The configurations, for the suite `replication/raft-cluster`. */
 export const withSlowLinks = [
-  holds("slow-link", writing, claiming(entries, ...claims, reaching({ mayProbe }))),
-  holds("slow-link-snapshot", idle, claiming(snapshot, ...claims, reaching({ mayMissSnapshot }))),
-  holds("slow-link-chunks", idle, claiming(chunks, ...claims, reaching({ mayMissChunk }))),
-  holds("slow-link-reordered", writing, claiming(reordering(entries), safe, lemmas, reaching({ mayProbe }))),
-  holds("slow-link-chunks-reordered", idle, claiming(reordering(chunks), safe, lemmas, reaching({ mayMissChunk }))),
+  holds("slow-link", writing, modelWith(entries, ...claims, reaching({ mayProbe }))),
+  holds("slow-link-snapshot", idle, modelWith(snapshot, ...claims, reaching({ mayMissSnapshot }))),
+  holds("slow-link-chunks", idle, modelWith(chunks, ...claims, reaching({ mayMissChunk }))),
+  holds("slow-link-reordered", writing, modelWith(reordering(entries), safe, lemmas, reaching({ mayProbe }))),
+  holds("slow-link-chunks-reordered", idle, modelWith(reordering(chunks), safe, lemmas, reaching({ mayMissChunk }))),
   violating("sabotage-heartbeat-resends", writing, "entriesAreSentOnce", 10, resending(entries)),
   violating("sabotage-heartbeat-resends-snapshot", idle, "entriesAreSentOnce", 6, resending(snapshot)),
   broken("sabotage-probe-skipped", writing, "entriesAreSentOnce", 17, "s", sabotage.probeSkipped, entries),

@@ -343,7 +343,7 @@ export const deafPrimary = (rules: HeartbeatRules = {}) => ({ recovery, replicas
 /** The row of a seeded bug that violates a lemma. */
 export const { broken: breakingLemma } = configurationRows(services, [lemmas], watched(duplicating))
 
-export const { broken, claiming, violating } = configurationRows(services, [
+export const { broken, modelWith, violating } = configurationRows(services, [
   safe,
   supersedes,
   answers,
