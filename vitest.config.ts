@@ -23,7 +23,7 @@ const LONGEST = [
 
 /** These read the suites' reports, which CI computes while the other tests run. */
 const LAST = new Set(
-  ["docs/specification-page.slow", "docs/pages-in-browser.slow", "model-check/suites.slow"]
+  ["docs/specification-page.slow", "model-check/suites.slow"]
     .map((name) => source(`test/${name}.test.ts`)),
 )
 
@@ -45,8 +45,13 @@ const CONFORMANCE = "test/conformance/**/*.test.ts"
 /** Slow tests that only `npm run test:long` runs. */
 const LONG = process.env["TOUCHSTONE_ALL"] === "true" ? [] : ["test/**/*.long.test.ts"]
 
-const files = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [CONFORMANCE, ...PACKAGE, ...LONG] })
+const all = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [CONFORMANCE, ...PACKAGE, ...LONG] })
   .map(withSlashes)
+
+/** These fail without Chromium, so they have a tier of their own. */
+const needsBrowser = (name: string): boolean => name.includes(".browser.")
+const files = all.filter((name) => !needsBrowser(name))
+
 /** The quick tier leaves these out, and runs a slice of the other files. The slow tier runs every file in full. */
 const isSlow = (name: string): boolean => /\.(slow|long)\.test\.ts$/.test(name)
 
@@ -84,6 +89,7 @@ export default defineConfig({
       ...tier("quick", files.filter((name) => !isSlow(name)), { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" }),
       ...tier("slow", slowFiles.filter((name) => !loadsTools(name))),
       ...tier("slow-tools", slowFiles.filter((name) => loadsTools(name) && name !== QUICK_ONLY)),
+      { extends: true, test: { name: "browser", include: all.filter(needsBrowser), ...NATIVE } },
       { extends: true, test: { name: "package", include: PACKAGE } },
       { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },
     ],

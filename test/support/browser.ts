@@ -37,18 +37,11 @@ export interface Page {
 /** The virtual key codes of keys that the protocol does not recognise by name. */
 const CODES: { readonly [key: string]: number } = { Enter: 13, Backspace: 8, Tab: 9, Home: 36 }
 
-/**
- * Runs a browser for the duration of `use`.
- *
- * @returns `undefined`, after a warning, if Chromium is not on the PATH.
- */
-export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A | undefined> => {
-  if (executable === undefined) {
-    console.warn("there is no chromium on the PATH, so no page was tried: apt-get install chromium")
-    return undefined
-  }
+/** Runs a browser for the duration of `use`. */
+export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A> => {
+  const command = executable()
   const profile = mkdtempSync(join(tmpdir(), "touchstone-browser-"))
-  const browser = spawn(executable, [...FLAGS, "--remote-debugging-port=0", `--user-data-dir=${profile}`], {
+  const browser = spawn(command, [...FLAGS, "--remote-debugging-port=0", `--user-data-dir=${profile}`], {
     stdio: "ignore",
   })
   try {

@@ -1,6 +1,6 @@
 /**
- * `npm run test:long`, for nightly runs and releases: every configuration of the suites, and the slow, long and package
- * tests, with a new seed and ten times the random cases. `--shard=i/n` runs one of n pieces. Other arguments go to
+ * `npm run test:long`, for nightly runs and releases: every configuration of the suites, and the slow, long, browser
+ * and package tests, with a new seed and ten times the random cases. `--shard=i/n` runs one of n pieces. Other arguments go to
  * Vitest, and leave the suites out.
  *
  * @module
@@ -24,4 +24,5 @@ const args = process.argv.slice(2)
 console.log(`TOUCHSTONE_SEED=${env.TOUCHSTONE_SEED}`)
 if (/^(--shard[= ]\S+)?$/.test(args.join(" "))) run("npm", "run", "model-check", "--", "--all", ...args)
 // The quick tier's random tests run in the slow tier too, and the command has checked the suites.
-run("vitest", "run", "--project=slow*", "--project=package", "--exclude=**/suites.slow.test.ts", ...args)
+const projects = ["slow*", "browser", "package"].map((name) => `--project=${name}`)
+run("vitest", "run", ...projects, "--exclude=**/suites.slow.test.ts", ...args)

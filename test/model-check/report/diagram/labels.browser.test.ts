@@ -109,8 +109,7 @@ it("Mermaid renders every label verbatim", async () => {
     }
     return [await texts("a", ${JSON.stringify(mermaid(odd, graph))}), await texts("b", ${JSON.stringify(sequence)})]`,
     [fileURLToPath(new URL("../../../../node_modules/mermaid/dist/mermaid.min.js", import.meta.url))],
-  ) as readonly [ReadonlyArray<string>, ReadonlyArray<string>] | undefined
-  if (drawn === undefined) return
+  ) as readonly [ReadonlyArray<string>, ReadonlyArray<string>]
   const [states, messages] = drawn.map((texts) => texts.map(plain)) as [Array<string>, Array<string>]
   expect(missing(states)).toEqual([])
   // The participant above and below, its input, and the message.
