@@ -1,10 +1,9 @@
 /**
- * The models of `npm run bench -- checker`. They use only what version 0.3.0 has, so that it can check them too. Touchstone and TLC
- * check the same properties; TLC leaves out `TypeOK`, which corresponds to our variables' domains.
+ * The models of `npm run bench -- checker`. They use only what earlier releases have, so that those can check them too.
+ * Touchstone and TLC check the same properties; TLC leaves out `TypeOK`, which corresponds to our variables' domains.
  *
  * @module
  */
-import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import type { AnyModel } from "../../src/index.ts"
 import type { ByHand } from "./by-hand.ts"
 import { twoPhaseInPromela } from "./spin.ts"
@@ -38,16 +37,13 @@ const from = <M>(module: () => Promise<M>) => (build: (module: M) => AnyModel): 
 const hard = from(() => import("./hard-models.ts"))
 const termination = from(() => import("./termination-detection.ts"))
 const tla = from(() => import("../../spec/tla/index.ts"))
+const user = from(() => import("./user-models.ts"))
 
-/** A shipped configuration, with all its properties. */
-const shipped = (suiteName: string, name: string, distinct: number): Entry => ({
-  name: `${suiteName}/${name}`,
+/** A shipped configuration, exactly as `touchstone check` finds it. */
+const shipped = (name: string, distinct: number): Entry => ({
+  name,
   distinct,
-  load: from<Record<string, Suite>>(() => import(`../../model-check/suites/${suiteName}.ts`))((module) => {
-    const { configurations } = Object.values(module).find((suite) => suite.name === suiteName)!
-    const { constants, model } = configurations.find((configuration) => configuration.name === name)!
-    return model(constants)
-  }),
+  load: from(() => import("./shipped.ts"))(({ shippedConfiguration }) => shippedConfiguration(name).model),
 })
 
 const EXAMPLES = "Examples/specifications"
@@ -230,9 +226,15 @@ export const corpus: ReadonlyArray<Entry> = [
     distinct: 1_321_761,
     load: tla(({ PaxosCommit }) => PaxosCommit({ rms: 2, acceptors: 3, ballots: 2 })),
   },
-  shipped("stateright/paxos-register", "3-clients", 1_194_428),
-  shipped("commit/three-phase-commit", "recover-3", 465_601),
-  shipped("consensus/multi-paxos", "leader-change", 775_892),
-  shipped("replication/raft-cluster", "leads-again", 217_568),
-  shipped("replication/abd-register", "replica-crashes", 157_418),
+  { name: "a user's job queue", distinct: 8_864, load: user(({ workQueue }) => workQueue(7)) },
+  {
+    name: "a user's Raft",
+    distinct: 170_705,
+    load: user(({ wholeLogRaft }) => wholeLogRaft({ servers: 3, candidates: 2, terms: 2, entries: 1 })),
+  },
+  shipped("stateright/paxos-register/3-clients", 1_194_428),
+  shipped("commit/three-phase-commit/recover-3", 465_601),
+  shipped("consensus/multi-paxos/leader-change", 775_892),
+  shipped("replication/raft-cluster/leads-again", 217_568),
+  shipped("replication/abd-register/replica-crashes", 157_418),
 ]
