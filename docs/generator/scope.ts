@@ -9,6 +9,13 @@ import type { Configuration, Suite } from "../../model-check/suite-definition/su
 import type { QuorumSystem } from "../../src/consensus/index.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import { assumptionsOf } from "../../src/model/properties/assumption.ts"
+import {
+  boundsIn,
+  type BudgetKind,
+  describeBounds,
+  faultKindsIn,
+  type Wording,
+} from "../../src/system/compile/bounds.ts"
 import { type Constructor, rowsOf } from "../../src/system/rules/settings.ts"
 import { counted } from "./markup.ts"
 import { modelOf } from "./subject.ts"
@@ -38,7 +45,7 @@ const NODES: { readonly [prefix: string]: string } = {
   w: "worker",
 }
 
-const FAULTS: { readonly [budget: string]: readonly [one: string, many: string] } = {
+const FAULTS: { readonly [kind in BudgetKind]: readonly [one: string, many: string] } = {
   loss: ["lost message", "lost messages"],
   duplication: ["duplicated message", "duplicated messages"],
   partitions: ["partition", "partitions"],
@@ -49,10 +56,15 @@ const FAULTS: { readonly [budget: string]: readonly [one: string, many: string] 
   replacement: ["lost disk", "lost disks"],
   pause: ["pause", "pauses"],
   jumps: ["clock jump", "clock jumps"],
-  "wrong suspicions": ["wrong suspicion", "wrong suspicions"],
+  wrongSuspicions: ["wrong suspicion", "wrong suspicions"],
 }
 
-const BUDGET = new RegExp(`(?:unbounded )?\\b(${Object.keys(FAULTS).join("|")})(?: ≤ (\\d+))?`, "g")
+/** The kinds of network and failure detector whose names are not words. */
+const CHOICES: { readonly [name: string]: string } = {
+  fifo: "FIFO",
+  failStop: "fail-stop",
+  eventuallyPerfect: "eventually perfect",
+}
 
 /** Options that are not switches, but change the protocol by being set. */
 const FEATURES = new Set(["changes", "deadline", "life", "limits", "maxSessions", "reads", "recoveries"])
@@ -88,13 +100,19 @@ const otherOptionsOf = ({ options = {}, shipped }: AnyModel): ReadonlyArray<read
     .filter(([option]) => !rules.has(option) && !MODELLING.test(option))
 }
 
-/** The bounds that a report prints, with the budgets spelled out. */
-const boundWords = (bound: string): string =>
-  bound.replaceAll(BUDGET, (_, kind: string, limit: string | undefined) => {
+/** Spells out budgets, and calls all processes of a kind by their noun. */
+const wordingFor = (kinds: ReadonlyMap<string, ReadonlyArray<string>>): Wording => ({
+  limit: (kind, budget) => {
     const [one, many] = FAULTS[kind]
-    return limit === undefined ? `any number of ${many}` : limit === "1" ? `1 ${one}` : `${limit} ${many}`
-  }).replace("fifo", "FIFO").replace("failStop", "fail-stop").replace("eventuallyPerfect", "eventually perfect")
-    .replace(", ignored messages kept", "").replace(" with ignored messages kept", "")
+    return budget === "unbounded" ? `any number of ${many}` : `${budget} ${budget === 1 ? one : many}`
+  },
+  processes: (names) => {
+    const whole = [...kinds].filter(([, all]) => all.length > 1 && all.every((name) => names.includes(name)))
+    const words = new Map(whole.flatMap(([noun, all]) => all.map((name) => [name, `the ${noun}s`])))
+    return [...new Set(names.map((name) => words.get(name) ?? name))].join(", ")
+  },
+  choice: (name) => CHOICES[name] ?? name,
+})
 
 /** The scope of one of a suite's configurations. */
 export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope => {
@@ -106,7 +124,7 @@ export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope =>
     (name) => name.replace(/\d+$/, "").split(".").map((part) => nouns[part] ?? part).join(" "),
   )
   const assumed = Map.groupBy(assumptionsOf(model), ({ kind }) => kind)
-  const bounds = (assumed.get("bound") ?? []).map(({ description }) => description).join("; ")
+  const bounds = boundsIn(model)
   const restrictions = [...assumed.get("guard") ?? [], ...assumed.get("constraint") ?? []]
   const differences = (model.shipped?.rules ?? []).flatMap(({ differences }) => differences)
   const rules = [...new Map(differences.map(({ option, value }) => [option, value]))]
@@ -119,8 +137,10 @@ export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope =>
       ...processes.length === 0
         ? [scenario, showConstants(configuration.constants)]
         : [Array.from(kinds, ([noun, { length }]) => counted(length, noun)).join(", ")],
-      [...kinds].filter(([, { length }]) => length > 1)
-        .reduce((words, [noun, names]) => words.replaceAll(names.join(", "), `the ${noun}s`), boundWords(bounds)),
+      bounds === undefined
+        ? (assumed.get("bound") ?? []).map(({ description }) => description).join("; ")
+        // Whether ignored messages are kept changes the count of states, and not the scope.
+        : describeBounds({ ...bounds, network: { ...bounds.network, ignored: "dropped" } }, wordingFor(kinds)),
       off.length === 0 ? "" : `${off.join(", ")} off`,
       [
         ...rules.flatMap(([option, value]) => value === false ? [] : `\`${option}: ${value}\``),
@@ -129,7 +149,7 @@ export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope =>
       restrictions.length === 0 ? "" : "restricted schedules",
     ].filter((part) => part !== "").join("; "),
     nodes: [processes.length - (kinds.get("client")?.length ?? 0), processes.length],
-    faults: [...bounds.matchAll(BUDGET)].length - [...bounds.matchAll(/\(only /g)].length / 2,
+    faults: (bounds ? faultKindsIn(bounds) : []).reduce((sum, { isPartial }) => sum + (isPartial ? 0.5 : 1), 0),
     isReduced: off.length > 0,
   }
 }

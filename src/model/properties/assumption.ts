@@ -72,6 +72,6 @@ export const assumptionsOf = (model: AnyModel): ReadonlyArray<Assumption> => {
       isRenumbered ? ["strong fairness does not distinguish arguments that are equal after renumbering"] : [],
     ),
     ...of("constraint", constraint === undefined ? [] : ["only states within the model's constraint are explored"]),
-    ...assumptions.filter(({ kind }) => kind === "bound"),
+    ...of("bound", assumptions.flatMap(({ description, kind }) => kind === "bound" ? [description] : [])),
   ]
 }

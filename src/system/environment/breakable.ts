@@ -109,11 +109,3 @@ export const haveSymmetricLinks = (
       )
     )
 }
-
-/** Where a fault may occur, as a suffix of its bound in a report; empty if it may occur anywhere. */
-export const describeBreakable = ({ breakable }: Restricted, fault: LinkFault): string => {
-  const pairs = breakable?.[fault]?.map((pair) =>
-    pair.map((side) => side.join(", ")).join(fault === "links" ? " → " : " ↔ ")
-  )
-  return pairs === undefined ? "" : ` (only ${pairs.join("; ")})`
-}
