@@ -1,6 +1,6 @@
 /**
- * Starts the command: checks run in a supervised worker thread, `judge` chooses its own thread, and everything else
- * runs in the main thread.
+ * Starts the command: checks run in a supervised worker thread, `judge` in a thread or process of its own, and
+ * everything else in the main thread.
  *
  * @module
  */
@@ -14,8 +14,9 @@ const hasAny = (...wanted: ReadonlyArray<string>): boolean => words.some((word) 
 const mayStartThread = isMainThread && !hasAny("--help", "-h", "--version", "--completions")
 
 if (mayStartThread && words[0] === "judge") {
-  const { judgeInMainThread, judgeInThread, loadsUserFile } = await import("./judge/judge-thread.ts")
-  if (loadsUserFile(words)) await judgeInMainThread()
+  const { judgeInProcess, loadsUserFile } = await import("./judge/judge-process.ts")
+  const { judgeInThread } = await import("./judge/judge-thread.ts")
+  if (loadsUserFile(words)) await judgeInProcess()
   else process.exitCode = await judgeInThread(words)
 } else if (mayStartThread && hasAny("check", "resume", "cluster")) {
   const { supervise } = await import("./check/supervisor.ts")

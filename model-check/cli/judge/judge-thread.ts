@@ -1,5 +1,5 @@
 /**
- * Runs `touchstone judge` in a worker thread, if possible. A full heap ends only that thread; in the main thread it
+ * Runs `touchstone judge` in a worker thread. A full heap ends only that thread; in the main thread it
  * aborts the process.
  *
  * @module
@@ -8,30 +8,13 @@ import { Worker } from "node:worker_threads"
 import { ExitStatus } from "../../report/outcome/exit-status.ts"
 import { legible } from "../../report/text/string.ts"
 import type { Publication } from "../check/publication.ts"
-import { isPathLike } from "../load/argument.ts"
 
-const EXITED = "the process exited before the check finished"
+/** The message for a check that ended without a status. */
+export const EXITED = "the process exited before the check finished"
 
-const HEAP_FULL = "the JavaScript heap is full, so the check has no verdict; check a part of the file, " +
+/** The message for a full heap. */
+export const HEAP_FULL = "the JavaScript heap is full, so the check has no verdict; check a part of the file, " +
   "or raise the limit, in MiB: NODE_OPTIONS=--max-old-space-size=8000"
-
-/** Whether `--as` names a user's file. That needs the main thread, since a worker lacks `process.chdir` and signals. */
-export const loadsUserFile = (words: ReadonlyArray<string>): boolean =>
-  words.some((word, at) =>
-    (words[at - 1] === "--as" || word.startsWith("--as=")) && isPathLike(word.replace(/^--as=/, ""))
-  )
-
-/** Runs the command line in this thread. If the user's file ends the process, that must not look like a pass. */
-export const judgeInMainThread = async (): Promise<void> => {
-  const onEarlyExit = (status: number): void => {
-    if (status !== 0) return
-    process.stderr.write(`touchstone: ${EXITED}\n`)
-    process.exitCode = ExitStatus.notCarriedOut
-  }
-  process.on("exit", onEarlyExit)
-  const { finished } = await import("../program.ts")
-  void finished.then(() => process.off("exit", onEarlyExit))
-}
 
 /** Runs the command line in a worker, prints its output, and returns its exit status. */
 export const judgeInThread = (words: ReadonlyArray<string>): Promise<number> =>

@@ -23,6 +23,23 @@ it("exits with 2 if a history exceeds the heap", () => {
   expect(stderr).toContain("touchstone: the JavaScript heap is full")
 })
 
+it("exits with 2 if the heap is full and --as names a file", () => {
+  const folder = scratchFolder({ "grows.mjs": "for (const rows = [];;) rows.push(Array(1000).fill(rows.length))" })
+  const { status, stderr } = judged(["-", "--as", "./grows.mjs"], "", folder)
+  expect(status).toBe(2)
+  expect(stderr).toMatch(/touchstone: .*the JavaScript heap is full/)
+})
+
+// Windows has no handlers for this signal.
+it.runIf(process.platform !== "win32")("passes a signal on to the handler in the model's file", () => {
+  const folder = scratchFolder({
+    "waits.mjs": `
+      process.on("SIGTERM", () => process.exit(7)).kill(process.ppid, "SIGTERM")
+      await new Promise((resolve) => setTimeout(resolve, 60_000))`,
+  })
+  expect(judged(["-", "--as", "./waits.mjs"], "", folder).status).toBe(7)
+})
+
 it("reads standard input, and expands a pattern that the shell has not", () => {
   const folder = scratchFolder({ "a.log": WRITE, "b.log": WRITE, "[a].txt": WRITE, "a.txt": WRONG_READ })
   const { status, stdout } = judged(["*.log", "[a].txt", "-", ...REGISTER], WRITE + WRONG_READ, folder)
