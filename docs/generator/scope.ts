@@ -9,6 +9,7 @@ import type { Configuration, Suite } from "../../model-check/suite-definition/su
 import type { QuorumSystem } from "../../src/consensus/index.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import { assumptionsOf } from "../../src/model/properties/assumption.ts"
+import { systemPartsOf } from "../../src/model/system-parts.ts"
 import {
   boundsIn,
   type BudgetKind,
@@ -93,7 +94,8 @@ const optionWords = ([option, value]: readonly [string, unknown]): ReadonlyArray
 }
 
 /** The options that a configuration passes, except for rules, whose resolved values are in its model's settings. */
-const otherOptionsOf = ({ options = {}, shipped }: AnyModel): ReadonlyArray<readonly [string, unknown]> => {
+const otherOptionsOf = (model: AnyModel): ReadonlyArray<readonly [string, unknown]> => {
+  const { options = {}, shipped } = systemPartsOf(model)
   const rules = new Map(shipped?.rules.flatMap(({ of }) => rowsOf(of as Constructor)))
   return Object.entries(options)
     .flatMap(([option, value]) => GROUPS.has(option) ? Object.entries(value ?? {}) : [[option, value] as const])
@@ -126,7 +128,7 @@ export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope =>
   const assumed = Map.groupBy(assumptionsOf(model), ({ kind }) => kind)
   const bounds = boundsIn(model)
   const restrictions = [...assumed.get("guard") ?? [], ...assumed.get("constraint") ?? []]
-  const differences = (model.shipped?.rules ?? []).flatMap(({ differences }) => differences)
+  const differences = (systemPartsOf(model).shipped?.rules ?? []).flatMap(({ differences }) => differences)
   const rules = [...new Map(differences.map(({ option, value }) => [option, value]))]
   const options = otherOptionsOf(model)
   const off = [...rules, ...options].filter(([, value]) => value === false).map(([option]) => `\`${option}\``)

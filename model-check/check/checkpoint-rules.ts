@@ -5,14 +5,8 @@
  * @module
  */
 import type { AnyModel } from "../../src/model/model.ts"
-import {
-  type AppliedRules,
-  correctionsIn,
-  type EarlierSettings,
-  earlierSettingsOf,
-  RELEASES,
-  rulesIn,
-} from "../../src/model/shipped-rules.ts"
+import { type AppliedRules, type EarlierSettings, RELEASES } from "../../src/model/shipped-rules.ts"
+import { correctionsIn, earlierSettingsOf, rulesIn, systemPartsOf } from "../../src/model/system-parts.ts"
 import { CheckpointFailed, DifferentSearch } from "../engine/checkpoint/checkpoint-failed.ts"
 import {
   hadAnyCheckpoint,
@@ -101,7 +95,8 @@ export const rulesOf = (model: AnyModel, options: CheckOptions, audited = AUDITE
   if (options.checkpoint === undefined) return undefined
   const { folder } = options.checkpoint
   const stored = readIdentity(folder)
-  if (model.shipped === undefined) return stored?.[RULES]
+  const { shipped } = systemPartsOf(model)
+  if (shipped === undefined) return stored?.[RULES]
   if (stored === undefined) return CURRENT
   if (!isOutdated(stored)) return stored[RULES]
   if (isSetAside(folder)) return SEARCHED_AGAIN
@@ -111,7 +106,7 @@ export const rulesOf = (model: AnyModel, options: CheckOptions, audited = AUDITE
   if (full.length + safety.length === 0) return hadAnyCheckpoint(folder) ? CURRENT : SEARCHED_AGAIN
 
   const earlier = earlierSettingsOf(model)
-  const isCorrected = model.shipped.corrections.length > 0
+  const isCorrected = shipped.corrections.length > 0
   // A runner cannot audit its part alone, and all runners must decide alike.
   const fits = (rules: string): boolean => {
     if (options.cluster !== undefined) return true

@@ -5,6 +5,7 @@
  */
 import { Effect } from "effect"
 import type { AnyModel, Obligation } from "../../src/model/model.ts"
+import { systemPartsOf } from "../../src/model/system-parts.ts"
 import { remarkFields } from "../engine/remarks.ts"
 import type { Remark, Report } from "../engine/report.ts"
 
@@ -24,7 +25,7 @@ const failureOf = Effect.fnUntraced(function*(
   if (verdict === "violated") return `the refinement is violated in ${source}`
   if (verdict === "incomplete") return `the check of ${source} is incomplete`
   if (outside > 0) return `${source} holds only within a constraint`
-  for (const nested of model.obligations ?? []) {
+  for (const nested of systemPartsOf(model).obligations ?? []) {
     const failure = yield* failureOf(nested, explore)
     if (failure !== undefined) return failure
   }
@@ -37,11 +38,12 @@ const failureOf = Effect.fnUntraced(function*(
  * them.
  */
 export const withObligations = Effect.fnUntraced(function*(
-  { obligations = [] }: AnyModel,
+  model: AnyModel,
   report: Report,
   explore: Explore,
 ): Effect.fn.Return<Report> {
   if (report.verdict !== "holds") return report
+  const { obligations = [] } = systemPartsOf(model)
   // Several subsystems may share an obligation.
   const failures = new Map<AnyModel, string | undefined>()
   const resolved = Effect.fnUntraced(function*(remark: Remark): Effect.fn.Return<Remark> {

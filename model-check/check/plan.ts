@@ -6,6 +6,7 @@
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { AnyModel, Property } from "../../src/model/model.ts"
 import { isLiveness } from "../../src/model/properties/liveness.ts"
+import { systemPartsOf } from "../../src/model/system-parts.ts"
 import { deadMessageObstacle } from "../engine/explore/dead-message-search.ts"
 import type { Obstacle } from "../engine/explore/fallback.ts"
 import { safetyModel } from "../engine/explore/safety-model.ts"
@@ -50,7 +51,7 @@ const traitsOf = (model: AnyModel, options: CheckOptions): Map<Trait, string> =>
     traits.set("symmetry", "symmetry reduction is on; the option reduce combines with it")
   }
   if (reduce === true) traits.set("reduce", "dead messages are removed")
-  if (model.obsolete !== undefined) traits.set("obsolete", "obsolete messages are dropped")
+  if (systemPartsOf(model).obsolete !== undefined) traits.set("obsolete", "obsolete messages are dropped")
   if ((threads?.count ?? 1) > 1) traits.set("threads", "a runner is single-threaded; start one runner per core")
   if (checkpoint !== undefined) traits.set("checkpoint", "a checkpoint does not store which messages were dropped")
   if (cluster !== undefined) traits.set("cluster", "no runner of a cluster sees all steps of a receiver")
@@ -59,7 +60,7 @@ const traitsOf = (model: AnyModel, options: CheckOptions): Map<Trait, string> =>
 
 /** Why the definition of a model rules out a feature, if it does. */
 const MODEL_OBSTACLES: { readonly [feature in Feature]?: (model: AnyModel) => string | undefined } = {
-  obsolete: ({ obsolete }) => obsolete?.obstacle,
+  obsolete: (model) => systemPartsOf(model).obsolete?.obstacle,
   reduce: deadMessageObstacle,
 }
 

@@ -5,7 +5,7 @@
  * @module
  */
 import type { AnyModel } from "../../src/model/model.ts"
-import { earlierSettingsOf } from "../../src/model/shipped-rules.ts"
+import { earlierSettingsOf } from "../../src/model/system-parts.ts"
 import { WalkSearch } from "../engine/walk/walk-search.ts"
 import type { CheckOptions } from "./options.ts"
 

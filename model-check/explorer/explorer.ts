@@ -12,7 +12,8 @@ import { InvalidDefinition, isModelError } from "../../src/model/errors.ts"
 import type { AnyModel, Property } from "../../src/model/model.ts"
 import type { StateProperty } from "../../src/model/properties/property.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
-import { type AppliedRules, correctionsIn, earlierSettingsOf, rulesIn } from "../../src/model/shipped-rules.ts"
+import { type AppliedRules } from "../../src/model/shipped-rules.ts"
+import { correctionsIn, earlierSettingsOf, rulesIn, systemPartsOf } from "../../src/model/system-parts.ts"
 import type { PlainState, Trace } from "../../src/model/trace.ts"
 import { encode } from "../../src/model/values/encoding.ts"
 import { check } from "../check/check.ts"
@@ -224,7 +225,7 @@ export class Explorer {
       steps: taken.length,
       trace: traceMarkup(diagram),
       ...rulesIn(this.#model),
-      ...(this.#model.shipped?.release === "0.5.0" && { profile: "legacy" as const }),
+      ...(systemPartsOf(this.#model).shipped?.release === "0.5.0" && { profile: "legacy" as const }),
       ...(lost !== undefined && { lost, ...correctionsIn(this.#model) }),
       state: stateLines(this.#model, plain),
       tables: stateTables(this.#model, plain, before),

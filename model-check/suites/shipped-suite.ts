@@ -4,6 +4,7 @@
  * @module
  */
 import type { AnyModel } from "../../src/model/model.ts"
+import { systemPartsOf, withSystemParts } from "../../src/model/system-parts.ts"
 import { suite as define } from "./measured-suite.ts"
 
 /**
@@ -11,15 +12,16 @@ import { suite as define } from "./measured-suite.ts"
  * checkpoints are migrated even if only the configuration has changed.
  */
 const asShipped = (model: AnyModel): AnyModel => {
-  const { asDeployed, corrections = [], earlier = [], rules = [] } = model.shipped ?? {}
+  const own = systemPartsOf(model).shipped
+  const { asDeployed, corrections = [], earlier = [], rules = [] } = own ?? {}
   const shipped = {
-    ...model.shipped,
+    ...own,
     rules,
     corrections,
     earlier: earlier.map((one) => ({ ...one, overridesProfile: false })),
     ...asDeployed !== undefined && { asDeployed: (derived: AnyModel) => asShipped(asDeployed(derived)) },
   }
-  return { ...model, mayBeUnexercised: [], shipped }
+  return withSystemParts(model, { mayBeUnexercised: [], shipped })
 }
 
 /** Defines a suite in which no action or milestone is exempt from coverage. */

@@ -23,6 +23,7 @@ import { type FairGroups, validateGroups } from "./properties/fair-group.ts"
 import { type LivenessLanguage, livenessLanguage } from "./properties/liveness.ts"
 import type { Always, DeadlockFree, FaultsOnly, Reachable, Step, Stutters } from "./properties/property.ts"
 import { symmetricIn } from "./reduction/symmetric.ts"
+import { systemPartsOf } from "./system-parts.ts"
 import { isRecord, ModelTypeId, validateParameters, withKnownKeys } from "./validation/definition.ts"
 import { show } from "./values/show.ts"
 import type {
@@ -591,7 +592,9 @@ export const variant = <V extends Variables>(
     ...(constraint !== undefined && { constraint }),
     ...(fairness !== undefined && { fairness }),
   })
-  const { assumes, boundOf, fairnessRules, goesOn, numbers, processes, symmetric, timing, alike } = base
+  const { assumes, boundOf, goesOn, handlers, numbers, processes, symmetric, alike } = base
+  // These describe the system's own actions, which the variant may have replaced.
+  const { mayBeUnexercised: _, warnings: __, withAliases: ___, ...system } = systemPartsOf(base)
   // A verdict on a system is about the system as defined, so any change to its actions is an assumption.
   const unexplained = processes === undefined || replaced.length === 0
     ? null
@@ -607,18 +610,11 @@ export const variant = <V extends Variables>(
     ...(boundOf !== undefined && { boundOf }),
     ...(assumes !== undefined && { assumes }),
     ...(assumptions.length > 0 && { assumptions }),
-    ...(fairnessRules !== undefined && { fairnessRules }),
-    ...(timing !== undefined && { timing }),
     ...(processes !== undefined && { processes }),
-    ...(base.handlers !== undefined && { handlers: base.handlers }),
+    ...(handlers !== undefined && { handlers }),
     ...(numbers !== undefined && { numbers }),
     ...(symmetric !== undefined && { symmetric }),
     ...(alike !== undefined && { alike }),
-    ...(base.obligations !== undefined && { obligations: base.obligations }),
-    ...(base.messaging !== undefined && { messaging: base.messaging }),
-    ...(base.obsolete !== undefined && { obsolete: base.obsolete }),
-    ...(base.nameEncoding !== undefined && { nameEncoding: base.nameEncoding }),
-    ...(base.shipped !== undefined && { shipped: base.shipped }),
-    ...(base.options !== undefined && { options: base.options }),
+    ...(Object.keys(system).length > 0 && { system }),
   }
 }

@@ -96,6 +96,41 @@ export type Property = StateProperty | StepProperty | DeadlockFree | Refines | L
  */
 export type Properties = { readonly [name: string]: Property }
 
+/** The parts of a model that only a compiled system has. Read them with `systemPartsOf`. */
+export interface SystemParts {
+  /** Checks of other models that the verdict depends on: see {@link standsFor}. */
+  readonly obligations?: ReadonlyArray<Obligation>
+  /** The fairness of a system, given the model as it is checked: its actions may have been replaced. */
+  readonly fairnessRules?: (model: AnyModel) => FairnessRules
+  /**
+   * The inputs of timing assumptions: the timer names of a system, and whether some message can be delivered in a
+   * state. `canDeliver` is absent with a clock, and with unbounded duplication.
+   */
+  readonly timing?: { readonly timers: ReadonlyArray<string>; readonly canDeliver?: (state: AnyState) => boolean }
+  /**
+   * Returns the likely mistakes that its functions have shown so far, which reports list among their remarks. Unlike a
+   * milestone, one may come from a disabled action.
+   */
+  readonly warnings?: () => ReadonlyArray<string>
+  /** The actions and milestones of shipped components. A suite need not exercise them, since a release may add more. */
+  readonly mayBeUnexercised?: ReadonlyArray<string>
+  /** Describes the parts of the state whose representation singles out a symmetric name. */
+  readonly nameEncoding?: NameEncoding
+  /** The messages that the processes of a system declare obsolete. */
+  readonly obsolete?: Obsolescence
+  /** The messages of a system, given the model as it is checked; or the reason why its dead messages must stay. */
+  readonly messaging?: (model: AnyModel) => Messaging<AnyModel> | string
+  /** The rules of its shipped protocols. Absent if it has none. */
+  readonly shipped?: ShippedRules<AnyModel>
+  /** The options of the shipped constructor that built it, for the specification pages. */
+  readonly options?: object
+  /**
+   * Adds the inputs that a default profile gives only to deployments, for validating their traces. Returns undefined if
+   * the model's actions are no longer the system's own, since these inputs could bypass a guard.
+   */
+  readonly withAliases?: (model: AnyModel) => AnyModel | undefined
+}
+
 /**
  * A model: a state machine over the variables `V`, with its properties. `A` has the argument types of its actions, by
  * name. Created by {@link Language.model} or {@link system}.
@@ -116,25 +151,6 @@ export interface Model<V extends Variables, A = any> {
   readonly milestones?: ReadonlyArray<Milestone>
   /** Remarks for the report. One is printed if some step's update contains it, in the same way as a milestone. */
   readonly remarks?: ReadonlyArray<string>
-  /**
-   * Returns the likely mistakes that its functions have shown so far, which reports list among their remarks. Unlike a
-   * milestone, one may come from a disabled action.
-   *
-   * @internal
-   */
-  readonly warnings?: () => ReadonlyArray<string>
-  /**
-   * The actions and milestones of shipped components. A suite need not exercise them, since a release may add more.
-   *
-   * @internal
-   */
-  readonly mayBeUnexercised?: ReadonlyArray<string>
-  /**
-   * Checks of other models that the verdict depends on: see {@link standsFor}.
-   *
-   * @internal
-   */
-  readonly obligations?: ReadonlyArray<Obligation>
   /**
    * A state constraint, like TLC's `CONSTRAINT`; none by default. A state that fails it is counted, and invariants and
    * step properties are checked on it, but its successors are not explored.
@@ -158,19 +174,6 @@ export interface Model<V extends Variables, A = any> {
   /** Assumptions that are built into its actions, such as guards and fault budgets. Reports list them. */
   readonly assumptions?: ReadonlyArray<Assumption>
   /**
-   * The fairness of a system, given the model as it is checked: its actions may have been replaced.
-   *
-   * @internal
-   */
-  readonly fairnessRules?: (model: AnyModel) => FairnessRules
-  /**
-   * The inputs of timing assumptions: the timer names of a system, and whether some message can be delivered in a
-   * state. `canDeliver` is absent with a clock, and with unbounded duplication.
-   *
-   * @internal
-   */
-  readonly timing?: { readonly timers: ReadonlyArray<string>; readonly canDeliver?: (state: AnyState) => boolean }
-  /**
    * Whether a check lists programming errors in callbacks instead of failing: see {@link expectingFailures}.
    *
    * @internal
@@ -184,24 +187,6 @@ export interface Model<V extends Variables, A = any> {
   readonly symmetric?: ReadonlyArray<ReadonlyArray<string>>
   /** The sets of interchangeable processes of a system. They are used only with the option `symmetry: true`. */
   readonly alike?: ReadonlyArray<ReadonlyArray<string>>
-  /**
-   * Describes the parts of the state whose representation singles out a symmetric name.
-   *
-   * @internal
-   */
-  readonly nameEncoding?: NameEncoding
-  /**
-   * The messages that the processes of a system declare obsolete.
-   *
-   * @internal
-   */
-  readonly obsolete?: Obsolescence
-  /**
-   * The messages of a system, given the model as it is checked; or the reason why its dead messages must stay.
-   *
-   * @internal
-   */
-  readonly messaging?: (model: AnyModel) => Messaging<AnyModel> | string
   /**
    * The actions, properties and constraint that are known not to depend on insertion order.
    *
@@ -226,27 +211,14 @@ export interface Model<V extends Variables, A = any> {
    * `actions` are no longer the system's own.
    */
   readonly legacy?: (actions: AnyModel["actions"]) => AnyModel | undefined
-  /**
-   * The rules of its shipped protocols. Absent if it has none.
-   *
-   * @internal
-   */
-  readonly shipped?: ShippedRules<AnyModel>
-  /**
-   * The options of the shipped constructor that built it, for the specification pages.
-   *
-   * @internal
-   */
-  readonly options?: object
-  /**
-   * Adds the inputs that a default profile gives only to deployments, for validating their traces. Returns undefined if
-   * the model's actions are no longer the system's own, since these inputs could bypass a guard.
-   *
-   * @internal
-   */
-  readonly withAliases?: (model: AnyModel) => AnyModel | undefined
   /** Rebuilds the model for other properties, if the properties determine what its states record. */
   readonly withProperties?: (properties: Properties) => AnyModel
+  /**
+   * What the checker knows about the system from which the model was compiled.
+   *
+   * @internal
+   */
+  readonly system?: SystemParts
 }
 
 /**

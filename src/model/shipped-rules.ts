@@ -87,22 +87,6 @@ export interface ShippedRules<M> {
   readonly release?: string
 }
 
-type Holder<M> = { readonly shipped?: ShippedRules<M> }
-
-/** The settings that the reader of a stored file tries if the current ones do not fit it. */
-export const earlierSettingsOf = <M>({ shipped }: Holder<M>): ReadonlyArray<EarlierSettings<M>> =>
-  shipped?.earlier.filter(({ overridesProfile }) => !overridesProfile) ?? []
-
-/** The rules of a model, for a result. */
-export const rulesIn = <M>({ shipped }: Holder<M>): AppliedRules => ({
-  ...shipped !== undefined && shipped.rules.length > 0 && { rules: shipped.rules },
-  ...shipped?.release !== undefined && { release: shipped.release },
-})
-
-/** The corrections of a model, for the result on a stored file that does not fit it. */
-export const correctionsIn = <M>({ shipped }: Holder<M>): AppliedRules =>
-  shipped === undefined || shipped.corrections.length === 0 ? {} : { corrections: shipped.corrections }
-
 /** The {@link AppliedRules} of a result, without its other fields. */
 export const appliedRulesOf = ({ corrections, release, rules }: AppliedRules): AppliedRules => ({
   ...rules !== undefined && { rules },

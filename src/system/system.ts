@@ -304,8 +304,8 @@ const compile = <V extends Variables>(plan: Blueprint) => {
     initial,
     actions,
     redirection,
-    assumed: {
-      assumptions: boundsOf(plan),
+    assumptions: boundsOf(plan),
+    parts: {
       ...(obsolete !== undefined && { obsolete }),
       messaging: (model: AnyModel) => messagingOf({ blueprint: plan, actions, initial }, model),
       fairnessRules: (model: AnyModel) => fairnessRules(plan, steps, actions, model),
@@ -409,7 +409,7 @@ const systemOf = <
   let clocked: Model<Of> | undefined
   const clockedModel = (): Model<Of> => {
     const loggedPlan = withLoggedClocks(plan)
-    const { assumed: _, language, redirection: __, ...compiled } = compile<Of>(loggedPlan)
+    const { assumptions: _, language, parts: __, redirection: ___, ...compiled } = compile<Of>(loggedPlan)
     const { clocks, ...parts } = logged(plan, loggedPlan, language, compiled)
     return { ...language.model({ name: definition.name, ...parts, milestones, remarks }), processes, clocks }
   }
@@ -420,7 +420,7 @@ const systemOf = <
   ): Model<Of> => {
     const remembersArrivals = retainsDelivered(definition.network) && dependsOnProgress(properties)
     const remembersIgnored = remembersArrivals && isPatient && Object.values(properties).some(isLiveness)
-    const { actions, assumed, bounds, initial, language, redirection } = compiledFor({
+    const { actions, assumptions, bounds, initial, language, parts, redirection } = compiledFor({
       isPatient,
       remembersArrivals,
       remembersIgnored,
@@ -450,20 +450,23 @@ const systemOf = <
       }),
       processes,
       handlers,
-      mayBeUnexercised,
-      warnings: () => [...plan.warnings],
-      ...(symmetricSets.length > 0 && { alike: symmetricSets, nameEncoding: nameEncodingOf(plan) }),
-      ...(definition.obligations?.length && { obligations: definition.obligations }),
+      ...(symmetricSets.length > 0 && { alike: symmetricSets }),
       ...bounds,
-      ...assumed,
-      ...(omission !== undefined && { assumptions: [omission.assumption, ...assumed.assumptions] }),
-      ...(omission?.isRestricted === false && {
-        withAliases: (derived) =>
-          derived.actions === actions ? rebuilt.deployed(definition.processes, derived, isPatient) : undefined,
-      }),
+      assumptions: omission === undefined ? assumptions : [omission.assumption, ...assumptions],
+      system: {
+        ...parts,
+        mayBeUnexercised,
+        warnings: () => [...plan.warnings],
+        ...(symmetricSets.length > 0 && { nameEncoding: nameEncodingOf(plan) }),
+        ...(definition.obligations?.length && { obligations: definition.obligations }),
+        ...(omission?.isRestricted === false && {
+          withAliases: (derived) =>
+            derived.actions === actions ? rebuilt.deployed(definition.processes, derived, isPatient) : undefined,
+        }),
+        ...(shippedSettings.length > 0 && { shipped }),
+        ...(definition.options !== undefined && { options: definition.options }),
+      },
       legacy: (current) => current === actions ? legacy?.applyTo(own) : undefined,
-      ...(shippedSettings.length > 0 && { shipped }),
-      ...(definition.options !== undefined && { options: definition.options }),
       withProperties: (properties) => modelOf(properties, constraint, isPatient),
       ...(plan.clock !== undefined && {
         withLoggedClocks: (current) => current === actions ? clocked ??= clockedModel() : undefined,

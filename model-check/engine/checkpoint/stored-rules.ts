@@ -5,6 +5,7 @@
  * @module
  */
 import type { AnyModel } from "../../../src/model/model.ts"
+import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { SearchIdentity } from "../transfer/identity.ts"
 
 /**
@@ -30,4 +31,4 @@ export const isOutdated = (stored: SearchIdentity): boolean => stored[RELEASE] =
 
 /** The model that a search with this value of {@link RULES} explores. */
 export const modelUnder = (model: AnyModel, rules: string | undefined): AnyModel =>
-  model.shipped?.earlier.find(({ id }) => id === rules)?.applyTo(model) ?? model
+  systemPartsOf(model).shipped?.earlier.find(({ id }) => id === rules)?.applyTo(model) ?? model

@@ -9,6 +9,7 @@
  */
 import { isModelError } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
+import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import { CheckpointDriver } from "../checkpoint/checkpoint-driver.ts"
 import { createRunFolder, hadAnyCheckpoint, release, takeFolder } from "../checkpoint/checkpoint-folder.ts"
 import type { Part } from "../checkpoint/checkpoint.ts"
@@ -201,7 +202,7 @@ export class ClusterSearch implements Search {
       "the state limit": String(maxStates),
       "the checkpoint folder": checkpoint === undefined ? "not given" : "given",
       // Each runner takes the settings from its own folder, and they may differ only beyond the probe's reach.
-      "the release of the checkpoint's settings": this.#model.shipped?.release ?? "current",
+      "the release of the checkpoint's settings": systemPartsOf(this.#model).shipped?.release ?? "current",
     })
     const searched = { ...identity, ...probe(this.#model, this.#options, this.#cluster.sizes.probe) }
     const isDamaged = checkpoint !== undefined && parts.length === 0 && hadAnyCheckpoint(checkpoint.folder)

@@ -11,6 +11,7 @@ import { ImpureFunction, InputMutated, isModelError, type ModelCall } from "../.
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { Dependence, Messaging } from "../../../src/model/reduction/messaging.ts"
 import { isOrderIndependent, orderIndependent } from "../../../src/model/reduction/order-independent.ts"
+import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import { HandlerCache } from "../memo/handler-cache.ts"
 import { LocalGraphs } from "../reduce/dead-messages/local-graphs.ts"
 import { MessageIndex } from "../reduce/dead-messages/message-index.ts"
@@ -34,7 +35,7 @@ import type { Search } from "./search.ts"
 
 /** Why the definition of a model rules out the removal of dead messages, if it does. */
 export const deadMessageObstacle = (model: AnyModel): string | undefined => {
-  const messaging = model.messaging?.(model) ?? "the model is not a system of processes"
+  const messaging = systemPartsOf(model).messaging?.(model) ?? "the model is not a system of processes"
   return typeof messaging === "string" ? messaging : undefined
 }
 
@@ -77,7 +78,7 @@ export class DeadMessageSearch implements Search {
   /** @throws a ModelError. */
   constructor(model: AnyModel, options: SearchOptions, parts: Parts = {}) {
     this.#model = model
-    this.#messaging = model.messaging!(model) as Messaging<AnyModel>
+    this.#messaging = systemPartsOf(model).messaging!(model) as Messaging<AnyModel>
     const { model: searched, stutters } = withStutterInvariants(this.#messaging.model)
     this.#stutters = stutters
     const cleared = <S extends { clear(): void }>(store: S): S => {

@@ -6,6 +6,7 @@
 import type { AnyModel, Milestone, Property } from "../../../src/model/model.ts"
 import { assumptionsOf } from "../../../src/model/properties/assumption.ts"
 import { isLiveness } from "../../../src/model/properties/liveness.ts"
+import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Checks, Found } from "../check/checks.ts"
 import type { GraphProperties } from "../check/graph-properties.ts"
@@ -21,7 +22,7 @@ import { evaluator } from "../step/evaluator.ts"
 const WARNING = "warning: "
 
 const withWarnings = (model: AnyModel, milestones: ReadonlySet<string>): ReadonlySet<string> =>
-  milestones.union(new Set(model.warnings?.().map((text) => WARNING + text)))
+  milestones.union(new Set(systemPartsOf(model).warnings?.().map((text) => WARNING + text)))
 
 /** The search's `own` remarks, those of the model that it triggered, and the model's warnings and assumptions. */
 export const remarksOn = (
@@ -32,7 +33,7 @@ export const remarksOn = (
   const warnings = [...withWarnings(model, milestones)].filter((text) => text.startsWith(WARNING)).toSorted()
   const triggered = (model.remarks ?? []).filter((remark) => milestones.has(remark))
   const remarks = [...triggered, ...warnings].map((text): Remark => {
-    const index = model.obligations?.findIndex(({ assumed }) => assumed === text) ?? -1
+    const index = systemPartsOf(model).obligations?.findIndex(({ assumed }) => assumed === text) ?? -1
     return index < 0 ? { kind: "model", text } : { kind: "obligation", text, index }
   })
   const assumptions = assumptionsOf(model)
@@ -60,7 +61,7 @@ export const exercised = (
   const isReached = ({ name }: Milestone) => reached.has(anonymize(name))
   const enabled = new Set(coverage.flatMap(({ enabled, name }) => enabled > 0 ? [anonymize(name)] : []))
   const all = model.milestones ?? []
-  const optional = new Set(model.mayBeUnexercised)
+  const optional = new Set(systemPartsOf(model).mayBeUnexercised)
   const callbacks = callbackCoverage(milestones)
   return {
     reached: [...all.filter(isReached).map(({ name }) => name), ...callbacks.reached],
@@ -171,7 +172,7 @@ export class Findings {
   remarks(milestones: ReadonlySet<string>): ReturnType<typeof remarksOn> {
     const open = Array.from(this.#undecided, ([property, { isOutside, state }]) => {
       const { boundOf } = this.#model
-      const hiddenBy = this.#model.fairnessRules?.(this.#model).hiddenBy
+      const hiddenBy = systemPartsOf(this.#model).fairnessRules?.(this.#model).hiddenBy
       const { steps } = this.#tracer.trace({ parameters: {}, state, instance: -1 })
       const bound = isOutside || boundOf === undefined
         ? "the constraint"

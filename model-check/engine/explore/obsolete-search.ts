@@ -5,6 +5,7 @@
  */
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
+import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import { slotAt } from "../reduce/obsolete-messages.ts"
 import { ObsoleteReaders } from "../reduce/obsolete-readers.ts"
 import { type Stutters, withoutStutterInvariants, withStutterInvariants } from "../reduce/stutter-invariants.ts"
@@ -29,7 +30,7 @@ export class ObsoleteSearch implements Search {
   /** @throws a ModelError. */
   constructor(model: AnyModel, options: SearchOptions, parts: Parts = {}) {
     this.#model = model
-    const obsolescence = model.obsolete!
+    const obsolescence = systemPartsOf(model).obsolete!
     const { model: searched, stutters } = withStutterInvariants(model)
     this.#stutters = stutters
     const nameOf = ({ kind, name }: Pick<ModelCall, "kind" | "name">) =>

@@ -7,6 +7,7 @@
 import { Data, Option, Schema } from "effect"
 import { migrateLogged } from "../../../src/model/log-migration.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
+import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
 import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
 import { typoCandidates } from "../../../src/model/validation/nearest.ts"
@@ -226,7 +227,7 @@ export interface Reading {
 
 /** A model with every input and rule that a deployment of it has. */
 export const deployedModel = (model: AnyModel): AnyModel =>
-  model.withAliases?.(model) ?? model.shipped?.asDeployed?.(model) ?? model
+  systemPartsOf(model).withAliases?.(model) ?? systemPartsOf(model).shipped?.asDeployed?.(model) ?? model
 
 /** The variant of a model that validates traces with clock readings, if it has one. */
 export const clockedModel = (model: AnyModel): AnyModel | undefined => model.withLoggedClocks?.(model.actions)

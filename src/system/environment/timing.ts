@@ -7,6 +7,7 @@
 import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
 import type { AnyModel, Model } from "../../model/model.ts"
+import { systemPartsOf } from "../../model/system-parts.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import type { State } from "../../model/variables/variable.ts"
@@ -137,7 +138,7 @@ export const longTimeouts = <M extends AnyModel>(
   requireTimers("longTimeouts", model)
   const { timers } = withKnownKeys("the options of longTimeouts", options, ["timers"])
   const invalid = (reason: string) => new InvalidDefinition({ reason })
-  const { timing } = model
+  const { timing } = systemPartsOf(model)
   if (timing?.canDeliver === undefined) {
     throw invalid(
       "tick" in model.actions
@@ -157,6 +158,9 @@ export const longTimeouts = <M extends AnyModel>(
   return guarding(
     model,
     description,
-    (derived) => (s, { timer }) => timers?.includes(timer) === false || derived.timing?.canDeliver?.(s) === false,
+    (derived) => {
+      const canDeliver = systemPartsOf(derived).timing?.canDeliver
+      return (s, { timer }) => timers?.includes(timer) === false || canDeliver?.(s) === false
+    },
   ) as M
 }

@@ -9,13 +9,18 @@
 import { Record } from "effect"
 import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
 import type { AnyModel } from "../../model/model.ts"
+import { systemPartsOf } from "../../model/system-parts.ts"
 import { isSameValue } from "../../model/values/encoding.ts"
 
-/** The parts of a model, besides its actions, that depend on the rules of its processes. */
-const RULE_DEPENDENT = [
-  ...["boundOf", "goesOn", "fairnessRules", "timing"],
-  ...["variables", "messaging", "obsolete", "warnings", "withLoggedClocks"],
-] as const
+/** The fields of a model, besides its actions, that depend on the rules of its processes; and such system parts. */
+const RULE_DEPENDENT_FIELDS = ["variables", "boundOf", "goesOn", "withLoggedClocks"] as const
+const RULE_DEPENDENT_PARTS = ["fairnessRules", "timing", "messaging", "obsolete", "warnings"] as const
+
+/** Takes from `earlier` each of these fields that `derived` has not changed from `own`. */
+const merged = <A extends object>(fields: ReadonlyArray<keyof A>, derived: A, own: A, earlier: A): A => {
+  const unchanged = fields.filter((field) => field in earlier && derived[field] === own[field])
+  return { ...derived, ...Object.fromEntries(unchanged.map((field) => [field, earlier[field]])) }
+}
 
 /** Redirects the functions of one compiled system. */
 export class Redirection {
@@ -32,7 +37,7 @@ export class Redirection {
 
   /** Wraps the test on which timing assumptions depend. */
   canDeliver(own: (s: AnyState) => boolean): (s: AnyState) => boolean {
-    return (s) => (this.#target?.timing?.canDeliver ?? own)(s)
+    return (s) => (this.#target?.system?.timing?.canDeliver ?? own)(s)
   }
 
   /**
@@ -42,16 +47,22 @@ export class Redirection {
    * @param earlier - the same model, with the processes of `release`, or by default those of a deployment.
    */
   rebase(derived: AnyModel, own: AnyModel, earlier: AnyModel, release?: string): AnyModel {
-    // These would lead back to the current rules.
-    const { legacy: _, patient: __, withAliases: ___, withProperties: ____, ...kept } = derived
-    const unchanged = RULE_DEPENDENT.filter((part) => part in earlier && derived[part] === own[part])
+    // `legacy`, `patient`, `withProperties` and `withAliases` would lead back to the current rules.
+    const { legacy: _, patient: __, withProperties: ___, ...fields } = merged(
+      RULE_DEPENDENT_FIELDS,
+      derived,
+      own,
+      earlier,
+    )
+    const [derivedParts, ownParts, earlierParts] = [derived, own, earlier].map(systemPartsOf)
+    const { withAliases: ____, ...parts } = merged(RULE_DEPENDENT_PARTS, derivedParts, ownParts, earlierParts)
     const actions = derived.actions === own.actions ? earlier.actions : Record.map(
       derived.actions as Actions<any>,
       (action, name) => action === own.actions[name] ? earlier.actions[name] : this.#within(earlier, action),
     )
     const initial = isSameValue(derived.initial, own.initial) ? earlier.initial : derived.initial
-    const shipped = release === undefined ? earlier.shipped! : { ...earlier.shipped!, earlier: [], release }
-    return { ...kept, ...Object.fromEntries(unchanged.map((part) => [part, earlier[part]])), actions, initial, shipped }
+    const shipped = release === undefined ? earlierParts.shipped! : { ...earlierParts.shipped!, earlier: [], release }
+    return { ...fields, actions, initial, system: { ...parts, shipped } }
   }
 
   #within(earlier: AnyModel, action: Action<any>): Action<any> {

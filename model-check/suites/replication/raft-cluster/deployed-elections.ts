@@ -4,6 +4,7 @@
  * @module
  */
 import type { AnyModel } from "../../../../src/index.ts"
+import { systemPartsOf, withSystemParts } from "../../../../src/model/system-parts.ts"
 import type { RaftOptions } from "../../../../src/replication/index.ts"
 import { despiteRedelivery, extended } from "./scenarios.ts"
 
@@ -17,10 +18,10 @@ export const withDeployedElections =
     const [model, released] = [{ ...extended, ...despiteRedelivery }, former].map((options) =>
       modelOf(options)(constants)
     )
-    const earlier = released.shipped!.earlier.map((settings) => ({
+    const earlier = systemPartsOf(released).shipped!.earlier.map((settings) => ({
       ...settings,
       isExact: false,
       applyTo: ({ properties }: AnyModel) => settings.applyTo({ ...released, properties }),
     }))
-    return { ...model, shipped: { ...model.shipped!, earlier } }
+    return withSystemParts(model, { shipped: { ...systemPartsOf(model).shipped!, earlier } })
   }

@@ -14,6 +14,7 @@ import type { Report } from "../../../../model-check/engine/report.ts"
 import { storedIdentityOf } from "../../../../model-check/engine/transfer/identity.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { type AnyModel, bag, range, variables } from "../../../../src/index.ts"
+import { withSystemParts } from "../../../../src/model/system-parts.ts"
 import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
 import { replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
@@ -242,7 +243,7 @@ describe("fails", () => {
 
   it("if only one runner's folder has the settings of an earlier release", async () => {
     const [first, second] = runnersInMemory(2) as [Runners, Runners]
-    const earlier = { ...model, shipped: { rules: [], corrections: [], earlier: [], release: "0.6.0" } }
+    const earlier = withSystemParts(model, { shipped: { rules: [], corrections: [], earlier: [], release: "0.6.0" } })
     const [error] = await Promise.all([searchAsRunner(model, {}, first), searchAsRunner(earlier, {}, second)])
     expect(String(error)).toContain("the release of the checkpoint's settings is 0.6.0 there but current here")
   })

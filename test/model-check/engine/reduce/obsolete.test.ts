@@ -241,7 +241,7 @@ describe("the reduction is off, with the reason", () => {
     const transitions = compile(plain)
     const { layout, questions } = transitions
     const slot = layout.slots.findIndex(({ name }) => name === "network")
-    const readers = new ObsoleteReaders(questions, plain, plain.obsolete, slot, ({ name }) => name)
+    const readers = new ObsoleteReaders(questions, plain, plain.system?.obsolete, slot, ({ name }) => name)
     const words = transitions.initial(plain, 0)
     const question = questions.add({
       asked: { kind: "property", name: "direct", parameters: {} },

@@ -19,6 +19,7 @@ import {
   timersWhen,
   variant,
 } from "../../../../src/index.ts"
+import { systemPartsOf } from "../../../../src/model/system-parts.ts"
 import { type SystemDescription, systemDescription, systemOf } from "../../../support/random-system.ts"
 import { inFull, models, replay } from "../../../support/replay.ts"
 
@@ -165,7 +166,7 @@ const modelOf = (given: Example): AnyModel => {
 /** The full search, and the number of its states that differ in more than obsolete messages. */
 const unreduced = (model: AnyModel) => {
   const states: Array<any> = []
-  const { receivers } = model.obsolete!
+  const { receivers } = systemPartsOf(model).obsolete!
   const search = new ExplicitSearch(model, { keepGoing: true, maxStates: MAX_STATES }, {
     observe: ({ layout }) => ({
       found: (_, __, ___, words, base) => void states.push(layout.plain(words, base)),

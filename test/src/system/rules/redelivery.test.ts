@@ -27,8 +27,8 @@ const serviceWith = (options: object = {}) =>
     ...options,
   })
 
-const rulesOff = ({ shipped }: AnyModel): ReadonlyArray<string> =>
-  shipped!.rules.flatMap(({ differences }) => differences.map(({ option }) => option))
+const rulesOff = ({ system }: AnyModel): ReadonlyArray<string> =>
+  system!.shipped!.rules.flatMap(({ differences }) => differences.map(({ option }) => option))
 
 describe("paced retransmission under unbounded duplication", () => {
   it("does not hide a candidate that waits forever", async () => {

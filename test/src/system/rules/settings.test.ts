@@ -80,7 +80,7 @@ describe("a report", () => {
     ["identifies", () => queueLock({ clients: 1, entries: 1, identifies: false, network: connections() })],
     ["sendsNacks", () => singleDecreePaxos({ ...single, sendsNacks: false })],
   ])("names %s if it is off", (option, system) => {
-    const differences = system().model().shipped?.rules.flatMap(({ differences }) => differences) ?? []
+    const differences = system().model().system?.shipped?.rules.flatMap(({ differences }) => differences) ?? []
     expect(differences).toContainEqual({ option, value: false, deployed: true })
     expect(differences.filter((other) => other.option !== option)).toEqual([])
   })
