@@ -268,11 +268,11 @@ export const explore = (ask: SendRequest, begins: StartingPoint): () => void => 
     )
 
   /** Handles a response, unless a newer request has superseded it. */
-  const handleLatest = async <A>(question: Promise<A>, use: (answer: A) => void): Promise<void> => {
+  const handleLatest = async <A>(pending: Promise<A>, use: (response: A) => void): Promise<void> => {
     const number = ++latestRequest
     try {
-      const answer = await question
-      if (number === latestRequest) use(answer)
+      const response = await pending
+      if (number === latestRequest) use(response)
     } catch (error) {
       if (number === latestRequest) showNotices([error instanceof Error ? error.message : String(error), "bad"])
     }

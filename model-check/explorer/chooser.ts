@@ -109,5 +109,5 @@ export const chooseAndExplore = async (
       ({ message }: Error) => showStatus(message),
     )
   })
-  explore((question: object) => ask({ question }), begins)
+  explore((request: object) => ask({ request }), begins)
 }

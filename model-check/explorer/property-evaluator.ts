@@ -73,7 +73,7 @@ export class PropertyEvaluator {
    */
   decided(context: StateContext): ReadonlyArray<Decided> {
     const { before, next, state } = context
-    const { transitions: { questions } } = this.#compiled
+    const { transitions: { calls } } = this.#compiled
     // Packing a new value may change the layout. Pack `state` first, so that both vectors below share one layout.
     this.#compiled.pack(state)
     const was = before && this.#compiled.pack(before).slice()
@@ -83,13 +83,13 @@ export class PropertyEvaluator {
       (all, step) => all | kindOf(this.#compiled.fingerprint(step.state) !== here, step.isFault === true),
       0,
     )
-    const isDecided = ({ decisive, question }: Predicate): boolean => questions.answer(question, is, 0) === decisive
+    const isDecided = ({ decisive, call }: Predicate): boolean => calls.evaluate(call, is, 0) === decisive
     // Step properties do not apply to stuttering steps.
     const isStep = before !== undefined && this.#compiled.fingerprint(before) !== here
     const predicates = [
       ...this.#predicates.states.filter(isDecided),
-      ...this.#predicates.steps.filter(({ decisive, question }) =>
-        was !== undefined && isStep && questions.answerStep(question, was, 0, is, 0) === decisive
+      ...this.#predicates.steps.filter(({ decisive, call }) =>
+        was !== undefined && isStep && calls.evaluateStep(call, was, 0, is, 0) === decisive
       ),
       ...this.#predicates.ends.filter((end) => (kinds & end.progressKinds) === 0 && isDecided(end)),
     ]

@@ -20,7 +20,7 @@ type ExplorerRequest = typeof ExplorerRequest.Type
 /** Sends a request. The response type depends on the kind of request. */
 export interface SendRequest {
   (request: { readonly way: ExplorerRequest["way"] }): Promise<Scene>
-  (question: Required<ExplorerRequest>): Promise<PathSearchResult>
+  (request: Required<ExplorerRequest>): Promise<PathSearchResult>
 }
 
 const decode = Schema.decodeUnknownEffect(ExplorerRequest)

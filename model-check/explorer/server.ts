@@ -19,8 +19,8 @@ const LOOPBACK = "127.0.0.1"
 
 /** The client script that connects the page to this server. */
 const clientScript = (begins: StartingPoint): string => `
-const asked = async (question) => {
-  const response = await fetch("ask", { method: "POST", body: JSON.stringify(question) })
+const asked = async (request) => {
+  const response = await fetch("ask", { method: "POST", body: JSON.stringify(request) })
     .catch(() => { throw new Error("touchstone explore is no longer running; start it again.") })
   const answer = await response.json()
   if (!response.ok) throw new Error(answer.error)
@@ -54,7 +54,7 @@ export const serve = async (
   port: number,
   browser: string,
   begins: StartingPoint,
-  answer: (question: unknown) => Promise<unknown>,
+  answer: (request: unknown) => Promise<unknown>,
 ): Promise<RunningServer> => {
   const [secret, ticket] = [randomBytes(24).toString("base64url"), randomBytes(24).toString("base64url")]
   let isOpened = false
@@ -86,7 +86,7 @@ export const serve = async (
       waiting.add(writeHead(response, 200, "text/event-stream").on("close", () => waiting.delete(response)))
       response.flushHeaders()
     } else if (method === "POST" && url === `/${secret}/ask`) {
-      const [status, body] = await text(request).then(async (question) => [200, await answer(JSON.parse(question))])
+      const [status, body] = await text(request).then(async (json) => [200, await answer(JSON.parse(json))])
         .catch((error: unknown) => [500, { error: error instanceof Error ? error.message : String(error) }])
       writeHead(response, status as number, "application/json").end(JSON.stringify(body))
     } else {

@@ -37,7 +37,7 @@ export interface Chosen {
 /** A request from the page: select a model, query it, or check it. */
 export type WorkerRequest =
   | { readonly number: number; readonly choice: ModelChoice }
-  | { readonly number: number; readonly question: unknown }
+  | { readonly number: number; readonly request: unknown }
   | { readonly number: number; readonly check: true }
 
 /** A message to the page. Any number of `progress` messages precede the final response. */
@@ -141,7 +141,7 @@ export const answerPage = (suites: ReadonlyArray<Suite>): void => {
       if (current === undefined) return Effect.fail(new Error("choose a model first"))
       return "check" in data
         ? checked(current.selected, signal, (progress) => post({ number, progress }))
-        : handleRequest(current.explorer, data.question, signal)
+        : handleRequest(current.explorer, data.request, signal)
     })
     void Effect.runPromise(
       handling.pipe(

@@ -95,7 +95,7 @@ export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObjec
   // The engine already audits the functions of the model.
   return markBuiltIn<ModelObject<V, A>>({
     initial: INITIAL,
-    operations: compiled.transitions.instances.map(({ question: { asked: { name, parameters } } }) =>
+    operations: compiled.transitions.instances.map(({ call: { callee: { name, parameters } } }) =>
       ({ ...parameters, _tag: name }) as unknown as ActionOperation<A>
     ),
     step: (number, { _tag: action, ...parameters }, answer) => {

@@ -54,8 +54,8 @@ export const askPeers =
   }
 
 /** Answers {@link askPeers} from the `known` stamps. It changes nothing: the process that asks may never start. */
-export const answerPeers = (known: ReadonlyMap<string, Stamp>): AnswerPeer => (from, question) => {
-  const stamp = Option.getOrUndefined(readStamp(question))
+export const answerPeers = (known: ReadonlyMap<string, Stamp>): AnswerPeer => (from, request) => {
+  const stamp = Option.getOrUndefined(readStamp(request))
   const relation = stamp && succession(known.get(from), stamp)
   return isObjection(relation) ? relation : undefined
 }

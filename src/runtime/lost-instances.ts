@@ -15,15 +15,15 @@ import { Stamp, succession } from "./incarnation.ts"
 import type { AnswerPeer, Transport } from "./ports.ts"
 
 /** Requests the next page of a peer's instances, in order of their names. Releases up to 0.6.0 do not respond. */
-const Question = Schema.Struct({ stamp: Stamp, instancesAfter: Schema.String })
-const readQuestion = Schema.decodeUnknownOption(Schema.fromJsonString(Question))
+const InstancesRequest = Schema.Struct({ stamp: Stamp, instancesAfter: Schema.String })
+const readRequest = Schema.decodeUnknownOption(Schema.fromJsonString(InstancesRequest))
 const readPage = Schema.decodeUnknownOption(Schema.fromJsonString(Schema.Array(Schema.String)))
 
 /** Even if escaping doubles a page, it fits in the 64 KiB that TCP allows for an answer. */
 const PAGE_BYTES = 30_000
 
-/** Whether a question is that of {@link askForInstances}. */
-export const isAboutInstances = (question: string): boolean => Option.isSome(readQuestion(question))
+/** Whether a request is that of {@link askForInstances}. */
+export const isAboutInstances = (request: string): boolean => Option.isSome(readRequest(request))
 
 /** Whether a process without persisted fields takes the same step after a crash as at its first start. */
 export const restartsAsItStarts = ({ restart, start }: AnyProcess): boolean => {
@@ -39,9 +39,9 @@ export const restartsAsItStarts = ({ restart, start }: AnyProcess): boolean => {
 /** Lists the own `instances` for a process whose log is not the `known` one. */
 export const answerWithInstances =
   (known: ReadonlyMap<string, Stamp>, instances: () => Iterable<string>): AnswerPeer => (from, text) => {
-    const question = Option.getOrUndefined(readQuestion(text))
-    if (question === undefined || succession(known.get(from), question.stamp) === "continues") return undefined
-    const names = [...instances()].filter((name) => name > question.instancesAfter).toSorted()
+    const request = Option.getOrUndefined(readRequest(text))
+    if (request === undefined || succession(known.get(from), request.stamp) === "continues") return undefined
+    const names = [...instances()].filter((name) => name > request.instancesAfter).toSorted()
     let bytes = 0
     const end = names.findIndex((name) => (bytes += Buffer.byteLength(JSON.stringify(name)) + 1) > PAGE_BYTES)
     return JSON.stringify(end < 0 ? names : names.slice(0, end))

@@ -53,9 +53,9 @@ export const inMemoryNetwork = (
         )
         yield* Effect.forkScoped(Effect.forever(Effect.flatMap(Queue.take(inbox), deliver(receive))))
       }),
-    // The other questions can only reject a start, and a test may want to run such a process.
-    ask: (from, to, question) =>
-      Effect.sync(() => isAboutInstances(question) ? answers.get(to)?.(from, question) : undefined),
+    // The other requests can only reject a start, and a test may want to run such a process.
+    ask: (from, to, request) =>
+      Effect.sync(() => isAboutInstances(request) ? answers.get(to)?.(from, request) : undefined),
     send: (from, to, text) =>
       Effect.suspend(() => {
         const inbox = inboxes.get(to)

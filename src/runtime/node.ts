@@ -34,7 +34,7 @@ import {
   StoreFailed,
   Transport,
 } from "./ports.ts"
-import { TIMING_QUESTION, timingOf, verifyTiming } from "./timing.ts"
+import { TIMING_REQUEST, timingOf, verifyTiming } from "./timing.ts"
 import { InputIgnored, type Waiter, Waiters } from "./waiters.ts"
 
 /** How often a node looks for further events before an fsync. The limit keeps a steady stream from delaying it. */
@@ -174,10 +174,10 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   yield* transport.listen(
     name,
     (from, text) => Effect.flatMap(Deferred.await(ready), () => receive(from, text)),
-    (from, question) =>
-      question === TIMING_QUESTION
+    (from, request) =>
+      request === TIMING_REQUEST
         ? JSON.stringify(timing.published ?? {})
-        : answerPeers(stamps)(from, question) ?? listInstances(from, question),
+        : answerPeers(stamps)(from, request) ?? listInstances(from, request),
   )
   yield* verifyTiming(definition, name, timing, transport)
   const oversizedBatches = batchWarning(name, runnable, transport.messageBytes)

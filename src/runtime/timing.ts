@@ -16,8 +16,8 @@ import type { TimerRule } from "../system/process/timer-rule.ts"
 import type { Milliseconds, NodeOptions, RunnableSystem } from "./options.ts"
 import type { Transport } from "./ports.ts"
 
-/** The question to which a node responds with {@link Timing.published}. Releases up to 0.5.0 do not respond. */
-export const TIMING_QUESTION = "timing"
+/** The request to which a node responds with {@link Timing.published}. Releases up to 0.5.0 do not respond. */
+export const TIMING_REQUEST = "timing"
 
 /** The minimum and maximum milliseconds of each timer. */
 const Durations = Schema.Record(Schema.String, Schema.Tuple([Schema.Finite, Schema.Finite]))
@@ -142,7 +142,7 @@ export const verifyTiming = Effect.fnUntraced(function*(
   for (const warning of warnings) yield* Effect.logWarning(warning)
   if (published === undefined || transport.ask === undefined) return
   const compare = (peer: string) =>
-    Effect.flatMap(transport.ask!(name, peer, TIMING_QUESTION), (response) => {
+    Effect.flatMap(transport.ask!(name, peer, TIMING_REQUEST), (response) => {
       const reason = conflict(peer, Option.getOrElse(readPublished(response), () => ({})))
       return reason === undefined ? Effect.void : invalid(reason)
     })

@@ -159,7 +159,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "groups: an object in the state is never an argument",
     file: "step/instance-groups.ts",
-    from: "call.replaced && this.#mayHaveReadObject(question)",
+    from: "use.replaced && this.#mayHaveReadObject(call)",
     to: "false",
   },
   {
@@ -345,7 +345,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "clusters: a directly evaluated call stays in its cluster",
     file: "step/transition-table.ts",
-    from: "    if (instance.question.direct) return false\n",
+    from: "    if (instance.call.direct) return false\n",
     to: "",
   },
   {
@@ -357,7 +357,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "epoch: new reads of trees are not noticed",
     file: "step/transitions.ts",
-    from: " + this.questions.trees.shape",
+    from: " + this.calls.trees.shape",
     to: "",
   },
   { name: "epoch: moves are not noticed", file: "step/transitions.ts", from: " + this.layout.moves", to: "" },
@@ -419,8 +419,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "calls: a cached result applies to every unit",
     file: "memo/call-cache.ts",
-    from: "return this.slice.isCurrent(keptIn) ? kept : -1",
-    to: "return kept",
+    from: "return this.slice.isCurrent(lastUnit) ? lastResult : -1",
+    to: "return lastResult",
   },
   {
     name: "calls: not repeated when an element is discovered",
@@ -431,13 +431,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "refinement: parts are mapped once for all states",
     file: "check/refinement.ts",
-    from: "      question.keptIn = -1\n",
+    from: "      call.lastUnit = -1\n",
     to: "",
   },
   {
     name: "predicates: those with unknown read sets are never evaluated",
     file: "check/predicates.ts",
-    from: "if (question.direct || trees.paths(tree) === 0) this.#alwaysAffected.add(tree)",
+    from: "if (call.direct || trees.paths(tree) === 0) this.#alwaysAffected.add(tree)",
     to: "",
   },
   { name: "steps: moves are ignored", file: "check/step-table.ts", from: "this.#moves !== layout.moves || ", to: "" },

@@ -52,7 +52,7 @@ export const kernelMutants = [
     "step.cells != cells",
   ),
   mutant("a step is allowed where another one is", STEPS, "(load<u16>(cell) & step.bit) != 0", "load<u16>(cell) != 0"),
-  mutant("an unevaluated predicate holds", STATES, "answer < 0 || answer ==", "answer =="),
+  mutant("an unevaluated predicate holds", STATES, "result < 0 || result ==", "result =="),
   mutant(
     "there is no limit of states",
     "explore/kernel-driver.ts",

@@ -44,8 +44,8 @@ export const symmetryMutants = [
   {
     name: "symmetry: an example is sought only in the state that was explored",
     file: PROOF,
-    from: "if (answer === question.example ||",
-    to: "if (question.example !== undefined ||",
+    from: "if (result === call.example ||",
+    to: "if (call.example !== undefined ||",
   },
   {
     name: "symmetry: an example begins as the behaviour that was explored",
@@ -74,8 +74,8 @@ export const symmetryMutants = [
   {
     name: "symmetry: the reads of permuted runs are not recorded",
     file: PROOF,
-    from: "if (!question.direct || this.#calls.layout.orders.isWatching) this.#reads.log()",
-    to: "this.#reads.clear(); this.#run.answer(question, UNRECORDED); this.#reads.log()",
+    from: "if (!call.direct || this.#calls.layout.orders.isWatching) this.#reads.log()",
+    to: "this.#reads.clear(); this.#run.evaluate(call, UNRECORDED); this.#reads.log()",
   },
   {
     name: "symmetry: the premise of a tick is not proved",

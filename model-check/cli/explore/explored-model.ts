@@ -38,7 +38,7 @@ export interface Loaded {
 /** A query about the model. */
 export interface WorkerRequest {
   readonly number: number
-  readonly question: unknown
+  readonly request: unknown
 }
 
 /** The response to a query, or its error. */
@@ -106,12 +106,12 @@ if (Result.isFailure(loaded)) post({ refused: loaded.failure.message, files })
 else {
   const { begins, explorer, name } = loaded.success
   let waiting = new AbortController()
-  parentPort?.on("message", ({ number, question }: WorkerRequest) => {
+  parentPort?.on("message", ({ number, request }: WorkerRequest) => {
     // A new request cancels the previous one.
     waiting.abort()
     waiting = new AbortController()
     void Effect.runPromise(
-      handleRequest(explorer, question, waiting.signal).pipe(
+      handleRequest(explorer, request, waiting.signal).pipe(
         Effect.map((answer): WorkerResponse => ({ number, answer })),
         Effect.catchCause((cause) => Effect.succeed<WorkerResponse>({ number, error: reasonOf(Cause.squash(cause)) })),
       ),

@@ -61,13 +61,13 @@ class ExploredModel {
   }
 
   /** Sends a query to the worker. Rejects with an error to show on the page. */
-  async request(question: unknown): Promise<unknown> {
+  async request(request: unknown): Promise<unknown> {
     const { refused } = await this.loaded
     if (refused !== undefined) throw new Error(refused)
     const number = ++this.#requestCount
     const { answer, error } = await new Promise<WorkerResponse>((resolve) => {
       this.#waiting.set(number, resolve)
-      this.#worker.postMessage({ number, question } satisfies WorkerRequest)
+      this.#worker.postMessage({ number, request } satisfies WorkerRequest)
     })
     this.#waiting.delete(number)
     if (error !== undefined) throw new Error(error)
@@ -98,7 +98,7 @@ export const explore = Effect.fnUntraced(function*({ open, path, port, set, targ
         port,
         browserScript(),
         start === "" ? begins : { way: parsePath(start) },
-        (question) => model.request(question),
+        (request) => model.request(request),
       ),
     catch: (error) =>
       new UsageError(

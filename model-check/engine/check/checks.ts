@@ -88,7 +88,7 @@ export class Checks {
   readonly #successors: Successors
   readonly #stepTable: StepTable
   /** The constraint and the labels: evaluated on states, but they decide no property directly. */
-  readonly #auxiliaryCalls: ReadonlyArray<{ readonly question: MemoizedCall }>
+  readonly #auxiliaryCalls: ReadonlyArray<{ readonly call: MemoizedCall }>
   /** The checkers of graph and liveness properties, which label each state. */
   readonly #labellers: ReadonlyArray<Labeller>
   readonly #refinements: ReadonlyArray<Refinement>
@@ -113,7 +113,7 @@ export class Checks {
     options: CheckOptions,
   ) {
     this.#options = options
-    this.#calls = transitions.questions
+    this.#calls = transitions.calls
     this.#frontier = frontier
     this.#successors = successors
     this.predicates = new Predicates(transitions, model)
@@ -122,9 +122,9 @@ export class Checks {
     const { constraint } = this.predicates
     this.#auxiliaryCalls = [
       ...(constraint === undefined ? [] : [constraint]),
-      ...labellers.flatMap(({ asked }) => asked),
+      ...labellers.flatMap(({ memoizedCalls }) => memoizedCalls),
     ]
-      .map((question) => ({ question }))
+      .map((call) => ({ call }))
     this.#refinements = Object.entries(model.properties).flatMap(([name, property]) =>
       property.about === "behaviours" ? [new Refinement(transitions, name, property, options.seed ?? 0)] : []
     )
@@ -141,7 +141,7 @@ export class Checks {
   }
 
   /** All calls that are evaluated on states, including the constraint. */
-  get asked(): ReadonlyArray<{ readonly question: MemoizedCall }> {
+  get memoizedCalls(): ReadonlyArray<{ readonly call: MemoizedCall }> {
     return this.#auxiliaryCalls.length === 0
       ? this.predicates.states
       : [...this.predicates.states, ...this.#auxiliaryCalls]
@@ -282,19 +282,19 @@ export class Checks {
   }
 
   #witnessBinding(
-    { decisive, parameters, question }: Predicate,
+    { decisive, parameters, call }: Predicate,
     words: Int32Array,
     base: number,
   ): WitnessBinding | undefined {
     const { slice } = this.#calls
-    const cached = this.#permutedWitnesses.size === 0 ? undefined : this.#permutedWitnesses.get(question)
+    const cached = this.#permutedWitnesses.size === 0 ? undefined : this.#permutedWitnesses.get(call)
     if (cached !== undefined && slice.isCurrent(cached.unit)) return cached.deciding
     try {
-      return this.#calls.answer(question, words, base) === decisive ? { parameters } : undefined
+      return this.#calls.evaluate(call, words, base) === decisive ? { parameters } : undefined
     } catch (error) {
       if (!(error instanceof PermutedWitness)) throw error
       const deciding = { parameters: error.parameters, renaming: error.permutation }
-      this.#permutedWitnesses.set(question, { unit: slice.unit, deciding })
+      this.#permutedWitnesses.set(call, { unit: slice.unit, deciding })
       return deciding
     }
   }
@@ -342,7 +342,7 @@ export class Checks {
     this.#calls.about(state, instance)
     let holds = true
     for (const predicate of this.predicates.steps) {
-      if (this.#calls.answerStep(predicate.question, words, at + HEADER, after, 0) !== predicate.decisive) continue
+      if (this.#calls.evaluateStep(predicate.call, words, at + HEADER, after, 0) !== predicate.decisive) continue
       this.#decide(predicate, { parameters: predicate.parameters }, state, instance, depth)
       holds = false
     }

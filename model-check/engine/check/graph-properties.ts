@@ -27,13 +27,13 @@ export class GraphProperties implements Observer, Labeller {
   #labelled = 0
 
   constructor(model: AnyModel, transitions: Transitions) {
-    const { questions } = transitions
+    const { calls } = transitions
     this.#transitions = transitions
     this.#tracked = Object.entries(model.properties).flatMap(([name, property]) => {
       if (property.about !== "graph") return []
-      const asked: ModelCall = { kind: "property", name, parameters: {} }
+      const callee: ModelCall = { kind: "property", name, parameters: {} }
       const labels = property.labels.map((label) =>
-        memoizePredicate(questions, asked, () => label(questions.recorder.view(0)))
+        memoizePredicate(calls, callee, () => label(calls.recorder.view(0)))
       )
       return [{ name, follower: property.follow(), labels }]
     })
@@ -45,7 +45,7 @@ export class GraphProperties implements Observer, Labeller {
   }
 
   /** The calls that are evaluated on each state. */
-  get asked(): ReadonlyArray<MemoizedCall> {
+  get memoizedCalls(): ReadonlyArray<MemoizedCall> {
     return this.#tracked.flatMap(({ labels }) => labels)
   }
 
@@ -57,14 +57,14 @@ export class GraphProperties implements Observer, Labeller {
   label(state: number, words: Int32Array, base: number): void {
     if (state < this.#labelled) return
     const values = this.#tracked.map(({ labels }) =>
-      labels.map((label) => this.#transitions.questions.answer(label, words, base) !== 0)
+      labels.map((label) => this.#transitions.calls.evaluate(label, words, base) !== 0)
     )
     this.#labelled = state + 1
     this.#notify(({ follower }, index) => follower.state(state, values[index]))
   }
 
   step(from: number, instance: number, to: number, isFault: boolean): void {
-    const { name, parameters } = this.#transitions.instances[instance].question.asked
+    const { name, parameters } = this.#transitions.instances[instance].call.callee
     this.#notify(({ follower }) => follower.step(from, to, name, parameters, isFault))
   }
 
@@ -96,7 +96,7 @@ export class GraphProperties implements Observer, Labeller {
         callback(tracked, index)
       } catch (cause) {
         if (isModelError(cause)) throw cause
-        throw this.#transitions.questions.error({ kind: "property", name: tracked.name, parameters: {} }, cause)
+        throw this.#transitions.calls.error({ kind: "property", name: tracked.name, parameters: {} }, cause)
       }
     })
   }

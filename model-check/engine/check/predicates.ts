@@ -30,7 +30,7 @@ import { GROUP_BITS, GROUPING_COST, MANY_PREDICATES, MAX_FIELD_SETS } from "../t
 const GROUP_BYTES = 500
 /** In place of a tree: the constraint, an end predicate or the set of predicates has changed. */
 const OTHER = -1
-const show = (answer: number): string => (answer === TRUE ? "true" : "false")
+const show = (result: number): string => (result === TRUE ? "true" : "false")
 
 /** Options for a memoised predicate. */
 interface PredicateOptions {
@@ -45,20 +45,20 @@ interface PredicateOptions {
 
 /** Registers a memoised Boolean call, whose result is 1 or 0. */
 export const memoizePredicate = (
-  questions: CallCache,
-  asked: ModelCall,
+  calls: CallCache,
+  callee: ModelCall,
   holds: () => unknown,
   { isSought = false, members = [], steps = false, vacuous = TRUE }: PredicateOptions = {},
 ): MemoizedCall => {
-  const answer = (): number => {
-    for (const field of members) if (questions.recorder.read(0, field) === 0) return vacuous
-    const truth = questions.run(asked, holds)
+  const compute = (): number => {
+    for (const field of members) if (calls.recorder.read(0, field) === 0) return vacuous
+    const truth = calls.run(callee, holds)
     // Require a Boolean: a promise or a generator would always be truthy.
     if (typeof truth === "boolean") return truth ? TRUE : 0
     abandonIfPromise(truth)
-    throw new NotBoolean({ asked, value: truth, trace: questions.trace() })
+    throw new NotBoolean({ asked: callee, value: truth, trace: calls.trace() })
   }
-  return questions.add({ asked, steps, answer, show, example: isSought ? TRUE : undefined })
+  return calls.add({ callee, steps, compute, show, example: isSought ? TRUE : undefined })
 }
 
 /** A property's predicate with its arguments bound. */
@@ -68,7 +68,7 @@ export interface Predicate {
   readonly kind: string
   readonly sought: Sought
   readonly parameters: { readonly [name: string]: unknown }
-  readonly question: MemoizedCall
+  readonly call: MemoizedCall
   /** The result that decides the property: false for a counterexample, true for an example. */
   readonly decisive: number
 }
@@ -134,14 +134,14 @@ export class Predicates implements OutcomeImageSource {
   /** The total size of the groups. */
   #bytes = 0
 
-  constructor({ outcomes, questions }: Pick<Transitions, "outcomes" | "questions">, model: AnyModel) {
+  constructor({ outcomes, calls }: Pick<Transitions, "outcomes" | "calls">, model: AnyModel) {
     this.#outcomes = outcomes
     this.#model = model.name
-    this.#calls = questions
+    this.#calls = calls
     const { constraint } = model
     if (constraint !== undefined) {
-      const asked: ModelCall = { kind: "constraint", name: model.name, parameters: {} }
-      this.constraint = memoizePredicate(questions, asked, () => constraint(questions.recorder.view(0)))
+      const callee: ModelCall = { kind: "constraint", name: model.name, parameters: {} }
+      this.constraint = memoizePredicate(calls, callee, () => constraint(calls.recorder.view(0)))
     }
     for (const [name, property] of Object.entries(model.properties)) {
       switch (property.about) {
@@ -151,9 +151,9 @@ export class Predicates implements OutcomeImageSource {
           break
         case "ends": {
           const { kind, mayEnd, sought } = property
-          const asked: ModelCall = { kind: "property", name, parameters: {} }
-          const question = memoizePredicate(questions, asked, () => {
-            const state = questions.recorder.view(0)
+          const callee: ModelCall = { kind: "property", name, parameters: {} }
+          const call = memoizePredicate(calls, callee, () => {
+            const state = calls.recorder.view(0)
             if (model.goesOn?.(state) === true) return true
             this.tested.add(name)
             return mayEnd(state)
@@ -163,7 +163,7 @@ export class Predicates implements OutcomeImageSource {
             kind,
             sought,
             parameters: {},
-            question,
+            call,
             decisive: 0,
             progressKinds: progressKinds(property),
           }
@@ -184,8 +184,8 @@ export class Predicates implements OutcomeImageSource {
           })
       }
     }
-    const others = new Set([this.constraint?.tree, ...this.ends.map(({ question }) => question.tree)])
-    questions.trees.onReshape((tree) => {
+    const others = new Set([this.constraint?.tree, ...this.ends.map(({ call }) => call.tree)])
+    calls.trees.onReshape((tree) => {
       if (this.#byTree.has(tree)) this.#changed.add(tree)
       else if (others.has(tree)) this.#changed.add(OTHER)
     })
@@ -197,7 +197,7 @@ export class Predicates implements OutcomeImageSource {
    * @throws `Paused`.
    */
   isWithin(words: Int32Array, base: number): boolean {
-    return this.constraint === undefined || this.#calls.answer(this.constraint, words, base) === TRUE
+    return this.constraint === undefined || this.#calls.evaluate(this.constraint, words, base) === TRUE
   }
 
   /** @throws InitialStateOutside when an initial state is not within the constraint. */
@@ -228,7 +228,7 @@ export class Predicates implements OutcomeImageSource {
   decided(property: string): void {
     if (this.#decided.has(property)) return
     this.#decided.add(property)
-    for (const { property: name, question } of this.states) if (name === property) this.#byTree.delete(question.tree)
+    for (const { property: name, call } of this.states) if (name === property) this.#byTree.delete(call.tree)
     const isOpen = (predicate: Predicate): boolean => predicate.property !== property
     const isClosed = (predicate: Predicate): boolean => !isOpen(predicate)
     const [states, steps, ends] = [
@@ -277,7 +277,7 @@ export class Predicates implements OutcomeImageSource {
     const { trees } = this.#calls
     const imageOf = ({ hold, predicates }: PredicateGroup) =>
       heap.struct("PredicateGroup", {
-        predicates: heap.list(predicates.flatMap(({ decisive, question }) => [trees.root(question.tree), decisive])),
+        predicates: heap.list(predicates.flatMap(({ decisive, call }) => [trees.root(call.tree), decisive])),
         ...hold?.addresses(heap) ?? { runs: NONE, cells: NONE },
       })
     const groups = this.affected(outcome)
@@ -289,7 +289,7 @@ export class Predicates implements OutcomeImageSource {
     const { trees } = this.#calls
     return heap.struct("Ends", {
       constraint: heap.list(this.constraint === undefined ? [] : [trees.root(this.constraint.tree)]),
-      ends: heap.list(this.ends.flatMap(({ question, progressKinds }) => [progressKinds, trees.root(question.tree)])),
+      ends: heap.list(this.ends.flatMap(({ call, progressKinds }) => [progressKinds, trees.root(call.tree)])),
     })
   }
 
@@ -330,7 +330,7 @@ export class Predicates implements OutcomeImageSource {
     for (const number of found) {
       const predicate = this.#byTree.get(number)
       if (predicate === undefined) continue
-      const { direct, tree } = predicate.question
+      const { direct, tree } = predicate.call
       const fields = new Set([...trees.reads(tree)].map((read) => read >> 1))
       if (direct || trees.paths(tree) === 0 || denseBits(layout, fields) > GROUP_BITS) {
         untabulated.push(predicate)
@@ -367,10 +367,10 @@ export class Predicates implements OutcomeImageSource {
     this.#groups = new Map()
     this.#groupsByFields.clear()
     for (const tree of this.#changed) {
-      const question = this.#byTree.get(tree)?.question
-      if (question === undefined) continue
+      const call = this.#byTree.get(tree)?.call
+      if (call === undefined) continue
       this.#alwaysAffected.delete(tree)
-      if (question.direct || trees.paths(tree) === 0) this.#alwaysAffected.add(tree)
+      if (call.direct || trees.paths(tree) === 0) this.#alwaysAffected.add(tree)
       for (const read of trees.reads(tree)) (this.#dependents[read >> 1] ??= new Set()).add(tree)
     }
     this.#changed.clear()
@@ -378,8 +378,8 @@ export class Predicates implements OutcomeImageSource {
 
   /** Schedules a state predicate for indexing, now and whenever its tree changes shape. */
   #watch(predicate: Predicate): void {
-    this.#byTree.set(predicate.question.tree, predicate)
-    this.#changed.add(predicate.question.tree)
+    this.#byTree.set(predicate.call.tree, predicate)
+    this.#changed.add(predicate.call.tree)
   }
 
   #add(name: string, property: StateProperty | StepProperty): void {
@@ -394,7 +394,7 @@ export class Predicates implements OutcomeImageSource {
     let isTested = false
     const onBinding = (parameters: Predicate["parameters"], members: ReadonlyArray<number>): void => {
       if (this.#decided.has(name)) return void this.#suspended.push(() => onBinding(parameters, members))
-      const asked: ModelCall = { kind: "property", name, parameters }
+      const callee: ModelCall = { kind: "property", name, parameters }
       const apply = <A>(predicate: (...args: ReadonlyArray<unknown>) => A, state: object, second: object): A =>
         about === "steps" ? predicate(state, second, recorder.argumentsOf(parameters)) : predicate(state, second)
       const holds = (): boolean => {
@@ -409,13 +409,13 @@ export class Predicates implements OutcomeImageSource {
         return apply(condition, state, second)
       }
       // The predicate is vacuous while an argument is absent from the set that it ranges over.
-      const question = memoizePredicate(this.#calls, asked, holds, {
+      const call = memoizePredicate(this.#calls, callee, holds, {
         steps: about === "steps",
         members,
         vacuous: TRUE - decisive,
         isSought: about === "states" && sought === "example",
       })
-      const predicate = { property: name, kind, sought, parameters, question, decisive }
+      const predicate = { property: name, kind, sought, parameters, call, decisive }
       ;(this[about] as Array<Predicate>).push(predicate)
       if (about === "states") this.#watch(predicate)
     }

@@ -40,7 +40,7 @@ import { type Allowed, AllowedSteps } from "./allowed-steps.ts"
 
 /** A part of the abstract state: a value, or a set as a whole. */
 interface Part {
-  readonly question: MemoizedCall
+  readonly call: MemoizedCall
   /** For each result of the call: the fields and values to write into an abstract vector. */
   readonly writes: Array<ReadonlyArray<readonly [field: number, number: number]>>
 }
@@ -109,13 +109,13 @@ export class Refinement implements OutcomeImageSource {
   readonly #before: Mapped = { vector: new Int32Array(0), parts: [], units: [], abstract: new Int32Array(0) }
   readonly #after: Mapped = { vector: new Int32Array(0), parts: [], units: [], abstract: new Int32Array(0) }
 
-  constructor({ outcomes, questions }: Transitions, property: string, { abstract, mapping }: Refines, seed: number) {
+  constructor({ outcomes, calls }: Transitions, property: string, { abstract, mapping }: Refines, seed: number) {
     this.property = property
-    this.#calls = questions
+    this.#calls = calls
     this.#outcomes = outcomes
-    const symmetric = questions.prover?.names
-    this.#abstract = compile(abstract, { ...questions.onBehalf(), memory: questions.layout.memory, seed, symmetric })
-    const { layout, questions: abstractCalls } = this.#abstract
+    const symmetric = calls.prover?.names
+    this.#abstract = compile(abstract, { ...calls.onBehalf(), memory: calls.layout.memory, seed, symmetric })
+    const { layout, calls: abstractCalls } = this.#abstract
     // The abstract model is evaluated only when a step's tree misses, so its own miss rate is always high. Do not let
     // that trigger direct evaluation.
     abstractCalls.states = Infinity
@@ -130,18 +130,18 @@ export class Refinement implements OutcomeImageSource {
     this.#parts = layout.slots.map((slot, index) => this.#part(layout, slot, index, mapping))
     this.#allParts = [...this.#parts.keys()]
     // Separate trees, so that a change of shape invalidates no other cache.
-    this.#trees = new DecisionTrees(questions.layout, questions.recorder)
-    this.#allowed = new AllowedSteps(questions.layout)
+    this.#trees = new DecisionTrees(calls.layout, calls.recorder)
+    this.#allowed = new AllowedSteps(calls.layout)
   }
 
   /** Calls of the mapping are counted with the model's; these are the calls of the abstract model's actions. */
   get userCalls(): number {
-    return this.#abstract.questions.userCalls
+    return this.#abstract.calls.userCalls
   }
 
   /** The memoised calls of the mapping, one per part of the abstract state. */
   get mappings(): ReadonlyArray<MemoizedCall> {
-    return this.#parts.map(({ question }) => question)
+    return this.#parts.map(({ call }) => call)
   }
 
   /** The trees that record in which states a step is allowed. */
@@ -165,7 +165,7 @@ export class Refinement implements OutcomeImageSource {
 
   /** Evaluates the mapping on a state that another search found, to record its read set. */
   see(words: Int32Array, base: number): void {
-    for (const { question } of this.#parts) if (!question.direct) this.#calls.answer(question, words, base)
+    for (const { call } of this.#parts) if (!call.direct) this.#calls.evaluate(call, words, base)
   }
 
   /**
@@ -232,12 +232,12 @@ export class Refinement implements OutcomeImageSource {
   #part(layout: Layout, slot: Slot, index: number, mapping: Refines["mapping"]): Part {
     const path = slot.place === undefined ? slot.path : slot.path.slice(0, -1)
     const [variable, ...keys] = path as readonly [string, ...ReadonlyArray<string | number>]
-    const asked: ModelCall = { kind: "mapping", name: `${this.property} of ${slot.name}`, parameters: {} }
+    const callee: ModelCall = { kind: "mapping", name: `${this.property} of ${slot.name}`, parameters: {} }
     const map = mapping[variable] as (state: object) => unknown
     const writes: Part["writes"] = []
     const numbers = new Map<string, number>()
-    const answer = () =>
-      this.#calls.run(asked, () => {
+    const compute = () =>
+      this.#calls.run(callee, () => {
         let value = map(this.#calls.recorder.view(0))
         for (const key of keys) {
           value = typeof value === "function"
@@ -262,9 +262,9 @@ export class Refinement implements OutcomeImageSource {
           slot.kind === "value" ? layout.value(field, value) : layout.elementOf(field)
         ),
       )
-    const says = { layout, kind: () => 0, writes: (number: number) => (writes[number] ?? []).flat() }
-    const question = this.#calls.add({ asked, part: slot.name, steps: false, answer, show: shown, says })
-    return { question, writes }
+    const decoder = { layout, kind: () => 0, writes: (number: number) => (writes[number] ?? []).flat() }
+    const call = this.#calls.add({ callee, part: slot.name, steps: false, compute, show: shown, decoder })
+    return { call, writes }
   }
 
   /** Invalidates the classification of outcomes if the mapping's read set has grown. */
@@ -274,7 +274,7 @@ export class Refinement implements OutcomeImageSource {
       this.#shape = trees.shape
       // Usually only the read set of an action has grown.
       const reads = this.#parts.reduce(
-        (sum, { question: { direct, tree } }) => sum + (direct ? ALL_FIELDS : trees.reads(tree).size),
+        (sum, { call: { direct, tree } }) => sum + (direct ? ALL_FIELDS : trees.reads(tree).size),
         0,
       )
       if (reads === this.#reads) return
@@ -298,17 +298,17 @@ export class Refinement implements OutcomeImageSource {
 
   #step(writes: Written): AbstractStep | null {
     const { trees } = this.#calls
-    const direct = this.#parts.some(({ question }) => question.direct)
+    const direct = this.#parts.some(({ call }) => call.direct)
     const read = new Map<number, number>()
     for (let at = 0; at < writes.length; at += 2) {
       const field = writes[at]
-      if (direct || this.#parts.some(({ question }) => trees.reads(question.tree).has(2 * field))) {
+      if (direct || this.#parts.some(({ call }) => trees.reads(call.tree).has(2 * field))) {
         read.set(field, writes[at + 1])
       }
     }
     const parts = [...this.#parts.keys()].filter((part) => {
-      const { question } = this.#parts[part]
-      return question.direct || [...read.keys()].some((field) => trees.reads(question.tree).has(2 * field))
+      const { call } = this.#parts[part]
+      return call.direct || [...read.keys()].some((field) => trees.reads(call.tree).has(2 * field))
     })
     if (parts.length === 0) return null
     const name = encode([[...read], parts])
@@ -374,8 +374,8 @@ export class Refinement implements OutcomeImageSource {
    */
   #lacksProofReads({ allowing, parts }: AbstractStep): boolean {
     return this.#calls.prover !== undefined && (
-      parts.some((part) => this.#parts[part].question.direct) ||
-      allowing.some((instance) => this.#abstract.instances[instance].question.direct)
+      parts.some((part) => this.#parts[part].call.direct) ||
+      allowing.some((instance) => this.#abstract.instances[instance].call.direct)
     )
   }
 
@@ -414,9 +414,9 @@ export class Refinement implements OutcomeImageSource {
       this.#trees.learn(tree, ALLOWED, false)
     } catch (cause) {
       if (!(cause instanceof Inconsistent)) throw cause
-      const asked: ModelCall = { kind: "mapping", name: this.property, parameters: {} }
+      const callee: ModelCall = { kind: "mapping", name: this.property, parameters: {} }
       const [first, second] = ["a step of the abstract model", "the same after different reads"]
-      throw new ImpureFunction({ asked, first, second, trace: this.#calls.trace() })
+      throw new ImpureFunction({ asked: callee, first, second, trace: this.#calls.trace() })
     }
     if (this.#trees.paths(tree) !== TABULATED_PATHS) return
     this.#tabulate(step)
@@ -426,10 +426,10 @@ export class Refinement implements OutcomeImageSource {
   /** Reads a part of the abstract state through the recorder. */
   #read(part: number): void {
     const { recorder, trees } = this.#calls
-    const { question } = this.#parts[part]
-    if (question.direct) question.answer()
+    const { call } = this.#parts[part]
+    if (call.direct) call.compute()
     else {
-      trees.retrace(question.tree, {
+      trees.retrace(call.tree, {
         read: (field) => recorder.read(0, field),
         mark: (search) => recorder.mark(0, search),
       })
@@ -443,9 +443,9 @@ export class Refinement implements OutcomeImageSource {
    */
   #readInstance(instance: number, seen: Set<number>): void {
     const { instances, layout, outcomes } = this.#abstract
-    const { recorder, trees } = this.#abstract.questions
-    const { question } = instances[instance]
-    const outcome = this.#abstract.questions.recall(question, this.#before.abstract, 0)
+    const { recorder, trees } = this.#abstract.calls
+    const { call } = instances[instance]
+    const outcome = this.#abstract.calls.recall(call, this.#before.abstract, 0)
     const readPart = (part: number): void => {
       if (seen.has(part)) return
       seen.add(part)
@@ -458,15 +458,15 @@ export class Refinement implements OutcomeImageSource {
       },
       mark: (search) => readPart(recorder.searches[search]?.slot),
     }
-    if (question.direct) {
+    if (call.direct) {
       recorder.begin()
-      question.answer()
+      call.compute()
       recorder.log.forEach((logged, at) => {
         if (at % 2 !== 0) return
         if (logged < 0) reader.mark((-1 - logged) >> 1)
         else reader.read(logged >> 1)
       })
-    } else trees.retrace(question.tree, reader)
+    } else trees.retrace(call.tree, reader)
     const writes = outcomes[outcome]
     for (let at = 0; at < writes.length; at += 2) reader.read(writes[at])
   }
@@ -497,10 +497,10 @@ export class Refinement implements OutcomeImageSource {
   #map(state: Mapped, parts: ReadonlyArray<number>): void {
     for (const part of parts) {
       if (this.#isMapped(state, part)) continue
-      const { question } = this.#parts[part]
+      const { call } = this.#parts[part]
       // The saved result of a directly evaluated part may belong to another state.
-      question.keptIn = -1
-      state.parts[part] = this.#calls.answer(question, state.vector, 0)
+      call.lastUnit = -1
+      state.parts[part] = this.#calls.evaluate(call, state.vector, 0)
       state.units[part] = this.#calls.slice.unit
     }
   }

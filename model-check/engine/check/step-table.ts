@@ -68,10 +68,10 @@ export class StepTable implements OutcomeImageSource {
   /** The last state in which the wide predicates are known to hold for steps that write none of their fields. */
   #wideCheckedState = -1
 
-  constructor({ outcomes, questions }: Pick<Transitions, "outcomes" | "questions">) {
+  constructor({ outcomes, calls }: Pick<Transitions, "outcomes" | "calls">) {
     this.#outcomes = outcomes
-    this.#calls = questions
-    questions.trees.onReshape((tree) => {
+    this.#calls = calls
+    calls.trees.onReshape((tree) => {
       if (this.#trees.has(tree)) this.#isReshaped = true
     })
   }
@@ -150,7 +150,7 @@ export class StepTable implements OutcomeImageSource {
   #index(predicates: ReadonlyArray<Predicate>): void {
     const { layout, trees } = this.#calls
     this.version++
-    this.#trees = new Set(predicates.map(({ question }) => question.tree))
+    this.#trees = new Set(predicates.map(({ call }) => call.tree))
     this.#isReshaped = false
     this.#moves = layout.moves
     this.#isSettled = layout.isSettled
@@ -163,7 +163,7 @@ export class StepTable implements OutcomeImageSource {
     this.#direct = false
     this.#ofOutcome.clear()
     this.#wideCheckedState = -1
-    for (const { question: { direct, tree } } of predicates) {
+    for (const { call: { direct, tree } } of predicates) {
       const fields = new Set([...trees.reads(tree)].map((read) => read >> 1))
       if (direct) this.#direct = true
       else if (bitsOf(layout, fields) > STEP_BITS) {

@@ -84,7 +84,7 @@ export class CheckpointDriver {
       }
     }
     try {
-      exploration.questions.slice.whole(() => {
+      exploration.calls.slice.whole(() => {
         const firstUses = lookUp(resume(parts, search, this.writer))
         const sampler = new Sampler(search, this.writer, { firstUses, size: sizes.audit })
         const audited = lookUp(audit(model, options, sampler))

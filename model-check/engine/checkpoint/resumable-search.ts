@@ -210,7 +210,7 @@ export class ResumableSearch implements LivenessSearch {
     const { exploration, frontier } = this.#checkpointed
     this.#checkpoints.load([part], this.#visited, (audited) => restoreLabels(exploration, part, audited))
     // Only the search for fair cycles is left. It counts no states, so it would abandon trees and never start the kernel.
-    if (frontier.size === 0) exploration.questions.states = part.header.states
+    if (frontier.size === 0) exploration.calls.states = part.header.states
     this.safety = part.header.liveness?.safety
   }
 

@@ -64,7 +64,7 @@ class Resumption {
 
   *all(): Generator<Batch> {
     const { exploration, frontier } = this.#search
-    const { checks: { found }, questions, transitions: { layout } } = exploration
+    const { checks: { found }, calls, transitions: { layout } } = exploration
     // Register the elements first, because they create action instances.
     for (const { header } of this.#parts) {
       for (const [slot, element] of header.elements) {
@@ -90,7 +90,7 @@ class Resumption {
         header.counts.coverage.find(({ name }) => name === action) ?? { name: action, enabled: 0, fresh: 0 }
       )
       mergeCounts(exploration, { ...header.counts, coverage })
-      questions.userCalls += header.counts.userCalls
+      calls.userCalls += header.counts.userCalls
       for (const [property, { instance, parameters, state, ...same }] of header.found) {
         this.#addFinding(property, {
           ...same,

@@ -95,7 +95,7 @@ export class SampleSearch implements VisitedSet {
    * @throws a ModelError; LimitReached.
    */
   run(): void {
-    this.exploration.questions.slice.begin(Infinity)
+    this.exploration.calls.slice.begin(Infinity)
     while (this.exploration.next());
     if (this.exploration.counts.stopped !== undefined) throw new LimitReached()
   }

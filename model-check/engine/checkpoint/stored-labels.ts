@@ -20,8 +20,8 @@ import { behavesDifferently, differentSearch, type Part, type StoredLiveness } f
 const CHUNK = 2 ** 16
 
 /** Identifies the predicate at each position of a label. */
-const meaningOf = ({ asked, countsStutters }: LivenessChecker): string =>
-  encode([countsStutters, asked.map(({ asked: { kind, name, parameters } }) => [kind, name, parameters])])
+const meaningOf = ({ memoizedCalls, countsStutters }: LivenessChecker): string =>
+  encode([countsStutters, memoizedCalls.map(({ callee: { kind, name, parameters } }) => [kind, name, parameters])])
 
 function* chunksOf(numbers: ReadonlyArray<number>): Generator<Int32Array> {
   for (let at = 0; at < numbers.length; at += CHUNK) yield Int32Array.from(numbers.slice(at, at + CHUNK))

@@ -91,7 +91,7 @@ export class Session {
           "runners cannot send class instances that are not described by a Schema of the model's variables",
         )
         : cause
-      this.failure ??= { error, subject: exploration.questions.subject }
+      this.failure ??= { error, subject: exploration.calls.subject }
       return undefined
     }
   }

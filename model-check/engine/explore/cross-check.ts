@@ -22,22 +22,21 @@ export class CrossCheck {
 
   /** How many more states are expanded until a cross-check is due. */
   get remaining(): number {
-    return this.#at - this.#components.transitions.questions.states
+    return this.#at - this.#components.transitions.calls.states
   }
 
   /** Cross-checks the next function on a record of the current page. */
   run(record: number): void {
-    const { checks, frontier: { current, stride }, successors, transitions: { instances, questions } } =
-      this.#components
+    const { checks, frontier: { current, stride }, successors, transitions: { instances, calls } } = this.#components
     this.#at = Math.ceil(this.#at * FACTOR) + 1
     const at = record * stride
-    const { asked } = checks
-    const turn = this.#turn++ % (instances.length + asked.length)
-    const question = turn < instances.length
+    const { memoizedCalls } = checks
+    const turn = this.#turn++ % (instances.length + memoizedCalls.length)
+    const call = turn < instances.length
       ? successors.table.groups.deciding(turn, current.words, at + HEADER)
-      : asked[turn - instances.length]?.question
-    if (question === undefined) return
-    questions.about(current.words[at + NUMBER], -1)
-    questions.crossCheck(question, current.words, at + HEADER)
+      : memoizedCalls[turn - instances.length]?.call
+    if (call === undefined) return
+    calls.about(current.words[at + NUMBER], -1)
+    calls.crossCheck(call, current.words, at + HEADER)
   }
 }

@@ -156,11 +156,11 @@ export class DeadMessageSearch implements Search {
   }
 
   #reductionOf(reducible: Reducible, isExact: boolean): Reduction {
-    const { transitions, transitions: { layout, questions } } = reducible
-    questions.handlers = new HandlerCache(layout.memory)
+    const { transitions, transitions: { layout, calls } } = reducible
+    calls.handlers = new HandlerCache(layout.memory)
     const index = new MessageIndex(layout, this.#messaging)
-    this.#readers = new MessageReaders(questions, this.#messaging, index, (reader) => this.#propertyOf(reader))
-    this.#graphs = new LocalGraphs(questions, this.#messaging, index, this.#readers.fields)
+    this.#readers = new MessageReaders(calls, this.#messaging, index, (reader) => this.#propertyOf(reader))
+    this.#graphs = new LocalGraphs(calls, this.#messaging, index, this.#readers.fields)
     const removal = new MessageRemoval(transitions, index, this.#graphs)
     const isSet = layout.slots[index.slot]?.kind === "set"
     return this.#reduction = new DeadMessageReduction(reducible, removal, {

@@ -58,19 +58,19 @@ export class Discovery {
 
   /** Discovers the remaining initial states. */
   seed(): void {
-    const { checks, counts, facts, initial, transitions: { questions } } = this.#components
+    const { checks, counts, facts, initial, transitions: { calls } } = this.#components
     initial.pack(checks)
     if (counts.distinct === 0 && facts !== undefined) initial.assertSymmetric(facts)
     while (this.#initial < this.#end) {
       const index = this.#initial
       const words = initial.vector(index)
-      questions.about(-1, index)
+      calls.about(-1, index)
       if (this.#found === 0) this.#discoverInitial(index, words)
       if (this.#found > 0) checks.initial(words, counts.distinct - 1)
       this.#found = 0
       this.#initial++
       if (this.#initial === this.#end) this.#limitMemory()
-      questions.slice.done(checks.work)
+      calls.slice.done(checks.work)
     }
   }
 
@@ -104,7 +104,7 @@ export class Discovery {
       if (kernel !== undefined && this.#found === 0) {
         const before = counts.distinct
         index = this.#successor = kernel.discover(index, maxStates)
-        if (counts.distinct > before) transitions.questions.slice.done((counts.distinct - before) * checks.work)
+        if (counts.distinct > before) transitions.calls.slice.done((counts.distinct - before) * checks.work)
         if (index === count) break
       }
       const known = found[index]
@@ -177,7 +177,7 @@ export class Discovery {
     if (observers.observesSteps) observers.step(successors, index, this.#parent(index), counts.distinct - 1)
     this.#found = 0
     this.#successor = index + 1
-    transitions.questions.slice.done(checks.work)
+    transitions.calls.slice.done(checks.work)
   }
 
   /** Handles a successor that is a known state. */

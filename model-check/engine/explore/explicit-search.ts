@@ -80,7 +80,7 @@ export class ExplicitSearch implements LivenessSearch {
    */
   run(milliseconds: number, states = Infinity): boolean {
     const startedAt = performance.now()
-    const { cycles, questions: { slice } } = this.#exploration
+    const { cycles, calls: { slice } } = this.#exploration
     const isHurried = () => cycles?.isHurried === true
     const wasHurried = isHurried()
     const until = startedAt + milliseconds
@@ -104,7 +104,7 @@ export class ExplicitSearch implements LivenessSearch {
 
   #work(until: number, states: number): void {
     const exploration = this.#exploration
-    const { counts, cycles, findings, questions: { slice } } = exploration
+    const { counts, cycles, findings, calls: { slice } } = exploration
     while (!this.#over) {
       if (this.#check !== undefined) {
         // A cycle check pauses only where it yields. It starts a new unit, in which no direct result is cached.

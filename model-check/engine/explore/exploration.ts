@@ -35,7 +35,7 @@ import type { SearchOptions } from "./search-options.ts"
 export class Exploration {
   readonly counts: Counts
   readonly memory: Memory
-  readonly questions: CallCache
+  readonly calls: CallCache
   readonly transitions: Transitions
   /** The symmetric names; absent without symmetry reduction. */
   readonly names: SymmetricNames | undefined
@@ -72,7 +72,7 @@ export class Exploration {
     this.counts = components.counts
     this.memory = components.memory
     this.transitions = components.transitions
-    this.questions = components.transitions.questions
+    this.calls = components.transitions.calls
     this.names = components.names
     this.checks = components.checks
     this.paths = components.paths
@@ -108,7 +108,7 @@ export class Exploration {
     successors.isPaused = false
     recent?.clear()
     checks.predicates.reopen()
-    this.questions.slice.done(0)
+    this.calls.slice.done(0)
   }
 
   /** Continues by expanding the current page again. It forgets which properties were decided. */
@@ -157,7 +157,7 @@ export class Exploration {
       generated: counts.generated,
       depth: depths?.greatest ?? counts.depth,
       queue: frontier.size + (this.#record < 0 ? 0 : frontier.current.count - this.#record),
-      userCalls: this.questions.userCalls + this.checks.userCalls,
+      userCalls: this.calls.userCalls + this.checks.userCalls,
       memoryBytes: this.memory.held,
     }
   }
@@ -221,7 +221,7 @@ export class Exploration {
         }
       }
       this.#record++
-      this.questions.slice.done(transitions.instances.length)
+      this.calls.slice.done(transitions.instances.length)
     }
     this.#record = -1
   }
@@ -232,7 +232,7 @@ export class Exploration {
     const from = this.#record
     this.#record = this.#kernel.expand(from, this.#crossCheck.remaining - 1, depthLimit)
     if (this.#record === from) return false
-    this.questions.slice.done((this.#record - from) * this.transitions.instances.length)
+    this.calls.slice.done((this.#record - from) * this.transitions.instances.length)
     return true
   }
 

@@ -61,7 +61,7 @@ class Graph implements Observer {
       const steps = this.#edges[state].toSorted((one, other) => one.instance - other.instance)
       for (const { instance, to } of steps) {
         if (!numbers.has(to)) numbers.set(to, order.push(to) - 1)
-        const { name, parameters } = this.#transitions.instances[instance].question.asked
+        const { name, parameters } = this.#transitions.instances[instance].call.callee
         const [from, reached] = [numbers.get(state) as number, numbers.get(to) as number]
         edges.push({ from, to: reached, action: name, parameters })
       }

@@ -48,10 +48,10 @@ export class InitialStates {
    * @throws a ModelError, including for a state outside the constraint; `Paused`, after which the next call resumes.
    */
   pack(checks: Pick<Checks, "validateInitial">): void {
-    const { layout, questions } = this.#transitions
-    for (; this.#packed < this.#model.initial.length; questions.slice.done(layout.fieldCount)) {
+    const { layout, calls } = this.#transitions
+    for (; this.#packed < this.#model.initial.length; calls.slice.done(layout.fieldCount)) {
       const index = this.#packed
-      questions.about(-1, index)
+      calls.about(-1, index)
       if (index === this.#count) {
         const vector = this.#transitions.initial(this.#model, index)
         this.#words.set(vector, this.#count++ * this.#stride)

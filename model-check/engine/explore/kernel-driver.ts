@@ -33,7 +33,7 @@ export class KernelDriver {
   /** Lists the successors of at most `limit` records of the current page, starting at `from`. */
   expand(from: number, limit: number, maxDepth: number): number {
     if (this.#expanding.skips()) return from
-    const { batch, checks, counts, frontier, liveness, successors, transitions: { questions } } = this.#components
+    const { batch, checks, counts, frontier, liveness, successors, transitions: { calls } } = this.#components
     const maxCount = Math.min(successors.steady, limit)
     if (maxCount <= 0) return from
     const to = Math.min(frontier.current.count, from + maxCount)
@@ -44,7 +44,7 @@ export class KernelDriver {
     counts.generated += listed.generated
     counts.stuttering += listed.stuttering
     counts.outside += listed.outside
-    questions.states += listed.end - from - listed.outside
+    calls.states += listed.end - from - listed.outside
     if (liveness !== undefined) {
       const { current: { words }, stride } = frontier
       for (let record = from; record < listed.end; record++) {
@@ -93,7 +93,7 @@ export class KernelDriver {
   }
 
   /** Reports the kernel's successors to the liveness checker in order, since back edges depend on the levels so far. */
-  #label(liveness: LivenessChecker, from: number, { answers, count, end }: Built): void {
+  #label(liveness: LivenessChecker, from: number, { labelResults, count, end }: Built): void {
     const { counts, frontier: { current: { words }, stride }, successors: { found, parents } } = this.#components
     const first = counts.distinct - count
     for (let index = from, built = 0; index < end; index++) {
@@ -101,7 +101,7 @@ export class KernelDriver {
       if (found[index] !== FRESH) liveness.leads(parent, found[index])
       else {
         liveness.found(first + built, parent)
-        liveness.labelled(answers, built++)
+        liveness.labelled(labelResults, built++)
       }
     }
   }

@@ -71,7 +71,7 @@ export class ObsoleteReduction implements Reduction {
   /** @param verify - is called for each batch, and throws if the search must not continue with the reduction. */
   constructor(search: Reducible, obsolescence: Obsolescence, listener: TableListener, verify: () => void) {
     this.#search = search
-    this.#messages = new ObsoleteMessages(search.transitions.questions, obsolescence, listener)
+    this.#messages = new ObsoleteMessages(search.transitions.calls, obsolescence, listener)
     this.#verify = verify
   }
 
@@ -120,7 +120,7 @@ export class ObsoleteReduction implements Reduction {
   }
 
   #locate(index: number): void {
-    this.#search.transitions.questions.about(this.#parent(index), this.#search.successors.instances[index])
+    this.#search.transitions.calls.about(this.#parent(index), this.#search.successors.instances[index])
   }
 
   /** Whether a step is the delivery or the loss of an obsolete message. */

@@ -39,9 +39,9 @@ export class ObsoleteSearch implements Search {
     this.#search = new ExplicitSearch(searched, options, {
       ...parts,
       reduction: (reducible) => {
-        const { layout, questions } = reducible.transitions
+        const { layout, calls } = reducible.transitions
         const slot = slotAt(layout, [obsolescence.variable])
-        readers = new ObsoleteReaders(questions, model, obsolescence, slot, nameOf)
+        readers = new ObsoleteReaders(calls, model, obsolescence, slot, nameOf)
         return new ObsoleteReduction(reducible, obsolescence, readers, () => this.#verify())
       },
     })

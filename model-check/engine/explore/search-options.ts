@@ -38,7 +38,7 @@ export interface SearchOptions {
    * Called before each call of a model function, which identifies a function that never returns. If it returns a
    * function, that is called after the model function has returned or thrown.
    */
-  readonly onCall?: (asked: ModelCall) => void
+  readonly onCall?: (callee: ModelCall) => void
   /**
    * The locations whose insertion order is known to vary. The search adds those that it finds.
    *

@@ -32,7 +32,7 @@ export class Accelerator implements StepScanner {
 
   /** Called when the search moves to another frontier page. Starts the kernel if it is due. */
   turn(): void {
-    const { layout: { memory }, questions: { states } } = this.#context.transitions
+    const { layout: { memory }, calls: { states } } = this.#context.transitions
     this.#kernel?.turn()
     if (this.#kernel !== undefined || states < this.#from) return
     const instance = this.#bytes <= LARGEST_HEAP && memory.fits(this.#bytes / HEAP_SHARE)
@@ -50,7 +50,7 @@ export class Accelerator implements StepScanner {
       return this.#kernel && work(this.#kernel)
     } catch (error) {
       if (!(error instanceof HeapFull)) throw error
-      const { layout: { memory }, questions: { states } } = this.#context.transitions
+      const { layout: { memory }, calls: { states } } = this.#context.transitions
       memory.give(this.#bytes)
       if (HEAP_BYTES_PER_STATE * (states - this.#from) < this.#bytes) this.#bytes *= 2
       return this.#kernel = undefined

@@ -29,7 +29,7 @@ export interface KernelContext {
   readonly successors: Successors
   readonly checks: Checks
   /** The liveness checker's state predicates and state classes. Absent without liveness properties. */
-  readonly labeller: { readonly asked: ReadonlyArray<MemoizedCall>; classOf(state: number): number } | undefined
+  readonly labeller: { readonly memoizedCalls: ReadonlyArray<MemoizedCall>; classOf(state: number): number } | undefined
 }
 
 /** The totals over the listed records. */
@@ -60,7 +60,7 @@ export interface Built {
   /** Per state: the number of its parent, followed by the instance. */
   readonly steps: Int32Array
   /** Per state: the results of the labeller's predicates. */
-  readonly answers: Int32Array
+  readonly labelResults: Int32Array
 }
 
 /** How to remove dead messages from a batch. */
@@ -110,30 +110,30 @@ export class Kernel implements StepScanner {
   #classes = new Int32Array(0)
   /** The roots of the labeller's trees, prefixed by their count. */
   #roots = new Int32Array(0)
-  #answers = new Int32Array(0)
+  #labelResults = new Int32Array(0)
   #stutters = new Int32Array(0)
 
   constructor({ functions, heap }: { readonly functions: Functions; readonly heap: Heap }, context: KernelContext) {
-    const { checks, frontier, labeller, successors, transitions: { instances, layout, questions } } = context
+    const { checks, frontier, labeller, successors, transitions: { instances, layout, calls } } = context
     this.#functions = functions
     this.#heap = heap
     this.#context = context
     this.#table = new Image(() => successors.table.image(heap))
     this.#ends = new Image(() => checks.predicates.endsImage(heap))
     this.#fair = new Image(() => labeller ? heap.copy(instances.map(({ isFair }) => isFair ? FAIR_STEP : 0)) : NONE)
-    this.#labels = labeller?.asked ?? []
+    this.#labels = labeller?.memoizedCalls ?? []
     this.#search = new Image(() => {
       const room = frontier.current.words.length / frontier.stride
       this.#kinds = this.#atLeast(this.#kinds, room)
       this.#classes = this.#atLeast(this.#classes, room)
       this.#roots = this.#atLeast(this.#roots, 1 + this.#labels.length)
-      this.#answers = this.#atLeast(this.#answers, BUILT * this.#labels.length)
+      this.#labelResults = this.#atLeast(this.#labelResults, BUILT * this.#labels.length)
       this.#page = this.#atLeast(this.#page, frontier.current.words.length)
       this.#records = this.#atLeast(this.#records, BUILT * frontier.stride)
       this.#steps = this.#atLeast(this.#steps, 2 * BUILT)
       return heap.struct("Search", {
         layout: layout.image(heap),
-        trees: questions.trees.image(heap),
+        trees: calls.trees.image(heap),
         page: this.#page.byteOffset,
         stride: frontier.stride,
         kinds: this.#kinds.byteOffset,
@@ -248,9 +248,9 @@ export class Kernel implements StepScanner {
     const results = this.#heap.words.fill(0, 0, RESULT_WORDS)
     const search = this.#current()
     const [outcomes, affected] = [this.#imagesOf(transitions), this.#imagesOf(checks.predicates)]
-    const [records, steps, roots, answers] = [this.#records, this.#steps, this.#roots, this.#answers]
+    const [records, steps, roots, labelResults] = [this.#records, this.#steps, this.#roots, this.#labelResults]
     roots[0] = this.#labels.length
-    this.#labels.forEach(({ direct, tree }, at) => roots[1 + at] = direct ? 0 : transitions.questions.trees.root(tree))
+    this.#labels.forEach(({ direct, tree }, at) => roots[1 + at] = direct ? 0 : transitions.calls.trees.root(tree))
     let end = from
     do {
       results[RESULTS.wanted] = 0
@@ -262,13 +262,13 @@ export class Kernel implements StepScanner {
         Math.min(maxCount, BUILT),
         steps.byteOffset,
         roots.byteOffset,
-        answers.byteOffset,
+        labelResults.byteOffset,
         first,
         end,
         successors.count,
       )
     } while (this.#addMissingImage(outcomes) && this.#addMissingImage(affected))
-    return { end, count: results[RESULTS.count], records, steps, answers }
+    return { end, count: results[RESULTS.count], records, steps, labelResults }
   }
 
   #firstUnknown(run: Functions["firstUnknownStep"], source: StepTable | Refinement, from: number): number {

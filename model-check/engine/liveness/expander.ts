@@ -111,7 +111,7 @@ export class Expander {
 
   /** Finds the roles of the steps of some records, whose successors start at `first`, and their pending obligations. */
   #assignRoles(from: number, end: number, first: number, stutters: ArrayLike<number>): void {
-    const { frontier, successors, transitions: { instances, layout, questions: { slice } } } = this.#context
+    const { frontier, successors, transitions: { instances, layout, calls: { slice } } } = this.#context
     const obligations = this.#obligations
     for (let record = from, index = first, at = 0; record < end; record++) {
       // The rules may have read fields that are new.

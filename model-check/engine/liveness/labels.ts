@@ -34,10 +34,10 @@ export class Labels {
   readonly #classes = new Map<string, number>()
 
   /** @param answers - the number of labels per state. */
-  constructor(memory: Memory, answers: number) {
+  constructor(memory: Memory, count: number) {
     this.#memory = memory
-    this.#count = answers
-    this.#width = Math.ceil(answers / LABELS_PER_WORD)
+    this.#count = count
+    this.#width = Math.ceil(count / LABELS_PER_WORD)
     this.#next = new Int32Array(this.#width)
   }
 
@@ -46,11 +46,11 @@ export class Labels {
    *
    * @param answer - computes the label at a position. If it throws, the table is unchanged.
    */
-  push(answer: (position: number) => boolean): void {
+  push(compute: (position: number) => boolean): void {
     const next = this.#next
     next.fill(0)
     for (let position = 0; position < this.#count; position++) {
-      if (answer(position)) next[position >> 4] = next[position >> 4] | (1 << (position & 15))
+      if (compute(position)) next[position >> 4] = next[position >> 4] | (1 << (position & 15))
     }
     const state = this.states
     if (state >> LOG2 === this.#chunks.length) this.#chunks.push(this.#memory.words(this.#width << LOG2))

@@ -112,7 +112,7 @@ export class LivenessChecker implements Observer, Labeller {
     }
     this.#abstract = Object.entries(model.properties).flatMap(([name, property]) =>
       property.about === "behaviours" && property.liveness === true
-        ? [new RefinedLiveness(transitions.questions, name, property)]
+        ? [new RefinedLiveness(transitions.calls, name, property)]
         : []
     )
     this.#abstractStates = this.#abstract.map(() => [])
@@ -160,8 +160,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /** The calls that are evaluated on each state. */
-  get asked(): ReadonlyArray<MemoizedCall> {
-    return [...this.#labelCalls, ...this.#abstract.map(({ question }) => question)]
+  get memoizedCalls(): ReadonlyArray<MemoizedCall> {
+    return [...this.#labelCalls, ...this.#abstract.map(({ call }) => call)]
   }
 
   /**
@@ -171,23 +171,23 @@ export class LivenessChecker implements Observer, Labeller {
    */
   label(state: number, words: Int32Array, base: number): void {
     if (state < this.#labels.states) return
-    const { layout, questions } = this.#transitions
-    const seen = this.#abstract.map(({ question }) => questions.answer(question, words, base))
+    const { layout, calls } = this.#transitions
+    const seen = this.#abstract.map(({ call }) => calls.evaluate(call, words, base))
     this.#labels.push((position) =>
-      position >= FIRST && questions.answer(this.#labelCalls[position - FIRST], words, base) !== 0
+      position >= FIRST && calls.evaluate(this.#labelCalls[position - FIRST], words, base) !== 0
     )
     layout.memory.take(ABSTRACT * seen.length)
     seen.forEach((number, refinement) => this.#abstractStates[refinement]?.push(number))
   }
 
-  /** Labels the next state, given the results of {@link asked} in one row of a table. */
-  labelled(answers: Int32Array, row: number): void {
-    const [asked, refinements] = [this.#labelCalls.length, this.#abstractStates.length]
-    const at = row * (asked + refinements)
-    this.#labels.push((position) => position >= FIRST && answers[at + position - FIRST] !== 0)
+  /** Labels the next state, given the results of {@link memoizedCalls} in one row of a table. */
+  labelled(results: Int32Array, row: number): void {
+    const [labels, refinements] = [this.#labelCalls.length, this.#abstractStates.length]
+    const at = row * (labels + refinements)
+    this.#labels.push((position) => position >= FIRST && results[at + position - FIRST] !== 0)
     if (refinements === 0) return
     this.#transitions.layout.memory.take(ABSTRACT * refinements)
-    this.#abstractStates.forEach((states, refinement) => states.push(answers[at + asked + refinement]))
+    this.#abstractStates.forEach((states, refinement) => states.push(results[at + labels + refinement]))
   }
 
   found(state: number, from: number): void {
@@ -298,13 +298,13 @@ export class LivenessChecker implements Observer, Labeller {
     this.#levels.length = 0
     for (const first of levels) this.#levels.push(first)
     this.#transitions.layout.memory.take(ABSTRACT * this.#abstract.length * (states - labelled))
-    this.#abstract.forEach(({ question }, refinement) => {
+    this.#abstract.forEach(({ call }, refinement) => {
       const abstractStates = this.#abstractStates[refinement]
       // Abstract state numbers depend on discovery order, so recompute each from the first state that maps to it.
       const numbers: Array<number> = []
       for (let state = 0; state < states;) {
         for (const stored of chunks.next().value as Int32Array) {
-          abstractStates[state] = numbers[stored] ??= this.#evaluate(question, vector(state))
+          abstractStates[state] = numbers[stored] ??= this.#evaluate(call, vector(state))
           state++
         }
       }
@@ -314,13 +314,13 @@ export class LivenessChecker implements Observer, Labeller {
 
   /** The first function whose result in a state differs from its label. */
   firstChanged(state: number, words: Int32Array): ModelCall | undefined {
-    const predicate = this.#labelCalls.find((question, at) =>
-      (this.#evaluate(question, words) !== 0) !== this.#labels.is(state, FIRST + at)
+    const predicate = this.#labelCalls.find((call, at) =>
+      (this.#evaluate(call, words) !== 0) !== this.#labels.is(state, FIRST + at)
     )
-    const refinement = this.#abstract.find(({ question }, at) =>
-      this.#evaluate(question, words) !== this.#abstractStates[at]?.[state]
+    const refinement = this.#abstract.find(({ call }, at) =>
+      this.#evaluate(call, words) !== this.#abstractStates[at]?.[state]
     )
-    return (predicate ?? refinement?.question)?.asked
+    return (predicate ?? refinement?.call)?.callee
   }
 
   /**
@@ -338,7 +338,7 @@ export class LivenessChecker implements Observer, Labeller {
       const [own, others, images] = [this.#abstractStates[at], other.#abstractStates[at], new Array<number>()]
       return numbers.some((state, there) => (images[own[state]] ??= others[there]) !== others[there])
     })
-    return (predicate ?? refinement?.question)?.asked ??
+    return (predicate ?? refinement?.call)?.callee ??
       (differs(EXPANDED) || differs(MUST_LEAVE) ? "steps" : undefined)
   }
 
@@ -351,10 +351,10 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /** Evaluates a call in a new unit of work, because direct results are reused within a unit. */
-  #evaluate(question: MemoizedCall, words: Int32Array): number {
-    const { questions } = this.#transitions
-    questions.slice.done(1)
-    return questions.answer(question, words, 0)
+  #evaluate(call: MemoizedCall, words: Int32Array): number {
+    const { calls } = this.#transitions
+    calls.slice.done(1)
+    return calls.evaluate(call, words, 0)
   }
 
   #cycleSearchIn(scope: Scope): FairCycleSearch {
@@ -393,24 +393,24 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /** Adds a label computed by a call, and returns its position. */
-  #addLabel(question: MemoizedCall): number {
-    return FIRST + this.#labelCalls.push(question) - 1
+  #addLabel(call: MemoizedCall): number {
+    return FIRST + this.#labelCalls.push(call) - 1
   }
 
   /** Adds a label for one of the model's bound predicates, if it is defined. */
   #addBoundLabel(model: AnyModel, is: ((state: AnyState) => boolean) | undefined): number {
     if (this.isEmpty || is === undefined) return NEVER
-    const { questions } = this.#transitions
-    const asked: ModelCall = { kind: "constraint", name: model.name, parameters: {} }
-    return this.#addLabel(memoizePredicate(questions, asked, () => is(questions.recorder.views[0])))
+    const { calls } = this.#transitions
+    const callee: ModelCall = { kind: "constraint", name: model.name, parameters: {} }
+    return this.#addLabel(memoizePredicate(calls, callee, () => is(calls.recorder.views[0])))
   }
 
   #addProperty(name: string, { after, holds, kind, parameters }: Liveness): void {
-    const { layout, questions } = this.#transitions
+    const { layout, calls } = this.#transitions
     const addLabel = (of: Liveness["holds"], args: BoundProperty["parameters"]): number => {
-      const asked: ModelCall = { kind: "property", name, parameters: args }
+      const callee: ModelCall = { kind: "property", name, parameters: args }
       return this.#addLabel(
-        memoizePredicate(questions, asked, () => of(questions.recorder.views[0], questions.recorder.argumentsOf(args))),
+        memoizePredicate(calls, callee, () => of(calls.recorder.views[0], calls.recorder.argumentsOf(args))),
       )
     }
     bind(layout, `property ${name}`, parameters, (args, members) => {

@@ -101,16 +101,16 @@ export class Obligations {
    * @throws a ModelError.
    */
   roleOf(instance: number, outcome: number, changes: boolean, words: Int32Array, base: number): number {
-    const { faults, questions } = this.#transitions
+    const { faults, calls } = this.#transitions
     const isFault = faults[outcome]
     const isTaken = !isFault && (changes || this.rules !== undefined || this.#writesCounter(outcome))
-    const answer = this.rules?.step === undefined ? 0 : questions.answer(this.#ruleCall(instance), words, base)
-    const key = 8 * answer + 4 * Number(isFault) + 2 * Number(isTaken) + Number(changes)
+    const result = this.rules?.step === undefined ? 0 : calls.evaluate(this.#ruleCall(instance), words, base)
+    const key = 8 * result + 4 * Number(isFault) + 2 * Number(isTaken) + Number(changes)
     const known = this.#known[instance] ??= new Map()
     let role = known.get(key)
     if (role === undefined) {
       const { needs = [], outlastsFaults = false, resets = [], supplies = [], takes = [] } = this
-        .#ruleResults[answer]
+        .#ruleResults[result]
       const taken = isTaken ? [...this.#declared(instance), ...takes].flatMap((one) => this.#withFamily(one)) : []
       const supplied = supplies.map((one) => this.#number(one, "supply"))
       role = !changes && taken.length + supplied.length + resets.length === 0 ? NO_ROLE : this.#role({
@@ -145,13 +145,13 @@ export class Obligations {
   pendingIn(words: Int32Array, base: number): number {
     const pending = this.rules?.pending
     if (pending === undefined) return NO_ROLE
-    const { questions } = this.#transitions
-    const asked = { kind: "constraint", name: this.#model.name, parameters: {} } as const
-    this.#pending ??= questions.add({
-      asked,
+    const { calls } = this.#transitions
+    const callee = { kind: "constraint", name: this.#model.name, parameters: {} } as const
+    this.#pending ??= calls.add({
+      callee,
       steps: false,
-      answer: () => {
-        const enables = questions.run(asked, () => pending(questions.recorder.view(0)))
+      compute: () => {
+        const enables = calls.run(callee, () => pending(calls.recorder.view(0)))
           .flatMap((one) => this.#withFamily(one))
         return enables.length === 0
           ? 0
@@ -159,7 +159,7 @@ export class Obligations {
       },
       show: String,
     })
-    return questions.answer(this.#pending, words, base) - 1
+    return calls.evaluate(this.#pending, words, base) - 1
   }
 
   /** The obligations that a step with this role fulfils, and how. */
@@ -202,7 +202,7 @@ export class Obligations {
 
   /** The state-independent obligations of an instance. */
   #declared(instance: number): ReadonlyArray<Obligation> {
-    const { name: action, parameters: given } = this.#transitions.instances[instance].question.asked
+    const { name: action, parameters: given } = this.#transitions.instances[instance].call.callee
     const argumentsOf = (each: ReadonlyArray<string>) => Object.fromEntries(each.map((name) => [name, given[name]]))
     // The actions of a group share one obligation, which any of them can enable or fulfil.
     const shared = groupsOf(this.#model, action).map(([group, { actions, each = [], strength }]) => ({
@@ -240,12 +240,12 @@ export class Obligations {
   #ruleCall(instance: number): MemoizedCall {
     const known = this.#ruleCalls.get(instance)
     if (known !== undefined) return known
-    const { instances, questions } = this.#transitions
-    const { asked } = instances[instance].question
-    const { name: action, parameters } = asked
-    const answer = () => {
-      const rule = questions.run(asked, () => {
-        const state = questions.recorder.view(0)
+    const { instances, calls } = this.#transitions
+    const { callee } = instances[instance].call
+    const { name: action, parameters } = callee
+    const compute = () => {
+      const rule = calls.run(callee, () => {
+        const state = calls.recorder.view(0)
         const update = this.#model.actions[action]?.run(state, parameters) as Update
         return this.rules?.step?.({ action, parameters, state, update }) ?? NO_RULE
       })
@@ -253,9 +253,9 @@ export class Obligations {
       if (!this.#resultNumbers.has(key)) this.#resultNumbers.set(key, this.#ruleResults.push(rule) - 1)
       return this.#resultNumbers.get(key) as number
     }
-    const question = questions.add({ asked, steps: false, answer, show: String, isDerived: true })
-    this.#ruleCalls.set(instance, question)
-    return question
+    const call = calls.add({ callee, steps: false, compute, show: String, isDerived: true })
+    this.#ruleCalls.set(instance, call)
+    return call
   }
 
   #number(obligation: Obligation, purpose: Purpose): number {

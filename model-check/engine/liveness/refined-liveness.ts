@@ -43,25 +43,25 @@ const formatCall = (name: string, parameters: Bound): string => {
 export class RefinedLiveness {
   readonly property: string
   /** The memoised call that maps a state to its abstract state's number. */
-  readonly question: MemoizedCall
+  readonly call: MemoizedCall
 
   readonly #abstract: CompiledModel
   readonly #evaluate: Evaluate
   readonly #states: Array<CompiledState> = []
   readonly #numbers = new Map<string, number>()
 
-  constructor(questions: CallCache, property: string, { abstract, mapping }: Refines) {
+  constructor(calls: CallCache, property: string, { abstract, mapping }: Refines) {
     this.property = property
-    this.#abstract = new CompiledModel(abstract, questions.layout.memory)
+    this.#abstract = new CompiledModel(abstract, calls.layout.memory)
     this.#evaluate = evaluator(abstract)
-    const asked = { kind: "mapping", name: property, parameters: {} } as const
-    this.question = questions.add({
-      asked,
+    const callee = { kind: "mapping", name: property, parameters: {} } as const
+    this.call = calls.add({
+      callee,
       steps: false,
       isDerived: true,
-      answer: () =>
-        questions.run(asked, () => {
-          const [s] = questions.recorder.views
+      compute: () =>
+        calls.run(callee, () => {
+          const [s] = calls.recorder.views
           return this.#number(Object.fromEntries(Object.entries(mapping).map(([name, of]) => [name, of(s)])))
         }),
       show: (number) => encode(this.#abstract.plain(this.#states[number])),
@@ -109,8 +109,8 @@ export class RefinedLiveness {
       const guarantees: Array<AbstractGuarantee> = []
       bind(layout, `property ${name}`, property.parameters, (parameters) => {
         const isTrue = (of: Liveness["holds"]) => {
-          const answers = states.map((state) => this.#evaluate(state, name, (s) => of(s, parameters)))
-          return (state: number) => answers[state] === true
+          const results = states.map((state) => this.#evaluate(state, name, (s) => of(s, parameters)))
+          return (state: number) => results[state] === true
         }
         guarantees.push({
           words: formatCall(name, parameters),

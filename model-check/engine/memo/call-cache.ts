@@ -85,8 +85,8 @@ export class BindingFailed extends Error {
 /** Decodes a result into its writes to a state. The kind distinguishes results with the same writes. */
 export interface ResultDecoder {
   readonly layout: Layout
-  readonly kind: (answer: number) => number
-  readonly writes: (answer: number) => ReadonlyArray<number>
+  readonly kind: (result: number) => number
+  readonly writes: (result: number) => ReadonlyArray<number>
 }
 
 /** Actions or properties, by name. */
@@ -109,13 +109,13 @@ export interface Prover {
    *
    * @throws a ModelError, or `PermutedWitness` when searching for an example.
    */
-  answer(question: MemoizedCall): number
+  evaluate(call: MemoizedCall): number
 }
 
 /** Statistics of one function, across all its arguments. */
 interface FunctionStats {
   /** The number of calls repeated as a purity check. */
-  askedTwice: number
+  purityChecks: number
   /** The number of results that were computed, not looked up. */
   computed: number
   hasRead: boolean
@@ -125,40 +125,40 @@ interface FunctionStats {
 
 /** One user's function with its arguments bound. */
 export interface MemoizedCall {
-  readonly asked: ModelCall
+  readonly callee: ModelCall
   readonly tree: number
   /** Whether it reads the states before and after a step. */
   readonly steps: boolean
   /** Runs the function on the recorder's views, and encodes its result as a non-negative integer. */
-  readonly answer: () => number
+  readonly compute: () => number
   /** Formats a result for error messages. */
-  readonly show: (answer: number) => string
+  readonly show: (result: number) => string
   /** Distinguishes calls that each compute one part of a whole. It is the suffix of the call's name. */
   readonly part?: string | undefined
   /** The result that makes a state an example, if the property looks for one. */
   readonly example?: number | undefined
   /** Decodes the results, if they stand for writes to a state. */
-  readonly says?: ResultDecoder | undefined
+  readonly decoder?: ResultDecoder | undefined
   /** Whether a result comes from a call that was cut short, and so does not count as a purity check. */
-  readonly isPartial?: ((answer: number) => boolean) | undefined
+  readonly isPartial?: ((result: number) => boolean) | undefined
   /** Whether it only repeats another memoised call, and so needs no order audit. */
   readonly isDerived?: boolean | undefined
   /** Shared by all memoised calls of the same function. */
-  readonly calls: FunctionStats
+  readonly stats: FunctionStats
   /** Whether its arguments hold an instance of a class. */
   readonly hasInstances: boolean
   /** Set when the tree is abandoned in favour of direct evaluation. */
   direct: boolean
   /** The number of learned paths that read the whole state, and so cannot be reused for another state. */
-  wholes: number
+  fullPaths: number
   /** The unit of work and the result of the last direct evaluation, so that a resumed unit does not repeat the call. */
-  keptIn: number
-  kept: number
+  lastUnit: number
+  lastResult: number
 }
 
 /** The result and the read log of one call. */
 interface Run {
-  readonly answer: number
+  readonly result: number
   readonly log: ReadonlyArray<number>
 }
 
@@ -169,7 +169,7 @@ export interface CallContext {
   /** The time slice that limits the calls. */
   readonly slice?: Slice
   /** Called before each call of a user's function. If it returns a function, that is called afterwards. */
-  readonly onCall?: ((asked: ModelCall, caller: CallCache) => void) | undefined
+  readonly onCall?: ((callee: ModelCall, caller: CallCache) => void) | undefined
   /** Whether the model is the abstract model of a refinement. */
   readonly isAbstract?: boolean
   /** For an abstract model: the insertion orders of the model that refines it, since a mapping carries them over. */
@@ -189,7 +189,7 @@ export class CallCache {
   /** Optionally verifies results. It must be set before the first call. */
   prover: Prover | undefined
   /** Receives the reads of every call, including direct ones. The soundness of `obsolete-readers.ts` depends on that. */
-  onReads: ((asked: ModelCall, log: ReadonlyArray<number>) => void) | undefined
+  onReads: ((callee: ModelCall, log: ReadonlyArray<number>) => void) | undefined
   /** If set, it is lent to all calls except those that audit purity or insertion order. */
   handlers: HandlerMemo | undefined
   /** Calls of the user's functions. */
@@ -264,36 +264,39 @@ export class CallCache {
 
   /** The state objects that a property received, if it has never read them or anything else. */
   blind(property: string): string | undefined {
-    const calls = this.#stats.get(`property ${property}`)
-    return calls?.hasRead === false ? calls.unread : undefined
+    const stats = this.#stats.get(`property ${property}`)
+    return stats?.hasRead === false ? stats.unread : undefined
   }
 
   /** Creates a memoised call. `answer` must call the user's function through {@link run}. */
   add(
-    definition: Omit<MemoizedCall, "tree" | "calls" | "hasInstances" | "direct" | "wholes" | "keptIn" | "kept">,
+    definition: Omit<
+      MemoizedCall,
+      "tree" | "stats" | "hasInstances" | "direct" | "fullPaths" | "lastUnit" | "lastResult"
+    >,
   ): MemoizedCall {
-    const { answer, asked, example, isDerived, isPartial, part, says, show, steps } = definition
-    const name = `${asked.kind} ${asked.name}`
-    const calls = this.#stats.get(name) ?? { askedTwice: 0, computed: 0, hasRead: false, unread: undefined }
-    this.#stats.set(name, calls)
+    const { compute, callee, example, isDerived, isPartial, part, decoder, show, steps } = definition
+    const name = `${callee.kind} ${callee.name}`
+    const stats = this.#stats.get(name) ?? { purityChecks: 0, computed: 0, hasRead: false, unread: undefined }
+    this.#stats.set(name, stats)
     // A single object literal gives all calls the same hidden class.
     const memoized: MemoizedCall = {
-      asked,
+      callee,
       tree: this.trees.add(),
       steps,
-      answer,
+      compute,
       show,
       part,
       example,
-      says,
+      decoder,
       isPartial,
       isDerived,
-      calls,
-      hasInstances: holdsInstance(asked.parameters),
+      stats,
+      hasInstances: holdsInstance(callee.parameters),
       direct: false,
-      wholes: 0,
-      keptIn: -1,
-      kept: -1,
+      fullPaths: 0,
+      lastUnit: -1,
+      lastResult: -1,
     }
     this.prover?.add(memoized)
     return memoized
@@ -304,7 +307,7 @@ export class CallCache {
    *
    * @throws `Paused` when the function would have to be called, and the slice is over.
    */
-  answer(memoized: MemoizedCall, words: Int32Array, base: number): number {
+  evaluate(memoized: MemoizedCall, words: Int32Array, base: number): number {
     const known = memoized.direct ? this.#cachedResult(memoized) : this.trees.walk(memoized.tree, words, base)
     if (known >= 0) return known
     this.slice.beforeCall()
@@ -313,7 +316,7 @@ export class CallCache {
   }
 
   /** Like {@link answer}, for a step. */
-  answerStep(
+  evaluateStep(
     memoized: MemoizedCall,
     before: Int32Array,
     beforeBase: number,
@@ -339,9 +342,9 @@ export class CallCache {
     if (known >= 0) return known
     const { userCalls } = this
     this.recorder.load(0, words, base)
-    const answer = this.#run(memoized)
+    const result = this.#run(memoized)
     this.userCalls = userCalls
-    return answer
+    return result
   }
 
   /**
@@ -354,21 +357,21 @@ export class CallCache {
     const known = this.trees.walk(memoized.tree, words, base)
     if (known < 0) return
     this.recorder.load(0, words, base)
-    const answer = this.#unmemoized(() => this.#run(memoized))
-    if (answer !== known) throw this.#impure(memoized, known, answer)
+    const result = this.#unmemoized(() => this.#run(memoized))
+    if (result !== known) throw this.#impure(memoized, known, result)
   }
 
   /** Calls a user's function, and converts any exception into a typed error that names the function. */
-  run<A>(asked: ModelCall, call: () => A): A {
-    this.running = asked
+  run<A>(callee: ModelCall, call: () => A): A {
+    this.running = callee
     if (this.isTrial) return call()
     this.userCalls++
-    const onReturn: unknown = this.#context.onCall?.(asked, this)
+    const onReturn: unknown = this.#context.onCall?.(callee, this)
     const outer = lendHandlerMemo(this.handlers)
     try {
       return call()
     } catch (cause) {
-      throw this.error(asked, cause)
+      throw this.error(callee, cause)
     } finally {
       lendHandlerMemo(outer)
       if (typeof onReturn === "function") onReturn()
@@ -376,11 +379,13 @@ export class CallCache {
   }
 
   /** Converts an exception from a user's function into a typed error. */
-  error(asked: ModelCall, cause: unknown): unknown {
+  error(callee: ModelCall, cause: unknown): unknown {
     if (cause instanceof LimitReached || PASS_THROUGH_ERRORS.some((error) => cause instanceof error)) return cause
     if (cause instanceof BindingFailed) return cause.reason
     if (cause instanceof Unowned) return new InvalidDefinition({ reason: cause.message })
-    if (cause instanceof ViewMismatch) return new UnsoundView({ asked, reason: cause.message, trace: this.trace() })
+    if (cause instanceof ViewMismatch) {
+      return new UnsoundView({ asked: callee, reason: cause.message, trace: this.trace() })
+    }
     const isSought = cause instanceof InvalidLookup
     const reason = isSought ? cause.reason : cause
     const place = userLocationOf(cause)
@@ -389,7 +394,7 @@ export class CallCache {
       const { slot, value } = reason
       const expected = slot.expected(value)
       return new ValueOutsideDomain({
-        asked,
+        asked: callee,
         variable: slot.name,
         value,
         isSought,
@@ -404,7 +409,7 @@ export class CallCache {
         value,
         ...(why !== undefined && { reason: why }),
         ...(variable !== undefined && { variable }),
-        asked,
+        asked: callee,
         isSought,
         ...at,
         trace: this.trace(),
@@ -412,74 +417,74 @@ export class CallCache {
     }
     if (cause instanceof Undeclared) {
       const { known, variable } = cause
-      return new UndeclaredRead({ asked, variable, known, ...at, trace: this.trace() })
+      return new UndeclaredRead({ asked: callee, variable, known, ...at, trace: this.trace() })
     }
     if (cause instanceof ComparedWhole) {
       const { kind, variable } = cause
       const members = kind === "set" ? `new Set(s.${variable})` : `[...s.${variable}]`
       const reason =
         `as a whole, but a ${kind} in the state never equals another value; compare its members: ${members}`
-      return new NeverEqual({ asked, variable, reason, ...at, trace: this.trace() })
+      return new NeverEqual({ asked: callee, variable, reason, ...at, trace: this.trace() })
     }
     if (isMutationError(cause)) {
-      return new InputMutated({ asked, reason: cause.message, ...at, trace: this.trace() })
+      return new InputMutated({ asked: callee, reason: cause.message, ...at, trace: this.trace() })
     }
-    return new FunctionThrew({ asked, cause, ...at, trace: this.trace() })
+    return new FunctionThrew({ asked: callee, cause, ...at, trace: this.trace() })
   }
 
   /** The result of a direct evaluation in the current unit of work, or -1. */
-  #cachedResult({ kept, keptIn }: MemoizedCall): number {
-    return this.slice.isCurrent(keptIn) ? kept : -1
+  #cachedResult({ lastResult, lastUnit }: MemoizedCall): number {
+    return this.slice.isCurrent(lastUnit) ? lastResult : -1
   }
 
-  #cacheResult(memoized: MemoizedCall, answer: number): number {
-    memoized.keptIn = this.slice.unit
-    memoized.kept = answer
-    return answer
+  #cacheResult(memoized: MemoizedCall, result: number): number {
+    memoized.lastUnit = this.slice.unit
+    memoized.lastResult = result
+    return result
   }
 
   #compute(memoized: MemoizedCall): number {
     this.isNovel = false
     const callbacks = callbackCalls()
-    const { askedTwice } = memoized.calls
-    const answer = this.#evaluate(memoized)
-    if (memoized.calls.askedTwice > askedTwice || memoized.isPartial?.(answer) === true) return answer
-    if (!this.isNovel && !this.#isAuditDue(memoized, callbackCalls() > callbacks)) return answer
+    const { purityChecks } = memoized.stats
+    const result = this.#evaluate(memoized)
+    if (memoized.stats.purityChecks > purityChecks || memoized.isPartial?.(result) === true) return result
+    if (!this.isNovel && !this.#isAuditDue(memoized, callbackCalls() > callbacks)) return result
     const again = this.#unmemoized(() => this.#run(memoized))
-    if (again !== answer) throw this.#impure(memoized, answer, again)
-    return answer
+    if (again !== result) throw this.#impure(memoized, result, again)
+    return result
   }
 
   /** The shipped configurations are exempt, as from the order audit: a test audits them instead. */
-  #isAuditDue({ calls }: MemoizedCall, hasRunCallback: boolean): boolean {
+  #isAuditDue({ stats }: MemoizedCall, hasRunCallback: boolean): boolean {
     return this.layout.orders.isOn &&
-      (++calls.computed <= DENSE_AUDIT || hasRunCallback || calls.computed % AUDIT_INTERVAL === 0)
+      (++stats.computed <= DENSE_AUDIT || hasRunCallback || stats.computed % AUDIT_INTERVAL === 0)
   }
 
   #evaluate(memoized: MemoizedCall): number {
     if (memoized.direct) {
-      const answer = this.prover?.answer(memoized) ?? this.call(memoized)
-      return this.#cacheResult(memoized, this.layout.orders.isWatching ? this.#audited(memoized, answer) : answer)
+      const result = this.prover?.evaluate(memoized) ?? this.call(memoized)
+      return this.#cacheResult(memoized, this.layout.orders.isWatching ? this.#audited(memoized, result) : result)
     }
-    const { calls } = memoized
-    const checked = calls.askedTwice < PURITY_CHECKS ? this.#unmemoized(() => this.#checkPurity(memoized)) : undefined
-    if (checked !== undefined && memoized.isPartial?.(checked) !== true) calls.askedTwice++
-    const answer = this.#audited(memoized, this.prover?.answer(memoized) ?? checked ?? this.#run(memoized))
-    if (this.recorder.log.length > 0) calls.hasRead = true
+    const { stats } = memoized
+    const checked = stats.purityChecks < PURITY_CHECKS ? this.#unmemoized(() => this.#checkPurity(memoized)) : undefined
+    if (checked !== undefined && memoized.isPartial?.(checked) !== true) stats.purityChecks++
+    const result = this.#audited(memoized, this.prover?.evaluate(memoized) ?? checked ?? this.#run(memoized))
+    if (this.recorder.log.length > 0) stats.hasRead = true
     try {
-      this.trees.learn(memoized.tree, answer, memoized.steps)
+      this.trees.learn(memoized.tree, result, memoized.steps)
     } catch (cause) {
-      if (cause instanceof Inconsistent) throw this.#impure(memoized, answer, answer)
+      if (cause instanceof Inconsistent) throw this.#impure(memoized, result, result)
       throw cause
     }
     const { fieldCount, slots } = this.layout
-    if (!memoized.steps && this.recorder.log.length >= 2 * Math.max(fieldCount, slots.length)) memoized.wholes++
+    if (!memoized.steps && this.recorder.log.length >= 2 * Math.max(fieldCount, slots.length)) memoized.fullPaths++
     if (this.#shouldAbandon(memoized)) {
       memoized.direct = true
       this.trees.forget(memoized.tree)
-      this.#cacheResult(memoized, answer)
+      this.#cacheResult(memoized, result)
     }
-    return answer
+    return result
   }
 
   /**
@@ -488,28 +493,28 @@ export class CallCache {
    * @returns the result, or a partial one if a trial was cut short.
    * @throws OrderDependent
    */
-  #audited(memoized: MemoizedCall, answer: number): number {
+  #audited(memoized: MemoizedCall, result: number): number {
     const { layout, recorder } = this
-    const { asked, direct, isDerived, isPartial, steps, tree } = memoized
+    const { callee, direct, isDerived, isPartial, steps, tree } = memoized
     let partial: number | undefined
     let further: ReadonlyArray<number> = []
-    if (isDerived !== true && isPartial?.(answer) !== true && this.orderAudit.isDue()) {
-      const call = new ReorderedCall(layout, recorder, asked, answer, () => {
+    if (isDerived !== true && isPartial?.(result) !== true && this.orderAudit.isDue()) {
+      const call = new ReorderedCall(layout, recorder, callee, result, () => {
         const again = this.call(memoized)
         if (isPartial?.(again) !== true) return again
         partial = again
-        return answer
+        return result
       })
       this.orderAudit.check(call)
       further = call.finish()
     }
-    if (direct) return partial ?? answer
+    if (direct) return partial ?? result
     if (further.length > 0) this.#extended.add(tree)
     if (this.#extended.has(tree)) {
       // Trials differ from call to call, so the log must first follow what the tree has learned from earlier ones.
       recorder.replay([...this.trees.path(tree, steps), ...recorder.log.filter((_, at) => at % 2 === 0), ...further])
     }
-    return partial ?? answer
+    return partial ?? result
   }
 
   /**
@@ -520,24 +525,24 @@ export class CallCache {
    */
   #checkPurity(memoized: MemoizedCall): number {
     const tracker = this.recorder.given = new ArgumentTracker()
-    const isLike = (one: Run, other: Run) => one.answer === other.answer && one.log.join() === other.log.join()
+    const isLike = (one: Run, other: Run) => one.result === other.result && one.log.join() === other.log.join()
     try {
       const first = this.#logged(memoized)
-      if (tracker.unread.size > 0) memoized.calls.unread ??= partsOf(tracker.unread)
+      if (tracker.unread.size > 0) memoized.stats.unread ??= partsOf(tracker.unread)
       let replaced = tracker.unread
       // The checker accesses a written object more often while its value is new, so the access indices of the first
       // call may differ from those of later calls.
       for (let tries = 0; tries < 2; tries++) {
         replaced = tracker.replaced = tracker.unread
         const second = this.#runReplaced(memoized, tracker)
-        if (second !== undefined && isLike(first, second)) return first.answer
+        if (second !== undefined && isLike(first, second)) return first.result
         tracker.replaced = new Map()
         const third = second !== undefined && replaced.size === 0 ? second : this.#logged(memoized)
-        if (!isLike(first, third)) throw this.#impure(memoized, first.answer, third.answer)
+        if (!isLike(first, third)) throw this.#impure(memoized, first.result, third.result)
       }
       const reason = "with ===, which is always false for two objects in the state; " +
         "compare their contents, for example with isDeepStrictEqual from node:util"
-      throw new NeverEqual({ asked: memoized.asked, variable: partsOf(replaced), reason, trace: this.trace() })
+      throw new NeverEqual({ asked: memoized.callee, variable: partsOf(replaced), reason, trace: this.trace() })
     } finally {
       this.recorder.given = undefined
     }
@@ -565,8 +570,8 @@ export class CallCache {
   }
 
   /** Whether a tree costs more than it saves. The recorder's log must still hold the path that it has just learned. */
-  #shouldAbandon({ tree, wholes }: MemoizedCall): boolean {
-    if (wholes > FEW_FULL_PATHS && wholes > MAX_MISS_RATE * this.states) return true
+  #shouldAbandon({ tree, fullPaths }: MemoizedCall): boolean {
+    if (fullPaths > FEW_FULL_PATHS && fullPaths > MAX_MISS_RATE * this.states) return true
     const bytes = this.trees.bytesOf(tree)
     if (bytes > MAX_TREE_BYTES) return true
     const paths = this.trees.paths(tree)
@@ -585,15 +590,15 @@ export class CallCache {
   #run(memoized: MemoizedCall): number {
     for (;;) {
       const fields = this.layout.fieldCount
-      const answer = this.call(memoized)
+      const result = this.call(memoized)
       const { log } = this.recorder
-      if (fields === this.layout.fieldCount || !log.some((read, at) => at % 2 === 0 && read < 0)) return answer
+      if (fields === this.layout.fieldCount || !log.some((read, at) => at % 2 === 0 && read < 0)) return result
     }
   }
 
   /** Like `#run`, but also returns a copy of the log. */
   #logged(memoized: MemoizedCall): Run {
-    return { answer: this.#run(memoized), log: [...this.recorder.log] }
+    return { result: this.#run(memoized), log: [...this.recorder.log] }
   }
 
   /** Calls the function once, on the recorder's views. */
@@ -601,28 +606,28 @@ export class CallCache {
     // The reads of a direct call are needed only for `onReads`, and to check class instances and insertion orders.
     const isLogged = this.layout.holdsInstances || this.layout.orders.isWatching || this.onReads !== undefined
     this.recorder.begin(!memoized.direct || isLogged || this.recorder.shown !== undefined)
-    const answer = memoized.answer()
-    this.onReads?.(memoized.asked, this.recorder.log)
+    const result = memoized.compute()
+    this.onReads?.(memoized.callee, this.recorder.log)
     // The function may have caught these errors and returned normally.
     if (this.layout.memory.exceeded) throw new LimitReached()
-    if (this.recorder.compared !== undefined) throw this.error(memoized.asked, this.recorder.compared)
-    if (this.layout.holdsInstances || memoized.hasInstances) this.#verify(memoized.asked)
-    return answer
+    if (this.recorder.compared !== undefined) throw this.error(memoized.callee, this.recorder.compared)
+    if (this.layout.holdsInstances || memoized.hasInstances) this.#verify(memoized.callee)
+    return result
   }
 
   /** Checks that the function did not mutate the class instances that it received, which nothing prevents. */
-  #verify(asked: ModelCall): void {
+  #verify(callee: ModelCall): void {
     const changed = this.recorder.changed()
-    const parameter = Object.keys(asked.parameters).find((name) => !isUnchanged(asked.parameters[name]))
+    const parameter = Object.keys(callee.parameters).find((name) => !isUnchanged(callee.parameters[name]))
     const name = changed ?? (parameter === undefined ? undefined : `its parameter ${parameter}`)
     if (name === undefined) return
     const reason = `a class instance in ${name} was modified`
-    throw new InputMutated({ asked, reason, trace: this.trace() })
+    throw new InputMutated({ asked: callee, reason, trace: this.trace() })
   }
 
   #impure(memoized: MemoizedCall, first: number, second: number): ImpureFunction {
     return new ImpureFunction({
-      asked: memoized.asked,
+      asked: memoized.callee,
       first: memoized.show(first),
       second: first === second ? "the same after different reads" : memoized.show(second),
       trace: this.trace(),

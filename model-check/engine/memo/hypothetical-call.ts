@@ -16,14 +16,14 @@ type OfValues<A> = (values: ReadonlyArray<any>) => A
 /** The inputs of one hypothetical call. */
 export class HypotheticalCall {
   readonly #calls: CallCache
-  readonly #asked: ModelCall
+  readonly #callee: ModelCall
   readonly #slots: ReadonlyArray<number>
   readonly #values: ReadonlyArray<unknown>
 
   /** @param numbers - the contents of `fields`. */
-  constructor(calls: CallCache, asked: ModelCall, fields: ReadonlyArray<number>, numbers: ReadonlyArray<number>) {
+  constructor(calls: CallCache, callee: ModelCall, fields: ReadonlyArray<number>, numbers: ReadonlyArray<number>) {
     this.#calls = calls
-    this.#asked = asked
+    this.#callee = callee
     this.#slots = fields.map((field) => calls.layout.slotOf[field])
     this.#values = fields.map((field, at) => calls.layout.content(field, numbers[at]))
   }
@@ -35,7 +35,7 @@ export class HypotheticalCall {
    */
   run<A>(of: OfValues<A>): A {
     try {
-      return this.#calls.run(this.#asked, () => of(this.#values))
+      return this.#calls.run(this.#callee, () => of(this.#values))
     } finally {
       this.#assertUnchanged()
     }
@@ -63,7 +63,7 @@ export class HypotheticalCall {
       return { key: this.#keyOf(outcome), text: show(outcome) }
     })
     if (first.key === second.key) return
-    throw new ImpureFunction({ asked: this.#asked, first: first.text, second: second.text, trace: { steps: [] } })
+    throw new ImpureFunction({ asked: this.#callee, first: first.text, second: second.text, trace: { steps: [] } })
   }
 
   /**
@@ -75,7 +75,7 @@ export class HypotheticalCall {
     const { layout, orderAudit } = this.#calls
     if (!orderAudit.isDue()) return
     orderAudit.check<number>({
-      asked: this.#asked,
+      callee: this.#callee,
       result: result(),
       inputs: (add) => this.#slots.forEach((slot, at) => add(at, this.#values[at], layout.location(slot))),
       repeat: (substitutes) => of(this.#values.map((value, at) => substitutes.get(at) ?? value)),
@@ -99,6 +99,6 @@ export class HypotheticalCall {
     const changed = holdsInstances ? this.#values.findIndex((value) => !isUnchanged(value)) : -1
     if (changed < 0) return
     const reason = `a class instance in ${slots[this.#slots[changed]].name} was modified`
-    throw new InputMutated({ asked: this.#asked, reason, trace: { steps: [] } })
+    throw new InputMutated({ asked: this.#callee, reason, trace: { steps: [] } })
   }
 }

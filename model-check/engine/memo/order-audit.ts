@@ -27,7 +27,7 @@ const FAILED = Symbol("failed")
 
 /** A completed call of a model's function. `K` identifies its inputs. */
 export interface AuditedCall<K> {
-  readonly asked: ModelCall
+  readonly callee: ModelCall
   /** It is compared with `===`. */
   readonly result: unknown
   /** Lists the snapshots that the latest run has received. */
@@ -55,7 +55,7 @@ class Trials<K> implements Finder {
     this.#call = call
     this.#budget = budget
     this.minRank = budget.minRank
-    this.#account = budget.open(call.asked.name, call.result === 0)
+    this.#account = budget.open(call.callee.name, call.result === 0)
   }
 
   isWanted(container: Container): boolean {
@@ -162,7 +162,7 @@ class Trials<K> implements Finder {
     const [container, permutation] = [...needed][0]
     const premises = locationsOf(needed.keys())
     const orders = [show(keysOf(container)), show(keysOf(container, permutation))] as const
-    this.#orders.add({ premises, dependence: { asked: this.#call.asked, variable: container.location.name, orders } })
+    this.#orders.add({ premises, dependence: { asked: this.#call.callee, variable: container.location.name, orders } })
     return premises
   }
 

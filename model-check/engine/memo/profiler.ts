@@ -20,7 +20,7 @@ const SAMPLE_EVERY = 61
  *
  * @param valueOf - the current value of a slot, by its name. This access is not recorded as a read.
  */
-export type HandlerOf = (asked: ModelCall, valueOf: (slot: string) => unknown) => string | undefined
+export type HandlerOf = (callee: ModelCall, valueOf: (slot: string) => unknown) => string | undefined
 
 /** The totals of one function. */
 interface Totals extends Pick<FunctionProfile, "kind" | "name" | "handler"> {
@@ -67,8 +67,8 @@ export class Profiler {
    *
    * @param caller - absent if the call's reads cannot be observed.
    */
-  enter(asked: ModelCall, caller: CallCache | undefined): () => void {
-    const totals = this.#totalsOf(asked, caller)
+  enter(callee: ModelCall, caller: CallCache | undefined): () => void {
+    const totals = this.#totalsOf(callee, caller)
     const isSampled = totals.calls < SAMPLE_FIRST || totals.calls % SAMPLE_EVERY === 0
     totals.calls++
     const reads = isSampled ? caller?.recorder.observe() : undefined
@@ -97,10 +97,10 @@ export class Profiler {
     })).toSorted((one, other) => other.seconds - one.seconds || other.calls - one.calls)
   }
 
-  #totalsOf(asked: ModelCall, caller: CallCache | undefined): Totals {
-    const { name } = asked
-    const kind = asked.kind === "action" && caller?.isAbstract === true ? "abstract action" : asked.kind
-    const handler = kind === "action" ? this.#handlerOf?.(asked, (slot) => this.#valueOf(caller, slot)) : undefined
+  #totalsOf(callee: ModelCall, caller: CallCache | undefined): Totals {
+    const { name } = callee
+    const kind = callee.kind === "action" && caller?.isAbstract === true ? "abstract action" : callee.kind
+    const handler = kind === "action" ? this.#handlerOf?.(callee, (slot) => this.#valueOf(caller, slot)) : undefined
     const key = `${kind}\n${name}\n${handler ?? ""}`
     let totals = this.#totals.get(key)
     // A function that was first called without a caller has no slots yet.

@@ -17,7 +17,7 @@ export type Input = number | string
 
 /** The call that a recorder has just logged. */
 export class ReorderedCall implements AuditedCall<Input> {
-  readonly asked: ModelCall
+  readonly callee: ModelCall
   readonly result: number
   readonly #layout: Layout
   readonly #recorder: Recorder
@@ -26,10 +26,10 @@ export class ReorderedCall implements AuditedCall<Input> {
   #log: ReadonlyArray<number> | undefined
   #deviating: Set<number> | undefined
 
-  constructor(layout: Layout, recorder: Recorder, asked: ModelCall, result: number, call: () => number) {
+  constructor(layout: Layout, recorder: Recorder, callee: ModelCall, result: number, call: () => number) {
     this.#layout = layout
     this.#recorder = recorder
-    this.asked = asked
+    this.callee = callee
     this.result = result
     this.#call = call
   }
@@ -46,7 +46,7 @@ export class ReorderedCall implements AuditedCall<Input> {
     }
     for (const { field, key, value } of intermediates) add(key, value, layout.location(layout.slotOf[field]))
     if (layout.orders.parameters.size === 0) return
-    for (const [name, value] of Object.entries(this.asked.parameters)) {
+    for (const [name, value] of Object.entries(this.callee.parameters)) {
       const location = layout.orders.parameters.get(value)
       if (location !== undefined) add(name, value, location)
     }

@@ -35,7 +35,7 @@ export class CallKeys {
 
   /** The names that occur in a call. */
   namesIn(call: MemoizedCall): ReadonlyArray<number> {
-    const { name, parameters } = call.asked
+    const { name, parameters } = call.callee
     const parts = Object.keys(parameters).map((parameter) => this.#argument(name, parameter, parameters[parameter]))
     return [...new Set([this.#name(call), ...parts].flatMap(({ images }) => images.names))]
   }
@@ -46,7 +46,7 @@ export class CallKeys {
    * @throws OrderMatters
    */
   of(call: MemoizedCall, permutation?: Permutation): string {
-    const { asked: { kind, name, parameters }, part = "" } = call
+    const { callee: { kind, name, parameters }, part = "" } = call
     // Encodings are prefix-free, so they can be concatenated.
     let key = `${kind} ${encode(kind === "action" ? "" : name.slice(0, name.length - part.length))}`
     key += this.#encoded(this.#name(call), permutation)
@@ -57,7 +57,7 @@ export class CallKeys {
   }
 
   /** The part of a name that is permuted: all of an action's, but not a property's, which must be symmetric on its own. */
-  #name({ asked: { kind, name }, part = "" }: MemoizedCall): Part {
+  #name({ callee: { kind, name }, part = "" }: MemoizedCall): Part {
     return this.#part(kind === "action" ? name : part, "")
   }
 

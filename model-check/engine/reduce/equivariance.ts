@@ -62,7 +62,7 @@ export class TooManyPermutations extends NotSymmetric {
 
 /** A memoised call, with its proof data. */
 interface Subject {
-  readonly question: MemoizedCall
+  readonly call: MemoizedCall
   /** Its node in the memo. */
   readonly root: number
   readonly images: Images<Subject>
@@ -96,47 +96,47 @@ export class Equivariance implements Prover {
   #size = 0
   readonly #leaves: Array<number> = []
 
-  constructor(questions: CallCache, names: SymmetricNames, actions: Actions<any>) {
-    const { layout, recorder } = this.#calls = questions
+  constructor(calls: CallCache, names: SymmetricNames, actions: Actions<any>) {
+    const { layout, recorder } = this.#calls = calls
     this.names = names
     this.#actions = actions
     this.#facts = FactPermutation.of(layout, names)
     this.#keys = new CallKeys(names, layout.memory)
     this.#memo = new RunMemo(layout.memory)
     this.#reads = new ReadSet(recorder, layout)
-    this.#run = new PermutedRun(questions, this.#facts, this.#reads, this.#memo)
+    this.#run = new PermutedRun(calls, this.#facts, this.#reads, this.#memo)
     this.#permutation = new LazyPermutation(names)
     this.#swap = new Int32Array(names.names.length)
     // Permuting names reorders keys, so the model may be unambiguous without the reduction.
     layout.orders.errorOf = (dependence) => {
-      const { asked, reason } = new OrderDependent(dependence)
-      return new NotSymmetric({ asked, names: [], reason: `it ${reason}`, trace: { steps: [] } })
+      const { asked: callee, reason } = new OrderDependent(dependence)
+      return new NotSymmetric({ asked: callee, names: [], reason: `it ${reason}`, trace: { steps: [] } })
     }
   }
 
-  add(question: MemoizedCall): void {
-    this.#byKey.set(this.#keys.of(question), question)
+  add(call: MemoizedCall): void {
+    this.#byKey.set(this.#keys.of(call), call)
   }
 
   assertClosed(kind: "action" | "property", definitions: Parameterised): void {
     new InstanceClosure(this.#facts.layout, this.names, kind, definitions).assert()
   }
 
-  answer(question: MemoizedCall): number {
-    const subject = this.#subjectOf(question)
+  evaluate(call: MemoizedCall): number {
+    const subject = this.#subjectOf(call)
     this.#reads.clear()
-    let answer = this.#proved(subject.premise ?? subject)
-    if (subject.premise !== undefined) answer = this.#run.answer(question, UNRECORDED)
-    if (!question.direct || this.#calls.layout.orders.isWatching) this.#reads.log()
-    return answer
+    let result = this.#proved(subject.premise ?? subject)
+    if (subject.premise !== undefined) result = this.#run.evaluate(call, UNRECORDED)
+    if (!call.direct || this.#calls.layout.orders.isWatching) this.#reads.log()
+    return result
   }
 
   #proved(subject: Subject): number {
-    const { question, root } = subject
-    const answer = this.#run.answer(question, root)
-    if (answer === question.example || this.#memo.kind(this.#run.node) === PROVED) return answer
-    this.#call = question
-    this.#result = answer
+    const { call, root } = subject
+    const result = this.#run.evaluate(call, root)
+    if (result === call.example || this.#memo.kind(this.#run.node) === PROVED) return result
+    this.#call = call
+    this.#result = result
     if (this.#fixing.size > 0) this.#fixing.clear()
     this.#leaves.length = this.#size = 0
     this.#noteLeaf()
@@ -146,7 +146,7 @@ export class Equivariance implements Prover {
       throw this.#asAsymmetry(cause)
     }
     for (const leaf of this.#leaves) if (leaf > 0) this.#memo.mark(leaf, PROVED)
-    return answer
+    return result
   }
 
   /** Checks every permutation that could change the result. Starts over whenever further reads split a class. */
@@ -202,22 +202,22 @@ export class Equivariance implements Prover {
   #checkOne(subject: Subject): void {
     const permutation = this.#permutation
     permutation.chooseImages(subject.images.names)
-    const { question: other, root } = this.#imageOf(subject, permutation.images)
-    const answer = this.#run.answer(other, root, permutation)
+    const { call: other, root } = this.#imageOf(subject, permutation.images)
+    const result = this.#run.evaluate(other, root, permutation)
     // The result must not depend on how the permutation is completed.
     permutation.complete(this.#assertFixed)
-    if (answer === subject.question.example) throw new PermutedWitness([...permutation.images], other.asked.parameters)
-    if (!this.#mapsTo(other, answer, permutation.images)) {
-      throw this.#asymmetry(`after permuting them, its result is different: ${other.show(answer)}`)
+    if (result === subject.call.example) throw new PermutedWitness([...permutation.images], other.callee.parameters)
+    if (!this.#mapsTo(other, result, permutation.images)) {
+      throw this.#asymmetry(`after permuting them, its result is different: ${other.show(result)}`)
     }
   }
 
   /** Checks that a transposition fixes the result. */
   readonly #assertFixed = (one: number, other: number): void => {
-    const question = this.#call as MemoizedCall
+    const call = this.#call as MemoizedCall
     const pair = this.names.names.length * one + other
-    if (question.says === undefined || this.#fixing.has(pair)) return
-    if (!this.#mapsTo(question, this.#result, this.#transposition(one, other))) {
+    if (call.decoder === undefined || this.#fixing.has(pair)) return
+    if (!this.#mapsTo(call, this.#result, this.#transposition(one, other))) {
       throw this.#asymmetry("it singles out one of them", [one, other])
     }
     this.#fixing.add(pair)
@@ -225,13 +225,13 @@ export class Equivariance implements Prover {
 
   /** The image of a call. An instance over a set's members exists only once its element has a field. */
   #imageOf(subject: Subject, permutation: Permutation): Subject {
-    const { images, question } = subject
+    const { images, call } = subject
     const known = images.names.length === 0 ? subject : images.get(permutation)
     if (known !== undefined) return known
     const { layout } = this.#facts
-    const key = this.#keys.of(question, permutation)
+    const key = this.#keys.of(call, permutation)
     if (!this.#byKey.has(key)) {
-      const given = new Set(Object.values(question.asked.parameters))
+      const given = new Set(Object.values(call.callee.parameters))
       for (const field of layout.elementFields.flat()) {
         if (given.has(layout.elementOf(field))) this.#facts.field(field, permutation)
       }
@@ -241,33 +241,33 @@ export class Equivariance implements Prover {
     return images.set(permutation, this.#subjectOf(image), layout.memory)
   }
 
-  #subjectOf(question: MemoizedCall): Subject {
-    const known = this.#subjects.get(question)
+  #subjectOf(call: MemoizedCall): Subject {
+    const known = this.#subjects.get(call)
     if (known !== undefined) return known
-    const subject = this.#subject(question, this.#keys.namesIn(question), this.#premiseOf(question))
-    this.#subjects.set(question, subject)
+    const subject = this.#subject(call, this.#keys.namesIn(call), this.#premiseOf(call))
+    this.#subjects.set(call, subject)
     return subject
   }
 
-  #subject(question: MemoizedCall, names: ReadonlyArray<number>, premise?: Subject): Subject {
+  #subject(call: MemoizedCall, names: ReadonlyArray<number>, premise?: Subject): Subject {
     this.#facts.layout.memory.take(SUBJECT)
-    return { question, root: this.#memo.add(), images: new Images(names), premise }
+    return { call, root: this.#memo.add(), images: new Images(names), premise }
   }
 
   /** The premise under which an action is equivariant by construction, provided that its instances are closed. */
-  #premiseOf(question: MemoizedCall): Subject | undefined {
-    const { kind, name } = question.asked
+  #premiseOf(call: MemoizedCall): Subject | undefined {
+    const { kind, name } = call.callee
     const holds = kind === "action" ? premiseOf(this.#actions[name]?.run) : undefined
     const isClosed = holds !== undefined && this.names.occurringIn(name).length === 0 &&
-      this.names.generators.every(({ transposition }) => this.#byKey.has(this.#keys.of(question, transposition)))
+      this.names.generators.every(({ transposition }) => this.#byKey.has(this.#keys.of(call, transposition)))
     if (!isClosed) return undefined
     const known = this.#premises.get(name)
     if (known !== undefined) return known
-    const questions = this.#calls
-    const { says: _, ...rest } = question
+    const calls = this.#calls
+    const { decoder: _, ...rest } = call
     const premise = this.#subject({
       ...rest,
-      answer: () => Number(questions.run(question.asked, () => holds(questions.recorder.view(0)))),
+      compute: () => Number(calls.run(call.callee, () => holds(calls.recorder.view(0)))),
       show: () => "it is enabled under other conditions",
     }, [])
     this.#premises.set(name, premise)
@@ -282,15 +282,16 @@ export class Equivariance implements Prover {
   }
 
   /** Partitions the names into classes whose transpositions fix all reads. Names in the call are singletons. */
-  #classify({ images: { names: asked } }: Subject): Int32Array {
+  #classify({ images: { names: memoizedCalls } }: Subject): Int32Array {
     const { items } = this.#reads
     const classes = new Int32Array(this.names.names.length)
     for (let before = -1; before < items.length;) {
       before = items.length
       this.names.group.forEach((group, name) => {
         const isPartner = (first: number) =>
-          first < name && classes[first] === first && !asked.includes(first) && this.#isAutomorphism(first, name)
-        classes[name] = asked.includes(name) ? name : group.find(isPartner) ?? name
+          first < name && classes[first] === first && !memoizedCalls.includes(first) &&
+          this.#isAutomorphism(first, name)
+        classes[name] = memoizedCalls.includes(name) ? name : group.find(isPartner) ?? name
       })
     }
     return classes
@@ -320,13 +321,13 @@ export class Equivariance implements Prover {
 
   /** Whether a permutation maps the result being proved to the result of another call. */
   #mapsTo(other: MemoizedCall, otherAnswer: number, permutation: Permutation): boolean {
-    const { says } = this.#call as MemoizedCall
-    const answer = this.#result
-    if (says === undefined || other.says === undefined) return answer === otherAnswer
-    if (says.kind(answer) !== other.says.kind(otherAnswer)) return false
-    const written = says.writes(answer)
-    const after = other.says.writes(otherAnswer)
-    const facts = says.layout === this.#facts.layout ? this.#facts : FactPermutation.of(says.layout, this.names)
+    const { decoder } = this.#call as MemoizedCall
+    const result = this.#result
+    if (decoder === undefined || other.decoder === undefined) return result === otherAnswer
+    if (decoder.kind(result) !== other.decoder.kind(otherAnswer)) return false
+    const written = decoder.writes(result)
+    const after = other.decoder.writes(otherAnswer)
+    const facts = decoder.layout === this.#facts.layout ? this.#facts : FactPermutation.of(decoder.layout, this.names)
     for (let at = 0; at < after.length; at += 2) {
       facts.noteOrder(after[at], Math.max(0, after[at + 1]))
     }
@@ -346,11 +347,11 @@ export class Equivariance implements Prover {
   }
 
   #details(reason: string, names?: ReadonlyArray<number>) {
-    const { asked } = this.#call as MemoizedCall
+    const { callee } = this.#call as MemoizedCall
     const { images } = this.#permutation
     const moved = names ?? [...images.keys()].filter((name) => images[name] !== UNASSIGNED && images[name] !== name)
     return {
-      asked,
+      asked: callee,
       names: moved.length === 0 ? this.names.names : moved.map((name) => this.names.names[name]),
       reason,
       trace: this.#calls.trace(),

@@ -29,10 +29,10 @@ export class ObsoleteMessages {
   /** The obsolete messages that `#find` found last. */
   readonly #found: Array<number> = []
 
-  constructor(questions: CallCache, { receivers, variable }: Obsolescence, listener: TableListener) {
-    const layout = this.#layout = questions.layout
+  constructor(calls: CallCache, { receivers, variable }: Obsolescence, listener: TableListener) {
+    const layout = this.#layout = calls.layout
     this.tables = receivers.map((receiver) =>
-      new ObsoleteTable(questions, receiver, layout.valueField[slotAt(layout, receiver.path)], listener)
+      new ObsoleteTable(calls, receiver, layout.valueField[slotAt(layout, receiver.path)], listener)
     )
     const slot = slotAt(layout, [variable])
     const add = (field: number) => {

@@ -30,21 +30,21 @@ export class ObsoleteReaders implements TableListener {
 
   /** @param nameOf - describes a function for the report. */
   constructor(
-    questions: CallCache,
+    calls: CallCache,
     { actions, properties }: AnyModel,
     { oblivious }: Obsolescence,
     slot: number,
-    nameOf: (asked: Pick<ModelCall, "kind" | "name">) => string,
+    nameOf: (callee: Pick<ModelCall, "kind" | "name">) => string,
   ) {
-    this.#calls = questions
+    this.#calls = calls
     this.#slot = slot
     const exempt = new Set(
       Object.keys(oblivious).filter((name) =>
         oblivious[name]?.run === actions[name]?.run && oblivious[name]?.parameters === actions[name]?.parameters
       ),
     )
-    questions.onReads = (asked, log) => {
-      if (asked.kind !== "action" || !exempt.has(asked.name)) this.#note(log, () => nameOf(asked))
+    calls.onReads = (callee, log) => {
+      if (callee.kind !== "action" || !exempt.has(callee.name)) this.#note(log, () => nameOf(callee))
     }
     for (const [name, { parameters }] of Object.entries(actions)) {
       if (!exempt.has(name)) this.#watch(parameters, nameOf({ kind: "action", name }))

@@ -55,8 +55,8 @@ export class ObsoleteTable {
   readonly #rows: Array<Uint8Array> = []
   readonly #edges: Array<Array<Edge>> = []
 
-  constructor(questions: CallCache, receiver: Receiver, field: number, listener: TableListener) {
-    this.#calls = questions
+  constructor(calls: CallCache, receiver: Receiver, field: number, listener: TableListener) {
+    this.#calls = calls
     this.receiver = receiver
     this.field = field
     this.#listener = listener
@@ -141,9 +141,9 @@ export class ObsoleteTable {
   #call<A>(local: number, column: number, of: (state: unknown, message: unknown) => A): A {
     const fields = [this.field, this.#messages[column]]
     const call = new HypotheticalCall(this.#calls, this.#modelCall(column), fields, [local, 1])
-    const ask = ([state, envelope]: ReadonlyArray<unknown>): A => of(state, envelope)
-    const result = call.run(ask)
-    call.auditOrder(() => result, ask)
+    const invoke = ([state, envelope]: ReadonlyArray<unknown>): A => of(state, envelope)
+    const result = call.run(invoke)
+    call.auditOrder(() => result, invoke)
     return result
   }
 

@@ -50,10 +50,10 @@ export class PermutedRun implements StateOverride {
   /** The reads in the recorder's log, if one is needed: for a profile, or to find class instances that were modified. */
   #logged: Set<number> | undefined
 
-  constructor(questions: CallCache, facts: FactPermutation, reads: ReadSet, memo: RunMemo) {
-    this.#calls = questions
-    this.#recorder = questions.recorder
-    this.#layout = questions.layout
+  constructor(calls: CallCache, facts: FactPermutation, reads: ReadSet, memo: RunMemo) {
+    this.#calls = calls
+    this.#recorder = calls.recorder
+    this.#layout = calls.layout
     this.#facts = facts
     this.#reads = reads
     this.#memo = memo
@@ -66,7 +66,7 @@ export class PermutedRun implements StateOverride {
    * @param root - the call's node in the memo.
    * @param permutation - is extended to the names that the function meets; the identity if absent.
    */
-  answer(question: MemoizedCall, root: number, permutation?: LazyPermutation): number {
+  evaluate(call: MemoizedCall, root: number, permutation?: LazyPermutation): number {
     const memo = this.#memo
     if (++this.#run === 2 ** 30) {
       this.#shown.fill(0)
@@ -84,19 +84,19 @@ export class PermutedRun implements StateOverride {
     }
     if (memo.kind(this.node) !== UNKNOWN) return memo.datum(this.node)
     // The function repeats the reads so far, which are cached, and its further reads extend the memo.
-    let answer = 0
+    let result = 0
     this.#failure = undefined
     this.#logged = this.#layout.holdsInstances || this.#calls.onReads !== undefined ? new Set() : undefined
     this.#recorder.shown = this
     try {
-      answer = this.#calls.call(question)
+      result = this.#calls.call(call)
     } catch (cause) {
       this.#failure ??= cause
     }
     this.#recorder.shown = undefined
     if (this.#failure !== undefined) throw this.#failure
-    memo.set(this.node, RETURNS, answer)
-    return answer
+    memo.set(this.node, RETURNS, result)
+    return result
   }
 
   /** Reads a field of the permuted state. */

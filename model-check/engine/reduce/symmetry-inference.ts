@@ -41,12 +41,12 @@ export const inferSymmetry = (
   // Names inside class instances are not inferred.
   if (layout.holdsInstances) return []
   const paths = layout.slots.map(({ path }) => path)
-  const asked = transitions.instances.map(({ members, question }) => ({
+  const uses = transitions.instances.map(({ members, call }) => ({
     // Instances over the members of a set exist only for the elements seen so far.
     isStatic: members.length === 0,
-    roles: [question.asked.name, question.asked.parameters],
+    roles: [call.callee.name, call.callee.parameters],
   }))
-  const mentioned = new Set(asked.flatMap(({ roles }) => textsIn(roles)).flatMap((text) => [text, ...wordsOf(text)]))
+  const mentioned = new Set(uses.flatMap(({ roles }) => textsIn(roles)).flatMap((text) => [text, ...wordsOf(text)]))
   const keys = new Set(paths.flatMap((path) => path.slice(1)).filter((key) => typeof key === "string"))
   const candidates = [...keys].filter((key) =>
     mentioned.has(key) && !known.has(key) && !wordsOf(key).some((word) => word !== key && keys.has(word))
@@ -54,7 +54,7 @@ export const inferSymmetry = (
   if (candidates.length < 2) return []
   const names = new SymmetricNames([candidates])
   const roles = candidates.map((): Array<string> => [])
-  for (const value of [...paths, ...asked.filter(({ isStatic }) => isStatic).map(({ roles }) => roles)]) {
+  for (const value of [...paths, ...uses.filter(({ isStatic }) => isStatic).map(({ roles }) => roles)]) {
     for (const name of names.occurringIn(value)) roles[name]?.push(names.signature(name, value, ""))
   }
   const similar = [...Map.groupBy(candidates.keys(), (name) => encode(roles[name]?.toSorted())).values()]

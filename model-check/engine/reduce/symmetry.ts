@@ -59,14 +59,14 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
     Array.from({ length: layout.fieldCount }, (_, field) => [field, layout.get(words, 0, field)] as const)
       .filter(([field, number]) => number > 0 || layout.valueField[layout.slotOf[field]] >= 0)
   const all = states.map(valuesOf)
-  const asked = (index: number): ModelCall => ({
+  const calleeOf = (index: number): ModelCall => ({
     kind: "initial state",
     name,
     parameters: {},
     ...(states.length > 1 && { number: index + 1 }),
   })
   const asymmetry = (index: number, pair: ReadonlyArray<string>, reason: string) =>
-    new NotSymmetric({ asked: asked(index), names: pair, reason, trace: { steps: [] } })
+    new NotSymmetric({ asked: calleeOf(index), names: pair, reason, trace: { steps: [] } })
   const text = (values: ReadonlyArray<readonly [number, number]>) =>
     values.toSorted(([one], [other]) => one - other).join(";")
   const guarded = <A>(index: number, pair: ReadonlyArray<string>, run: () => A): A => {

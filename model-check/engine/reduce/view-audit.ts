@@ -31,7 +31,7 @@ type Holds = (...given: ReadonlyArray<any>) => unknown
 
 /** A function of a property, with its arguments bound. */
 interface Predicate {
-  readonly asked: ModelCall
+  readonly callee: ModelCall
   /** Identifies it in every state, whatever numbers its arguments have there. */
   readonly label: string
   readonly members: ReadonlyArray<number>
@@ -91,10 +91,10 @@ class ViewAudit {
       if (property.about === "ends") this.#deadlock = { kind: "property", name, parameters: {} }
       const [parameters, functions] = functionsOf(property)
       bind(this.#compiled.layout, `property ${name}`, parameters, (parameters, members) => {
-        const asked: ModelCall = { kind: "property", name, parameters }
+        const callee: ModelCall = { kind: "property", name, parameters }
         functions.forEach((holds, index) => {
-          const label = `${labelOf(asked, members)} ${index}`
-          this.#predicates.push({ asked, label, members, isAboutSteps: property.about === "steps", holds })
+          const label = `${labelOf(callee, members)} ${index}`
+          this.#predicates.push({ callee, label, members, isAboutSteps: property.about === "steps", holds })
         })
       })
     }
@@ -159,10 +159,10 @@ class ViewAudit {
       )
     }
     for (const [one, other] of [[found, expected], [expected, found]] as const) {
-      for (const [observation, asked] of one.observations) {
+      for (const [observation, callee] of one.observations) {
         if (other.observations.has(observation)) continue
-        const what = asked.kind === "action" ? "has different successors" : "has a different result"
-        throw this.#unsoundView(node, asked, `it ${what} than in its representative`)
+        const what = callee.kind === "action" ? "has different successors" : "has a different result"
+        throw this.#unsoundView(node, callee, `it ${what} than in its representative`)
       }
     }
     return found.steps
@@ -185,9 +185,9 @@ class ViewAudit {
     const { transitions } = compiled
     const observations = new Map<string, ModelCall>()
     const observe = (states: ReadonlyArray<CompiledState>, context: string): void => {
-      for (const { asked, holds, isAboutSteps, label, members } of this.#predicates) {
+      for (const { callee, holds, isAboutSteps, label, members } of this.#predicates) {
         if (isAboutSteps !== states.length > 1 || members.some((field) => (state[field] ?? 0) === 0)) continue
-        observations.set(`${label} ${context} ${String(this.#evaluate(asked, holds, states))}`, asked)
+        observations.set(`${label} ${context} ${String(this.#evaluate(callee, holds, states))}`, callee)
       }
     }
     observe([state], "")
@@ -202,25 +202,25 @@ class ViewAudit {
       }]
     })
     this.#spent += (1 + enabled.length) * this.#cost
-    const steps = enabled.map(({ after, instance: { members, question: { asked } }, isFault }): CompiledStep => {
+    const steps = enabled.map(({ after, instance: { members, call: { callee } }, isFault }): CompiledStep => {
       const target = this.#key(this.#represent(after))
-      observations.set(`${labelOf(asked, members)} ${isFault} ${target}`, asked)
+      observations.set(`${labelOf(callee, members)} ${isFault} ${target}`, callee)
       observe([state, after], target)
       if (this.#deadlock !== undefined && this.#key(after) !== this.#key(state)) {
         observations.set(`changes ${isFault}`, this.#deadlock)
       }
-      return { action: asked.name, parameters: asked.parameters, state: after }
+      return { action: callee.name, parameters: callee.parameters, state: after }
     })
     return { observations, steps }
   }
 
-  #evaluate(asked: ModelCall, holds: Holds, states: ReadonlyArray<CompiledState>): unknown {
-    const { questions } = this.#compiled.transitions
-    const { recorder } = questions
+  #evaluate(callee: ModelCall, holds: Holds, states: ReadonlyArray<CompiledState>): unknown {
+    const { calls } = this.#compiled.transitions
+    const { recorder } = calls
     states.forEach((state, side) => recorder.load(side as 0 | 1, this.#compiled.pack(state).slice(), 0))
     recorder.begin(false)
     const views = recorder.views.slice(0, states.length) as ReadonlyArray<AnyState>
-    return questions.run(asked, () => holds(...views, asked.parameters))
+    return calls.run(callee, () => holds(...views, callee.parameters))
   }
 
   #represent(state: CompiledState): CompiledState {
@@ -239,12 +239,12 @@ class ViewAudit {
     return this.#compiled.fingerprint(state)
   }
 
-  #unsoundView(last: Node, asked: ModelCall, difference: string): UnsoundView {
+  #unsoundView(last: Node, callee: ModelCall, difference: string): UnsoundView {
     const steps: Array<CompiledStep> = []
     let node = last
     for (; node.from !== undefined; node = node.from.node) steps.push(node.from.step)
     return new UnsoundView({
-      asked,
+      asked: callee,
       reason: `without the view, the model reaches a state in which ${difference}`,
       trace: this.#compiled.trace(node.state, steps.toReversed()),
     })

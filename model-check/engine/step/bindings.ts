@@ -219,12 +219,12 @@ export const domainOf: typeof listedDomain = (of, name, dependent, others) => {
 /**
  * Submits the call of a dependent parameter's function to the order audit.
  *
- * @param row - the arguments in `asked`.
+ * @param row - the arguments in `callee`.
  */
 const auditDomain = (
   layout: Layout,
   audit: OrderAudit,
-  asked: ModelCall,
+  callee: ModelCall,
   row: Row,
   domainFor: (others: Bound) => Domain,
 ): void => {
@@ -236,15 +236,17 @@ const auditDomain = (
   const resultFor = (others: Bound): string => {
     const domain = domainFor(others)
     if (isEach(domain)) return encode(domain)
-    observe(layout, asked.name, domain)
+    observe(layout, callee.name, domain)
     return encode(new Set(domain))
   }
   audit.check<string>({
-    asked,
-    result: resultFor(asked.parameters),
+    callee,
+    result: resultFor(callee.parameters),
     inputs: (add) =>
-      Object.entries(asked.parameters).forEach(([name, value], at) => locations[at] && add(name, value, locations[at])),
-    repeat: (substitutes) => resultFor({ ...asked.parameters, ...Object.fromEntries(substitutes) }),
+      Object.entries(callee.parameters).forEach(([name, value], at) =>
+        locations[at] && add(name, value, locations[at])
+      ),
+    repeat: (substitutes) => resultFor({ ...callee.parameters, ...Object.fromEntries(substitutes) }),
   })
 }
 
@@ -311,8 +313,8 @@ export const bind = (
         const domainFor = (others: Bound) =>
           listedDomain(of, name, parameters[name] as (others: Bound) => unknown, others)
         const domain = domainFor(others)
-        const asked: ModelCall = { kind: "declaration", name: `parameter ${name} of ${of}`, parameters: others }
-        auditDomain(layout, audit, asked, row, domainFor)
+        const callee: ModelCall = { kind: "declaration", name: `parameter ${name} of ${of}`, parameters: others }
+        auditDomain(layout, audit, callee, row, domainFor)
         if (isEach(domain) || domain.length > 0) empty.delete(name)
         return [name, domain] as const
       })

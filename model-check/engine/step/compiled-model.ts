@@ -122,7 +122,7 @@ export class CompiledModel {
   ): ReadonlyArray<CompiledStep> {
     const { instances, words } = this.look(state)
     return Array.from(instances).flatMap((number) => {
-      const { name: action, parameters } = this.transitions.instances[number].question.asked
+      const { name: action, parameters } = this.transitions.instances[number].call.callee
       const outcome = isWanted(action, parameters) ? this.transitions.outcome(number, words, 0) : DISABLED
       return outcome === DISABLED
         ? []
@@ -230,7 +230,7 @@ export class CompiledModel {
     this.layout.settle()
     const { stride } = this.layout
     // The order audit has seen only a sample of the calls that were memoised before an order varied.
-    if (this.#variations < this.variations) this.transitions.questions.trees.clear()
+    if (this.#variations < this.variations) this.transitions.calls.trees.clear()
     this.#variations = this.variations
     if (this.#words.length === stride) this.#words.fill(0)
     else this.#words = new Int32Array(stride)
@@ -265,9 +265,9 @@ export class CompiledModel {
   #bind(): void {
     const { instances } = this.transitions
     for (; this.#bound < instances.length; this.#bound++) {
-      const { members, question: { asked } } = instances[this.#bound]
+      const { members, call: { callee } } = instances[this.#bound]
       this.#gates.add(members[0], this.#bound)
-      this.#instances.set(encode([asked.name, asked.parameters]), this.#bound)
+      this.#instances.set(encode([callee.name, callee.parameters]), this.#bound)
     }
   }
 }

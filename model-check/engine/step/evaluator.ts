@@ -28,10 +28,10 @@ export interface Read {
 /** Compiles a model without its actions, to present plain states to functions as views. */
 const viewer = (model: AnyModel) => {
   const transitions = compile({ ...model, actions: {} })
-  const { questions } = transitions
+  const { calls } = transitions
   const load = (side: Side, state: PlainState): void =>
-    questions.recorder.load(side, transitions.initial({ ...model, initial: [state] }, 0), 0)
-  return { load, questions, transitions }
+    calls.recorder.load(side, transitions.initial({ ...model, initial: [state] }, 0), 0)
+  return { load, calls, transitions }
 }
 
 /**
@@ -40,12 +40,12 @@ const viewer = (model: AnyModel) => {
  * @returns a function that throws a ModelError if the evaluated function throws or reads an undeclared key.
  */
 export const evaluator = (model: AnyModel): Evaluate => {
-  const { load, questions } = viewer(model)
-  const { recorder } = questions
+  const { load, calls } = viewer(model)
+  const { recorder } = calls
   return (state, name, of) => {
     load(0, state)
     recorder.begin(false)
-    return questions.run({ kind: "expression", name, parameters: {} }, () => of(recorder.views[0]))
+    return calls.run({ kind: "expression", name, parameters: {} }, () => of(recorder.views[0]))
   }
 }
 
@@ -85,11 +85,11 @@ export const reads = (
   states: readonly [PlainState] | readonly [before: PlainState, after: PlainState],
   of: (...states: ReadonlyArray<AnyState>) => unknown,
 ): ReadonlyArray<Read> => {
-  const { load, questions } = viewer(model)
-  const { layout, recorder } = questions
+  const { load, calls } = viewer(model)
+  const { layout, recorder } = calls
   states.forEach((state, side) => load(side as Side, state))
   recorder.begin()
-  questions.run({ kind: "property", name, parameters: {} }, () => of(...recorder.views.slice(0, states.length)))
+  calls.run({ kind: "property", name, parameters: {} }, () => of(...recorder.views.slice(0, states.length)))
   return readsOf(recorder, layout, (states.length - 1) as Side)
 }
 
@@ -100,7 +100,7 @@ export const reads = (
  */
 export const abstractionOf = (model: AnyModel, { abstract, mapping }: Refines): (state: PlainState) => PlainState => {
   const evaluate = evaluator(model)
-  const { questions: { layout }, transitions } = viewer(abstract)
+  const { calls: { layout }, transitions } = viewer(abstract)
   return (state) =>
     evaluate(state, "the mapping", (s) => {
       const initial = Object.fromEntries(Object.entries(mapping).map(([variable, of]) => [variable, of(s)]))

@@ -16,7 +16,7 @@ import { LimitReached } from "../memory.ts"
 import { holdsInstance } from "../state/snapshot.ts"
 import { GROUPED_INSTANCES, MAX_SPLITS, SMALLEST_GROUP } from "../thresholds.ts"
 import type { Bound } from "./bindings.ts"
-import { ABORT, type Call, countUnsupported, Part, SharedArguments } from "./shared-arguments.ts"
+import { ABORT, type ArgumentUse, countUnsupported, Part, SharedArguments } from "./shared-arguments.ts"
 import type { Transitions } from "./transitions.ts"
 
 /** The bytes of a group besides its tree, and of an instance in a group or a split. */
@@ -41,7 +41,7 @@ export interface Group {
   readonly instances: ReadonlyArray<number>
   readonly shared: SharedArguments
   /** Returns `2 · outcome`, or `2 · split + 1`. */
-  readonly question: MemoizedCall
+  readonly call: MemoizedCall
   /** Per split: the part of the arguments, and its members once they are needed. */
   readonly splits: Array<{ readonly part: Part; members?: ReadonlyArray<number> }>
   /** Set when a call has failed. From then on, a tree miss evaluates the instances individually. */
@@ -83,12 +83,12 @@ export class InstanceGroups {
 
   /** The largest groups that are worth evaluating. A group that splits before it reads the state is not. */
   useful(): ReadonlyArray<number> {
-    const { trees } = this.#transitions.questions
+    const { trees } = this.#transitions.calls
     const below = (member: number): ReadonlyArray<number> => {
       if (member >= 0) return []
       const group = this.group(member)
       if (group.hasFailed) return []
-      const root = trees.next(group.question.tree, 0, 0)
+      const root = trees.next(group.call.tree, 0, 0)
       const decision = root < 0 ? this.decision(group, -1 - root) : undefined
       return typeof decision === "object" ? decision.flatMap(below) : [member]
     }
@@ -101,13 +101,13 @@ export class InstanceGroups {
    * @throws `Paused`; a ModelError if the action is impure.
    */
   decide(group: Group, words: Int32Array, base: number): Decision {
-    const { questions } = this.#transitions
+    const { calls } = this.#transitions
     if (group.hasFailed) {
-      const known = questions.trees.walk(group.question.tree, words, base)
+      const known = calls.trees.walk(group.call.tree, words, base)
       return known < 0 ? group.instances : this.decision(group, known)
     }
     try {
-      return this.decision(group, questions.answer(group.question, words, base))
+      return this.decision(group, calls.evaluate(group.call, words, base))
     } catch (cause) {
       if (!(cause instanceof CallFailed)) throw cause
       group.hasFailed = true
@@ -124,17 +124,17 @@ export class InstanceGroups {
 
   /** The call whose tree has decided an instance in the state at `words[base]`: a group's, or else its own. */
   deciding(instance: number, words: Int32Array, base: number): MemoizedCall {
-    const { instances, questions: { trees } } = this.#transitions
-    const { action, question } = instances[instance]
+    const { instances, calls: { trees } } = this.#transitions
+    const { action, call } = instances[instance]
     const contains = (member: number) => member < 0 && this.group(member).instances.includes(instance)
     for (let member = [this.#roots.get(action) ?? 0].find(contains); member !== undefined;) {
       const group = this.group(member)
-      const result = trees.walk(group.question.tree, words, base)
+      const result = trees.walk(group.call.tree, words, base)
       if (result < 0) break
-      if (!isSplit(result)) return group.question
+      if (!isSplit(result)) return group.call
       member = group.splits[result >> 1]?.members?.find(contains)
     }
-    return question
+    return call
   }
 
   #split({ family, instances, shared }: Group, part: Part): ReadonlyArray<number> {
@@ -155,7 +155,7 @@ export class InstanceGroups {
   }
 
   #argumentsOf(instance: number): Bound {
-    return this.#transitions.instances[instance].question.asked.parameters
+    return this.#transitions.instances[instance].call.callee.parameters
   }
 
   #add(family: Family, instances: ReadonlyArray<number>): number {
@@ -166,11 +166,11 @@ export class InstanceGroups {
       family,
       instances,
       shared: new SharedArguments(all, family.root, transitions.copiesArguments[family.action] === true),
-      question: transitions.questions.add({
+      call: transitions.calls.add({
         // Any error in a shared call also applies to the first instance.
-        asked: transitions.instances[instances[0]].question.asked,
+        callee: transitions.instances[instances[0]].call.callee,
         steps: false,
-        answer: () => this.#evaluate(group),
+        compute: () => this.#evaluate(group),
         show: (result) => isSplit(result) ? "a result that depends on its parameters" : transitions.show(result >> 1),
         isPartial: isSplit,
       }),
@@ -180,14 +180,14 @@ export class InstanceGroups {
     return -this.#groups.push(group)
   }
 
-  #evaluate({ family: { action }, question, shared, splits }: Group): number {
+  #evaluate({ family: { action }, call, shared, splits }: Group): number {
     const transitions = this.#transitions
-    const call: Call = {}
+    const use: ArgumentUse = {}
     const unsupported = countUnsupported()
-    const outcome = transitions.questions.run(question.asked, () => {
+    const outcome = transitions.calls.run(call.callee, () => {
       try {
-        const returned = transitions.call(action, shared.standIn(call))
-        if (call.differing === undefined) return transitions.outcomeOfUpdate(action, question.asked, returned)
+        const returned = transitions.call(action, shared.standIn(use))
+        if (use.differing === undefined) return transitions.outcomeOfUpdate(action, call.callee, returned)
         abandonIfPromise(returned)
       } catch (cause) {
         // These would not happen again in a second call.
@@ -198,7 +198,7 @@ export class InstanceGroups {
     })
     if (outcome < 0 || countUnsupported() > unsupported) throw new CallFailed()
     // An argument that was once written to the state is identical to the value read back; its stand-in is not.
-    const part = call.differing ?? (call.replaced && this.#mayHaveReadObject(question) ? call.replaced : undefined)
+    const part = use.differing ?? (use.replaced && this.#mayHaveReadObject(call) ? use.replaced : undefined)
     if (part === undefined) return 2 * outcome
     const split = splits.findIndex((known) => known.part === part)
     return 2 * (split < 0 ? splits.push({ part }) - 1 : split) + 1
@@ -206,7 +206,7 @@ export class InstanceGroups {
 
   /** Whether the last call may have obtained an object from the state. A direct call may have no log. */
   #mayHaveReadObject({ direct }: MemoizedCall): boolean {
-    const { layout, questions: { recorder: { log } } } = this.#transitions
+    const { layout, calls: { recorder: { log } } } = this.#transitions
     if (direct) return true
     for (let at = 0; at < log.length; at += 2) {
       const field = log[at] >> 1

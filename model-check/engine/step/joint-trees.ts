@@ -5,7 +5,7 @@
  * traversed together while their reads agree, and disabled instances are dropped. A joint tree is built lazily from the
  * individual trees, when a state first reaches a node.
  *
- * A node is `[e, a, b, instance₁, outcome₁, … instanceₑ, outcomeₑ, asked₁, … askedₐ, branch₁, … branch_b]`: the
+ * A node is `[e, a, b, instance₁, outcome₁, … instanceₑ, outcomeₑ, direct₁, … directₐ, branch₁, … branch_b]`: the
  * instances that are enabled there, those that must always be evaluated directly, and *branches* of instances that read
  * the same field next.
  *
@@ -38,7 +38,7 @@ interface Branch {
 interface Joined {
   /** Instances, each followed by its outcome. */
   readonly enabled: Array<number>
-  readonly asked: Array<number>
+  readonly directs: Array<number>
   readonly branches: Map<number, Branch>
 }
 
@@ -174,7 +174,7 @@ export class JointTrees {
   }
 
   #walk(tree: number, words: Int32Array, base: number): number {
-    if (this.#changes !== this.#transitions.questions.trees.changes) this.#forget()
+    if (this.#changes !== this.#transitions.calls.trees.changes) this.#forget()
     if (this.#cooldown > 0) {
       this.#cooldown--
       return this.#addUnevaluated(this.#added[tree], 0)
@@ -190,10 +190,10 @@ export class JointTrees {
     while (length > 0) {
       const node = waiting[--length]
       let at = node + JOINT_HEADER
-      const asked = at + 2 * this.#pool[node + JOINT_STEPS]
-      const branches = asked + this.#pool[node + JOINT_DIRECT]
+      const directs = at + 2 * this.#pool[node + JOINT_STEPS]
+      const branches = directs + this.#pool[node + JOINT_DIRECT]
       const end = branches + this.#pool[node + JOINT_BRANCHES]
-      for (; at < asked; at += 2) {
+      for (; at < directs; at += 2) {
         instances[count] = this.#pool[at]
         outcomes[count++] = this.#pool[at + 1]
       }
@@ -227,7 +227,7 @@ export class JointTrees {
 
   /** The root node of a tree; 0 if it is not built or is stale. */
   root(tree: number): number {
-    const isReady = this.#changes === this.#transitions.questions.trees.changes && this.#cooldown === 0
+    const isReady = this.#changes === this.#transitions.calls.trees.changes && this.#cooldown === 0
     return isReady ? this.#roots[tree] : 0
   }
 
@@ -303,24 +303,24 @@ export class JointTrees {
 
   /** Builds the child of a branch for a value; 0 if a member's tree has not learned that path, or the pool is full. */
   #join(from: Branch, value: number): number {
-    const { trees } = this.#transitions.questions
-    const joined: Joined = { enabled: [], asked: [], branches: new Map() }
-    const { asked, branches, enabled } = joined
+    const { trees } = this.#transitions.calls
+    const joined: Joined = { enabled: [], directs: [], branches: new Map() }
+    const { directs, branches, enabled } = joined
     for (let at = 0; at < from.members.length; at++) {
       const member = from.members[at]
       const { direct, tree } = this.#callOf(member)
-      if (direct) asked.push(member)
+      if (direct) directs.push(member)
       else if (!this.#place(joined, member, trees.next(tree, from.nodes[at], value), from, value)) return 0
     }
-    if (enabled.length + asked.length + branches.size === 0) return NOTHING
+    if (enabled.length + directs.length + branches.size === 0) return NOTHING
     const node = this.#used
-    const length = JOINT_HEADER + enabled.length + asked.length + branches.size
+    const length = JOINT_HEADER + enabled.length + directs.length + branches.size
     if (node + length > MAX_JOINT_WORDS) return 0
     const { memory } = this.#layout
     this.#pool = memory.grown(this.#pool, node + length)
     this.#used += length
-    this.#pool.set([enabled.length / 2, asked.length, branches.size, ...enabled, ...asked], node)
-    let at = node + JOINT_HEADER + enabled.length + asked.length
+    this.#pool.set([enabled.length / 2, directs.length, branches.size, ...enabled, ...directs], node)
+    let at = node + JOINT_HEADER + enabled.length + directs.length
     for (const branch of branches.values()) {
       const bytes = BRANCH_BYTES + INSTANCE_BYTES * branch.members.length
       memory.take(bytes)
@@ -334,13 +334,13 @@ export class JointTrees {
   }
 
   #callOf(member: number): MemoizedCall {
-    return (member < 0 ? this.#groups.group(member) : this.#transitions.instances[member]).question
+    return (member < 0 ? this.#groups.group(member) : this.#transitions.instances[member]).call
   }
 
   /** Adds a member whose tree continues with `next` after a branch and a value; false if that is not learned. */
   #place(joined: Joined, member: number, next: number, parent: Branch, value: number): boolean {
     if (next > 0) {
-      const field = this.#transitions.questions.trees.fieldAt(next)
+      const field = this.#transitions.calls.trees.fieldAt(next)
       let branch = joined.branches.get(field)
       if (branch === undefined) joined.branches.set(field, branch = { field, members: [], nodes: [], parent, value })
       branch.members.push(member)
@@ -361,10 +361,10 @@ export class JointTrees {
 
   /** Adds a member of a split. Its tree starts with the reads of its group, whose values are known from the path. */
   #enter(joined: Joined, member: number, parent: Branch, value: number): boolean {
-    const { trees } = this.#transitions.questions
+    const { trees } = this.#transitions.calls
     const { direct, tree } = this.#callOf(member)
     if (direct) {
-      joined.asked.push(member)
+      joined.directs.push(member)
       return true
     }
     let next = trees.next(tree, 0, 0)
@@ -377,7 +377,7 @@ export class JointTrees {
   }
 
   #forget(): void {
-    this.#changes = this.#transitions.questions.trees.changes
+    this.#changes = this.#transitions.calls.trees.changes
     this.#roots.fill(0)
     // Nothing was built since the last reset.
     if (this.#used === NOTHING + JOINT_HEADER) return

@@ -8,7 +8,7 @@ import type { MemoizedCall } from "../memo/call-cache.ts"
 /** Evaluates predicates on every new state. It runs between states, where a call may be paused. */
 export interface Labeller {
   /** The predicates to evaluate. */
-  readonly asked: ReadonlyArray<MemoizedCall>
+  readonly memoizedCalls: ReadonlyArray<MemoizedCall>
   /**
    * Labels the new state at `words[base]`.
    *

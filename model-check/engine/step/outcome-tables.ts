@@ -72,7 +72,7 @@ export class OutcomeTables {
     this.#cells = memory.words(1)
     this.#rows = new ChildTable(memory)
     this.#alwaysOpen = memory.words(64).fill(-1)
-    transitions.questions.trees.onReshape((tree) => {
+    transitions.calls.trees.onReshape((tree) => {
       const instance = this.#byTree.get(tree)
       if (instance !== undefined) this.#changed.add(instance)
     })
@@ -84,7 +84,7 @@ export class OutcomeTables {
     const byReadSet = new Map<string, { readonly fields: ReadonlySet<number>; readonly instances: Array<number> }>()
     for (const number of candidates) {
       const guardFields = this.#guardFields(number)
-      if (instances[number].question.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
+      if (instances[number].call.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
       const all = guardFields.union(this.#values(number))
       const fields = bitsOf(layout, all) > OUTCOME_BITS ? guardFields : all
       const name = [...fields].toSorted((one, other) => one - other).join()
@@ -133,8 +133,8 @@ export class OutcomeTables {
         const column = layout.stride + index
         this.#tableOf[number] = table + 1
         this.#columnOf[number] = column
-        const { members: [gate], question } = instances[number]
-        this.#byTree.set(question.tree, number)
+        const { members: [gate], call } = instances[number]
+        this.#byTree.set(call.tree, number)
         this.#changed.add(number)
         const gateColumns = columns.get(gate) ?? []
         columns.set(gate, gateColumns)
@@ -225,13 +225,13 @@ export class OutcomeTables {
 
   /** Revalidates incrementally: only new and changed instances are examined. */
   #check(): void {
-    const { instances, layout: { memory, stride }, questions: { trees } } = this.#transitions
+    const { instances, layout: { memory, stride }, calls: { trees } } = this.#transitions
     this.#epoch = this.#transitions.epoch
     const words = this.#alwaysOpen.length
     this.#alwaysOpen = memory.grown(this.#alwaysOpen, stride).fill(this.#tables.length === 0 ? -1 : 0, words)
     if (this.#tables.length === 0) return
     for (const number of this.#changed) {
-      const { members: [gate], question: { direct, tree } } = instances[number]
+      const { members: [gate], call: { direct, tree } } = instances[number]
       const { fields } = this.#tables[this.#tableOf[number] - 1]
       const covers = (reads: ReadonlySet<number>): boolean => {
         for (const read of reads) if (read >> 1 !== gate && !fields.has(read >> 1)) return false
@@ -253,10 +253,10 @@ export class OutcomeTables {
 
   /** Extends a table's fields, within the bit limit, by those that many of its instances read when enabled. */
   #extended(fields: ReadonlySet<number>, instances: ReadonlyArray<number>): ReadonlySet<number> {
-    const { layout, questions: { trees } } = this.#transitions
+    const { layout, calls: { trees } } = this.#transitions
     const readers = new Map<number, number>()
     for (const number of instances) {
-      const { members: [gate], question: { tree } } = this.#transitions.instances[number]
+      const { members: [gate], call: { tree } } = this.#transitions.instances[number]
       for (const field of new Set([...trees.reads(tree)].map((read) => read >> 1))) {
         if (field !== gate && !fields.has(field)) readers.set(field, (readers.get(field) ?? 0) + 1)
       }
@@ -271,16 +271,16 @@ export class OutcomeTables {
 
   /** The fields that an instance reads on paths where it is disabled, excluding its gate. */
   #guardFields(number: number): Set<number> {
-    const { members: [gate], question: { tree } } = this.#transitions.instances[number]
-    const fields = new Set([...this.#transitions.questions.trees.readsOfZero(tree)].map((read) => read >> 1))
+    const { members: [gate], call: { tree } } = this.#transitions.instances[number]
+    const fields = new Set([...this.#transitions.calls.trees.readsOfZero(tree)].map((read) => read >> 1))
     if (gate !== undefined) fields.delete(gate)
     return fields
   }
 
   /** The value fields that an instance reads. For a delivery, these are the state of the receiving process. */
   #values(number: number): Set<number> {
-    const { instances, layout: { slotOf, valueField }, questions: { trees } } = this.#transitions
-    const reads = Array.from(trees.reads(instances[number].question.tree), (read) => read >> 1)
+    const { instances, layout: { slotOf, valueField }, calls: { trees } } = this.#transitions
+    const reads = Array.from(trees.reads(instances[number].call.tree), (read) => read >> 1)
     return new Set(reads.filter((field) => valueField[slotOf[field]] === field))
   }
 

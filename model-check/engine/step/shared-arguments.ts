@@ -45,7 +45,7 @@ const shapeOf = (value: unknown): number | string | undefined =>
 type Agreement = "value" | "shape" | "none"
 
 /** One call with shared arguments. */
-export interface Call {
+export interface ArgumentUse {
   /** The first part read on which the instances differ. The function may have caught {@link ABORT}. */
   differing?: Part
   /** The first parameter that was given as a stand-in object, for which `===` is always false. */
@@ -83,8 +83,8 @@ export class SharedArguments {
   }
 
   /** The arguments for one call. They are new objects, since `Equal` caches by identity and would skip its reads. */
-  standIn(call: Call): Bound {
-    return this.#standIn(this.#root, this.#all[0], call)
+  standIn(use: ArgumentUse): Bound {
+    return this.#standIn(this.#root, this.#all[0], use)
   }
 
   /** Partitions the instances, given by position, so that each class agrees on more of the part than all do. */
@@ -103,18 +103,18 @@ export class SharedArguments {
     return [...values.values(), ...shapes.values()]
   }
 
-  #standIn(part: Part, first: Container, call: Call): Container {
+  #standIn(part: Part, first: Container, use: ArgumentUse): Container {
     const inner = new Map<string, Container>()
     const read = (key: string): unknown => {
       const child = part.child(key)
       const agreement = this.#agreement(child)
       if (agreement === "value") return first[key]
       if (agreement === "shape") {
-        call.replaced ??= child
-        if (!inner.has(key)) inner.set(key, this.#standIn(child, first[key] as Container, call))
+        use.replaced ??= child
+        if (!inner.has(key)) inner.set(key, this.#standIn(child, first[key] as Container, use))
         return inner.get(key)
       }
-      call.differing ??= child
+      use.differing ??= child
       throw ABORT
     }
     const isArray = Array.isArray(first)

@@ -106,7 +106,7 @@ export class Successors implements Batch {
   ) {
     this.#batch = batch
     this.#layout = transitions.layout
-    this.#calls = transitions.questions
+    this.#calls = transitions.calls
     this.#transitions = transitions
     this.table = new TransitionTable(transitions, choice === undefined)
     this.#frontier = frontier
@@ -361,9 +361,9 @@ export class Successors implements Batch {
   #evaluate(instance: number, record: number): number {
     const { current, stride } = this.#frontier
     const at = record * stride
-    const { question } = this.#transitions.instances[instance]
+    const { call } = this.#transitions.instances[instance]
     this.#calls.about(current.words[at + NUMBER], -1)
-    return this.#calls.answer(question, current.words, at + HEADER)
+    return this.#calls.evaluate(call, current.words, at + HEADER)
   }
 
   /** The vector of a successor in the batch; overwritten by the next call. */

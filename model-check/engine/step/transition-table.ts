@@ -87,11 +87,11 @@ export class TransitionTable {
     this.#kernelCounts = transitions.layout.memory.words(0)
     this.gates = new Gates(transitions.layout)
     // The proof of symmetry compares single instances.
-    this.groups = new InstanceGroups(transitions, listsAll && transitions.questions.prover === undefined)
+    this.groups = new InstanceGroups(transitions, listsAll && transitions.calls.prover === undefined)
     this.joint = new JointTrees(transitions, this.groups)
     this.loose = this.#createLooseTree()
     this.outcomes = new OutcomeTables(transitions)
-    transitions.questions.trees.onReshape((tree) => {
+    transitions.calls.trees.onReshape((tree) => {
       if (this.#clustered.has(tree)) this.#changed.add(tree)
     })
   }
@@ -135,7 +135,7 @@ export class TransitionTable {
   /** Reclusters all instances, greedily by the number of shared bits. */
   rebuild(): void {
     this.revalidate()
-    const { layout, questions } = this.#transitions
+    const { layout, calls } = this.#transitions
     for (const cluster of this.clusters) this.#dissolve(cluster)
     /** Per field set: the group that its last instance joined, and the value of `changes` at that time. */
     const joined = new Map<string, readonly [group: Group, changes: number]>()
@@ -148,8 +148,8 @@ export class TransitionTable {
     this.joint.clear()
     this.loose = this.#createLooseTree()
     instances.forEach((instance, number) => {
-      const { members: [gate], question: { direct, tree } } = instance
-      const mayBeClustered = !direct && questions.trees.paths(tree) > 0 && (gate === undefined || isFew) &&
+      const { members: [gate], call: { direct, tree } } = instance
+      const mayBeClustered = !direct && calls.trees.paths(tree) > 0 && (gate === undefined || isFew) &&
         this.#isGrouped[number] !== 1
       const fields = mayBeClustered ? this.#fields(instance) : undefined
       if (fields === undefined || denseBits(layout, fields) > CLUSTER_BITS) {
@@ -241,7 +241,7 @@ export class TransitionTable {
 
   /** The kernel's image of the table, which must not be stale. */
   image(heap: Heap): Address {
-    const { instances, questions: { trees } } = this.#transitions
+    const { instances, calls: { trees } } = this.#transitions
     const { gates, joint, outcomes } = this
     if (this.#steps.length < 2 * instances.length) this.#steps = new Int32Array(3 * instances.length)
     const clusters = this.clusters.map((cluster) => {
@@ -253,7 +253,7 @@ export class TransitionTable {
       joint: gates.ungated > 0 ? joint.image(heap) : NONE,
       gates: gates.hasGated ? gates.image(heap) : NONE,
       outcomes: gates.hasGated ? outcomes.image(heap) : NONE,
-      roots: gates.hasGated ? heap.copy(instances.map(({ question }) => trees.root(question.tree))) : NONE,
+      roots: gates.hasGated ? heap.copy(instances.map(({ call }) => trees.root(call.tree))) : NONE,
       enabled: (this.#kernelCounts = heap.house(this.#kernelCounts)).byteOffset,
       steps: (this.#steps = heap.house(this.#steps)).byteOffset,
     })
@@ -279,22 +279,22 @@ export class TransitionTable {
 
   /** Notes that a clustered instance has written a field that its table lacks. */
   #outgrow(instance: number): void {
-    this.#changed.add(this.#transitions.instances[instance].question.tree)
+    this.#changed.add(this.#transitions.instances[instance].call.tree)
     this.#epoch = -1
   }
 
-  #fields({ question, writes }: Instance): Set<number> {
+  #fields({ call, writes }: Instance): Set<number> {
     const fields = new Set(writes)
-    for (const read of this.#transitions.questions.trees.reads(question.tree)) fields.add(read >> 1)
+    for (const read of this.#transitions.calls.trees.reads(call.tree)) fields.add(read >> 1)
     return fields
   }
 
   /** Whether a cluster's table still covers an instance's read and write sets. */
   #covers({ fields }: LookUpTable, number: number): boolean {
     const instance = this.#transitions.instances[number]
-    if (instance.question.direct) return false
+    if (instance.call.direct) return false
     for (const field of instance.writes) if (!fields.has(field)) return false
-    for (const read of this.#transitions.questions.trees.reads(instance.question.tree)) {
+    for (const read of this.#transitions.calls.trees.reads(instance.call.tree)) {
       if (!fields.has(read >> 1)) return false
     }
     return true
@@ -307,7 +307,7 @@ export class TransitionTable {
     const cluster: Cluster = { instances, tree, table, lists: layout.memory.words(256), used: EMPTY + FIRST }
     for (const instance of instances) {
       this.joint.add(tree, instance)
-      this.#clustered.set(this.#transitions.instances[instance].question.tree, { cluster, instance })
+      this.#clustered.set(this.#transitions.instances[instance].call.tree, { cluster, instance })
     }
     return cluster
   }
@@ -323,7 +323,7 @@ export class TransitionTable {
     const { lists, table } = cluster
     this.#count(cluster, this.enabled)
     for (const instance of cluster.instances) {
-      this.#clustered.delete(this.#transitions.instances[instance].question.tree)
+      this.#clustered.delete(this.#transitions.instances[instance].call.tree)
     }
     memory.free(table.cells)
     memory.free(lists)

@@ -36,7 +36,7 @@ import { Updates } from "./updates.ts"
 
 /** An action with its arguments bound. */
 export interface Instance {
-  readonly question: MemoizedCall
+  readonly call: MemoizedCall
   /** The fields of the elements that its parameters range over. It is disabled if any of them is absent. */
   readonly members: ReadonlyArray<number>
   /** The fields that its outcomes write, until it is evaluated directly. */
@@ -87,16 +87,16 @@ export const compile = (
   requireSupportedRuntime()
   const all = slots(model.variables)
   const orders = context.refinedBy ?? new InsertionOrders(memory, !isOrderIndependent(model), varying)
-  const questions = new CallCache(new Layout(all, seed, memory, interner?.(all, memory), orders), context)
-  if (symmetric !== undefined) questions.prover = new Equivariance(questions, symmetric, model.actions)
-  return new Transitions(questions, model)
+  const calls = new CallCache(new Layout(all, seed, memory, interner?.(all, memory), orders), context)
+  if (symmetric !== undefined) calls.prover = new Equivariance(calls, symmetric, model.actions)
+  return new Transitions(calls, model)
 }
 
 /** The instances and outcomes of one model. */
 export class Transitions implements OutcomeImageSource {
   /** Constant, because outcomes are immutable. */
   readonly version = 0
-  readonly questions: CallCache
+  readonly calls: CallCache
   readonly layout: Layout
   readonly actions: ReadonlyArray<string>
   readonly instances: Array<Instance> = []
@@ -127,15 +127,15 @@ export class Transitions implements OutcomeImageSource {
   readonly #name: string
   readonly #expectsFailures: boolean
 
-  constructor(questions: CallCache, model: Viewed) {
-    this.questions = questions
-    this.layout = questions.layout
-    this.updates = new Updates(questions)
+  constructor(calls: CallCache, model: Viewed) {
+    this.calls = calls
+    this.layout = calls.layout
+    this.updates = new Updates(calls)
     this.#outcomes = new Outcomes(this.layout.memory)
     this.outcomes = this.#outcomes.lists
     this.faults = this.#outcomes.faults
     const show = (outcome: number): string => this.show(outcome)
-    const says: ResultDecoder = {
+    const decoder: ResultDecoder = {
       layout: this.layout,
       kind: (outcome) => outcome === DISABLED ? -1 : Number(this.faults[outcome]),
       writes: (outcome) => this.outcomes[outcome],
@@ -151,9 +151,9 @@ export class Transitions implements OutcomeImageSource {
       const fair = isFair(model, name)
       const onBinding = (args: Bound, members: ReadonlyArray<number>): void => {
         this.layout.memory.take(INSTANCE_BYTES)
-        const asked: ModelCall = { kind: "action", name, parameters: args }
-        const question = questions.add({ asked, steps: false, answer: () => this.#evaluate(instance), show, says })
-        const instance: BoundInstance = { action, isFair: fair, members, writes: NO_WRITES, question }
+        const callee: ModelCall = { kind: "action", name, parameters: args }
+        const call = calls.add({ callee, steps: false, compute: () => this.#evaluate(instance), show, decoder })
+        const instance: BoundInstance = { action, isFair: fair, members, writes: NO_WRITES, call }
         this.instances.push(instance)
         this.areFair.push(fair)
       }
@@ -161,7 +161,7 @@ export class Transitions implements OutcomeImageSource {
         samples.set(parameter, admit)
       }).areCopies
     })
-    questions.prover?.assertClosed("action", model.actions)
+    calls.prover?.assertClosed("action", model.actions)
   }
 
   /** Adds these arguments to an action's sampled parameters, if the samples represent them. */
@@ -171,7 +171,7 @@ export class Transitions implements OutcomeImageSource {
 
   /** A version number for derived tables. It changes when an instance is added, a read set grows, or a field moves. */
   get epoch(): number {
-    return this.instances.length + this.questions.trees.shape + this.layout.moves
+    return this.instances.length + this.calls.trees.shape + this.layout.moves
   }
 
   /** Whether the model has a view, under which one representative replaces all equivalent states. */
@@ -186,7 +186,7 @@ export class Transitions implements OutcomeImageSource {
     try {
       this.#view.write(words, writes)
     } catch (cause) {
-      throw this.questions.error({ kind: "view", name: this.#name, parameters: {} }, cause)
+      throw this.calls.error({ kind: "view", name: this.#name, parameters: {} }, cause)
     }
     return writes.length === 0 ? DISABLED : this.#outcomes.number(writes, false)
   }
@@ -211,7 +211,7 @@ export class Transitions implements OutcomeImageSource {
 
   /** The outcome of an instance in a state. */
   outcome(instance: number, words: Int32Array, base: number): number {
-    return this.questions.answer(this.instances[instance].question, words, base)
+    return this.calls.evaluate(this.instances[instance].call, words, base)
   }
 
   /** Applies an outcome to a vector, in place. */
@@ -238,7 +238,7 @@ export class Transitions implements OutcomeImageSource {
   *#replay(words: Int32Array, taken: ReadonlyArray<number>): Iterable<Instance & { readonly outcome: number }> {
     for (const number of taken) {
       const instance = this.instances[number]
-      const outcome = this.questions.recall(instance.question, words, 0)
+      const outcome = this.calls.recall(instance.call, words, 0)
       // An impure function may now write a new value that does not fit the vector, so the replay cannot continue.
       if (!this.#fits(outcome, words)) return
       const reduced = this.reduced?.(outcome, words) ?? outcome
@@ -262,7 +262,7 @@ export class Transitions implements OutcomeImageSource {
   trace(start: Int32Array, taken: ReadonlyArray<number>): Trace {
     const words = start.slice()
     const steps: Array<TraceStep> = [{ action: null, parameters: {}, state: this.layout.plain(words, 0) }]
-    for (const { question: { asked: { name, parameters } } } of this.#replay(words, taken)) {
+    for (const { call: { callee: { name, parameters } } } of this.#replay(words, taken)) {
       steps.push({ action: name, parameters, state: this.layout.plain(words, 0) })
     }
     return { steps }
@@ -284,12 +284,12 @@ export class Transitions implements OutcomeImageSource {
    */
   initial({ initial, name }: AnyModel, index: number): Int32Array {
     const which = initial.length === 1 ? {} : { number: index + 1 }
-    const asked: ModelCall = { kind: "initial state", name, parameters: {}, ...which }
+    const callee: ModelCall = { kind: "initial state", name, parameters: {}, ...which }
     const writes = this.#writes.clear()
     try {
-      this.updates.initial(asked, initial[index], writes)
+      this.updates.initial(callee, initial[index], writes)
     } catch (cause) {
-      throw this.questions.error(asked, cause)
+      throw this.calls.error(callee, cause)
     }
     this.layout.settle()
     const words = new Int32Array(this.layout.stride)
@@ -301,18 +301,17 @@ export class Transitions implements OutcomeImageSource {
 
   /** Runs an instance on the recorder's view, and numbers its outcome. */
   #evaluate(instance: BoundInstance): number {
-    const { action, members, question: { asked } } = instance
+    const { action, members, call: { callee } } = instance
     for (const field of members) {
-      if (this.questions.recorder.read(0, field) === 0) return DISABLED
+      if (this.calls.recorder.read(0, field) === 0) return DISABLED
     }
     // Applying the update reads returned views and calls updater functions, so it is part of the run.
-    const outcome = this.questions.run(
-      asked,
-      () =>
-        this.outcomeOfUpdate(action, asked, this.call(action, this.questions.recorder.argumentsOf(asked.parameters))),
+    const outcome = this.calls.run(
+      callee,
+      () => this.outcomeOfUpdate(action, callee, this.call(action, this.calls.recorder.argumentsOf(callee.parameters))),
     )
     // No table is built for a direct instance, so its writes are of no use.
-    if (instance.question.direct || this.questions.isTrial) return outcome
+    if (instance.call.direct || this.calls.isTrial) return outcome
     const written = this.outcomes[outcome]
     if (written.length > 0 && instance.writes === NO_WRITES) instance.writes = new Set()
     for (let at = 0; at < written.length; at += 2) instance.writes.add(written[at])
@@ -322,22 +321,22 @@ export class Transitions implements OutcomeImageSource {
   /** Calls an action on the recorder's view. Use it within {@link CallCache.run}. */
   call(action: number, args: Bound): unknown {
     const { run } = this.#definitions[action]
-    return (run as (state: object, args: Bound) => unknown)(this.questions.recorder.view(0), args)
+    return (run as (state: object, args: Bound) => unknown)(this.calls.recorder.view(0), args)
   }
 
   /** Interns the outcome of an action's return value. Use it within the same {@link CallCache.run}. */
-  outcomeOfUpdate(action: number, asked: ModelCall, returned: unknown): number {
-    return this.#number(asked, returned, this.#definitions[action].fault !== undefined)
+  outcomeOfUpdate(action: number, callee: ModelCall, returned: unknown): number {
+    return this.#number(callee, returned, this.#definitions[action].fault !== undefined)
   }
 
-  #number(asked: ModelCall, returned: unknown, isAlwaysFault: boolean): number {
+  #number(callee: ModelCall, returned: unknown, isAlwaysFault: boolean): number {
     if (returned === false || returned === undefined) return DISABLED
     const writes = this.#writes.clear()
-    this.updates.write(asked, returned, writes)
-    if (!this.questions.isTrial) {
+    this.updates.write(callee, returned, writes)
+    if (!this.calls.isTrial) {
       const { size } = this.milestones
       for (const milestone of (returned as Update)[MILESTONES] ?? []) this.milestones.add(milestone)
-      if (this.milestones.size > size) this.questions.isNovel = true
+      if (this.milestones.size > size) this.calls.isNovel = true
       admitCaught(returned as Update, this.#expectsFailures, this.milestones)
     }
     return this.#outcomes.number(writes, isAlwaysFault || (returned as Update)[FAULT] === true)

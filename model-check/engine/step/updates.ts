@@ -72,27 +72,27 @@ export class Updates {
   }
 
   /** Writes the changes of a step: one update, or a sequence of updates. */
-  write(asked: ModelCall, returned: unknown, writes: Writes): void {
-    if (isSequence(returned)) this.#sequence(asked, returned, writes, new Set())
-    else this.#update(asked, this.#root, returned, writes)
+  write(callee: ModelCall, returned: unknown, writes: Writes): void {
+    if (isSequence(returned)) this.#sequence(callee, returned, writes, new Set())
+    else this.#update(callee, this.#root, returned, writes)
   }
 
   /** Writes an initial state, which must define every variable. */
-  initial(asked: ModelCall, initial: unknown, writes: Writes): void {
-    this.#initial(asked, this.#root, initial, writes)
+  initial(callee: ModelCall, initial: unknown, writes: Writes): void {
+    this.#initial(callee, this.#root, initial, writes)
   }
 
   /** Applies updates in order. `written` holds the slots that earlier updates have written. */
-  #sequence(asked: ModelCall, sequence: Sequence<unknown>, writes: Writes, written: Set<number>): void {
-    if (isSpread(sequence)) throw new SpreadSequence({ asked, trace: this.#calls.trace() })
+  #sequence(callee: ModelCall, sequence: Sequence<unknown>, writes: Writes, written: Set<number>): void {
+    if (isSpread(sequence)) throw new SpreadSequence({ asked: callee, trace: this.#calls.trace() })
     for (const update of sequence[SEQUENCE]) {
-      if (isSequence(update)) this.#sequence(asked, update, writes, written)
-      else this.#update(asked, this.#root, update, writes, written)
+      if (isSequence(update)) this.#sequence(callee, update, writes, written)
+      else this.#update(callee, this.#root, update, writes, written)
     }
   }
 
   #update(
-    asked: ModelCall,
+    callee: ModelCall,
     shape: Shape,
     update: unknown,
     writes: Writes,
@@ -101,16 +101,16 @@ export class Updates {
     if (shape.kind === "slot") {
       const slot = shape.slots[0]
       if (typeof update === "function") {
-        this.#updateSlot(asked, slot, update(this.#calls.recorder.current(slot, writes)), writes)
+        this.#updateSlot(callee, slot, update(this.#calls.recorder.current(slot, writes)), writes)
       } else {
         if (written?.has(slot) && !this.#isDelta(slot, update)) {
           throw new LostUpdate({
-            asked,
+            asked: callee,
             variable: this.#layout.slots[slot].name,
             trace: this.#calls.trace(),
           })
         }
-        this.#updateSlot(asked, slot, update, writes)
+        this.#updateSlot(callee, slot, update, writes)
       }
       written?.add(slot)
       return
@@ -124,17 +124,17 @@ export class Updates {
       } else {
         if (written?.has(length)) {
           const variable = this.#layout.slots[length].name
-          throw new LostUpdate({ asked, variable, trace: this.#calls.trace() })
+          throw new LostUpdate({ asked: callee, variable, trace: this.#calls.trace() })
         }
         this.#writeList(shape.slots, update, writes)
       }
       written?.add(length)
       return
     }
-    const parts = this.#object(asked, shape, update)
+    const parts = this.#object(callee, shape, update)
     for (const key of Object.keys(parts)) {
-      const part = this.#part(asked, shape, key)
-      this.#update(asked, part, parts[part.key], writes, written)
+      const part = this.#part(callee, shape, key)
+      this.#update(callee, part, parts[part.key], writes, written)
     }
   }
 
@@ -157,7 +157,7 @@ export class Updates {
     this.#writeList([length, ...places.slice(end)], [...before, ...items], writes)
   }
 
-  #updateSlot(asked: ModelCall, slot: number, update: unknown, writes: Writes): void {
+  #updateSlot(callee: ModelCall, slot: number, update: unknown, writes: Writes): void {
     const field = this.#layout.valueField[slot]
     if (field >= 0) {
       writes.set(field, this.#layout.number(field, update))
@@ -177,7 +177,7 @@ export class Updates {
     if (!isPlain(update)) throw this.#noElements(slot, update)
     const unknown = Object.getOwnPropertyNames(update).find((key) => key !== "add" && key !== "remove") ??
       Object.getOwnPropertySymbols(update)[0]
-    if (unknown !== undefined) throw this.#unknown(asked, `${name}.${String(unknown)}`, ["add", "remove"])
+    if (unknown !== undefined) throw this.#unknown(callee, `${name}.${String(unknown)}`, ["add", "remove"])
     if (this.#isSet(slot) && this.#changeSet(slot, update, writes)) return
     const removed = Object.hasOwn(update, "remove") ? this.copies(slot, update["remove"], update) : NONE
     const added = Object.hasOwn(update, "add") ? this.copies(slot, update["add"], update) : NONE
@@ -238,7 +238,7 @@ export class Updates {
   }
 
   #initial(
-    asked: ModelCall,
+    callee: ModelCall,
     shape: Shape,
     initial: unknown,
     writes: Writes,
@@ -256,31 +256,31 @@ export class Updates {
     }
     if (typeof initial === "function") {
       const values = Array.from(shape.parts.values(), (part) => [part, initial(part.key) as unknown] as const)
-      for (const [part, value] of values) this.#initial(asked, part, value, writes)
+      for (const [part, value] of values) this.#initial(callee, part, value, writes)
       return
     }
-    const given = this.#object(asked, shape, initial)
+    const given = this.#object(callee, shape, initial)
     const keys = Object.keys(given)
-    for (const key of keys) this.#part(asked, shape, key)
+    for (const key of keys) this.#part(callee, shape, key)
     const isComplete = keys.length === shape.parts.size
     for (const part of shape.parts.values()) {
       if (!isComplete && !Object.hasOwn(given, part.key)) {
-        throw new MissingVariable({ asked, variable: part.path.join(".") })
+        throw new MissingVariable({ asked: callee, variable: part.path.join(".") })
       }
-      this.#initial(asked, part, given[part.key], writes)
+      this.#initial(callee, part, given[part.key], writes)
     }
   }
 
   /** Validates the value for a record: a plain object with no symbol keys, except the step's markers at the root. */
   #object(
-    asked: ModelCall,
+    callee: ModelCall,
     { parts, path }: Shape,
     value: unknown,
   ): { readonly [key: string]: unknown } {
     if (isPlain(value)) {
       for (const symbol of Object.getOwnPropertySymbols(value)) {
         if (path.length === 0 && (symbol === MILESTONES || symbol === FAULT || symbol === CAUGHT)) continue
-        throw this.#unknown(asked, [...path, String(symbol)].join("."), [...parts.keys()])
+        throw this.#unknown(callee, [...path, String(symbol)].join("."), [...parts.keys()])
       }
       return value
     }
@@ -289,13 +289,13 @@ export class Updates {
     throw new OutsideDomain({ name: path.join("."), expected }, value)
   }
 
-  #part(asked: ModelCall, { parts, path }: Shape, key: string): Shape {
+  #part(callee: ModelCall, { parts, path }: Shape, key: string): Shape {
     const part = parts.get(key)
-    if (part === undefined) throw this.#unknown(asked, [...path, key].join("."), [...parts.keys()])
+    if (part === undefined) throw this.#unknown(callee, [...path, key].join("."), [...parts.keys()])
     return part
   }
 
-  #unknown(asked: ModelCall, variable: string, known: ReadonlyArray<string>): UnknownVariable {
-    return new UnknownVariable({ asked, variable, known, trace: this.#calls.trace() })
+  #unknown(callee: ModelCall, variable: string, known: ReadonlyArray<string>): UnknownVariable {
+    return new UnknownVariable({ asked: callee, variable, known, trace: this.#calls.trace() })
   }
 }

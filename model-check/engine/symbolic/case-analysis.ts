@@ -152,7 +152,7 @@ export class CaseAnalysis {
    */
   call<A>(writes: Written | undefined, evaluate: (before: Int32Array, after: Int32Array) => A): A {
     const sets = this.#sets
-    const { layout, questions: { recorder } } = this.#transitions
+    const { layout, calls: { recorder } } = this.#transitions
     const pattern = this.#pattern()
     if (writes !== undefined) sets.admitStep(writes)
     layout.settle()
@@ -176,12 +176,11 @@ export class CaseAnalysis {
   }
 
   /** Adds to a memoised call's tree one path that extends the current case. */
-  learn(question: MemoizedCall, writes?: Written): void {
-    const { questions } = this.#transitions
+  learn(call: MemoizedCall, writes?: Written): void {
+    const { calls } = this.#transitions
     this.call(
       writes,
-      (before, next) =>
-        question.steps ? questions.answerStep(question, before, 0, next, 0) : questions.answer(question, before, 0),
+      (before, next) => call.steps ? calls.evaluateStep(call, before, 0, next, 0) : calls.evaluate(call, before, 0),
     )
   }
 
@@ -267,7 +266,7 @@ export class CaseAnalysis {
   /** Runs a check on each case of a projection. Returns false if it must be repeated with more fields. */
   *#enumerate(check: Check, projection: number, levels: ReadonlySet<number>): Task<boolean> {
     const { diagrams } = this.#sets
-    const { questions } = this.#transitions
+    const { calls } = this.#transitions
     this.#projection = diagrams.difference(projection, check.passed ?? EMPTY)
     if (this.#projection === EMPTY || check.isOver()) return true
     this.#check = check
@@ -276,14 +275,14 @@ export class CaseAnalysis {
     let isComplete = true
     let cases = 0
     do {
-      const calls = questions.userCalls
+      const callsBefore = calls.userCalls
       try {
         check.run()
       } catch (error) {
         if (error !== UNPROJECTED) throw error
         isComplete = false
       }
-      if (questions.userCalls > calls || ++cases % DIAGRAM_WORK === 0) yield
+      if (calls.userCalls > callsBefore || ++cases % DIAGRAM_WORK === 0) yield
     } while (!check.isOver() && (isComplete || this.#completions < MAX_COMPLETIONS) && this.#nextCase())
     for (const { field } of this.#splits.splice(0)) this.#values[field] = ANY
     this.#check = undefined

@@ -15,7 +15,7 @@ import type { StateSets } from "./state-sets.ts"
 
 /** A path of a tree that does not end in the answer 0 (disabled, or false). */
 export interface Path {
-  readonly answer: number
+  readonly outcome: number
   /** A test for each field that the path reads. */
   readonly guard: Cube
 }
@@ -51,18 +51,18 @@ export class Cubes {
   /** Grows whenever the cubes of an action may have changed, or a field is added. */
   get version(): number {
     const { instances, layout } = this.#transitions
-    return instances.reduce((sum, { question }) => sum + this.#versionOf(question), layout.fieldCount)
+    return instances.reduce((sum, { call }) => sum + this.#versionOf(call), layout.fieldCount)
   }
 
   /** The learned paths of a memoised function of one state. */
-  paths(question: MemoizedCall): ReadonlyArray<Path> {
-    return this.#convert(question).paths
+  paths(call: MemoizedCall): ReadonlyArray<Path> {
+    return this.#convert(call).paths
   }
 
   /** The learned steps of all instances. */
   *moves(): Iterable<Move> {
-    for (const [instance, { question }] of this.#transitions.instances.entries()) {
-      const converted = this.#convert(question)
+    for (const [instance, { call }] of this.#transitions.instances.entries()) {
+      const converted = this.#convert(call)
       yield* converted.moves ??= converted.paths.flatMap((path) => {
         const cube = this.#effect(path)
         return cube.some(({ operand, operation }) => operation === SET || operand > 0) ? [{ instance, cube }] : []
@@ -76,14 +76,14 @@ export class Cubes {
    */
   *guards(kinds: number): Iterable<Cube> {
     const { faults, instances } = this.#transitions
-    for (const { question } of instances) {
-      for (const path of this.paths(question)) {
-        if ((kinds & kindOf(true, faults[path.answer])) === 0) continue
+    for (const { call } of instances) {
+      for (const path of this.paths(call)) {
+        if ((kinds & kindOf(true, faults[path.outcome])) === 0) continue
         const effect = this.#effect(path)
         const alwaysChanges = effect.some(({ operand, operation, read }) =>
           operation === SET ? read !== ANY : operand > 0
         )
-        if (alwaysChanges || (kinds & kindOf(false, faults[path.answer])) !== 0) yield path.guard
+        if (alwaysChanges || (kinds & kindOf(false, faults[path.outcome])) !== 0) yield path.guard
         else {
           // A write to a field that was not read changes the state only where the field has another value.
           for (const literal of effect) {
@@ -95,9 +95,9 @@ export class Cubes {
   }
 
   /** The guard of a path together with its writes. */
-  #effect({ answer, guard }: Path): Cube {
+  #effect({ outcome, guard }: Path): Cube {
     const literals = new Map(guard.map((literal) => [literal.field, literal]))
-    const writes = this.#transitions.outcomes[answer]
+    const writes = this.#transitions.outcomes[outcome]
     for (let at = 0; at < writes.length; at += 2) {
       const [field, written] = [writes[at], writes[at + 1]]
       const read = literals.get(field)?.read ?? ANY
@@ -108,24 +108,24 @@ export class Cubes {
   }
 
   #versionOf({ tree }: MemoizedCall): number {
-    const { trees } = this.#transitions.questions
+    const { trees } = this.#transitions.calls
     return trees.paths(tree) + trees.reads(tree).size
   }
 
-  #convert(question: MemoizedCall): Converted {
-    const known = this.#converted.get(question)
-    const version = this.#versionOf(question)
+  #convert(call: MemoizedCall): Converted {
+    const known = this.#converted.get(call)
+    const version = this.#versionOf(call)
     if (known?.version === version) return known
-    const paths = this.#list(question.tree)
+    const paths = this.#list(call.tree)
     const bytes = LITERAL_BYTES * paths.reduce((sum, { guard }) => sum + guard.length, 0)
     this.#transitions.layout.memory.take(bytes - (known?.bytes ?? 0))
     const converted = { version, paths, bytes }
-    this.#converted.set(question, converted)
+    this.#converted.set(call, converted)
     return converted
   }
 
   #list(tree: number): ReadonlyArray<Path> {
-    const { trees } = this.#transitions.questions
+    const { trees } = this.#transitions.calls
     const paths: Array<Path> = []
     const guard: Array<Literal> = []
     /** The unvisited branches: a node or leaf, the length of the guard above it, and the test that leads to it. */
@@ -135,7 +135,7 @@ export class Cubes {
       guard.length = depth
       if (test !== undefined) guard.push(test)
       if (node <= 0) {
-        if (-1 - node > DISABLED) paths.push({ answer: -1 - node, guard: [...guard] })
+        if (-1 - node > DISABLED) paths.push({ outcome: -1 - node, guard: [...guard] })
         continue
       }
       const field = trees.fieldAt(node)

@@ -32,8 +32,8 @@ export interface Finding extends Place {
 
 /** The tree of an action or of the constraint became too large to keep, so the transition relation cannot be built. */
 export class TreeAbandoned extends Error {
-  constructor({ asked }: MemoizedCall) {
-    super(`the ${asked.kind} ${asked.name} reads too much of the state for symbolic search`)
+  constructor({ callee }: MemoizedCall) {
+    super(`the ${callee.kind} ${callee.name} reads too much of the state for symbolic search`)
   }
 }
 
@@ -103,7 +103,7 @@ export class Examiner {
 
   /** The calls of the model's functions, including those of abstract models. */
   get userCalls(): number {
-    return this.#refinements.reduce((sum, { userCalls }) => sum + userCalls, this.#transitions.questions.userCalls)
+    return this.#refinements.reduce((sum, { userCalls }) => sum + userCalls, this.#transitions.calls.userCalls)
   }
 
   /** The state or step on which a function is being called, if it is being examined. */
@@ -148,7 +148,7 @@ export class Examiner {
     for (let done = 0; done < instances.length;) {
       const added = instances.slice(done)
       done = instances.length
-      yield* this.#run(set, added.map(({ question }) => this.#complete(question)))
+      yield* this.#run(set, added.map(({ call }) => this.#complete(call)))
     }
   }
 
@@ -174,7 +174,7 @@ export class Examiner {
 
   /** Evaluates the step predicates and refinements on all steps from a set, for which the actions must be complete. */
   *steps(set: number): Task {
-    const { trees } = this.#transitions.questions
+    const { trees } = this.#transitions.calls
     // Instances and predicates that appear from here on range over elements that no state of the set has.
     const instances = [...this.#transitions.instances.entries()].filter(([, { writes }]) => writes.size > 0)
     const writing = (reads: (field: number) => boolean): ReadonlyArray<number> =>
@@ -197,7 +197,7 @@ export class Examiner {
     yield* this.#run(
       set,
       predicates.flatMap((predicate) => {
-        const reads = trees.reads(predicate.question.tree)
+        const reads = trees.reads(predicate.call.tree)
         const isVisible = (field: number): boolean => rejectStutter.has(predicate) || reads.has(2 * field + 1)
         return writing(isVisible).map((instance) => this.#stepCheck(predicate, instance))
       }),
@@ -206,7 +206,7 @@ export class Examiner {
     for (const refinement of this.#refinements) {
       const { mappings, property } = refinement
       // Once the mapping is complete for the set, a step that writes nothing that it reads is an abstract stutter.
-      yield* this.#run(set, mappings.map((question) => this.#complete(question, property)))
+      yield* this.#run(set, mappings.map((call) => this.#complete(call, property)))
       // An abandoned tree has forgotten what it reads.
       if (mappings.some(({ direct }) => direct)) this.#abandon(property)
       const isVisible = (field: number): boolean => mappings.some(({ tree }) => trees.reads(tree).has(2 * field))
@@ -217,7 +217,7 @@ export class Examiner {
   /** Whether a refinement still rejects the initial state or step of a finding, when it is evaluated again. */
   refutes(property: string, words: Int32Array, outcome: number | undefined): boolean {
     const refinement = this.#refinements.find((one) => one.property === property)!
-    for (const question of refinement.mappings) this.#transitions.questions.crossCheck(question, words, 0)
+    for (const call of refinement.mappings) this.#transitions.calls.crossCheck(call, words, 0)
     return !(outcome === undefined ? refinement.initial(words) : refinement.allows(outcome, words, 0))
   }
 
@@ -255,13 +255,13 @@ export class Examiner {
   }
 
   /** A check that depends on the trees of these memoised calls, on behalf of a property if one is given. */
-  #check(questions: ReadonlyArray<MemoizedCall>, property: string | undefined, run: () => void, instance = -1): Check {
-    const { trees } = this.#transitions.questions
+  #check(calls: ReadonlyArray<MemoizedCall>, property: string | undefined, run: () => void, instance = -1): Check {
+    const { trees } = this.#transitions.calls
     const fields = new Set<number>()
     const check: Check = {
       fields,
       refresh: () => {
-        for (const { tree } of questions) for (const read of trees.reads(tree)) fields.add(read >> 1)
+        for (const { tree } of calls) for (const read of trees.reads(tree)) fields.add(read >> 1)
       },
       run: () => {
         this.#instance = instance
@@ -273,10 +273,10 @@ export class Examiner {
     return check
   }
 
-  #persistent(question: MemoizedCall, property: string | undefined, run: () => void): Check {
-    let check = this.#checks.get(question)
+  #persistent(call: MemoizedCall, property: string | undefined, run: () => void): Check {
+    let check = this.#checks.get(call)
     if (check === undefined) {
-      this.#checks.set(question, check = { ...this.#check([question], property, run), passed: EMPTY })
+      this.#checks.set(call, check = { ...this.#check([call], property, run), passed: EMPTY })
     }
     return check
   }
@@ -286,53 +286,53 @@ export class Examiner {
    *
    * @throws {@link TreeAbandoned} if the function belongs to no property.
    */
-  #evaluate(question: MemoizedCall, property?: string): number {
+  #evaluate(call: MemoizedCall, property?: string): number {
     for (;;) {
-      if (question.direct) {
-        if (property === undefined) throw new TreeAbandoned(question)
+      if (call.direct) {
+        if (property === undefined) throw new TreeAbandoned(call)
         this.#abandon(property)
         return -1
       }
-      const known = this.#cases.lookUp(this.#transitions.questions.trees, question.tree)
+      const known = this.#cases.lookUp(this.#transitions.calls.trees, call.tree)
       if (known >= 0) return known
-      this.#cases.learn(question)
+      this.#cases.learn(call)
       if (property !== undefined) this.#charge(property, this.#calls, PROPERTY_CALLS)
     }
   }
 
-  #complete(question: MemoizedCall, property?: string): Check {
-    return this.#persistent(question, property, () => void this.#evaluate(question, property))
+  #complete(call: MemoizedCall, property?: string): Check {
+    return this.#persistent(call, property, () => void this.#evaluate(call, property))
   }
 
   #stateCheck(predicate: Predicate): Check {
-    const { decisive, property, question } = predicate
-    return this.#persistent(question, property, () => {
-      if (this.#evaluate(question, property) !== decisive) return
+    const { decisive, property, call } = predicate
+    return this.#persistent(call, property, () => {
+      if (this.#evaluate(call, property) !== decisive) return
       this.findings.set(property, { state: this.#cases.state(), instance: -1, predicate })
     })
   }
 
   /** The answer of a step predicate in the current case; -1 if it was abandoned, or if `mayLearn` forbids a call. */
-  #evaluateStep({ property, question }: Predicate, writes: Written, mayLearn: () => boolean): number {
+  #evaluateStep({ property, call }: Predicate, writes: Written, mayLearn: () => boolean): number {
     for (;;) {
-      if (question.direct) {
+      if (call.direct) {
         this.#abandon(property)
         return -1
       }
-      const known = this.#cases.lookUp(this.#transitions.questions.trees, question.tree, writes)
+      const known = this.#cases.lookUp(this.#transitions.calls.trees, call.tree, writes)
       if (known >= 0 || !mayLearn()) return known
-      this.#cases.learn(question, writes)
+      this.#cases.learn(call, writes)
       this.#charge(property, this.#calls, PROPERTY_CALLS)
     }
   }
 
   /** Adds a predicate to `rejecting` unless it accepts every stuttering step. Such steps are hypothetical: none is reported. */
   #stutterCheck(predicate: Predicate, rejecting: Set<Predicate>): Check {
-    const { decisive, property, question } = predicate
-    const check = this.#check([question], property, () => {
+    const { decisive, property, call } = predicate
+    const check = this.#check([call], property, () => {
       try {
-        const answer = this.#evaluateStep(predicate, STUTTER, () => !this.#satisfiesPremise(predicate))
-        if (answer < 0 || answer === decisive) rejecting.add(predicate)
+        const result = this.#evaluateStep(predicate, STUTTER, () => !this.#satisfiesPremise(predicate))
+        if (result < 0 || result === decisive) rejecting.add(predicate)
       } catch (error) {
         if (!isRepeatable(error)) throw error
         rejecting.add(predicate)
@@ -342,16 +342,16 @@ export class Examiner {
   }
 
   /** Whether stuttering would be the first step to satisfy a predicate's premise, and so hide that it is vacuous. */
-  #satisfiesPremise({ property, question }: Predicate): boolean {
+  #satisfiesPremise({ property, call }: Predicate): boolean {
     const { premises } = this.predicates
     if (premises.get(property) !== false) return false
-    const { recorder } = this.#transitions.questions
+    const { recorder } = this.#transitions.calls
     try {
       this.#cases.call(STUTTER, (before, next) => {
         recorder.load(0, before, 0)
         recorder.load(1, next, 0)
         recorder.begin()
-        question.answer()
+        call.compute()
       })
       return premises.get(property) === true
     } finally {
@@ -361,9 +361,9 @@ export class Examiner {
 
   #stepCheck(predicate: Predicate, instance: number): Check {
     const { instances, outcomes } = this.#transitions
-    const { question } = instances[instance]
-    return this.#check([question, predicate.question], predicate.property, () => {
-      const outcome = this.#evaluate(question)
+    const { call } = instances[instance]
+    return this.#check([call, predicate.call], predicate.property, () => {
+      const outcome = this.#evaluate(call)
       if (outcome === DISABLED) return
       const changes = (): boolean => this.#cases.changes(outcomes[outcome])
       if (this.#evaluateStep(predicate, outcomes[outcome], changes) !== predicate.decisive || !changes()) return
@@ -373,11 +373,11 @@ export class Examiner {
 
   #refinementCheck(refinement: Refinement, instance: number): Check {
     const { instances, outcomes } = this.#transitions
-    const { question } = instances[instance]
+    const { call } = instances[instance]
     const { mappings, property, stepTrees } = refinement
     const visited = new Set<number>()
-    const check = this.#check([question], property, () => {
-      const outcome = this.#evaluate(question)
+    const check = this.#check([call], property, () => {
+      const outcome = this.#evaluate(call)
       if (outcome === DISABLED) return
       while (this.isOpen(property)) {
         if (mappings.some(({ direct }) => direct)) return this.#abandon(property)

@@ -49,7 +49,7 @@ export class Layers {
 
   /** A shortest behaviour that ends with a state or step of the current layer. It calls no model function. */
   behaviourTo({ instance, state }: Place): Behaviour {
-    const { instances, layout, outcomes, questions: { trees } } = this.#transitions
+    const { instances, layout, outcomes, calls: { trees } } = this.#transitions
     const states = [state]
     const taken: Array<number> = []
     for (const layer of this.expanded.toReversed()) {
@@ -59,7 +59,7 @@ export class Layers {
     }
     if (instance >= 0) {
       states.push(
-        successor(layout, state, outcomes[trees.walk(instances[instance].question.tree, this.#sets.pack(state), 0)]),
+        successor(layout, state, outcomes[trees.walk(instances[instance].call.tree, this.#sets.pack(state), 0)]),
       )
       taken.push(instance)
     }
@@ -71,9 +71,9 @@ export class Layers {
     const { instances: all, layout } = this.#transitions
     return {
       steps: states.map((state, index) => {
-        const asked = index === 0 ? undefined : all[instances[index - 1]].question.asked
+        const callee = index === 0 ? undefined : all[instances[index - 1]].call.callee
         const plain = layout.plain(this.#sets.pack(state), 0)
-        return { action: asked?.name ?? null, parameters: asked?.parameters ?? {}, state: plain }
+        return { action: callee?.name ?? null, parameters: callee?.parameters ?? {}, state: plain }
       }),
     }
   }
@@ -90,12 +90,12 @@ export class Layers {
     { instance, predicate }: Finding,
     behaviour: Behaviour,
   ): ReadonlyArray<number> {
-    const { instances, layout, outcomes, questions } = this.#transitions
+    const { instances, layout, outcomes, calls } = this.#transitions
     const { states } = behaviour
     const vector = (index: number): Int32Array => this.#sets.settled(states.at(index)!)
     const taken = behaviour.instances.map((one, index) => {
       const words = vector(index)
-      questions.crossCheck(instances[one].question, words, 0)
+      calls.crossCheck(instances[one].call, words, 0)
       const outcome = this.#transitions.outcome(one, words, 0)
       const isStep = outcome > 0 &&
         successor(layout, states[index], outcomes[outcome]).every((value, field) =>
@@ -112,14 +112,14 @@ export class Layers {
       if (examiner.refutes(property, from, instance < 0 ? undefined : taken.at(-1))) return taken
       throw new Error(`internal error: the trace of ${property} does not violate it`)
     }
-    const { decisive, question } = predicate
-    questions.recorder.load(0, from, 0)
-    questions.recorder.load(1, last, 0)
-    questions.recorder.begin()
-    const answer = question.answer()
-    if (answer === decisive) return taken
-    const [first, second] = [question.show(decisive), question.show(answer)]
-    throw new ImpureFunction({ asked: question.asked, first, second, trace: this.trace(behaviour) })
+    const { decisive, call } = predicate
+    calls.recorder.load(0, from, 0)
+    calls.recorder.load(1, last, 0)
+    calls.recorder.begin()
+    const result = call.compute()
+    if (result === decisive) return taken
+    const [first, second] = [call.show(decisive), call.show(result)]
+    throw new ImpureFunction({ asked: call.callee, first, second, trace: this.trace(behaviour) })
   }
 
   #predecessor(state: State, layer: number): Place {

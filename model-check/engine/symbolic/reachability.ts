@@ -98,7 +98,7 @@ export class Reachability {
       trace: () => this.#errorTrace(),
     })
     // The trees are the transition relation, so they are kept however seldom they are reused.
-    transitions.questions.states = Infinity
+    transitions.calls.states = Infinity
     const sets = this.#sets = new StateSets(transitions.layout)
     this.diagrams = sets.diagrams
     this.examiner = new Examiner(model, transitions, sets)
@@ -229,8 +229,8 @@ export class Reachability {
 
   *#moves(): Task<Relation | undefined> {
     // A tree that was abandoned during a walk has lost its paths.
-    const abandoned = this.transitions.instances.find(({ question }) => question.direct)
-    if (abandoned !== undefined) throw new TreeAbandoned(abandoned.question)
+    const abandoned = this.transitions.instances.find(({ call }) => call.direct)
+    if (abandoned !== undefined) throw new TreeAbandoned(abandoned.call)
     return yield* this.#relation("moves", () => Iterator.from(this.#cubes.moves()).map(({ cube }) => cube))
   }
 
@@ -408,7 +408,7 @@ export class Reachability {
     const byAction = Map.groupBy(instances, ({ action }) => action)
     const enabling: Array<Relation | undefined> = []
     for (const action of actions.keys()) {
-      const paths = (byAction.get(action) ?? []).flatMap(({ question }) => this.#cubes.paths(question))
+      const paths = (byAction.get(action) ?? []).flatMap(({ call }) => this.#cubes.paths(call))
       enabling.push(yield* this.#relations.of(paths.map(({ guard }) => guard), this.#sets.levelOf))
     }
     totals.enabled = yield* matches(diagrams, expanded, enabling)

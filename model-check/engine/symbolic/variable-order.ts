@@ -28,12 +28,12 @@ const WORTH_REVERSING = 0.15
  * The distinct edges of the instances that can change the state. An action with many overlapping instances, such as one per
  * quorum, gets no more weight than an action with one.
  */
-const edgesOf = ({ instances, questions: { trees } }: Transitions): ReadonlyArray<Edge> =>
+const edgesOf = ({ instances, calls: { trees } }: Transitions): ReadonlyArray<Edge> =>
   [...Map.groupBy(instances.filter(({ writes }) => writes.size > 0), ({ action }) => action).values()].flatMap(
     (ofAction) => {
       const distinct = new Map<string, ReadonlyArray<number>>()
-      for (const { question, writes } of ofAction) {
-        const used = new Set([...writes, ...trees.reads(question.tree).values().map((read) => read >> 1)])
+      for (const { call, writes } of ofAction) {
+        const used = new Set([...writes, ...trees.reads(call.tree).values().map((read) => read >> 1)])
         const fields = [...used].toSorted((one, other) => one - other)
         if (fields.length > 1) distinct.set(fields.join(), fields)
       }
@@ -109,7 +109,7 @@ const measure = (edges: ReadonlyArray<Edge>, order: ReadonlyArray<number>): { sp
  * below that interact with fields above, or those above that interact with fields below, whichever are fewer. Two fields
  * interact if an instance writes one and uses the other.
  */
-const widthOf = ({ instances, questions: { trees } }: Transitions, order: ReadonlyArray<number>): number => {
+const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyArray<number>): number => {
   const positions = inverse(order)
   /** Per position: the lowest and the highest position with which it interacts. */
   const [lowest, highest] = [[...order.keys()], [...order.keys()]]
@@ -118,9 +118,9 @@ const widthOf = ({ instances, questions: { trees } }: Transitions, order: Readon
     const high = others.reduce((most, other) => Math.max(most, other), 0)
     for (const one of some) [lowest[one], highest[one]] = [Math.min(lowest[one], low), Math.max(highest[one], high)]
   }
-  for (const { question, writes } of instances) {
+  for (const { call, writes } of instances) {
     const written = Array.from(writes, (field) => positions[field])
-    const used = [...written, ...trees.reads(question.tree).values().map((read) => positions[read >> 1])]
+    const used = [...written, ...trees.reads(call.tree).values().map((read) => positions[read >> 1])]
     connect(written, used)
     connect(used, written)
   }

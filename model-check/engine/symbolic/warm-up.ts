@@ -42,15 +42,15 @@ export class WarmUp {
    * @throws a ModelError.
    */
   *run(start: () => State): Task {
-    const { layout, questions } = this.#transitions
+    const { layout, calls } = this.#transitions
     // A small model needs only a few steps.
-    const budget = (): number => Math.min(WARM_UP_STEPS, 4 * questions.userCalls + 1)
+    const budget = (): number => Math.min(WARM_UP_STEPS, 4 * calls.userCalls + 1)
     let state: State | undefined
     for (let steps = 0, idle = 0, depth = 0; idle < budget() && steps < MAX_WARM_UP * WARM_UP_STEPS; steps++) {
       if (state === undefined || depth++ === WARM_UP_DEPTH) [state, depth] = [start(), 0]
-      const calls = questions.userCalls
+      const callsBefore = calls.userCalls
       const outcomes = yield* this.#changing(state, steps % CROSS_CHECK === 0)
-      idle = questions.userCalls > calls && steps % CROSS_CHECK !== 0 ? Math.max(0, idle - WARM_UP_REWARD) : idle + 1
+      idle = calls.userCalls > callsBefore && steps % CROSS_CHECK !== 0 ? Math.max(0, idle - WARM_UP_REWARD) : idle + 1
       state = outcomes.length === 0
         ? undefined
         : successor(layout, state, this.#transitions.outcomes[outcomes[this.draw(outcomes.length)]])
@@ -59,7 +59,7 @@ export class WarmUp {
 
   /** The outcomes of the steps that change a state. */
   *#changing(state: State, crossChecks: boolean): Task<ReadonlyArray<number>> {
-    const { instances, outcomes, questions } = this.#transitions
+    const { instances, outcomes, calls } = this.#transitions
     const words = this.#sets.settled(state)
     const changing: Array<number> = []
     if (!this.#predicates.isWithin(words, 0)) return changing
@@ -68,10 +68,10 @@ export class WarmUp {
     }
     const open = this.#gates.scan(words, 0)
     for (let at = 0; at < open; at++) {
-      const { question } = instances[this.#gates.instances[at]]
-      const calls = questions.userCalls
-      const outcome = questions.answer(question, words, 0)
-      if (questions.userCalls > calls) yield
+      const { call } = instances[this.#gates.instances[at]]
+      const callsBefore = calls.userCalls
+      const outcome = calls.evaluate(call, words, 0)
+      if (calls.userCalls > callsBefore) yield
       if (outcome === DISABLED) continue
       const writes = outcomes[outcome]
       let same = 0
@@ -79,7 +79,7 @@ export class WarmUp {
       if (same < writes.length) changing.push(outcome)
     }
     if (crossChecks && open > 0) {
-      questions.crossCheck(instances[this.#gates.instances[this.draw(open)]].question, words, 0)
+      calls.crossCheck(instances[this.#gates.instances[this.draw(open)]].call, words, 0)
     }
     yield
     return changing

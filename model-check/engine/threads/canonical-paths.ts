@@ -194,11 +194,11 @@ export class CanonicalPaths {
 
   /** Writes the successor of a rebuilt state to a vector, unless the instance is disabled. The layout settles. */
   #step({ state, thread }: StateId, instance: number, store: VectorStore, vector: number): boolean {
-    const { questions, transitions } = this.#exploration
+    const { calls, transitions } = this.#exploration
     const layout = this.#layout
     const source = this.#vectors[thread]
     // A function without a tree keeps its result until the unit of work is done.
-    questions.slice.done(0)
+    calls.slice.done(0)
     const outcome = transitions.outcome(instance, source.chunk(state), source.base(state))
     layout.settle()
     if (outcome === DISABLED) return false
@@ -272,9 +272,9 @@ export class CanonicalPaths {
   }
 
   #leadsToTarget(id: StateId): boolean {
-    const { checks: { predicates }, questions, transitions } = this.#exploration
+    const { checks: { predicates }, calls, transitions } = this.#exploration
     const [store, scratch] = [this.#vectors[id.thread], this.#scratch]
-    questions.slice.done(0)
+    calls.slice.done(0)
     // The search has not expanded a state outside the constraint.
     if (predicates.constraint !== undefined && !predicates.isWithin(store.chunk(id.state), store.base(id.state))) {
       return false

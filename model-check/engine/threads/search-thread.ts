@@ -93,8 +93,8 @@ export class SearchThread {
             send: (other, transfer) => send(shared, other, transfer),
             receive: () => receive(shared, thread),
             onReceived: (words, base, state) => {
-              const { checks, questions } = this.search.exploration
-              questions.slice.whole(() => checks.see(words, base, state))
+              const { checks, calls } = this.search.exploration
+              calls.slice.whole(() => checks.see(words, base, state))
             },
           }, shared.sizes),
       },

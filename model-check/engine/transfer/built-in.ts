@@ -38,9 +38,9 @@ export const builtInAmong = (functions: Iterable<Function>): ReadonlySet<Functio
     return new Set()
   }
   const post = (method: string, parameters: object = {}): any => {
-    let answer: unknown
-    session.post(method, parameters, (_, result) => answer = result)
-    return answer
+    let response: unknown
+    session.post(method, parameters, (_, result) => response = result)
+    return response
   }
   const isBuiltIn = (candidate: Function): boolean => {
     Reflect.set(globalThis, HANDLE, candidate)

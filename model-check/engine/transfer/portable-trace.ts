@@ -16,7 +16,7 @@ export interface PortableTrace {
 
 /** The name of an instance of an action. */
 export const nameOf = ({ transitions }: Exploration, instance: number): string => {
-  const { name = "", parameters = {} } = transitions.instances[instance]?.question.asked ?? {}
+  const { name = "", parameters = {} } = transitions.instances[instance]?.call.callee ?? {}
   return encode([name, parameters])
 }
 

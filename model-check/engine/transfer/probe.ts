@@ -63,7 +63,7 @@ export const probe = (model: AnyModel, { onCall }: SearchOptions, states = PROBE
     calls++
     const onReturn: unknown = onCall?.(called)
     return () => {
-      for (const read of search?.exploration.questions.recorder.log ?? []) behaviour.add(read)
+      for (const read of search?.exploration.calls.recorder.log ?? []) behaviour.add(read)
       if (typeof onReturn === "function") onReturn()
     }
   }

@@ -184,6 +184,6 @@ export class Bursts {
   }
 
   #actorOf(instance: number): number {
-    return this.#actors[instance] ??= hashOf("actor", actorOf(this.#instance(instance).question.asked))
+    return this.#actors[instance] ??= hashOf("actor", actorOf(this.#instance(instance).call.callee))
   }
 }

@@ -68,21 +68,21 @@ export class LassoFinder {
   constructor(model: AnyModel, walker: Walker) {
     this.#model = model
     this.#walker = walker
-    const { layout, questions } = walker.transitions
-    const predicate = (asked: ModelCall, holds: (state: AnyState) => boolean): Predicate => {
-      const question = memoizePredicate(questions, asked, () => holds(questions.recorder.views[0]))
-      return ({ base, words }) => questions.answer(question, words, base) !== 0
+    const { layout, calls } = walker.transitions
+    const predicate = (callee: ModelCall, holds: (state: AnyState) => boolean): Predicate => {
+      const call = memoizePredicate(calls, callee, () => holds(calls.recorder.views[0]))
+      return ({ base, words }) => calls.evaluate(call, words, base) !== 0
     }
     for (const [property, definition] of Object.entries(model.properties)) {
       if (definition.about !== "cycles") continue
       const { after, holds, kind } = definition
       bind(layout, `property ${property}`, definition.parameters, (parameters) => {
-        const asked: ModelCall = { kind: "property", name: property, parameters }
+        const callee: ModelCall = { kind: "property", name: property, parameters }
         this.#goals.push({
           property,
           kind,
-          holds: predicate(asked, (s) => holds(s, questions.recorder.argumentsOf(parameters))),
-          after: after && predicate(asked, (s) => after(s, questions.recorder.argumentsOf(parameters))),
+          holds: predicate(callee, (s) => holds(s, calls.recorder.argumentsOf(parameters))),
+          after: after && predicate(callee, (s) => after(s, calls.recorder.argumentsOf(parameters))),
         })
       })
     }

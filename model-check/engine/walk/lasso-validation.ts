@@ -71,7 +71,7 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
   const [blocked] = states.find(({ onward }) => !onward.some((step) => recurring.includes(step)) && onward.length > 0)
     ?.onward ?? []
   if (blocked === undefined) return undefined
-  const action = compiled.transitions.instances[roleOf(blocked).instance]?.question.asked.name
+  const action = compiled.transitions.instances[roleOf(blocked).instance]?.call.callee.name
   return roleOf(blocked).mayRecur
     ? `${action} cannot be repeated forever there`
     : `${action} is a fault, and faults end`

@@ -65,7 +65,7 @@ export class StepTraits {
   }
 
   #read(instance: number): Traits {
-    const { action, isFair, members, question: { asked: { name, parameters } } } = this.#transitions
+    const { action, isFair, members, call: { callee: { name, parameters } } } = this.#transitions
       .instances[instance]
     const owner = name.includes(".")
       ? name.split(".")[0]

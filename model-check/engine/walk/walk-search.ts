@@ -50,7 +50,7 @@ export interface WalkOptions {
   /** Whether to continue after a violation. */
   readonly keepGoing?: boolean
   /** Called before each call of a function of the model. */
-  readonly onCall?: (asked: ModelCall) => void
+  readonly onCall?: (callee: ModelCall) => void
   /**
    * The locations whose insertion order is known to vary. The search adds those that it finds.
    *

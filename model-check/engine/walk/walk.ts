@@ -128,7 +128,7 @@ export interface WalkerOptions {
   readonly memory?: Memory
   readonly most?: number
   /** Called before each call of a function of the model. */
-  readonly onCall?: ((asked: ModelCall) => void) | undefined
+  readonly onCall?: ((callee: ModelCall) => void) | undefined
   /**
    * The locations whose insertion order is known to vary. The search adds those that it finds.
    *
@@ -216,8 +216,8 @@ export class Walker {
 
   /** Whether its caches are so large that it should be replaced. */
   get full(): boolean {
-    const { outcomes, questions } = this.#transitions
-    return outcomes.length > WALKER_OUTCOMES || questions.trees.bytes > WALKER_BYTES
+    const { outcomes, calls } = this.#transitions
+    return outcomes.length > WALKER_OUTCOMES || calls.trees.bytes > WALKER_BYTES
   }
 
   /** @throws a ModelError. */
@@ -306,7 +306,7 @@ export class Walker {
     this.#transitions.layout.settle()
     const { words } = this.#frontier.current
     return [...this.#transitions.instances.keys()].filter((instance) => {
-      const { name, parameters } = this.#transitions.instances[instance].question.asked
+      const { name, parameters } = this.#transitions.instances[instance].call.callee
       return isWanted(name, parameters) && this.#transitions.outcome(instance, words, HEADER) !== DISABLED
     })
   }
@@ -468,7 +468,7 @@ export class Walker {
   #hashInstances(): void {
     const { instances } = this.#transitions
     for (let number = this.#hashes.length; number < instances.length; number++) {
-      const { name, parameters } = instances[number].question.asked
+      const { name, parameters } = instances[number].call.callee
       this.#hashes.push(hashOf(name, parameters))
     }
   }

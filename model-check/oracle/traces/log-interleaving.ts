@@ -262,8 +262,8 @@ export class LogInterleaving {
         about.push(instance)
       }
     }
-    return this.#instancesByMember.get(field)?.some(({ question: { asked } }) =>
-      event.isAction(asked.name, asked.parameters)
+    return this.#instancesByMember.get(field)?.some(({ call: { callee } }) =>
+      event.isAction(callee.name, callee.parameters)
     ) ===
       true
   }
@@ -303,8 +303,8 @@ export class LogInterleaving {
     const { layout, transitions } = this.#compiled
     const { instances, words } = this.#compiled.look(state)
     for (const number of instances) {
-      const { members, question: { asked, tree } } = transitions.instances[number]
-      const concerned = events.filter(({ expected }) => expected.isAction(asked.name, asked.parameters))
+      const { members, call: { callee, tree } } = transitions.instances[number]
+      const concerned = events.filter(({ expected }) => expected.isAction(callee.name, callee.parameters))
       if (concerned.length === 0) continue
       const { reads, takes, until, writes } = footprint()
       const outcome = transitions.outcome(number, words, 0)
@@ -314,7 +314,7 @@ export class LogInterleaving {
       }
       const mark = (): void => void reads.add(ALL)
       // The read set of an unmemoised call is unknown.
-      if (transitions.questions.trees.retrace(tree, { read, mark }) !== outcome) reads.add(ALL)
+      if (transitions.calls.trees.retrace(tree, { read, mark }) !== outcome) reads.add(ALL)
       const written = transitions.outcomes[outcome]
       for (let at = 0; at < written.length; at += 2) {
         const field = written[at]

@@ -169,7 +169,7 @@ export class ParikhBounds {
       // A scan of a set may depend on members that are not discovered yet.
       const mark = (): void => void (isOpen = true)
       // The read set of an unmemoised call is unknown.
-      if (transitions.questions.trees.retrace(instance.question.tree, { read, mark }) !== outcome) {
+      if (transitions.calls.trees.retrace(instance.call.tree, { read, mark }) !== outcome) {
         return [{ action: ALL, isOpen: true, writes }]
       }
       for (let at = 0; at < writes.length; at += 2) {

@@ -79,7 +79,7 @@ export class StepKinds {
   ofInstance(number: number): StepKind | "changed" | undefined {
     const known = this.#known[number]
     if (known !== undefined) return known === -1 ? undefined : known
-    const { question: { asked: { name, parameters } } } = this.#compiled.transitions.instances[number]
+    const { call: { callee: { name, parameters } } } = this.#compiled.transitions.instances[number]
     const whole = this.#kindOf(name)
     if (this.#coarse.has(whole.kind)) return this.#known[number] = whole
     const matching = [...this.#patterns.get(name)?.values() ?? []]

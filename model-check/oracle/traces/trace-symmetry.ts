@@ -69,7 +69,7 @@ export class TraceSymmetry {
   #make(lists: Lists, budget: PermutationBudget): SymmetricModel {
     const { layout: { memory }, model, transitions } = this.#compiled
     const made = new SymmetricModel(model, lists, budget, memory)
-    for (const { question: { asked } } of transitions.instances) made.compiled.admit(asked.name, asked.parameters)
+    for (const { call: { callee } } of transitions.instances) made.compiled.admit(callee.name, callee.parameters)
     return made
   }
 

@@ -143,13 +143,13 @@ describe("a search that reaches a memory limit at any point", () => {
       0,
       new Memory(undefined, 5_000),
     )
-    const questions = new CallCache(layout)
-    const asked = { kind: "property", name: "p", parameters: {} } as const
-    const answer = () => {
-      const { n, m } = questions.recorder.views[0] as { readonly n: number; readonly m: number }
+    const calls = new CallCache(layout)
+    const callee = { kind: "property", name: "p", parameters: {} } as const
+    const compute = () => {
+      const { n, m } = calls.recorder.views[0] as { readonly n: number; readonly m: number }
       return (n + m) % 7
     }
-    const question = questions.add({ asked, steps: false, answer, show: String })
+    const call = calls.add({ callee, steps: false, compute, show: String })
     const words = Int32Array.of(0)
     const known = range(0, 200).map((n) => {
       const number = layout.number(0, n)
@@ -157,7 +157,7 @@ describe("a search that reaches a memory limit at any point", () => {
       layout.set(words, 0, 0, number)
       layout.set(words, 0, 1, n % 32)
       try {
-        return questions.answer(question, words, 0)
+        return calls.evaluate(call, words, 0)
       } catch (error) {
         if (error instanceof LimitReached) return -1
         throw error
@@ -170,7 +170,7 @@ describe("a search that reaches a memory limit at any point", () => {
     for (const n of range(0, room - 1)) {
       layout.set(words, 0, 0, n)
       layout.set(words, 0, 1, n % 32)
-      expect(questions.trees.walk(question.tree, words, 0)).toBe(known[n])
+      expect(calls.trees.walk(call.tree, words, 0)).toBe(known[n])
     }
   })
 

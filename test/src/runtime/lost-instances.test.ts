@@ -94,8 +94,8 @@ it("transfers a long list of instances in answers that fit a line of TCP", () =>
   const stamp = { log: 2, replaces: false, epoch: 1, run: 2, base: 0, writes: 0 }
   const names = Array.from({ length: 300 }, (_, index) => String(index).padEnd(200, "\""))
   const answer = answerWithInstances(new Map([["a", { ...stamp, log: 1, run: 1 }]]), () => names)
-  const ask = (from: string, _: string, question: string) => {
-    const page = answer(from, question)
+  const ask = (from: string, _: string, request: string) => {
+    const page = answer(from, request)
     expect(JSON.stringify({ answer: page }).length).toBeLessThan(2 ** 16)
     return Effect.succeed(page)
   }

@@ -14,8 +14,8 @@ function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool
     const cell = group.cells == NONE ? NONE : group.cells + gathered(group.runs, vector)
     if (cell != NONE && load<u8>(cell) == 1) continue
     for (let at = 0; at < group.predicates.length; at += 2) {
-      const answer = walk(search.trees, group.predicates[at], search.layout, vector)
-      if (answer < 0 || answer == group.predicates[at + 1]) return false
+      const result = walk(search.trees, group.predicates[at], search.layout, vector)
+      if (result < 0 || result == group.predicates[at + 1]) return false
     }
     if (cell != NONE) store<u8>(cell, 1)
   }
@@ -23,11 +23,11 @@ function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool
 }
 
 /** Writes the results of the trees with these roots; false if any is unknown. */
-function label(search: Search, roots: List<i32>, vector: Words, answers: Words): bool {
+function label(search: Search, roots: List<i32>, vector: Words, labels: Words): bool {
   for (let at = 0; at < roots.length; at++) {
-    const answer = walk(search.trees, roots[at], search.layout, vector)
-    if (answer < 0) return false
-    answers[at] = answer
+    const result = walk(search.trees, roots[at], search.layout, vector)
+    if (result < 0) return false
+    labels[at] = result
   }
   return true
 }
@@ -51,10 +51,10 @@ function apply(search: Search, outcome: Outcome, vector: Words): bool {
 /**
  * Builds the records of the new successors in the batch, starting at index `from`.
  *
- * @param built - the output buffer, for up to `most` records.
+ * @param built - the output buffer, for up to `capacity` records.
  * @param steps - per record: the number of its parent, followed by the instance.
  * @param roots - the trees of the predicates that liveness evaluates on every state.
- * @param answers - per record: the results of those predicates.
+ * @param labels - per record: the results of those predicates.
  * @param first - the state number of the first new record.
  * @returns the index of the first unprocessed successor.
  */
@@ -63,10 +63,10 @@ export function build(
   outcomes: ByOutcome<Outcome>,
   affected: ByOutcome<List<PredicateGroup>>,
   built: Words,
-  most: i32,
+  capacity: i32,
   steps: Words,
   roots: List<i32>,
-  answers: Words,
+  labels: Words,
   first: i32,
   from: i32,
   count: i32,
@@ -75,7 +75,7 @@ export function build(
   const stride = search.stride
   for (let index = from; index < count; index++) {
     if (found[index] >= 0) continue
-    if (found[index] != FRESH || results.count == most) return index
+    if (found[index] != FRESH || results.count == capacity) return index
     const outcome = search.outcomes[index]
     if (!outcomes.has(outcome) || !affected.has(outcome)) {
       results.wanted = outcome
@@ -90,7 +90,7 @@ export function build(
     for (let word = HEADER; word < stride; word++) record[word] = parent[word]
     const vector = record.from(HEADER)
     if (!apply(search, outcomes.get(outcome), vector) || !hold(search, affected.get(outcome), vector)) return index
-    if (!label(search, roots, vector, answers.from(results.count * roots.length))) return index
+    if (!label(search, roots, vector, labels.from(results.count * roots.length))) return index
     steps[2 * results.count] = parent[NUMBER]
     steps[2 * results.count + 1] = search.instances[index]
     results.count++

@@ -65,11 +65,11 @@ export class Concretization {
 
   /** Calls a property's predicate on one state, or on the two states of a step. */
   evaluate(name: string, states: ReadonlyArray<PlainState>, holds: (s: AnyState, after: AnyState) => boolean): boolean {
-    const { questions, questions: { recorder } } = this.#compiled.transitions
+    const { calls, calls: { recorder } } = this.#compiled.transitions
     const compiled = states.map((state) => this.#compiled.state(state))
     compiled.forEach((state, side) => recorder.load(side === 0 ? 0 : 1, this.#compiled.pack(state), 0))
     recorder.begin(false)
-    return questions.run({ kind: "property", name, parameters: {} }, () => holds(...recorder.views))
+    return calls.run({ kind: "property", name, parameters: {} }, () => holds(...recorder.views))
   }
 
   #search({ steps }: Trace, goal: Goal, endsInStep: boolean, consume: "early" | "late"): Trace | undefined {

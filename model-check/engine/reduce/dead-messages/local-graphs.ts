@@ -199,9 +199,9 @@ export class LocalGraphs {
   #deliver({ numbers, process }: LocalState, message: Message): InertDelivery | undefined {
     const { layout } = this.#calls
     const { carrier, from, item, number, to } = message
-    const asked: ModelCall = { kind: "action", name: "deliver", parameters: { from, to, message: item } }
+    const callee: ModelCall = { kind: "action", name: "deliver", parameters: { from, to, message: item } }
     const fields = [carrier.field, ...this.fields[process]]
-    const call = new HypotheticalCall(this.#calls, asked, fields, [number, ...numbers])
+    const call = new HypotheticalCall(this.#calls, callee, fields, [number, ...numbers])
     const stored = (content: any): StoredMessage => ({ from, to, item: carrier.isQueue ? content[0] : content })
     const checks = this.#purityChecks.get(message) ?? 0
     if (checks < PURITY_CHECKS) {

@@ -18,7 +18,7 @@ it("caches steps, and only those that satisfy all predicates", () => {
     fc.property(soundDescription, fc.array(fc.nat(), { minLength: 10, maxLength: 30 }), (description, choices) => {
       const model = randomModel(description)
       const transitions = compile(model)
-      const { instances, layout, questions } = transitions
+      const { instances, layout, calls } = transitions
       const { steps } = new Predicates(transitions, model)
       const table = new StepTable(transitions)
       walkVectors(model, transitions, choices, (words, state) => {
@@ -30,9 +30,7 @@ it("caches steps, and only those that satisfy all predicates", () => {
           const isKnown = table.knows(steps, outcome, words, 0, state)
           const after = words.slice()
           transitions.apply(outcome, after, 0)
-          const holds = steps.every(({ decisive, question }) =>
-            questions.answerStep(question, words, 0, after, 0) !== decisive
-          )
+          const holds = steps.every(({ decisive, call }) => calls.evaluateStep(call, words, 0, after, 0) !== decisive)
           expect(isKnown && !holds).toBe(false)
           if (isKnown) known++
           else if (holds) table.learn(steps, outcome, words, 0, state)

@@ -11,8 +11,8 @@ it("sums enabled counts and newly found states per action", () => {
     actions: { set: action({ to: [0, 1] }, (_, { to }) => ({ n: to })), idle: action(() => ({})) },
   }))
   const coverage = new Coverage(transitions)
-  const [first, second] = transitions.instances.flatMap(({ question: { asked } }, instance) =>
-    asked.name === "set" ? [instance] : []
+  const [first, second] = transitions.instances.flatMap(({ call: { callee } }, instance) =>
+    callee.name === "set" ? [instance] : []
   ) as [number, number]
   // An initial state is credited to no action.
   coverage.found(0, -1, first)

@@ -95,7 +95,7 @@ const view = ({ a, n, seen }: Plain): State<typeof variables> => {
 /** A call cache over these variables, with helpers to pack states and to memoise functions. */
 const setUp = () => {
   const layout = new Layout(slots(variables), 0)
-  const questions = new CallCache(layout)
+  const calls = new CallCache(layout)
   const pack = ({ a, n, seen }: Plain): Int32Array => {
     const numbers = [layout.number(0, a), layout.number(1, n)]
     const fields = seen.map((element) => layout.element(2, element))
@@ -105,32 +105,32 @@ const setUp = () => {
     for (const field of fields) layout.set(words, 0, field, 1)
     return words
   }
-  const ask = (
+  const memoize = (
     name: string,
     steps: boolean,
     holds: (before: State<typeof variables>, after: State<typeof variables>) => number,
   ): MemoizedCall => {
-    const asked = { kind: "property", name, parameters: {} } as const
-    const [before, after] = questions.recorder.views as readonly [State<typeof variables>, State<typeof variables>]
-    const answer = () => questions.run(asked, () => holds(before, after))
-    return questions.add({ asked, steps, answer, show: String })
+    const callee = { kind: "property", name, parameters: {} } as const
+    const [before, after] = calls.recorder.views as readonly [State<typeof variables>, State<typeof variables>]
+    const compute = () => calls.run(callee, () => holds(before, after))
+    return calls.add({ callee, steps, compute, show: String })
   }
-  return { layout, questions, pack, ask }
+  return { layout, calls, pack, memoize }
 }
 
 describe("a memoised call", () => {
   it("agrees with its function while values and elements are discovered", () => {
     fc.assert(
       fc.property(program, fc.array(state, { minLength: 1, maxLength: 60 }), (program, states) => {
-        const { ask, pack, questions } = setUp()
-        const memoized = ask("p", false, (s) => run(program, s))
+        const { memoize, pack, calls } = setUp()
+        const memoized = memoize("p", false, (s) => run(program, s))
         for (const state of [...states, ...states]) {
-          expect(questions.answer(memoized, pack(state), 0)).toBe(run(program, view(state)))
+          expect(calls.evaluate(memoized, pack(state), 0)).toBe(run(program, view(state)))
         }
         // Every path is learned, so a third pass makes no calls.
-        const calls = questions.userCalls
-        for (const state of states) questions.answer(memoized, pack(state), 0)
-        expect(questions.userCalls).toBe(calls)
+        const before = calls.userCalls
+        for (const state of states) calls.evaluate(memoized, pack(state), 0)
+        expect(calls.userCalls).toBe(before)
       }),
       { numRuns: 500 },
     )
@@ -139,13 +139,17 @@ describe("a memoised call", () => {
   it("on a step is keyed by the reads of both states", () => {
     fc.assert(
       fc.property(program, program, fc.array(fc.tuple(state, state), { maxLength: 30 }), (one, other, steps) => {
-        const { ask, pack, questions } = setUp()
-        const memoized = ask("p", true, (before, after) => run(one, after) * 7 + run(other, before) + run(one, before))
+        const { memoize, pack, calls } = setUp()
+        const memoized = memoize(
+          "p",
+          true,
+          (before, after) => run(one, after) * 7 + run(other, before) + run(one, before),
+        )
         for (const [before, after] of [...steps, ...steps]) {
           // Packing one may relocate the other.
           pack(before)
           pack(after)
-          expect(questions.answerStep(memoized, pack(before), 0, pack(after), 0)).toBe(
+          expect(calls.evaluateStep(memoized, pack(before), 0, pack(after), 0)).toBe(
             run(one, view(after)) * 7 + run(other, view(before)) + run(one, view(before)),
           )
         }
@@ -155,80 +159,80 @@ describe("a memoised call", () => {
   })
 
   it("runs once per distinct sequence of reads, not once per state", () => {
-    const { ask, pack, questions } = setUp()
-    const memoized = ask("p", false, (s) => s.a === 0 ? 1 : s.seen.has({ kind: "x", n: 1 }) ? 2 : 3)
+    const { memoize, pack, calls } = setUp()
+    const memoized = memoize("p", false, (s) => s.a === 0 ? 1 : s.seen.has({ kind: "x", n: 1 }) ? 2 : 3)
     for (const n of range(0, 99)) {
       for (const a of [0, 1, 2]) {
         for (const seen of [[], [{ kind: "x", n: 1 }], [{ kind: "y", n }]] as ReadonlyArray<ReadonlyArray<Seen>>) {
-          questions.answer(memoized, pack({ a, n, seen }), 0)
+          calls.evaluate(memoized, pack({ a, n, seen }), 0)
         }
       }
     }
     // Five paths, each run twice for the purity check.
-    expect(questions.trees.paths(memoized.tree)).toBe(5)
-    expect(questions.userCalls).toBe(10)
+    expect(calls.trees.paths(memoized.tree)).toBe(5)
+    expect(calls.userCalls).toBe(10)
   })
 
   it("keeps its paths when a new element matches one of its searches", () => {
-    const { ask, pack, questions } = setUp()
-    const memoized = ask("p", false, (s) => s.seen.where({ kind: "x" }).length * 10 + s.a)
-    for (const a of [0, 1, 2]) questions.answer(memoized, pack({ a, n: 0, seen: [{ kind: "x", n: 0 }] }), 0)
-    const calls = questions.userCalls
+    const { memoize, pack, calls } = setUp()
+    const memoized = memoize("p", false, (s) => s.seen.where({ kind: "x" }).length * 10 + s.a)
+    for (const a of [0, 1, 2]) calls.evaluate(memoized, pack({ a, n: 0, seen: [{ kind: "x", n: 0 }] }), 0)
+    const before = calls.userCalls
     for (const n of range(1, 9)) {
       pack({ a: 0, n: 0, seen: [{ kind: "x", n }] })
       for (const a of [0, 1, 2]) {
-        expect(questions.answer(memoized, pack({ a, n: 0, seen: [{ kind: "x", n: 0 }] }), 0)).toBe(10 + a)
+        expect(calls.evaluate(memoized, pack({ a, n: 0, seen: [{ kind: "x", n: 0 }] }), 0)).toBe(10 + a)
       }
     }
-    expect(questions.userCalls).toBe(calls)
+    expect(calls.userCalls).toBe(before)
   })
 
   slow("falls back to direct evaluation if it reads too much, with the same results", () => {
-    const { ask, pack, questions } = setUp()
-    const memoized = ask("p", false, (s) => s.n % 10)
+    const { memoize, pack, calls } = setUp()
+    const memoized = memoize("p", false, (s) => s.n % 10)
     for (const n of range(0, 49_999)) {
-      questions.states = n
-      expect(questions.answer(memoized, pack({ a: 0, n, seen: [] }), 0)).toBe(n % 10)
+      calls.states = n
+      expect(calls.evaluate(memoized, pack({ a: 0, n, seen: [] }), 0)).toBe(n % 10)
     }
     expect(memoized.direct).toBe(true)
-    expect(questions.answer(memoized, pack({ a: 0, n: 17, seen: [] }), 0)).toBe(7)
+    expect(calls.evaluate(memoized, pack({ a: 0, n: 17, seen: [] }), 0)).toBe(7)
   })
 
   it("falls back to direct evaluation early only if it reads the whole state", () => {
-    const { ask, pack, questions } = setUp()
-    const whole = ask("whole", false, (s) => s.a + s.n + s.seen.size)
-    const part = ask("part", false, (s) => s.a + s.n)
+    const { memoize, pack, calls } = setUp()
+    const whole = memoize("whole", false, (s) => s.a + s.n + s.seen.size)
+    const part = memoize("part", false, (s) => s.a + s.n)
     for (const n of range(0, 1_999)) {
-      questions.states = n
-      for (const memoized of [whole, part]) expect(questions.answer(memoized, pack({ a: 0, n, seen: [] }), 0)).toBe(n)
+      calls.states = n
+      for (const memoized of [whole, part]) expect(calls.evaluate(memoized, pack({ a: 0, n, seen: [] }), 0)).toBe(n)
     }
     expect([whole.direct, part.direct]).toEqual([true, false])
   })
 
   it("detects impurity by an immediate repeat, by inconsistent reads, or by a cross-check", () => {
-    const { ask, pack, questions } = setUp()
+    const { memoize, pack, calls } = setUp()
     const words = pack({ a: 1, n: 1, seen: [] })
-    let calls = 0
-    const changing = ask("changing", false, () => calls++ % 2)
-    expect(() => questions.answer(changing, words, 0)).toThrow(ImpureFunction)
+    let runs = 0
+    const changing = memoize("changing", false, () => runs++ % 2)
+    expect(() => calls.evaluate(changing, words, 0)).toThrow(ImpureFunction)
 
-    const wandering = ask("wandering", false, (s) => (calls++ % 2 === 0 ? s.a : s.n))
-    expect(() => questions.answer(wandering, words, 0)).toThrow(ImpureFunction)
+    const wandering = memoize("wandering", false, (s) => (runs++ % 2 === 0 ? s.a : s.n))
+    expect(() => calls.evaluate(wandering, words, 0)).toThrow(ImpureFunction)
 
     let first = "n"
-    const veering = ask("veering", false, (s) => (first === "n" ? s.n : s.a - s.a + s.n))
-    for (const n of range(0, 9)) expect(questions.answer(veering, pack({ a: 0, n, seen: [] }), 0)).toBe(n)
+    const veering = memoize("veering", false, (s) => (first === "n" ? s.n : s.a - s.a + s.n))
+    for (const n of range(0, 9)) expect(calls.evaluate(veering, pack({ a: 0, n, seen: [] }), 0)).toBe(n)
     first = "a"
-    expect(() => questions.answer(veering, pack({ a: 0, n: 10, seen: [] }), 0)).toThrow(
+    expect(() => calls.evaluate(veering, pack({ a: 0, n: 10, seen: [] }), 0)).toThrow(
       "then the same after different reads",
     )
 
     let late = false
-    const turning = ask("turning", false, (s) => (late ? 1 : s.a === 1 ? 0 : 1))
-    expect(questions.answer(turning, words, 0)).toBe(0)
-    questions.crossCheck(turning, words, 0)
+    const turning = memoize("turning", false, (s) => (late ? 1 : s.a === 1 ? 0 : 1))
+    expect(calls.evaluate(turning, words, 0)).toBe(0)
+    calls.crossCheck(turning, words, 0)
     late = true
-    expect(() => questions.crossCheck(turning, words, 0)).toThrow(
+    expect(() => calls.crossCheck(turning, words, 0)).toThrow(
       "property turning is not a pure function: for the same state it returned 0, then 1",
     )
   })
@@ -236,16 +240,16 @@ describe("a memoised call", () => {
 
 it("notifies onCall before a function runs, and again after it returns or throws", () => {
   const events: Array<string> = []
-  const asked = { kind: "property", name: "p", parameters: {} } as const
-  const questions = new CallCache(new Layout(slots(variables), 0), {
+  const callee = { kind: "property", name: "p", parameters: {} } as const
+  const calls = new CallCache(new Layout(slots(variables), 0), {
     onCall: ({ name }) => {
       events.push(`${name} is called`)
       return () => events.push("and is over")
     },
   })
-  questions.run(asked, () => events.push("it runs"))
+  calls.run(callee, () => events.push("it runs"))
   expect(() =>
-    questions.run(asked, () => {
+    calls.run(callee, () => {
       throw new Error("no")
     })
   ).toThrow("no")

@@ -239,18 +239,18 @@ describe("the reduction is off, with the reason", () => {
 
   it("if a function without a decision tree reads a dropped message", () => {
     const transitions = compile(plain)
-    const { layout, questions } = transitions
+    const { layout, calls } = transitions
     const slot = layout.slots.findIndex(({ name }) => name === "network")
-    const readers = new ObsoleteReaders(questions, plain, plain.system?.obsolete, slot, ({ name }) => name)
+    const readers = new ObsoleteReaders(calls, plain, plain.system?.obsolete, slot, ({ name }) => name)
     const words = transitions.initial(plain, 0)
-    const question = questions.add({
-      asked: { kind: "property", name: "direct", parameters: {} },
+    const call = calls.add({
+      callee: { kind: "property", name: "direct", parameters: {} },
       steps: false,
-      answer: () => (questions.recorder.view(0) as any).network.size,
+      compute: () => (calls.recorder.view(0) as any).network.size,
       show: String,
     })
-    question.direct = true
-    questions.answer(question, words, 0)
+    call.direct = true
+    calls.evaluate(call, words, 0)
     expect(readers.obstacle).toBeUndefined()
     readers.dropped(layout.element(slot, ballot(9)))
     expect(readers.obstacle).toBe("direct can observe an obsolete message")

@@ -13,7 +13,7 @@ import { slow } from "../../../support/slow.ts"
 
 afterEach(() => vi.restoreAllMocks())
 
-const { answer } = PermutedRun.prototype
+const { evaluate } = PermutedRun.prototype
 const { replayTo } = LazyPermutation.prototype
 
 /** Every permuted run of a search, and how many of them were resumed. */
@@ -25,9 +25,9 @@ const runsOf = (model: AnyModel, resumes: boolean) => {
     resumed++
     replayTo.call(this, depth)
   })
-  vi.spyOn(PermutedRun.prototype, "answer").mockImplementation(
-    function(this: PermutedRun, question, root, permutation) {
-      const result = answer.call(this, question, root, permutation)
+  vi.spyOn(PermutedRun.prototype, "evaluate").mockImplementation(
+    function(this: PermutedRun, call, root, permutation) {
+      const result = evaluate.call(this, call, root, permutation)
       runs.push(`${root} ${permutation?.images}: ${result} at node ${this.node} after ${this.items} items`)
       return result
     },

@@ -26,12 +26,12 @@ const report = (model: AnyModel, maxStates = Infinity, parts: Parts = {}) => {
 it("keeps trees of one path, though together they exceed the budget of all trees", () => {
   const model = modelOf("disabled instances", 2_000)
   const transitions = compile(model)
-  const { layout: { memory }, questions } = transitions
+  const { layout: { memory }, calls } = transitions
   const words = transitions.initial(model, 0)
   memory.limit = 7_000_000
   for (const instance of transitions.instances.keys()) transitions.outcome(instance, words, 0)
-  expect(questions.trees.bytes).toBeGreaterThan(memory.limit / 8)
-  expect(transitions.instances.filter(({ question }) => question.direct)).toEqual([])
+  expect(calls.trees.bytes).toBeGreaterThan(memory.limit / 8)
+  expect(transitions.instances.filter(({ call }) => call.direct)).toEqual([])
 })
 
 it("calls an action once per state for all instances that share its guard", () => {

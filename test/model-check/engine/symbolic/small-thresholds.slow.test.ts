@@ -49,20 +49,20 @@ it("decides a postponed property that the search for another one's trace has ret
 })
 
 it("stops at an action whose tree was abandoned, and leaves a property with such a tree undecided", () => {
-  const reportWith = (questionOf: (reachability: SymbolicSearch["reachability"]) => { direct: boolean }) => {
+  const reportWith = (callOf: (reachability: SymbolicSearch["reachability"]) => { direct: boolean }) => {
     const search = new SymbolicSearch(TwoPhase({ rms: 2 }))
-    questionOf(search.reachability).direct = true
+    callOf(search.reachability).direct = true
     while (!search.run(Infinity));
     return search.report()
   }
-  expect(reportWith(({ transitions }) => transitions.instances[0].question)).toMatchObject({
+  expect(reportWith(({ transitions }) => transitions.instances[0].call)).toMatchObject({
     verdict: "incomplete",
     stopped: "memory",
     remarks: [
       expect.stringMatching(/^the action \w+ reads too much of the state for symbolic search; use breadth-first/),
     ],
   })
-  expect(reportWith(({ examiner }) => examiner.predicates.states[0].question))
+  expect(reportWith(({ examiner }) => examiner.predicates.states[0].call))
     .toMatchObject({ verdict: "incomplete", distinct: 56, undecided: { length: 1 } })
 })
 
