@@ -10,4 +10,4 @@ export {
 export {
   /** @deprecated Use `showLocation`. */
   showLocation as showPlace,
-} from "./report/reporters/text.ts"
+} from "./report/text/location.ts"

@@ -20,18 +20,14 @@ export { type Tested, unreachableText, untested } from "./report/outcome/coverag
 export { differences, isAsExpected, type Judged, type JudgedOutcome, type Outcome } from "./report/outcome/judgement.ts"
 export { checkResult } from "./report/reporters/json.ts"
 export { errorText, outcomeText } from "./report/reporters/outcome-text.ts"
+export { progressLine, type RunProgress } from "./report/reporters/progress.ts"
 export { CheckResult, checkResultJsonSchema, TraceJson } from "./report/reporters/result-schema.ts"
+export { listText } from "./report/reporters/suite-list.ts"
 export { type SummaryOutcome, summaryText } from "./report/reporters/summary.ts"
-export {
-  listText,
-  type Paint,
-  plain,
-  progressLine,
-  type RunProgress,
-  showConstants,
-  showLocation,
-} from "./report/reporters/text.ts"
 export * from "./report/text/byte-size.ts"
+export { showConstants } from "./report/text/configuration.ts"
+export { showLocation } from "./report/text/location.ts"
+export { type Paint, plain } from "./report/text/paint.ts"
 export * from "./report/text/value.ts"
 export * from "./report/trace/expression.ts"
 export { changes, stateLines, traceLines } from "./report/trace/trace.ts"
@@ -43,6 +39,7 @@ export {
   ConstantValue,
 } from "./suite-definition/constant.ts"
 export type { Expected, Fuzzing } from "./suite-definition/expected.ts"
+export type { Expressions } from "./suite-definition/expressions.ts"
 export { type Extent, extentOf } from "./suite-definition/extent.ts"
 export { type Pair, pairwiseMatrix } from "./suite-definition/pairwise.ts"
 export { type Configuration, covering, fuzzed, isSuite, shown, type Suite, suite } from "./suite-definition/suite.ts"

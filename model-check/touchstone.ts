@@ -51,13 +51,10 @@ export { UnsupportedRuntime } from "../src/model/validation/runtime-support.ts"
 export { checkStream } from "./check/check-stream.ts"
 export {
   check,
-  CheckFailed,
   type CheckOptions,
   type CheckpointOptions,
   graph,
   GraphTooLarge,
-  MemoryTooSmall,
-  ProgressThrew,
   type ThreadOptions,
 } from "./check/check.ts"
 export type { SearchOptions } from "./check/options.ts"
@@ -76,4 +73,5 @@ export type {
   Vacuous,
   Verdict,
 } from "./engine/report.ts"
+export { CheckFailed, MemoryTooSmall, ProgressThrew } from "./report/outcome/check-failed.ts"
 export * from "./touchstone-deprecated.ts"

@@ -6,7 +6,8 @@
 import { Effect, Option, Stream } from "effect"
 import type { AnyModel, PlainStateOf } from "../../src/model/model.ts"
 import type { Progress, Report } from "../engine/report.ts"
-import { type CheckFailed, type CheckOptions, startCheck } from "./check.ts"
+import type { CheckFailed } from "../report/outcome/check-failed.ts"
+import { type CheckOptions, startCheck } from "./check.ts"
 
 /**
  * Checks a model as {@link check} does, and emits the progress after each time slice. The last element is the report,

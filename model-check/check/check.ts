@@ -4,7 +4,7 @@
  * @module
  */
 import { Data, Effect, Runtime } from "effect"
-import { InvalidDefinition, isModelError, type ModelError } from "../../src/model/errors.ts"
+import { InvalidDefinition, isModelError } from "../../src/model/errors.ts"
 import type { AnyModel, PlainStateOf } from "../../src/model/model.ts"
 import { isThrownByUser, originalError } from "../../src/model/user-code.ts"
 import { requireSupportedRuntime, UnsupportedRuntime } from "../../src/model/validation/runtime-support.ts"
@@ -18,6 +18,7 @@ import { LimitReached, Memory } from "../engine/memory.ts"
 import { auditView } from "../engine/reduce/view-audit.ts"
 import type { Report, StateGraph, Stopped } from "../engine/report.ts"
 import { growingIn } from "../report/diagnosis/growth.ts"
+import { CheckFailed, MemoryTooSmall, ProgressThrew } from "../report/outcome/check-failed.ts"
 import { ExitStatus } from "../report/outcome/exit-status.ts"
 import { Budget } from "./budget.ts"
 import { rulesOf, withRules } from "./checkpoint-rules.ts"
@@ -30,75 +31,6 @@ import { profiledSearch } from "./profiled-search.ts"
 import { modelForReplay } from "./replay-rules.ts"
 
 export type { CheckOptions, CheckpointOptions, ThreadOptions } from "./options.ts"
-
-/**
- * The memory limit is too small to start a search.
- *
- * @category Errors
- */
-export class MemoryTooSmall extends Data.TaggedError("MemoryTooSmall")<{
-  /** The limit, in bytes. */
-  readonly memory: number
-  /** The bytes that the process already uses, plus the minimum that a search needs. */
-  readonly needed: number
-  /** Whether the limit is the default: the process's current usage plus 90% of free memory. */
-  readonly isGuessed?: boolean
-}> {
-  override get message(): string {
-    const [memory, needed] = [this.memory, this.needed].map((bytes) => `${Math.ceil(bytes / 2 ** 20)} MiB`)
-    return this.isGuessed === true
-      ? `not enough free memory: the process can use ${memory} but needs at least ${needed}; ` +
-        "if more is available, set the limit with --memory or the memory option"
-      : `a memory limit of ${memory} is too small: allow at least ${needed}`
-  }
-}
-
-/**
- * The `onProgress` callback of a check threw.
- *
- * @category Errors
- */
-export class ProgressThrew extends Data.TaggedError("ProgressThrew")<{ readonly cause: unknown }> {
-  override get message(): string {
-    return `onProgress threw: ${this.cause instanceof Error ? this.cause.message : show(this.cause)}`
-  }
-}
-
-/**
- * A check failed to finish. `Effect.catchReason` matches the `reason` by its tag, and `report` holds the partial
- * results.
- *
- * @example
- * ```ts
- * import { Schema } from "effect"
- * import { check, range, variables } from "touchstone"
- * import { Effect } from "effect"
- *
- * const { action, model } = variables({ n: Schema.Literals(range(0, 2)) })
- * const counter = model({ name: "counter", initial: { n: 0 }, actions: { increment: action((s) => ({ n: s.n + 1 })) } })
- *
- * const wrong = check(counter).pipe(
- *   Effect.map(({ verdict }) => verdict as string),
- *   Effect.catchReason("CheckFailed", "ValueOutsideDomain", ({ value, variable }) => Effect.succeed(`${variable} = ${value}`)),
- * )
- * Effect.runSync(wrong) // => "n = 3"
- * ```
- *
- * @category Errors
- */
-export class CheckFailed extends Data.TaggedError("CheckFailed")<{
-  readonly reason: ModelError | MemoryTooSmall | ProgressThrew | CheckpointFailed | ClusterFailed | UnsupportedRuntime
-  readonly report: Report
-}> {
-  /** Under `runMain`, the program exits with the same code as `touchstone check`. */
-  override get [Runtime.errorExitCode](): number {
-    return ExitStatus.notCarriedOut
-  }
-
-  override get message(): string {
-    return this.reason.message
-  }
-}
 
 /**
  * A state graph exceeds the given number of states, or the memory limit.

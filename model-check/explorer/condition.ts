@@ -9,7 +9,7 @@ import type { PlainState } from "../../src/model/trace.ts"
 import { typoCandidates } from "../../src/model/validation/nearest.ts"
 import { evaluator } from "../engine/step/evaluator.ts"
 import { showValue } from "../report/text/value.ts"
-import type { Expressions } from "../report/trace/expression.ts"
+import type { Expressions } from "../suite-definition/expressions.ts"
 
 /** The text is not a valid condition. The message is shown to the user. */
 class InvalidCondition extends Error {}

@@ -32,10 +32,10 @@ import {
   stepsBy,
   type TakenStep,
 } from "../report/trace/explorer-path.ts"
-import type { Expressions } from "../report/trace/expression.ts"
 import { loopText } from "../report/trace/lasso-text.ts"
 import { stepSentence } from "../report/trace/step-sentence.ts"
 import { changes, stateLines } from "../report/trace/trace.ts"
+import type { Expressions } from "../suite-definition/expressions.ts"
 import { condition } from "./condition.ts"
 import { type Narrated, narration, storyOf } from "./narration.ts"
 import { type Neighbourhood, neighbourhood } from "./neighbourhood.ts"

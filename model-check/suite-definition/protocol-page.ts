@@ -4,9 +4,9 @@
  *
  * @module
  */
-import type { ProtocolNarration } from "../report/diagram/narration.ts"
+import type { ProtocolNarration } from "./narration.ts"
 
-export type { ProtocolNarration, Sentences, StepDetails } from "../report/diagram/narration.ts"
+export type { ProtocolNarration, Sentences, StepDetails } from "./narration.ts"
 
 /**
  * The groups of protocols, in the order of the index.

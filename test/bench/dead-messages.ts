@@ -10,7 +10,7 @@ import { Effect } from "effect"
 import { execFileSync } from "node:child_process"
 import { check } from "../../model-check/check/check.ts"
 import { safetyModel } from "../../model-check/engine/explore/safety-model.ts"
-import { columns } from "../../model-check/report/reporters/text.ts"
+import { columns } from "../../model-check/report/text/table.ts"
 import { suites } from "../../model-check/suites/index.ts"
 
 const CONFIGURATIONS = [

@@ -6,7 +6,7 @@
  * @module
  */
 import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
-import { columns } from "../../model-check/report/reporters/text.ts"
+import { columns } from "../../model-check/report/text/table.ts"
 import { load, names } from "./thread-models.ts"
 
 /** The length of a time slice, in milliseconds. */

@@ -9,7 +9,7 @@
 import { Schema } from "effect"
 import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../../model-check/engine/report.ts"
-import { columns } from "../../model-check/report/reporters/text.ts"
+import { columns } from "../../model-check/report/text/table.ts"
 import { Paxos, Paxos2b, TwoPhase } from "../../spec/tla/index.ts"
 import {
   type AnyModel,

@@ -10,7 +10,8 @@ import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
 import { pathToFileURL } from "node:url"
 import { type HistoryEvent, recordableObjects } from "../../model-check/oracle/index.ts"
-import { columns, count } from "../../model-check/report/reporters/text.ts"
+import { count } from "../../model-check/report/text/count.ts"
+import { columns } from "../../model-check/report/text/table.ts"
 import { below, concurrentEvents } from "./generated-histories.ts"
 
 const readOrWrite = (value: number) => below(2) === 0 ? { _tag: "Read" } : { _tag: "Write", value }

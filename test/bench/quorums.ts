@@ -10,7 +10,7 @@
  * @module
  */
 import { CompiledModel, type CompiledState, type CompiledStep } from "../../model-check/engine/step/compiled-model.ts"
-import { columns } from "../../model-check/report/reporters/text.ts"
+import { columns } from "../../model-check/report/text/table.ts"
 import type { AnyModel } from "../../src/index.ts"
 import { load } from "./thread-models.ts"
 

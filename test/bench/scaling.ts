@@ -6,7 +6,7 @@
  * @module
  */
 import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
-import { columns } from "../../model-check/report/reporters/text.ts"
+import { columns } from "../../model-check/report/text/table.ts"
 import { type Dimension, dimensions } from "./scaling-models.ts"
 
 /** A search is stopped after this many CPU seconds. */

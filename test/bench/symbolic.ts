@@ -6,8 +6,9 @@
  */
 import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import { SymbolicSearch } from "../../model-check/engine/symbolic/symbolic-search.ts"
-import { columns, count } from "../../model-check/report/reporters/text.ts"
 import { showByteSize } from "../../model-check/report/text/byte-size.ts"
+import { count } from "../../model-check/report/text/count.ts"
+import { columns } from "../../model-check/report/text/table.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { Paxos, PaxosCommit, TwoPhase } from "../../spec/tla/index.ts"
 import type { AnyModel } from "../../src/index.ts"

@@ -9,7 +9,7 @@
  */
 import { execFileSync } from "node:child_process"
 import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
-import { columns } from "../../model-check/report/reporters/text.ts"
+import { columns } from "../../model-check/report/text/table.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import { type AnyModel, names } from "../../src/index.ts"
 import { jobQueue, renewedLease } from "./symmetric-models.ts"

@@ -10,7 +10,7 @@ import { Effect } from "effect"
 import { execFileSync } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import { check } from "../../model-check/check/check.ts"
-import { columns } from "../../model-check/report/reporters/text.ts"
+import { columns } from "../../model-check/report/text/table.ts"
 import { load, names } from "./thread-models.ts"
 
 const ROUNDS = 3

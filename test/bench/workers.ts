@@ -12,7 +12,8 @@ import { existsSync } from "node:fs"
 import { resolve } from "node:path"
 import { fileURLToPath } from "node:url"
 import type { CheckResult } from "../../model-check/report/reporters/result-schema.ts"
-import { columns, count } from "../../model-check/report/reporters/text.ts"
+import { count } from "../../model-check/report/text/count.ts"
+import { columns } from "../../model-check/report/text/table.ts"
 
 interface Measured {
   readonly elapsed: number

@@ -2,7 +2,7 @@ import { mkdtempSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { progressLine } from "../../model-check/report/reporters/text.ts"
+import { progressLine } from "../../model-check/report/reporters/progress.ts"
 import { agrees, patched, transcribe } from "./transcript.ts"
 
 const stage = () => ({ folder: mkdtempSync(join(tmpdir(), "touchstone-")) })

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest"
 import { check, graph } from "../../model-check/check/check.ts"
 import { CompiledModel } from "../../model-check/engine/step/compiled-model.ts"
 import { outcomeText } from "../../model-check/report/reporters/outcome-text.ts"
-import { plain } from "../../model-check/report/reporters/text.ts"
+import { plain } from "../../model-check/report/text/paint.ts"
 import { type AnyModel, fair, machine, named, system, unordered, variables } from "../../src/index.ts"
 
 const { action, always, eventually, model } = variables({ on: Schema.Boolean })

@@ -5,7 +5,7 @@ import { dot } from "../../model-check/report/diagram/dot.ts"
 import { mermaid } from "../../model-check/report/diagram/mermaid.ts"
 import { checkResult } from "../../model-check/report/reporters/json.ts"
 import { outcomeText } from "../../model-check/report/reporters/outcome-text.ts"
-import { plain } from "../../model-check/report/reporters/text.ts"
+import { plain } from "../../model-check/report/text/paint.ts"
 import {
   add,
   type AnyModel,

@@ -17,8 +17,8 @@ import type { Outcome } from "../../report/outcome/judgement.ts"
 import type { Renderer } from "../../report/outcome/rendered.ts"
 import { asJson } from "../../report/reporters/json.ts"
 import { textRenderer } from "../../report/reporters/outcome-text.ts"
-import type { Expressions } from "../../report/trace/expression.ts"
 import { type Expected, withoutCounts } from "../../suite-definition/expected.ts"
+import type { Expressions } from "../../suite-definition/expressions.ts"
 import { withoutProperties, witnessesOf } from "../../suite-definition/witness.ts"
 import { filesIn, nothingIn, withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
@@ -26,14 +26,9 @@ import { loadedFiles, loadedTexts } from "../load/module-loader.ts"
 import { built, plan, type Selected } from "../load/selection.ts"
 import { implementationNotes } from "../load/suite-names.ts"
 import { write } from "../output-file.ts"
-import {
-  commandIdentity,
-  hasEarlierCounts,
-  identityForCheckpoint,
-  propertiesAddedSince,
-} from "../resume/stored-command.ts"
 import { UsageError } from "../usage-error.ts"
 import type { CheckFlags } from "./check-flags.ts"
+import { commandIdentity, hasEarlierCounts, identityForCheckpoint, propertiesAddedSince } from "./command-identity.ts"
 import { expressionsOf } from "./expressions.ts"
 import { couldReduce, limitAdvice, REDUCE_ADVICE } from "./limit-advice.ts"
 import { watchMemory } from "./memory-share.ts"
@@ -208,7 +203,7 @@ export const checkAll = Effect.fnUntraced(function*(flags: CheckFlags, cluster?:
   for (const note of isFirst ? implementationNotes(requested) : []) yield* Console.error(note)
   if (isFirst && flags.typecheck) {
     const { typeCheck } = yield* Effect.promise(() => import("../load/type-check.ts"))
-    yield* typeCheck(targets)
+    yield* typeCheck(targets, stopping)
   }
   if (isFirst && flags.targets.length === 0) yield* hintAtOwnModels
   const names = flags.show.split(",").map((name) => name.trim()).filter((name) => name !== "")

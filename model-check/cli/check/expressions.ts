@@ -6,7 +6,7 @@
 import { Effect, SchemaAST } from "effect"
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { Variable, Variables } from "../../../src/model/variables/variable.ts"
-import type { Expressions } from "../../report/trace/expression.ts"
+import type { Expressions } from "../../suite-definition/expressions.ts"
 import { type Selected, UnknownName } from "../load/selection.ts"
 
 /** The possible types at a path in the state: variables or Schemas. */

@@ -11,19 +11,16 @@ import { styleText } from "node:util"
 import { unreachableText, untested } from "../../report/outcome/coverage-gaps.ts"
 import { ExitStatus } from "../../report/outcome/exit-status.ts"
 import { isAsExpected, statusOf } from "../../report/outcome/judgement.ts"
-import type { RenderedOutcome } from "../../report/outcome/rendered.ts"
+import type { RenderedOutcome, TextOutcome } from "../../report/outcome/rendered.ts"
 import { strictGaps } from "../../report/outcome/strict-gaps.ts"
+import { renderedWarnings } from "../../report/reporters/caveats.ts"
 import { annotations, inert } from "../../report/reporters/github.ts"
 import { junit, type Reported } from "../../report/reporters/junit.ts"
+import { progressLine } from "../../report/reporters/progress.ts"
 import { jsonPieces, type OutcomeAsJson, renderedResult } from "../../report/reporters/result.ts"
 import { nextStepsText, skippedText, summaryText } from "../../report/reporters/summary.ts"
-import {
-  type Paint,
-  progressLine,
-  renderedText,
-  renderedWarnings,
-  type TextOutcome,
-} from "../../report/reporters/text.ts"
+import { renderedText } from "../../report/reporters/text.ts"
+import type { Paint } from "../../report/text/paint.ts"
 import { legible } from "../../report/text/string.ts"
 import { changed, changedResults } from "../load/watching.ts"
 import { CheckWorker } from "./check-worker.ts"

@@ -6,7 +6,7 @@
 import { Console, Effect, Option, Result } from "effect"
 import { emptiness, type Evidence } from "../../oracle/histories/evidence.ts"
 import { ExitStatus } from "../../report/outcome/exit-status.ts"
-import { count, counted } from "../../report/reporters/text.ts"
+import { count, counted } from "../../report/text/count.ts"
 import { write } from "../output-file.ts"
 import { UsageError } from "../usage-error.ts"
 import type { JudgeFlags } from "./judge-flags.ts"

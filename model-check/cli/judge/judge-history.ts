@@ -19,7 +19,7 @@ import {
   type RecordedOperation,
   timeLinePage,
 } from "../../oracle/index.ts"
-import { count } from "../../report/reporters/text.ts"
+import { count } from "../../report/text/count.ts"
 import { UsageError } from "../usage-error.ts"
 import { readHistoryText } from "./history-text.ts"
 import type { JudgeFlags } from "./judge-flags.ts"

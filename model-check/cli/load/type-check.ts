@@ -8,7 +8,6 @@ import { execFile } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { dirname, join, relative, resolve } from "node:path"
-import { stopping } from "../check/publisher.ts"
 import { UsageError } from "../usage-error.ts"
 import { fileIn } from "./argument.ts"
 import { withExportHints } from "./missing-export.ts"
@@ -31,10 +30,10 @@ const compilerOf = (file: string): string | undefined => {
 }
 
 /** The compiler's errors for a project, or an empty string. */
-const compilerErrors = (compiler: string, project: string): Effect.Effect<string> =>
+const compilerErrors = (compiler: string, project: string, signal: AbortSignal | undefined): Effect.Effect<string> =>
   Effect.callback((resume) => {
     const args = [compiler, "--noEmit", "--pretty", "false", "--project", project]
-    const options = { signal: stopping, maxBuffer: Infinity }
+    const options = { signal, maxBuffer: Infinity }
     execFile(process.execPath, args, options, (error, stdout, stderr) => {
       resume(Effect.succeed(error === null ? "" : `${stdout}${stderr}`.trim() || error.message))
     })
@@ -45,9 +44,10 @@ const compilerErrors = (compiler: string, project: string): Effect.Effect<string
  * references a project that does.
  *
  * @param targets - the targets from the command line.
+ * @param signal - ends the compiler.
  * @returns nothing. Fails if the compiler reports errors, or if there is no compiler, `tsconfig.json` or user file.
  */
-export const typeCheck = Effect.fnUntraced(function*(targets: ReadonlyArray<string>) {
+export const typeCheck = Effect.fnUntraced(function*(targets: ReadonlyArray<string>, signal?: AbortSignal) {
   const files = targets.flatMap((target) => fileIn(target).path ?? [])
   if (files.length === 0) {
     return yield* new UsageError("--typecheck requires a model file to type-check; name one")
@@ -71,7 +71,7 @@ export const typeCheck = Effect.fnUntraced(function*(targets: ReadonlyArray<stri
     projects.set(settings.path, compiler)
   }
   for (const [project, compiler] of projects) {
-    const errors = yield* compilerErrors(compiler, project)
+    const errors = yield* compilerErrors(compiler, project, signal)
     if (errors === "") continue
     yield* Console.error(withExportHints(condenseTypeErrors(errors, (file) => readFileSync(file, "utf8"))))
     return yield* new UsageError(

@@ -6,7 +6,8 @@
 import { statSync, watch } from "node:fs"
 import { dirname, join } from "node:path"
 import type { Judged, Outcome } from "../../report/outcome/judgement.ts"
-import { count, nameOf } from "../../report/reporters/text.ts"
+import { nameOf } from "../../report/text/configuration.ts"
+import { count } from "../../report/text/count.ts"
 
 /** Milliseconds that an editor may take to write a file in several steps. */
 const DEBOUNCE_MILLISECONDS = 100

@@ -1,88 +1,21 @@
 /**
- * Stores the command of a search with its checkpoints, and reconstructs it for `touchstone resume`.
+ * Reconstructs the command of a search from its checkpoint, for `touchstone resume`.
  *
  * @module
  */
 import { Effect, Option } from "effect"
-import { readFileSync, statSync } from "node:fs"
-import { basename, dirname, relative, resolve } from "node:path"
-import { pathToFileURL } from "node:url"
-import type { AppliedRules } from "../../../src/model/shipped-rules.ts"
+import { statSync } from "node:fs"
+import { dirname, relative, resolve } from "node:path"
 import { readIdentity } from "../../engine/checkpoint/checkpoint-folder.ts"
 import { RUNNER } from "../../engine/cluster/cluster-search.ts"
-import { digest, optionsIn, PROPERTY, type SearchIdentity } from "../../engine/transfer/identity.ts"
+import { optionsIn, type SearchIdentity } from "../../engine/transfer/identity.ts"
 import type { CheckFlags } from "../check/check-flags.ts"
+import { CONFIGURATION, digestOf, FILE, FOLDER, SET } from "../check/command-identity.ts"
 import { plainCheck } from "../check/plain-check.ts"
 import { fileIn } from "../load/argument.ts"
-import { isOurs } from "../load/known-modules.ts"
-import { loadedFiles } from "../load/module-loader.ts"
-import type { Selected } from "../load/selection.ts"
 import { shellWord } from "../shell-word.ts"
 import { UsageError } from "../usage-error.ts"
 import type { ResumeFlags } from "./resume-flags.ts"
-
-const CONFIGURATION = "the configuration"
-const FOLDER = "the working directory"
-const SET = "--set "
-const FILE = "the file "
-
-const digestOf = (path: string): string => digest(readFileSync(path, "utf8"))
-
-const ownFiles = (): ReadonlyArray<string> => [...loadedFiles].filter((path) => !isOurs(pathToFileURL(path).href))
-
-/** The inputs of a search that only the command line knows: the configuration, constants and the user's files. */
-export const commandIdentity = ({ configuration, suite }: Selected, set: CheckFlags["set"]): SearchIdentity => ({
-  [CONFIGURATION]: `${suite}/${configuration}`,
-  ...Object.fromEntries(Object.entries(set).map(([name, value]) => [SET + name, value])),
-  ...Object.fromEntries(ownFiles().map((path) => [FILE + relative("", path), digestOf(path)])),
-})
-
-/** The search identity stored in a folder. Read errors are left for the search to report. */
-const storedIn = (folder: string): SearchIdentity | undefined => {
-  try {
-    return readIdentity(folder)
-  } catch {
-    return undefined
-  }
-}
-
-/**
- * The command's identity as a checkpoint stores it. Paths depend on the working directory and must not affect it, so if
- * the folder already has a search, files and the configuration keep their stored names.
- */
-export const identityForCheckpoint = (folder: string, given: SearchIdentity): SearchIdentity => {
-  const stored = storedIn(folder)
-  if (stored === undefined) return { ...(ownFiles().length > 0 && { [FOLDER]: process.cwd() }), ...given }
-  const storedFiles = Object.keys(stored).filter((name) => name.startsWith(FILE))
-  const storedName = (name: string, text: string): string => {
-    const namesake = storedFiles.find((file) => basename(file.slice(FILE.length)) === basename(name.slice(FILE.length)))
-    return storedFiles.find((file) => stored[file] === text) ?? (name in stored ? name : namesake ?? name)
-  }
-  const files = Object.entries(given).filter(([name]) => name.startsWith(FILE))
-    .map(([name, text]) => [storedName(name, text), text] as const)
-  const [before = "", now = ""] = [stored[CONFIGURATION], given[CONFIGURATION]]
-  const isSame = before === now || (fileIn(now).wanted !== undefined && fileIn(before).wanted === fileIn(now).wanted)
-  return {
-    // A file that is no longer loaded does not matter if all others are unchanged.
-    ...Object.fromEntries(Object.entries(stored).filter(([name]) => name === FOLDER || name.startsWith(FILE))),
-    ...Object.fromEntries(Object.entries(given).filter(([name]) => !name.startsWith(FILE))),
-    ...Object.fromEntries(files.filter(([name, text]) => stored[name] !== text)),
-    [CONFIGURATION]: isSame ? before : now,
-  }
-}
-
-/**
- * The properties that a shipped configuration has gained since a checkpoint was written. The search resumes without
- * them, because they may be decided only by steps that are already explored.
- */
-export const propertiesAddedSince = (folder: string, { model }: Selected): ReadonlyArray<string> => {
-  const stored = storedIn(folder)
-  if (stored === undefined || ownFiles().length > 0) return []
-  return Object.keys(model.properties).filter((name) => !(PROPERTY + name in stored))
-}
-
-/** Whether a shipped configuration was checked with earlier settings, to which its pinned counts do not apply. */
-export const hasEarlierCounts = ({ release }: AppliedRules): boolean => ownFiles().length === 0 && release !== undefined
 
 /** A folder and its ancestors. */
 const upwards = (folder: string): ReadonlyArray<string> =>

@@ -8,7 +8,8 @@ import { InvalidGhost, InvalidReaction } from "../../../src/model/errors.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { type InstanceValues, instantiate } from "../../../src/system/proof/instance.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
-import { check, CheckFailed } from "../../check/check.ts"
+import { check } from "../../check/check.ts"
+import { CheckFailed } from "../../report/outcome/check-failed.ts"
 import type { Reachability } from "../result.ts"
 
 /** The sizes that are checked before the verdict `proved`. Three is the first at which a majority leaves a name out. */

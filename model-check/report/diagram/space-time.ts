@@ -8,12 +8,10 @@
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, Trace, TraceStep } from "../../../src/model/trace.ts"
 import { partOf, withAffectedMessage } from "../../../src/system/part.ts"
+import type { LaneStatus } from "../../suite-definition/narration.ts"
 import { crashesIn, type End, eventOf, type Flight, flightsOf, isAlive } from "../trace/flight.ts"
 import { stepSentence } from "../trace/step-sentence.ts"
 import { linesBelow, stateEntries } from "../trace/trace.ts"
-
-/** The displayed status of a process: free to proceed, blocked, done, undone (visibly to others), or down. */
-export type LaneStatus = "free" | "waits" | "done" | "undone" | "down"
 
 /** A message in a diagram. */
 export interface Message {

@@ -4,10 +4,10 @@
  * @module
  */
 import type { AnyModel } from "../../../src/model/model.ts"
-import type { CheckFailed } from "../../check/check.ts"
 import type { Report, Verdict } from "../../engine/report.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { type Expected, isFuzzed } from "../../suite-definition/expected.ts"
+import type { CheckFailed } from "./check-failed.ts"
 import { ExitStatus } from "./exit-status.ts"
 
 /**

@@ -113,3 +113,12 @@ export const renderOutcome = <Values, Step>(
     report: { ...texts(found), properties: properties.map(property) },
   }
 }
+
+/** An outcome rendered as text: arguments as one line, and each step as a list of lines. */
+export type TextOutcome = RenderedOutcome<string, ReadonlyArray<string>>
+
+/** The result for a property, rendered as text. */
+export type TextProperty = RenderedProperty<string, ReadonlyArray<string>>
+
+/** A report rendered as text. */
+export type TextReport = RenderedReport<string, ReadonlyArray<string>>

@@ -5,8 +5,10 @@
  */
 import { resolve } from "node:path"
 import { isAsExpected } from "../outcome/judgement.ts"
+import { nameOf } from "../text/configuration.ts"
+import { plain } from "../text/paint.ts"
 import { failureSummary, type Reported } from "./junit.ts"
-import { nameOf, plain, renderedText } from "./text.ts"
+import { renderedText } from "./text.ts"
 
 /** The number of errors that GitHub shows per step. It silently drops the rest. */
 const MAX_ANNOTATIONS = 10

@@ -4,8 +4,11 @@
  * @module
  */
 import { differences, incomplete, isAsExpected } from "../outcome/judgement.ts"
+import type { TextOutcome } from "../outcome/rendered.ts"
+import { nameOf } from "../text/configuration.ts"
 import { escaped } from "../text/markup.ts"
-import { nameOf, plain, renderedText, type TextOutcome } from "./text.ts"
+import { plain } from "../text/paint.ts"
+import { renderedText } from "./text.ts"
 
 /** An outcome, with the error text if its check did not finish. */
 export interface Reported {

@@ -6,10 +6,11 @@
 import { reasonOf } from "../diagnosis/reason.ts"
 import type { Outcome } from "../outcome/judgement.ts"
 import { type Renderer, renderOutcome } from "../outcome/rendered.ts"
+import type { Paint } from "../text/paint.ts"
 import { legibleData } from "../text/string.ts"
 import { showArguments } from "../text/value.ts"
 import { stepLines } from "../trace/trace.ts"
-import { type Paint, renderedErrorText, renderedText } from "./text.ts"
+import { renderedErrorText, renderedText } from "./text.ts"
 
 /** Renders a model's values and traces as text. */
 export const textRenderer: Renderer<string, ReadonlyArray<string>> = {

@@ -6,29 +6,21 @@
 import { ARROWS, playerMarkup, TRACE_SCRIPT, TRACE_STYLE } from "../diagram/space-time-drawing.ts"
 import { type SpaceTime, spaceTimeOf } from "../diagram/space-time.ts"
 import { isAsExpected } from "../outcome/judgement.ts"
-import type { Renderer } from "../outcome/rendered.ts"
+import type { Renderer, TextOutcome, TextProperty } from "../outcome/rendered.ts"
+import { nameOf, showConstants } from "../text/configuration.ts"
+import { count } from "../text/count.ts"
 import { escaped } from "../text/markup.ts"
+import { plain } from "../text/paint.ts"
 import { legible, legibleData } from "../text/string.ts"
 import { failureSummary, type Reported } from "./junit.ts"
-import {
-  belowTrace,
-  count,
-  coverageTable,
-  nameOf,
-  plain,
-  renderedText,
-  showConstants,
-  type TextOutcome,
-  verdictText,
-} from "./text.ts"
+import { belowTrace } from "./property-text.ts"
+import { coverageTable, renderedText, verdictText } from "./text.ts"
 
 /** Extends a renderer so that each trace also has a space-time diagram. */
 export const withDiagrams = <Values, Step>(renderer: Renderer<Values, Step>): Renderer<Values, Step> => ({
   ...renderer,
   trace: (model, trace) => ({ ...renderer.trace(model, trace), diagram: spaceTimeOf(model, trace) }),
 })
-
-type TextProperty = TextOutcome["report"]["properties"][number]
 
 const STYLE = `${TRACE_STYLE}
 body { margin: 24px auto; padding: 0 16px; max-width: 1400px; font: 16px/1.5 system-ui, sans-serif; background: var(--ground); color: var(--ink) }

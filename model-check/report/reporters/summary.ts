@@ -5,7 +5,11 @@
  */
 import type { Report } from "../../engine/report.ts"
 import { isAsExpected, type Judged, type Outcome } from "../outcome/judgement.ts"
-import { columns, count, nameOf, shortened, showConstants, verdictText } from "./text.ts"
+import { nameOf, showConstants } from "../text/configuration.ts"
+import { count } from "../text/count.ts"
+import { shortened } from "../text/string.ts"
+import { columns } from "../text/table.ts"
+import { verdictText } from "./text.ts"
 
 /** Above this number of configurations, the table has one row per suite. */
 const MAX_LISTED = 50

@@ -44,3 +44,11 @@ export const legibleData = <A>(data: A, isOneLine = true): A => {
 /** Formats a string: unquoted if it looks like an identifier, otherwise quoted and escaped. */
 export const showString = (value: string): string =>
   /^[\p{L}_][\p{L}\p{N}_.-]*$/u.test(value) ? value : legible(JSON.stringify(value), true)
+
+/** Truncates text to at most `most` characters. */
+export const shortened = (text: string, most: number): string =>
+  text.length <= most ? text : `${text.slice(0, most - 1)}…`
+
+/** Indents lines by a number of spaces. */
+export const indented = (lines: ReadonlyArray<string>, width: number): ReadonlyArray<string> =>
+  lines.map((line) => " ".repeat(width) + line)

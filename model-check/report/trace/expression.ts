@@ -1,22 +1,13 @@
 /**
- * Trace expressions: functions of the state whose values are printed at each step of a trace.
+ * Evaluates trace expressions at each step of a trace.
  *
  * @module
  */
-import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { isView } from "../../../src/model/variables/collection-view.ts"
 import { evaluator } from "../../engine/step/evaluator.ts"
-
-/**
- * Trace expressions by display name. Each receives the state in the same form as a property does.
- *
- * @category Reports
- */
-export interface Expressions {
-  readonly [name: string]: (state: AnyState) => unknown
-}
+import type { Expressions } from "../../suite-definition/expressions.ts"
 
 /** Copies a value out of a state view into plain data. */
 const detached = (value: unknown): unknown => {

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import type { LaneStatus, Message, SpaceTime } from "../../report/diagram/space-time.ts"
+import type { Message, SpaceTime } from "../../report/diagram/space-time.ts"
+import type { LaneStatus } from "../../suite-definition/narration.ts"
 import type { Actor } from "./actor.ts"
 import type { TracedStep } from "./trace.ts"
 

@@ -1,7 +1,7 @@
 import { Effect, Schema, Stream } from "effect"
 import { expect, it } from "vitest"
 import { checkStream } from "../../../model-check/check/check-stream.ts"
-import { CheckFailed } from "../../../model-check/check/check.ts"
+import { CheckFailed } from "../../../model-check/report/outcome/check-failed.ts"
 import { range, variables } from "../../../src/index.ts"
 
 const { action, always, model } = variables({ n: Schema.Int })

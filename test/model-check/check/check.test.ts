@@ -1,15 +1,8 @@
 import { Cause, Deferred, Effect, Exit, Fiber, Runtime, Schema, Tracer } from "effect"
 import { describe, expect, expectTypeOf, it, vi } from "vitest"
-import {
-  check,
-  CheckFailed,
-  type CheckOptions,
-  graph,
-  GraphTooLarge,
-  MemoryTooSmall,
-  ProgressThrew,
-} from "../../../model-check/check/check.ts"
+import { check, type CheckOptions, graph, GraphTooLarge } from "../../../model-check/check/check.ts"
 import type { Progress, Report } from "../../../model-check/engine/report.ts"
+import { CheckFailed, MemoryTooSmall, ProgressThrew } from "../../../model-check/report/outcome/check-failed.ts"
 import { Paxos, TwoPhase } from "../../../spec/tla/index.ts"
 import { add, type AnyModel, range, record, remove, set, struct, variables } from "../../../src/index.ts"
 import { slow } from "../../support/slow.ts"

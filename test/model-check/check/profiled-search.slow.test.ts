@@ -7,7 +7,8 @@ import { bottleneckAdvice } from "../../../model-check/report/diagnosis/profile.
 import { checkResult } from "../../../model-check/report/reporters/json.ts"
 import { outcomeText } from "../../../model-check/report/reporters/outcome-text.ts"
 import { CheckResult } from "../../../model-check/report/reporters/result-schema.ts"
-import { count, plain } from "../../../model-check/report/reporters/text.ts"
+import { count } from "../../../model-check/report/text/count.ts"
+import { plain } from "../../../model-check/report/text/paint.ts"
 import { TwoPhase } from "../../../spec/tla/two-phase.ts"
 import {
   add,

@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import { Schema as OtherSchema } from "effect-other"
 import { describe, expect, expectTypeOf, it } from "vitest"
-import { showConstants } from "../../../model-check/report/reporters/text.ts"
+import { showConstants } from "../../../model-check/report/text/configuration.ts"
 import { constantOf, type ConstantSchema, type ConstantsOf } from "../../../model-check/suite-definition/constant.ts"
 import { holds as holding, suite, violated } from "../../../model-check/suite-definition/suite.ts"
 import { InvalidDefinition, variables } from "../../../src/index.ts"

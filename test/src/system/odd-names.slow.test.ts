@@ -4,7 +4,7 @@ import { check, type CheckOptions } from "../../../model-check/check/check.ts"
 import { walks } from "../../../model-check/engine/walk/walk.ts"
 import { checkResult } from "../../../model-check/report/reporters/json.ts"
 import { outcomeText } from "../../../model-check/report/reporters/outcome-text.ts"
-import { plain } from "../../../model-check/report/reporters/text.ts"
+import { plain } from "../../../model-check/report/text/paint.ts"
 import {
   type AnyModel,
   emptyHistory,

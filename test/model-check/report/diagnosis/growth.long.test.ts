@@ -2,7 +2,7 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
 import { outcomeText } from "../../../../model-check/report/reporters/outcome-text.ts"
-import { plain } from "../../../../model-check/report/reporters/text.ts"
+import { plain } from "../../../../model-check/report/text/paint.ts"
 import {
   type AnyModel,
   bag,

@@ -10,7 +10,7 @@ import { junit, type Reported } from "../../../../model-check/report/reporters/j
 import { errorText, outcomeText, textRenderer } from "../../../../model-check/report/reporters/outcome-text.ts"
 import { page } from "../../../../model-check/report/reporters/page.ts"
 import { jsonPieces } from "../../../../model-check/report/reporters/result.ts"
-import { plain } from "../../../../model-check/report/reporters/text.ts"
+import { plain } from "../../../../model-check/report/text/paint.ts"
 import { legible, showString } from "../../../../model-check/report/text/string.ts"
 import { type AnyModel, record, variables } from "../../../../src/index.ts"
 

@@ -1,0 +1,101 @@
+/**
+ * Formats the caveats of a verdict: its warnings, remarks and assumptions.
+ *
+ * @module
+ */
+import { describeCorrections, describeRules, hasReducedProfile } from "../../../src/model/shipped-rules.ts"
+import type { Vacuous } from "../../engine/report.ts"
+import type { TextOutcome, TextReport } from "../outcome/rendered.ts"
+import { nameOf } from "../text/configuration.ts"
+import { count } from "../text/count.ts"
+import type { Paint } from "../text/paint.ts"
+
+/** Reports the states outside the constraint. */
+export const outsideLines = ({ outside }: TextReport, paint: Paint): ReadonlyArray<string> => {
+  if (outside === undefined) return []
+  if (outside === 0) return ["  no state is outside the constraint"]
+  const states = outside === 1 ? "1 state outside it was" : `${count(outside)} states outside it were`
+  return [`  ${paint("yellow", `only within the constraint: ${states} checked but not expanded`)}`]
+}
+
+/**
+ * Reports states in which every enabled action stutters; as a warning if a deadlock property counts stuttering as a
+ * step.
+ */
+export const stutteringLines = (
+  { allowStutters, report: { stuttering } }: TextOutcome,
+  paint: Paint,
+): ReadonlyArray<string> => {
+  if (stuttering === 0) return []
+  const text = `${count(stuttering)} ${
+    stuttering === 1 ? "state" : "states"
+  } in which every enabled action only stutters`
+  const allowing = allowStutters.join(", ")
+  return [`  ${allowing === "" ? text : paint("yellow", `warning: ${text}; ${allowing} allows them`)}`]
+}
+
+/** Splits a milestone into its first word, which for a system is the process, and the rest. */
+export const SUBJECT = /^(\S+?)(:?) (.*)$/
+
+/** Merges milestones that differ only in their process: `rm1, rm2 receives Abort`. */
+export const grouped = (milestones: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const subjects = new Map<string, Array<string>>()
+  for (const milestone of milestones) {
+    const [, subject = milestone, colon = "", does = ""] = SUBJECT.exec(milestone) ?? []
+    const predicate = does === "" ? "" : `${colon} ${does}`
+    subjects.set(predicate, [...subjects.get(predicate) ?? [], subject])
+  }
+  return Array.from(subjects, ([predicate, of]) => `${of.join(", ")}${predicate}`)
+}
+
+/** Vacuity warnings: one line per property or callback, one for actions never enabled, and one for other milestones. */
+export const vacuousLines = ({ vacuous = [] }: TextReport, paint: Paint): ReadonlyArray<string> => {
+  // Generated faults and the handlers of shipped protocols would bury the warnings about the user's own code.
+  const names = (kind: Vacuous["kind"]) =>
+    vacuous.flatMap((about) => about.kind === kind && !about.mayBe ? [about.name] : [])
+  const [actions, milestones] = [names("action"), names("milestone")]
+  return [
+    ...vacuous.filter(({ kind }) => kind === "property").map(({ name, reason }) => `${name} is vacuous: ${reason}`),
+    ...vacuous.flatMap(({ callback, reason }) =>
+      callback === undefined ? [] : [`${callback} never succeeds: ${reason}`]
+    ),
+    ...(actions.length === 0 ? [] : [`never enabled: ${actions.join(", ")}`]),
+    ...(milestones.length === 0 ? [] : [`never happens: ${grouped(milestones).join("; ")}`]),
+  ].map((line) => `  ${paint("yellow", `warning: ${line}`)}`)
+}
+
+/** Warns of the `reachable` properties that no walk reached, unless a violation ended the run early. */
+export const unreachedLines = ({ properties, verdict }: TextReport, paint: Paint): ReadonlyArray<string> => {
+  const names = properties.filter(({ reachedBy }) => reachedBy === 0).map(({ name }) => name)
+  if (names.length === 0 || verdict === "violated") return []
+  return [`  ${paint("yellow", `warning: no walk reached ${names.join(", ")}; try more --walks or a larger --depth`)}`]
+}
+
+/** The remarks of a report, one per line. */
+export const remarkLines = ({ remarks = [] }: TextReport): ReadonlyArray<string> =>
+  grouped(remarks).map((remark) => `  ${remark}`)
+
+/** The assumptions on which the verdicts depend. */
+export const assumptionLines = ({ assumptions = [] }: TextReport): ReadonlyArray<string> =>
+  assumptions.map(({ description, kind }) => `  assumes (${kind}): ${description}`)
+
+/** The rules that differ from a deployment's, and the corrections for which a checkpoint was searched again. */
+export const ruleLines = (report: TextReport): ReadonlyArray<string> =>
+  [...describeCorrections(report), ...describeRules(report)].map((line) => `  ${line}`)
+
+/**
+ * Formats the warnings of one configuration (vacuity, stuttering states, remarks, assumptions); `undefined` if it has
+ * no warning.
+ */
+export const renderedWarnings = (outcome: TextOutcome, paint: Paint): string | undefined => {
+  const lines = [
+    ...(outcome.allowStutters.length > 0 ? stutteringLines(outcome, paint) : []),
+    ...vacuousLines(outcome.report, paint),
+    ...unreachedLines(outcome.report, paint),
+    ...remarkLines(outcome.report),
+    ...(outcome.report.rules?.some(hasReducedProfile) ? ruleLines(outcome.report) : []),
+    // The bounds of a system alone are no reason to single it out: its definition states them.
+    ...(outcome.report.assumptions?.some(({ kind }) => kind !== "bound") ? assumptionLines(outcome.report) : []),
+  ]
+  return lines.length === 0 ? undefined : [paint("bold", nameOf(outcome)), ...lines, ""].join("\n")
+}

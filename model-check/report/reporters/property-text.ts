@@ -1,0 +1,83 @@
+/**
+ * Formats the verdict of a property, with its trace and the explanation of that trace.
+ *
+ * @module
+ */
+import type { TextOutcome, TextProperty, TextReport } from "../outcome/rendered.ts"
+import { count, counted } from "../text/count.ts"
+import type { Paint } from "../text/paint.ts"
+import { indented, shortened } from "../text/string.ts"
+import { fairnessLines } from "../trace/lasso-text.ts"
+
+/** The level of detail of a text report. */
+export interface TextOptions {
+  /** Whether to print witness traces and action coverage. */
+  readonly detailed?: boolean
+  /** The maximum length of a trace line; longer lines are truncated. */
+  readonly longest?: number
+  /** Whether to omit traces and their explanations. */
+  readonly untraced?: boolean
+}
+
+/** Explains the last state of a counterexample, or states that no witness exists. */
+export const violationLines = (
+  { kind, reason, trace, verdict }: TextProperty,
+  { stuttering }: TextReport,
+): ReadonlyArray<string> => {
+  if (verdict !== "violated") return []
+  if (trace === undefined) return ["no reachable state satisfies it"]
+  if (kind === "deadlockFree") {
+    const end = stuttering === 0
+      ? "no action is enabled in the last state"
+      : "no action changes anything in the last state"
+    return [reason === undefined ? end : `${end}, and ${reason}`]
+  }
+  const why = reason === undefined ? "" : `: ${reason}`
+  if (kind !== "refines" || trace.loop !== undefined) return reason === undefined ? [] : [reason]
+  return [
+    trace?.steps.length === 1
+      ? `under the refinement mapping, this is not an initial state of the abstract model${why}`
+      : `under the refinement mapping, the last step is not a step of the abstract model${why}`,
+  ]
+}
+
+/** The trace lines to show for a property. Witness traces appear only in a detailed report. */
+export const shownSteps = (
+  { trace, verdict }: TextProperty,
+  { detailed, untraced }: TextOptions,
+): ReadonlyArray<string> =>
+  trace !== undefined && untraced !== true && (verdict !== "holds" || detailed === true) ? trace.steps.flat() : []
+
+/** The lines below the trace of a property: why the trace decides it, and how to reproduce a random walk. */
+export const belowTrace = (
+  property: TextProperty,
+  report: TextReport,
+  maxListed?: number,
+): ReadonlyArray<string> => [
+  ...violationLines(property, report),
+  ...fairnessLines(property.fairness ?? [], maxListed).map((line) => `  ${line}`),
+  ...(property.replay === undefined ? [] : [`reproduce with: --search walk --replay ${property.replay.join()}`]),
+]
+
+/** Formats the verdict of a property, with its trace. */
+export const propertyLines = (
+  property: TextProperty,
+  { expected, report }: TextOutcome,
+  paint: Paint,
+  options: TextOptions = {},
+): ReadonlyArray<string> => {
+  const { kind, name, parameters: args = "", reachedBy, trace, verdict } = property
+  const { longest = Infinity } = options
+  const wanted = expected.verdict === "violated" && expected.property === name
+  const style = verdict === "incomplete" ? "yellow" : (verdict === "violated") === wanted ? "green" : "red"
+  const length = trace === undefined ? "" : `, ${counted(trace.steps.length - 1, "step")}`
+  const reached = reachedBy === undefined
+    ? ""
+    : `, reached by ${count(reachedBy)} of ${counted(report.walks ?? 0, "walk")}`
+  const shown = shownSteps(property, options).map((line) => shortened(line, longest))
+  return [
+    `  ${paint(style, verdict.padEnd(10))} ${name} (${kind}${args && ` for ${args}`}${length}${reached})`,
+    ...indented(shown, 4).map((line) => line.startsWith("     ") ? paint("dim", line) : line),
+    ...(shown.length > 0 || trace === undefined ? indented(belowTrace(property, report), 4) : []),
+  ]
+}
