@@ -63,7 +63,7 @@ export const checkpointMutants = [
   {
     name: "checkpoints: elements that are gone bring no instances",
     file: RESUME,
-    from: "layout.element(slot, revived(element, layout.slots[slot] as Slot))",
+    from: "layout.element(slot, revived(element, layout.slots[slot]))",
     to: "void [slot, element, revived]",
   },
   {

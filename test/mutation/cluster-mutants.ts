@@ -16,14 +16,14 @@ export const clusterMutants = [
   mutant(
     "an initial state is new to all runners",
     SET,
-    "if (this.#ownerOf(batch.lo[0] as number) === this.#self) ",
+    "if (this.#ownerOf(batch.lo[0]) === this.#self) ",
     "if (this.#self >= 0) ",
   ),
   mutant(
     "the bits of an answer are those of its first byte",
     SET,
-    "(fresh[at >> 3] as number) >> (at & 7)",
-    "(fresh[at >> 3] as number)",
+    "fresh[at >> 3] >> (at & 7)",
+    "fresh[at >> 3]",
   ),
   mutant(
     "discovered states are not recorded for a checkpoint",

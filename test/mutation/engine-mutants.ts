@@ -50,14 +50,14 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "layout: the old place of a moved field is not cleared",
     file: "state/layout.ts",
-    from: "for (const { mask, shift, word } of moved) (target[targetBase + word] as number) &= ~(mask << shift)",
+    from: "for (const { mask, shift, word } of moved) target[targetBase + word] &= ~(mask << shift)",
     to: "",
   },
   {
     name: "layout: keys are not copied when a field widens",
     file: "state/layout.ts",
     from:
-      "    this.keyLo.copyWithin(this.keyBase[field] as number, keys, keys + before)\n    this.keyHi.copyWithin(this.keyBase[field] as number, keys, keys + before)\n",
+      "    this.keyLo.copyWithin(this.keyBase[field], keys, keys + before)\n    this.keyHi.copyWithin(this.keyBase[field], keys, keys + before)\n",
     to: "",
   },
   {
@@ -69,8 +69,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "layout: one place too few is given to a field that widens",
     file: "state/layout.ts",
-    from: "const bits = this.#bits[field] as number\n      const free",
-    to: "const bits = Math.max(1, (this.#bits[field] as number) - (this.mask[field] === 0 ? 0 : 1))\n      const free",
+    from: "const bits = this.#bits[field]\n      const free",
+    to: "const bits = Math.max(1, this.#bits[field] - (this.mask[field] === 0 ? 0 : 1))\n      const free",
   },
   {
     name: "frontier: the current page is not moved",
@@ -243,7 +243,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "gates: several copies are one",
     file: "step/gates.ts",
-    from: "        bits &= ~(copies << (shift[field] as number))\n",
+    from: "        bits &= ~(copies << shift[field])\n",
     to: "        bits &= bits - 1\n",
   },
   {
@@ -309,7 +309,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "visited set: numbers are lost when it grows",
     file: "state/visited-set.ts",
-    from: "(numbers as Int32Array)[from >> 1] as number",
+    from: "(numbers as Int32Array)[from >> 1]",
     to: "0",
   },
   {
@@ -450,14 +450,14 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "steps: wide predicates are not touched",
     file: "check/step-table.ts",
-    from: "touches ||= this.#wide?.has(writes[at] as number) ?? false",
+    from: "touches ||= this.#wide?.has(writes[at]) ?? false",
     to: "touches ||= false",
   },
   {
     name: "steps: the writes of an outcome are ignored",
     file: "check/step-table.ts",
-    from: "if (fields.has(writes[at] as number)) selection.push",
-    to: "if (fields.has(writes[at] as number) && at > 2) selection.push",
+    from: "if (fields.has(writes[at])) selection.push",
+    to: "if (fields.has(writes[at]) && at > 2) selection.push",
   },
   {
     name: "refinement: tables are kept when the step's tree reads more",
@@ -546,8 +546,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "layout: learns only one number of the interner",
     file: "state/layout.ts",
-    from: "while ((this.#known[field] as number) <= number) this.#learn(slot, field)",
-    to: "if ((this.#known[field] as number) <= number) this.#learn(slot, field)",
+    from: "while (this.#known[field] <= number) this.#learn(slot, field)",
+    to: "if (this.#known[field] <= number) this.#learn(slot, field)",
   },
   {
     name: "step table: a state's cached results count as true in the next walk",

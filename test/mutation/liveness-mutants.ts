@@ -23,7 +23,7 @@ export const livenessMutants = [
   {
     name: "liveness: the kernel reports no back edges",
     file: "explore/kernel-driver.ts",
-    from: "if (found[index] !== FRESH) liveness.leads(parent, found[index] as number)",
+    from: "if (found[index] !== FRESH) liveness.leads(parent, found[index])",
     to: "if (found[index] !== FRESH) continue",
   },
   {
@@ -107,8 +107,8 @@ export const livenessMutants = [
   {
     name: "liveness: low links are not propagated to the parent",
     file: COMPONENTS,
-    from: "this.#low[before] = Math.min(this.#low[before] as number, low)",
-    to: "this.#low[before] = this.#low[before] as number",
+    from: "this.#low[before] = Math.min(this.#low[before], low)",
+    to: "this.#low[before] = this.#low[before]",
   },
   {
     name: "liveness: a component needs no accepting state",
@@ -227,19 +227,19 @@ export const livenessMutants = [
   {
     name: "liveness: fair steps that reach the goal are dropped",
     file: ESCAPES,
-    from: "if (stays || (this.#obligations.roles[role] as Role).enables.length > 0)",
+    from: "if (stays || this.#obligations.roles[role].enables.length > 0)",
     to: "if (stays)",
   },
   {
     name: "liveness: the last state has no steps",
     file: GRAPH,
-    from: "starts[source + 1] as number : this.#steps",
-    to: "starts[source + 1] as number : starts[source] as number",
+    from: "starts[source + 1] : this.#steps",
+    to: "starts[source + 1] : starts[source]",
   },
   {
     name: "liveness: ranks in the graph restart with each word",
     file: GRAPH,
-    from: "return (this.#prefixCounts[word] as number) + popCount(",
+    from: "return this.#prefixCounts[word] + popCount(",
     to: "return popCount(",
   },
   {
@@ -251,13 +251,13 @@ export const livenessMutants = [
   {
     name: "liveness: steps out of states of another class count as listed",
     file: "step/recent.ts",
-    from: "saltLo = classOf(words[record * stride + NUMBER] as number)",
+    from: "saltLo = classOf(words[record * stride + NUMBER])",
     to: "saltLo = 0",
   },
   {
     name: "liveness: steps out of states of another depth count as listed",
     file: "step/recent.ts",
-    from: "        saltHi = words[record * stride + DEPTH] as number\n",
+    from: "        saltHi = words[record * stride + DEPTH]\n",
     to: "",
   },
   {

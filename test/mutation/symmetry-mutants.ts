@@ -14,13 +14,13 @@ export const symmetryMutants = [
   {
     name: "symmetry: a resumed run keeps the read whose choice has changed",
     file: "reduce/permuted-run.ts",
-    from: "trail[end + DEPTH]! <= shared",
-    to: "trail[end + DEPTH]! <= shared + 1",
+    from: "trail[end + DEPTH] <= shared",
+    to: "trail[end + DEPTH] <= shared + 1",
   },
   {
     name: "symmetry: a resumed run does not show the reads that it skips",
     file: "reduce/permuted-run.ts",
-    from: "      this.#show(trail[end + READ]!, trail[end + NUMBER]!)\n",
+    from: "      this.#show(trail[end + READ], trail[end + NUMBER])\n",
     to: "",
   },
   {
@@ -152,8 +152,8 @@ export const symmetryMutants = [
   {
     name: "symmetry: a word keeps its id when its layout changes",
     file: OCCURRENCES,
-    from: "return isSame ? this.#wordIds[at] as number : ++this.#lastWordId",
-    to: "return isSame ? this.#wordIds[at] as number : at + 1",
+    from: "return isSame ? this.#wordIds[at] : ++this.#lastWordId",
+    to: "return isSame ? this.#wordIds[at] : at + 1",
   },
   {
     name: "symmetry: the delta cache ignores the content's number",

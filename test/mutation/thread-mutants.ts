@@ -60,7 +60,7 @@ export const threadMutants = [
   {
     name: "threads: the table is looked up as if it had not grown",
     file: SET,
-    from: "const shift = 32 - (words[Word.log2] as number)",
+    from: "const shift = 32 - words[Word.log2]",
     to: "const shift = 31",
   },
   {
