@@ -7,7 +7,7 @@
 import { Cause, Exit, Schema, SchemaAST } from "effect"
 import { closestMatch } from "leven"
 import { InvalidDefinition } from "../../src/model/errors.ts"
-import { rejectForeignSchema } from "../../src/model/validation/foreign-schema.ts"
+import { rejectForeignSchema } from "../../src/model/values/foreign-schema.ts"
 
 const Single = Schema.Union([Schema.Finite, Schema.Boolean, Schema.String])
 

@@ -21,7 +21,7 @@ import {
 } from "../../src/index.ts"
 import { untyped } from "../../src/system/process/machine.ts"
 import type { AnyProcess, Fields, Next } from "../../src/system/process/process.ts"
-import { derivedProcess } from "../../src/system/rules/with-settings.ts"
+import { derivedProcess } from "../../src/system/process/with-settings.ts"
 
 /** Untyped command constructors, for processes whose types the compiler does not know. */
 export const { cancelTimer, due, next, reply, send, setTimer } = untyped

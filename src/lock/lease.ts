@@ -12,7 +12,7 @@
 import { Data } from "effect"
 import { range } from "../model/variables/domain.ts"
 import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
-import { wholeTicks } from "../system/environment/ticks.ts"
+import { wholeTicks } from "../system/process/ticks.ts"
 
 /**
  * The duration of a lease at the server, and the term for which a client relies on it.

@@ -14,6 +14,7 @@ import type {
   Each,
   ParametersOf,
 } from "./actions/action.ts"
+import { validateParameters } from "./actions/parameter.ts"
 import type { Exact, Returnable, Returned } from "./actions/returned.ts"
 import { type Sequence, sequenceOf } from "./actions/sequence.ts"
 import { InvalidDefinition } from "./errors.ts"
@@ -24,7 +25,7 @@ import { type LivenessLanguage, livenessLanguage } from "./properties/liveness.t
 import type { Always, DeadlockFree, FaultsOnly, Reachable, Step, Stutters } from "./properties/property.ts"
 import { symmetricIn } from "./reduction/symmetric.ts"
 import { systemPartsOf } from "./system-parts.ts"
-import { isRecord, ModelTypeId, validateParameters, withKnownKeys } from "./validation/definition.ts"
+import { isRecord, ModelTypeId, withKnownKeys } from "./validation/definition.ts"
 import { show } from "./values/show.ts"
 import type {
   ElementOf,

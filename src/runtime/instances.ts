@@ -429,7 +429,7 @@ export class Instances {
 
   /** @param now - the clock reading, which is constant throughout a step. */
   #reaction({ state, timers }: Instance, event: Event, from: string, now = this.#world.now()): Reaction<any> {
-    const read = () => this.#isTimed ? now : rejectClockRead(this.#name, event, this.#clock)
+    const read = () => this.#isTimed ? now : rejectClockRead(this.#name, event, this.#clock !== undefined)
     const context: MessageContext = {
       from,
       get now() {

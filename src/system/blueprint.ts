@@ -15,9 +15,9 @@ import { enumerate } from "../model/variables/domain.ts"
 import { effectsOf } from "./compile/effects.ts"
 import { mayBreak, validateLinkEnds } from "./environment/breakable.ts"
 import { type Clock, clock as clockOf, type PlannedClock } from "./environment/clock.ts"
+import { type Detector, detector as detectorOf, type DetectorKind } from "./environment/detector.ts"
 import type { AnyNetwork } from "./environment/network.ts"
 import type { Budget } from "./faults/budget.ts"
-import { type Detector, detector as detectorOf, type DetectorKind } from "./faults/detector.ts"
 import { groupBudgets } from "./faults/fault-group.ts"
 import { type Faults, plan as planned, type PlannedFault } from "./faults/fault.ts"
 import { type Ghosts, ghostsOf, type ProcessGhost } from "./process/ghost.ts"
@@ -214,7 +214,7 @@ const probe = (plan: Planned, name: string, process: AnyProcess, impurities: Map
       const reaction = reactionOf(name, process, state, event, {
         from: event._tag === "Closed" ? event.from : name,
         get now() {
-          return clock?.horizon === undefined ? rejectClockRead(name, event, clock) : 0
+          return clock?.horizon === undefined ? rejectClockRead(name, event, clock !== undefined) : 0
         },
         isDue: () => false,
       })

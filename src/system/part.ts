@@ -6,8 +6,8 @@
 import type { PlainState, TraceStep } from "../model/trace.ts"
 import type { Timer } from "./environment/clock.ts"
 import { type Aged, type AgedEnvelope, type Channel, channelName, type Envelope } from "./environment/network.ts"
-import type { Unforced } from "./faults/unforced.ts"
 import type { Reply, Tagged } from "./process/process.ts"
+import type { Unforced } from "./process/unforced.ts"
 
 /** A part of a system's state other than the states of its processes. */
 export type Part = Envelope | AgedEnvelope | Aged | Channel | Timer | Reply | Unforced

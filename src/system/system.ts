@@ -81,7 +81,6 @@ import { dependsOnProgress, retainsDelivered } from "./environment/delivery-trac
 import type { Aged, AgedEnvelope, AnyNetwork, Channel, Envelope } from "./environment/network.ts"
 import type { Budget } from "./faults/budget.ts"
 import type { BudgetName, Fault, Status } from "./faults/fault.ts"
-import type { Unforced } from "./faults/unforced.ts"
 import { warnOfDiscarded } from "./process/discarded-commands.ts"
 import type { Ghosts } from "./process/ghost.ts"
 import { withoutAliases } from "./process/input-alias.ts"
@@ -96,10 +95,11 @@ import type {
   TimerOf,
   UnforcedOf,
 } from "./process/process.ts"
-import { RebuiltSystems } from "./rules/rebuilt-systems.ts"
-import { underRedelivery } from "./rules/redelivery.ts"
-import { Redirection } from "./rules/redirection.ts"
-import { correctionsOf, earlierProcessesOf, rulesOf, settingsIn } from "./rules/system-rules.ts"
+import type { Unforced } from "./process/unforced.ts"
+import { RebuiltSystems } from "./rebuild/rebuilt-systems.ts"
+import { underRedelivery } from "./rebuild/redelivery.ts"
+import { Redirection } from "./rebuild/redirection.ts"
+import { correctionsOf, earlierProcessesOf, rulesOf, settingsIn } from "./rebuild/system-rules.ts"
 import { withAlike } from "./symmetric-alias.ts"
 
 type ProcessNames<L extends Processes> = L[number]["name"]

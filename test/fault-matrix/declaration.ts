@@ -11,7 +11,7 @@ import type { AnyModel, Faults, Network, Properties } from "../../src/index.ts"
 import type { AnyState } from "../../src/model/actions/action.ts"
 import type { SystemDefinition } from "../../src/system/blueprint.ts"
 import type { Order } from "../../src/system/environment/network.ts"
-import type { Ticks } from "../../src/system/environment/ticks.ts"
+import type { Ticks } from "../../src/system/process/ticks.ts"
 
 /** The faults of one cell, in the form that a system's constructor takes. */
 export interface Environment {

@@ -9,7 +9,7 @@
  * @module
  */
 import { UnencodableValue } from "../../../src/model/errors.ts"
-import { VIEW } from "../../../src/model/variables/collection-view.ts"
+import { VIEW } from "../../../src/model/values/collection-view.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { isUnchanged, snapshot } from "../state/snapshot.ts"

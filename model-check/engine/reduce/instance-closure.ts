@@ -11,8 +11,8 @@
  * @module
  */
 import type { DependentParameters, Each, Parameters } from "../../../src/model/actions/action.ts"
+import { isEach, isParameter } from "../../../src/model/actions/parameter.ts"
 import { isModelError, NotSymmetric } from "../../../src/model/errors.ts"
-import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { enumerate } from "../../../src/model/variables/domain.ts"

@@ -7,10 +7,10 @@
  * @module
  */
 import type { DependentParameters } from "../../../src/model/actions/action.ts"
+import { isEach } from "../../../src/model/actions/parameter.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { Obsolescence } from "../../../src/model/reduction/obsolescence.ts"
-import { isEach } from "../../../src/model/validation/definition.ts"
 import type { CallCache } from "../memo/call-cache.ts"
 import { bind } from "../step/bindings.ts"
 import type { TableListener } from "./obsolete-table.ts"

@@ -5,9 +5,9 @@
  * @module
  */
 import type { DependentParameters, Each, Parameter, Parameters } from "../../../src/model/actions/action.ts"
+import { isEach, isParameter } from "../../../src/model/actions/parameter.ts"
 import { DomainNotEnumerable, InvalidDefinition, isModelError, type ModelCall } from "../../../src/model/errors.ts"
 import { userLocationOf } from "../../../src/model/user-code.ts"
-import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { enumerate } from "../../../src/model/variables/domain.ts"

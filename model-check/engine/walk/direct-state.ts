@@ -8,10 +8,10 @@
  */
 import { isSequence, SEQUENCE } from "../../../src/model/actions/sequence.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
+import { VIEW } from "../../../src/model/values/collection-view.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { isSameInOrder } from "../../../src/model/values/insertion-order.ts"
 import { isPlain } from "../../../src/model/values/plain.ts"
-import { VIEW } from "../../../src/model/variables/collection-view.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { declared, type Path } from "../memo/views.ts"
 import { snapshot } from "../state/snapshot.ts"

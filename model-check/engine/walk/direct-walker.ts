@@ -10,11 +10,11 @@
  * @module
  */
 import type { Action, DependentParameters, Each } from "../../../src/model/actions/action.ts"
+import { isEach, isParameter } from "../../../src/model/actions/parameter.ts"
 import { FAULT, MILESTONES, type Update } from "../../../src/model/actions/update.ts"
 import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { StateProperty, StepProperty } from "../../../src/model/properties/property.ts"
-import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
 import type { Layout } from "../state/layout.ts"
 import { bind, type Bound } from "../step/bindings.ts"
 import { admitCaught } from "../step/caught-errors.ts"

@@ -12,8 +12,8 @@
  */
 import { linearizeJointly } from "../../../src/history/joint-registers.ts"
 import { WitnessSearch } from "../../../src/history/witness.ts"
-import { components, digraph } from "../transactions/cycle.ts"
 import type { Criterion, JudgedObject, Threads } from "./consistency.ts"
+import { components, digraph } from "./cycle.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { type HistoryCheck, searchPartitions } from "./partition-search.ts"
 import { type Listing, listingsOf, tiesIn, withoutTies } from "./program-order.ts"

@@ -5,11 +5,11 @@
  * @module
  */
 import { Data, Option, Schema } from "effect"
+import { isEach, isParameter } from "../../../src/model/actions/parameter.ts"
 import { migrateLogged } from "../../../src/model/log-migration.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
-import { isEach, isParameter } from "../../../src/model/validation/definition.ts"
 import { typoCandidates } from "../../../src/model/validation/nearest.ts"
 import { isPlain } from "../../../src/model/values/plain.ts"
 import { show } from "../../../src/model/values/show.ts"

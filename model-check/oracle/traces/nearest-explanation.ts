@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isEach } from "../../../src/model/validation/definition.ts"
+import { isEach } from "../../../src/model/actions/parameter.ts"
 import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/step/compiled-model.ts"
 import type { Instance } from "../../engine/step/transitions.ts"
 import { readOf } from "../../report/diagnosis/reason.ts"

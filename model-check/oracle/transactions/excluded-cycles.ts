@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { components, type Digraph, digraph, shortCycles } from "./cycle.ts"
+import { components, type Digraph, digraph, shortCycles } from "../histories/cycle.ts"
 import type { Dependency, DependencyGraph, DependencyKind } from "./dependency-graph.ts"
 import type { IsolationLevel } from "./isolation-level.ts"
 

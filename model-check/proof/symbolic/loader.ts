@@ -25,9 +25,7 @@ const FOLLOWED: ReadonlySet<string> = new Set([
   STAND_IN,
   own("model-check/touchstone"),
   ...MACHINES,
-  ...["process/process", "faults/budget", "environment/ticks", "composition/role"].map((name) =>
-    own(`src/system/${name}`)
-  ),
+  ...["process/process", "process/ticks", "faults/budget", "composition/role"].map((name) => own(`src/system/${name}`)),
 ])
 
 const withoutQuery = (url: string): string => url.replace(/[?#].*/, "")

@@ -5,7 +5,7 @@
  */
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
-import { isView } from "../../../src/model/variables/collection-view.ts"
+import { isView } from "../../../src/model/values/collection-view.ts"
 import { evaluator } from "../../engine/step/evaluator.ts"
 import type { Expressions } from "../../suite-definition/expressions.ts"
 

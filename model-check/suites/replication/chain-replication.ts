@@ -33,6 +33,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { restricted } from "../restriction.ts"
 import { type Change, mapCommands, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { chainReplicationPage } from "./chain-replication.page.ts"
@@ -49,7 +50,6 @@ import {
   leaderFailsAfterJoin,
   objectOf,
   requestsOf,
-  restricted,
   retries,
   reusesNumbers,
   serviceFeatures,

@@ -46,6 +46,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { restricted } from "../restriction.ts"
 import { without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { withDeafServer } from "./deaf-server.ts"
@@ -63,7 +64,6 @@ import {
   leaderFailsAfterJoin,
   objectOf,
   requestsOf,
-  restricted,
   retries,
   reusesNumbers,
   serviceFeatures,

@@ -6,7 +6,6 @@
  */
 import { Schema } from "effect"
 import {
-  type AnyModel,
   type Faults,
   ghost,
   type GhostStep,
@@ -14,11 +13,11 @@ import {
   range,
   register,
   type SequentialObject,
-  variant,
 } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import { withChunkedTransfer } from "../../../src/replication/chunked-transfer.ts"
 import type { ServiceRequests, SessionLimit } from "../../../src/replication/index.ts"
+import { restricted } from "../restriction.ts"
 import { type Change, type HandlerOverride, next } from "../sabotage.ts"
 
 /** The object and the requests of a configuration. */
@@ -140,22 +139,6 @@ export const everyPair = (...names: ReadonlyArray<string>): ReadonlyArray<string
   const groups = [0, 1, 2, 3].map((group) => names.filter((_, index) => index % 4 === group))
   return groups.flatMap((first, index) => groups.slice(index + 1).map((second) => [...first, ...second].join(" + ")))
 }
-
-/** A model restricted to the steps that `allows` accepts. Reports state the `assumption`. */
-export const restricted =
-  (assumption: string, allows: (action: string, s: AnyState, args: any) => boolean) => (model: AnyModel): AnyModel =>
-    variant(model, `${model.name}, restricted`, () => ({
-      assumption,
-      actions: Object.fromEntries(
-        Object.entries(model.actions).map(([name, action]) => [name, {
-          ...action,
-          run: (s: AnyState, args: any) => {
-            const update = action.run(s, args)
-            return update && allows(name, s, args) && update
-          },
-        }]),
-      ),
-    }))
 
 /** s2 joins s1, which then stops or restarts. No protocol can survive an earlier failure of the only copy. */
 export const leaderFailsAfterJoin = {

@@ -7,8 +7,8 @@ import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
+import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
-import { withSettings } from "../../system/rules/with-settings.ts"
 import { Acceptances, inBallot, PaxosCommitMessage, type PaxosCommitRoles, Values } from "./message.ts"
 
 /**

@@ -5,10 +5,10 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
-import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { wholeTicks } from "../../system/process/ticks.ts"
 import { LockPhase } from "../phase.ts"
 import { FencedLeaseMessage } from "./message.ts"
 

@@ -4,8 +4,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { wholeTicks } from "../../system/environment/ticks.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
+import { wholeTicks } from "../../system/process/ticks.ts"
 import { FencedLeaseMessage } from "./message.ts"
 
 /**

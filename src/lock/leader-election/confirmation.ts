@@ -4,7 +4,7 @@
  * @module
  */
 import { type Clock, clock as clockOf } from "../../system/environment/clock.ts"
-import type { Ticks } from "../../system/environment/ticks.ts"
+import type { Ticks } from "../../system/process/ticks.ts"
 import { minLease } from "../lease.ts"
 import type { ElectionLease } from "./candidate.ts"
 

@@ -6,7 +6,7 @@
 import { Data } from "effect"
 import { type Clock, clock as clockOf } from "../../system/environment/clock.ts"
 import type { Network, Order } from "../../system/environment/network.ts"
-import type { Ticks } from "../../system/environment/ticks.ts"
+import type { Ticks } from "../../system/process/ticks.ts"
 import type { ElectionLease } from "./candidate.ts"
 
 /**

@@ -5,12 +5,12 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
-import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { type AnyProcess, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { wholeTicks } from "../../system/process/ticks.ts"
+import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
-import { withSettings } from "../../system/rules/with-settings.ts"
 import { LockPhase } from "../phase.ts"
 import { PessimisticLockMessage } from "./message.ts"
 

@@ -4,10 +4,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { wholeTicks } from "../../system/environment/ticks.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { andThen, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { wholeTicks } from "../../system/process/ticks.ts"
 import { LockPhase } from "../phase.ts"
 import { RedlockMessage } from "./message.ts"
 

@@ -4,10 +4,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { wholeTicks } from "../../system/environment/ticks.ts"
 import { recoveringWithin } from "../../system/process/data-loss.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
+import { wholeTicks } from "../../system/process/ticks.ts"
 import { RedlockMessage } from "./message.ts"
 
 /**

@@ -7,8 +7,8 @@ import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { type AnyProcess, defer, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
-import { withSettings } from "../../system/rules/with-settings.ts"
 import { ReplicatedLockMessage } from "./message.ts"
 
 /**

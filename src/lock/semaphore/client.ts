@@ -4,9 +4,9 @@
  * @module
  */
 import { Schema } from "effect"
-import { wholeTicks } from "../../system/environment/ticks.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
+import { wholeTicks } from "../../system/process/ticks.ts"
 import { LockPhase } from "../phase.ts"
 import { SharedLockMessage, type SharedLockMode } from "./message.ts"
 

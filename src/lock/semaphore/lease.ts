@@ -4,7 +4,7 @@
  * @module
  */
 import { type Clock, clock as clockOf } from "../../system/environment/clock.ts"
-import { type Ticks, ticks, wholeTicks } from "../../system/environment/ticks.ts"
+import { type Ticks, ticks, wholeTicks } from "../../system/process/ticks.ts"
 import { type Lease, LeaseTooShort, minLease } from "../lease.ts"
 
 /**

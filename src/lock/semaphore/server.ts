@@ -4,11 +4,11 @@
  * @module
  */
 import { Schema } from "effect"
-import { wholeTicks } from "../../system/environment/ticks.ts"
 import { andThen, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { wholeTicks } from "../../system/process/ticks.ts"
+import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
-import { withSettings } from "../../system/rules/with-settings.ts"
 import { SharedLockMessage, SharedLockMode } from "./message.ts"
 
 const SharedRequest = Schema.Struct({ client: Schema.String, request: Schema.Int, mode: SharedLockMode })

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { DidYouMean, Missing } from "../validation/missing-name.ts"
 import type {
   BagOf,
   FiniteSet,
@@ -15,7 +16,6 @@ import type {
   Update,
   Value,
 } from "../variables/variable.ts"
-import type { DidYouMean, Missing } from "./missing-name.ts"
 import type { Sequence } from "./sequence.ts"
 
 /** The keys of `V` that the key `k` of an update denotes. A numeric key may be a string; a computed key denotes all. */

@@ -15,8 +15,8 @@
  * @module
  */
 import type { AnyState, Arguments, DependentParameters, ParametersOf } from "../actions/action.ts"
+import { isEach, isParameter } from "../actions/parameter.ts"
 import { InvalidDefinition } from "../errors.ts"
-import { isEach, isParameter } from "../validation/definition.ts"
 import type { State, Variables } from "../variables/variable.ts"
 
 /**

@@ -4,9 +4,9 @@
  * @module
  */
 import type { AnyState } from "../actions/action.ts"
+import { isView, VIEW } from "../values/collection-view.ts"
 import { encode } from "../values/encoding.ts"
 import { isPlain } from "../values/plain.ts"
-import { isView, VIEW } from "../variables/collection-view.ts"
 import type { FiniteSet } from "../variables/variable.ts"
 import type { Scope } from "./counter-scope.ts"
 import { type Leaf, renumbered, type Renumbering, someNumber } from "./renumbering.ts"

@@ -8,7 +8,7 @@
  * @module
  */
 import { UnencodableValue } from "../errors.ts"
-import { isView } from "../variables/collection-view.ts"
+import { isView } from "./collection-view.ts"
 import { encodingOf } from "./immutable-cache.ts"
 import { type InstanceConverter, knownInstances } from "./instance.ts"
 import { hasOnlyEnumerableStrings } from "./plain.ts"

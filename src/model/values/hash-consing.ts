@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { isView } from "../variables/collection-view.ts"
+import { isView } from "./collection-view.ts"
 import { cachedIdOf, cacheId, isImmutable } from "./immutable-cache.ts"
 import { NumberLists, type NumberStore } from "./number-lists.ts"
 import { hasOnlyEnumerableStrings } from "./plain.ts"

@@ -12,7 +12,7 @@
  */
 import { Equal, HashMap, HashSet, Redacted, Result, Schema, SchemaAST } from "effect"
 import { UnencodableValue } from "../errors.ts"
-import { foreignSchemaError, parts } from "../validation/foreign-schema.ts"
+import { foreignSchemaError, parts } from "./foreign-schema.ts"
 
 /** The plain representation of an instance. */
 export interface PlainForm {

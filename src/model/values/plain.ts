@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isView } from "../variables/collection-view.ts"
+import { isView } from "./collection-view.ts"
 
 /** Whether a value is a plain object: not an array, a class instance or a view of a set. */
 export const isPlain = (value: unknown): value is { readonly [name: string]: unknown } => {

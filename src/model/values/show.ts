@@ -4,7 +4,7 @@
  * @module
  */
 import { Formatter } from "effect"
-import { isView } from "../variables/collection-view.ts"
+import { isView } from "./collection-view.ts"
 
 /** Longer text is truncated, to keep messages readable. */
 const MAX_LENGTH = 2_000

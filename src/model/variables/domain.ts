@@ -6,9 +6,9 @@
 import { Result, Schema, SchemaAST } from "effect"
 import { DomainNotEnumerable, InvalidDefinition, UnencodableValue } from "../errors.ts"
 import { distinctNames } from "../validation/definition.ts"
-import { foreignSchemaError, rejectForeignSchema } from "../validation/foreign-schema.ts"
 import { withCurrentNames } from "../validation/renamed-options.ts"
 import { encode } from "../values/encoding.ts"
+import { foreignSchemaError, rejectForeignSchema } from "../values/foreign-schema.ts"
 import { factoryOf } from "../values/instance.ts"
 import { show } from "../values/show.ts"
 

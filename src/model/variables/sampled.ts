@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { rejectForeignSchema } from "../validation/foreign-schema.ts"
+import { rejectForeignSchema } from "../values/foreign-schema.ts"
 
 /** The key under which an array of samples stores the Schema that they represent. */
 const DOMAIN = Symbol("the domain of the samples")

@@ -6,9 +6,9 @@
 import { Result, Schema } from "effect"
 import { InvalidDefinition, UnencodableValue } from "../errors.ts"
 import { isRecord } from "../validation/definition.ts"
-import { rejectForeignSchema } from "../validation/foreign-schema.ts"
 import { type Validator, validatorOf } from "../validation/schema-error.ts"
 import { encode } from "../values/encoding.ts"
+import { rejectForeignSchema } from "../values/foreign-schema.ts"
 import {
   type InstanceConverter,
   instancesOf,

@@ -8,9 +8,9 @@
  * @module
  */
 import type { Schema } from "effect"
-import type { Missing } from "../actions/missing-name.ts"
 import { InvalidDefinition } from "../errors.ts"
 import type { PlainState } from "../trace.ts"
+import type { Missing } from "../validation/missing-name.ts"
 import { show } from "../values/show.ts"
 
 /**

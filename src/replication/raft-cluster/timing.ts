@@ -5,7 +5,7 @@
  */
 import { Data } from "effect"
 import { clock as clockOf } from "../../system/environment/clock.ts"
-import { wholeTicks } from "../../system/environment/ticks.ts"
+import { wholeTicks } from "../../system/process/ticks.ts"
 import { HEARTBEAT_RULE, type TimerRule } from "../../system/process/timer-rule.ts"
 import { type HeartbeatClock, minTimeout, TimeoutTooShort } from "../heartbeat.ts"
 

@@ -7,11 +7,11 @@
 import type { AnyModel, Assumption } from "../../model/model.ts"
 import type { Blueprint } from "../blueprint.ts"
 import type { LinkFault } from "../environment/breakable.ts"
+import type { DetectorKind } from "../environment/detector.ts"
 import type { AnyNetwork } from "../environment/network.ts"
-import type { Ticks } from "../environment/ticks.ts"
 import type { Budget } from "../faults/budget.ts"
-import type { DetectorKind } from "../faults/detector.ts"
 import type { PlannedFault } from "../faults/fault.ts"
+import type { Ticks } from "../process/ticks.ts"
 
 const NETWORK_FAULTS = ["loss", "duplication", "partitions", "links", "disconnects"] as const
 

@@ -17,7 +17,6 @@ import { type InFlight, posted, queued, unqueued } from "../environment/in-fligh
 import { type Channel, channelName, type Envelope } from "../environment/network.ts"
 import { groupCounter } from "../faults/fault-group.ts"
 import { type PlannedFault, type Status, STATUS_AFTER } from "../faults/fault.ts"
-import { rolledBack, trackUnforcedWrites, type Unforced, writesUnforced } from "../faults/unforced.ts"
 import { warnOfDiscarded } from "../process/discarded-commands.ts"
 import type { ProcessGhost } from "../process/ghost.ts"
 import { handlerKey } from "../process/impurity.ts"
@@ -32,6 +31,7 @@ import {
   recovered,
 } from "../process/process.ts"
 import { rejectClockRead } from "../process/reaction-validation.ts"
+import { rolledBack, trackUnforcedWrites, type Unforced, writesUnforced } from "../process/unforced.ts"
 import { reachedBy, sentBy } from "./coverage-goals.ts"
 import { type Effects, effectsOf, extendHistory } from "./effects.ts"
 import { caughtBy, memoizedReaction } from "./memoized-reaction.ts"
@@ -267,7 +267,7 @@ export class SystemSteps {
     if (known !== undefined) return known
     const { clock } = this.#blueprint
     const readClock = ({ event, name, now, s }: Running = this.#running!): number =>
-      now?.() ?? (clock?.horizon === undefined ? rejectClockRead(name, event, clock) : this.now(s, name))
+      now?.() ?? (clock?.horizon === undefined ? rejectClockRead(name, event, clock !== undefined) : this.now(s, name))
     const context: Context = Object.freeze({
       // Lazy, so that the clock enters the read set only if the handler reads it.
       get now() {

@@ -17,8 +17,8 @@ import { Channel, channelName, type Envelope } from "../environment/network.ts"
 import type { Budget } from "../faults/budget.ts"
 import { groupBudgets } from "../faults/fault-group.ts"
 import { type BudgetName, type Fault, type Status, STATUS_AFTER } from "../faults/fault.ts"
-import { unforcedOf, writesUnforced } from "../faults/unforced.ts"
 import { fieldsOf, type Reply } from "../process/process.ts"
+import { unforcedOf, writesUnforced } from "../process/unforced.ts"
 import { effectsOf, extendHistory } from "./effects.ts"
 
 /** The variables that are neither observed fields nor ghosts. */

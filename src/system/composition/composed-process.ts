@@ -38,7 +38,7 @@ import {
   type UnforcedOf,
 } from "../process/process.ts"
 import { react } from "../process/reaction.ts"
-import { derivedProcess } from "../rules/with-settings.ts"
+import { derivedProcess } from "../process/with-settings.ts"
 import { chainHandlers as each } from "./role.ts"
 
 /**

@@ -12,7 +12,7 @@
 import type { Observation, Recording } from "../../history/history.ts"
 import { InvalidDefinition, UnknownProcess } from "../../model/errors.ts"
 import { blueprint, type Named, named, type Processes, type SystemDefinition } from "../blueprint.ts"
-import type { Detector } from "../faults/detector.ts"
+import type { Detector } from "../environment/detector.ts"
 import type { PlannedFault } from "../faults/fault.ts"
 import type { Ghost, Ghosts, GhostStep } from "../process/ghost.ts"
 import {
@@ -23,7 +23,7 @@ import {
   type MessageContext,
   type Reaction,
 } from "../process/process.ts"
-import { derivedProcess } from "../rules/with-settings.ts"
+import { derivedProcess } from "../process/with-settings.ts"
 
 /**
  * Maps processes of a subsystem, by their inner names, to the outer processes that play them.

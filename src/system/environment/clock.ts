@@ -29,7 +29,7 @@ import { Schema } from "effect"
 import { InvalidDefinition } from "../../model/errors.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
 import { type Budget, budget } from "../faults/budget.ts"
-import { type Ticks, ticks, wholeTicks } from "./ticks.ts"
+import { type Ticks, ticks, wholeTicks } from "../process/ticks.ts"
 
 /**
  * The model of time in a system: clock drift, skew, jumps and late timers.

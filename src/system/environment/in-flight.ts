@@ -8,8 +8,8 @@ import type { AnyState } from "../../model/actions/action.ts"
 import type { Update } from "../../model/actions/update.ts"
 import { range } from "../../model/variables/domain.ts"
 import type { Tagged } from "../process/process.ts"
+import type { Ticks } from "../process/ticks.ts"
 import { type Aged, type AgedEnvelope, type AnyNetwork, type Channel, type Envelope, envelopeOf } from "./network.ts"
-import type { Ticks } from "./ticks.ts"
 
 /** A message in flight, with its age if it has one. */
 export type InFlight = Envelope | AgedEnvelope

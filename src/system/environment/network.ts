@@ -15,13 +15,13 @@
 import { Schema } from "effect"
 import { InvalidDefinition } from "../../model/errors.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
+import { isView } from "../../model/values/collection-view.ts"
 import { show } from "../../model/values/show.ts"
-import { isView } from "../../model/variables/collection-view.ts"
 import { type Budget, budget } from "../faults/budget.ts"
 import type { Tagged } from "../process/process.ts"
+import { type Ticks, ticks } from "../process/ticks.ts"
 import { absenceTest } from "./absence-tests.ts"
 import { type Breakable, type LinkBudget, linkBudget } from "./breakable.ts"
-import { type Ticks, ticks } from "./ticks.ts"
 
 /**
  * The budgets for network partitions. Each is 0 by default.

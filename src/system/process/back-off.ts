@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { type Ticks, ticks } from "../environment/ticks.ts"
+import { type Ticks, ticks } from "./ticks.ts"
 
 /**
  * Creates a capped exponential back-off: a function from the attempt number, starting at 1, to the ticks to wait.

@@ -16,7 +16,7 @@ import type { Schema } from "effect"
 import { InvalidDefinition, InvalidGhost } from "../../model/errors.ts"
 import { userLocationOf } from "../../model/user-code.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
-import { rejectForeignSchema } from "../../model/validation/foreign-schema.ts"
+import { rejectForeignSchema } from "../../model/values/foreign-schema.ts"
 import { type AnyProcess, type Event, fieldsOf, type Next } from "./process.ts"
 import { lenientValidatorOf } from "./reaction-validation.ts"
 

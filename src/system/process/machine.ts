@@ -6,10 +6,11 @@
  */
 import { Schema } from "effect"
 import type { Arguments, Parameters } from "../../model/actions/action.ts"
+import { validateParameters } from "../../model/actions/parameter.ts"
 import { DurableNotEncodable, InvalidDefinition } from "../../model/errors.ts"
-import { validateParameters, withKnownKeys } from "../../model/validation/definition.ts"
-import { rejectForeignSchema } from "../../model/validation/foreign-schema.ts"
+import { withKnownKeys } from "../../model/validation/definition.ts"
 import { encoder } from "../../model/values/encoding.ts"
+import { rejectForeignSchema } from "../../model/values/foreign-schema.ts"
 import { instancesOf } from "../../model/values/instance.ts"
 import { created, watching } from "./discarded-commands.ts"
 import {

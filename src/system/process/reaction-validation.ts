@@ -8,7 +8,6 @@ import { InvalidReaction } from "../../model/errors.ts"
 import { quickCheck } from "../../model/validation/quick-check.ts"
 import { type Validator, validatorOf } from "../../model/validation/schema-error.ts"
 import { show } from "../../model/values/show.ts"
-import type { PlannedClock } from "../environment/clock.ts"
 import { type AnyProcess, type Event, fieldsOf, isOptionalField, type Tagged } from "./process.ts"
 import { type ValidChange, validChange } from "./valid-change.ts"
 
@@ -153,12 +152,12 @@ export const checkReply = (name: string, process: AnyProcess, value: unknown): v
  *
  * @throws {@link InvalidReaction}
  */
-export const rejectClockRead = (name: string, event: Event, clock: PlannedClock | undefined): never => {
+export const rejectClockRead = (name: string, event: Event, hasClock: boolean): never => {
   throw new InvalidReaction({
     process: name,
     event,
-    reason: clock === undefined
-      ? "reads the time, but the system has no clock; add one, such as clock: { horizon: 10 }"
-      : "reads the time, but the clock has no horizon; add one, such as horizon: 10, or use a timer instead",
+    reason: hasClock
+      ? "reads the time, but the clock has no horizon; add one, such as horizon: 10, or use a timer instead"
+      : "reads the time, but the system has no clock; add one, such as clock: { horizon: 10 }",
   })
 }

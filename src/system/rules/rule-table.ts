@@ -9,7 +9,7 @@ import type { Release } from "../../model/shipped-rules.ts"
 /**
  * The defaults of one option. `full` is that of a deployment, and `core` that of a bounded model, if it differs. A
  * release's value also applies to the releases before it. The profile `legacy` has the values of 0.5.0. For
- * `offUnderRedelivery`, see `redelivery.ts`.
+ * `offUnderRedelivery`, see `../rebuild/redelivery.ts`.
  */
 export type Rule =
   & { readonly full: boolean | number; readonly core?: boolean | number; readonly offUnderRedelivery?: true }

@@ -4,10 +4,10 @@
  * @module
  */
 import type { DependentParameters } from "../../../../src/model/actions/action.ts"
+import { isEach, isParameter } from "../../../../src/model/actions/parameter.ts"
 import type { ModelCall } from "../../../../src/model/errors.ts"
 import type { AnyModel } from "../../../../src/model/model.ts"
 import type { Dependence, Messaging } from "../../../../src/model/reduction/messaging.ts"
-import { isEach, isParameter } from "../../../../src/model/validation/definition.ts"
 import type { CallCache } from "../../memo/call-cache.ts"
 import type { Watcher } from "../../memo/recorder.ts"
 import { bind } from "../../step/bindings.ts"

@@ -45,7 +45,7 @@ import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { type Configuration, violated } from "../../../suite-definition/suite.ts"
 import { atLeast } from "../../constants.ts"
 import { countingOnRepeats } from "../../repeats.ts"
-import { restricted } from "../../replication/workload.ts"
+import { restricted } from "../../restriction.ts"
 import { type Change, type Sabotage, sabotage } from "../../sabotage.ts"
 import { ballotAbstraction, retransmissionCount, withLongTimeouts, withTiming } from "../timers.ts"
 

@@ -8,8 +8,8 @@ import { andThen, defer, fifo, ignore, names } from "../../../../src/index.ts"
 import { primaryBackup } from "../../../../src/replication/index.ts"
 import { holds, violated } from "../../../suite-definition/suite.ts"
 import { account } from "../../account.ts"
+import { restricted } from "../../restriction.ts"
 import { type Sabotage, sabotage } from "../../sabotage.ts"
-import { restricted } from "../workload.ts"
 
 /** With one session, a client may be rejected only if two others overtake it. */
 const inTurn = restricted(

@@ -7,7 +7,7 @@
 import { ignore, named, type Processes, type StateOf } from "../../../../src/index.ts"
 import type { raftServer } from "../../../../src/replication/index.ts"
 import type { AnyProcess, Next } from "../../../../src/system/process/process.ts"
-import { derivedProcess } from "../../../../src/system/rules/with-settings.ts"
+import { derivedProcess } from "../../../../src/system/process/with-settings.ts"
 import { changed } from "../../sabotage.ts"
 
 /** The durable state of some servers, by name. */

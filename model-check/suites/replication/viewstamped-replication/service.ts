@@ -45,6 +45,7 @@ import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { configurationRows, type PropertySource, type Timing } from "../../configuration-rows.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
+import { restricted } from "../../restriction.ts"
 import { withDeafServer } from "../deaf-server.ts"
 import {
   busy,
@@ -53,7 +54,6 @@ import {
   everyCrash,
   objectOf,
   requestsOf,
-  restricted,
   retries,
   type Workload,
   workloadOf,

@@ -4,12 +4,12 @@
  * @module
  */
 import type { EventLoop } from "../event-loop.ts"
-import { interceptFetch } from "../remote/fetch.ts"
-import { interceptHttpClients } from "../remote/http-client.ts"
 import { interceptAssertions } from "./caught-assertions.ts"
 import { interceptClocks } from "./clocks.ts"
+import { interceptFetch } from "./fetch.ts"
 import { guardFiles } from "./file-io.ts"
 import { interceptFromAsync } from "./from-async.ts"
+import { interceptHttpClients } from "./http-client.ts"
 import { Interception } from "./interception.ts"
 import { interceptLogging } from "./logging.ts"
 import { findNamedImports, syncNamedImports } from "./named-imports.ts"

@@ -1,5 +1,5 @@
 /**
- * Derives a model with the settings of an earlier release from any model of a system: see `earlier-process.ts`.
+ * Derives a model with the settings of an earlier release from any model of a system: see `../process/earlier-process.ts`.
  *
  * A derived model, such as a variant, has functions that close over the system's own actions. They cannot be rebuilt,
  * so the system's actions are redirected to their earlier counterparts while one of these functions runs.

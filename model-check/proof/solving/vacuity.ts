@@ -8,12 +8,12 @@ import { range } from "../../../src/model/variables/domain.ts"
 import type { ProofInstance } from "../../../src/system/proof/instance.ts"
 import { FALSE, TRUE } from "../logic/formula.ts"
 import { mayBeMember } from "../logic/vocabulary.ts"
-import type { Prover } from "../solving/induction.ts"
-import { invariantsOf } from "../solving/obligation.ts"
 import { Refusal } from "../symbolic/refusal.ts"
 import { handlerNames, roleOfProcess } from "../translation/role.ts"
 import { type Step, stepAlong, STUTTER } from "../translation/step.ts"
 import type { Translation } from "../translation/translation.ts"
+import type { Prover } from "./induction.ts"
+import { invariantsOf } from "./obligation.ts"
 
 /** The sizes and the integers among which a witness is sought. */
 const BOUNDS = [[1, range(-1, 2)], [2, range(-1, 3)], [3, 4]] as const

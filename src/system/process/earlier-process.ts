@@ -5,8 +5,8 @@
  */
 import { Record } from "effect"
 import type { Release } from "../../model/shipped-rules.ts"
-import { type AnyProcess, ignore } from "../process/process.ts"
-import { defaultOf, type OptionsFor, rowsOf } from "./settings.ts"
+import { defaultOf, type OptionsFor, rowsOf } from "../rules/settings.ts"
+import { type AnyProcess, ignore } from "./process.ts"
 
 /**
  * The options that give processes the settings of a release. An option that the program has passed keeps its value.

@@ -29,10 +29,10 @@
 import { InvalidDefinition, UnknownProcess } from "../../model/errors.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
-import type { AnyNetwork } from "../environment/network.ts"
+import { budget } from "../faults/budget.ts"
+import type { PlannedFault } from "../faults/fault.ts"
 import { type AnyProcess, awaitedBy } from "../process/process.ts"
-import { budget } from "./budget.ts"
-import type { PlannedFault } from "./fault.ts"
+import type { AnyNetwork } from "./network.ts"
 
 /** The kinds of detectors. */
 const DETECTORS = ["failStop", "perfect", "eventuallyPerfect", "unreliable"] as const

@@ -6,10 +6,10 @@
 import { Array } from "effect"
 import { type Correction, type EarlierSettings, type ProcessRules, RELEASES } from "../../model/shipped-rules.ts"
 import type { Processes } from "../blueprint.ts"
-import { type CorrectedStep, CORRECTIONS, type Feature } from "./corrections.ts"
-import { earlierProcess, isUnchanged, optionsIn } from "./earlier-process.ts"
-import { COSTLY_RULES } from "./rule-table.ts"
-import { type Constructor, type ProcessSettings, rowsOf } from "./settings.ts"
+import { earlierProcess, isUnchanged, optionsIn } from "../process/earlier-process.ts"
+import { type CorrectedStep, CORRECTIONS, type Feature } from "../rules/corrections.ts"
+import { COSTLY_RULES } from "../rules/rule-table.ts"
+import { type Constructor, type ProcessSettings, rowsOf } from "../rules/settings.ts"
 
 /** The settings of all shipped processes among these, and within them. */
 export const settingsIn = (processes: Processes): ReadonlyArray<ProcessSettings & { readonly name: string }> =>

@@ -8,8 +8,8 @@
  * @module
  */
 import type { Processes } from "../blueprint.ts"
-import { earlierProcess } from "./earlier-process.ts"
-import { type OptionsFor, rowsOf } from "./settings.ts"
+import { earlierProcess } from "../process/earlier-process.ts"
+import { type OptionsFor, rowsOf } from "../rules/settings.ts"
 import { settingsIn } from "./system-rules.ts"
 
 const turnedOff: OptionsFor = ({ given, of, rules }) => {

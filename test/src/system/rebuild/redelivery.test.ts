@@ -3,13 +3,13 @@ import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import { countingOnRepeats } from "../../../../model-check/suites/repeats.ts"
-import { restricted } from "../../../../model-check/suites/replication/workload.ts"
+import { restricted } from "../../../../model-check/suites/restriction.ts"
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { majority, multiPaxos } from "../../../../src/consensus/index.ts"
 import { type AnyModel, fifo, system, unordered } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import { raftCluster } from "../../../../src/replication/index.ts"
-import { rulesOf } from "../../../../src/system/rules/system-rules.ts"
+import { rulesOf } from "../../../../src/system/rebuild/system-rules.ts"
 
 const network = unordered({ duplication: "unbounded" })
 

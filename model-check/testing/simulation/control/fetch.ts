@@ -4,19 +4,19 @@
  * @module
  */
 import { currentActor, outside } from "../actor.ts"
-import type { Interception } from "../control/interception.ts"
-import { refusalOf } from "../control/refusal.ts"
-import { expectStragglers } from "../control/stragglers.ts"
+import { type Connection, fetchFailed, type Network } from "../remote/connection.ts"
+import { acceptedEncodings } from "../remote/content-encoding.ts"
+import { fetchOnce } from "../remote/fetch-response.ts"
+import { applicationOf, type FetchHandler } from "../remote/http-handler.ts"
+import { END, type HttpRequest } from "../remote/http-message.ts"
+import { isApplication, Origins, portOf } from "../remote/origins.ts"
+import { shown } from "../remote/payload.ts"
+import type { Service, ServiceTraits } from "../remote/service.ts"
 import { invalid, SimulationError } from "../simulation-error.ts"
 import { atPlace, captureStack } from "../source-place.ts"
-import { type Connection, fetchFailed, type Network } from "./connection.ts"
-import { acceptedEncodings } from "./content-encoding.ts"
-import { fetchOnce } from "./fetch-response.ts"
-import { applicationOf, type FetchHandler } from "./http-handler.ts"
-import { END, type HttpRequest } from "./http-message.ts"
-import { isApplication, Origins, portOf } from "./origins.ts"
-import { shown } from "./payload.ts"
-import type { Service, ServiceTraits } from "./service.ts"
+import type { Interception } from "./interception.ts"
+import { refusalOf } from "./refusal.ts"
+import { expectStragglers } from "./stragglers.ts"
 
 /**
  * Which requests a handler receives, and how faults affect it.

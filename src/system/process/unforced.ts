@@ -15,7 +15,7 @@ import { Schema } from "effect"
 import type { Update } from "../../model/actions/update.ts"
 import { encoder } from "../../model/values/encoding.ts"
 import { instancesOf } from "../../model/values/instance.ts"
-import type { AnyProcess, Fields } from "../process/process.ts"
+import type { AnyProcess, Fields } from "./process.ts"
 
 /**
  * A write that was not fsynced, so a crash may lose it. `before` has the previous values of the unforced fields.

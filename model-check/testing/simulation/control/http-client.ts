@@ -9,14 +9,14 @@
 import { type Agent, ClientRequest, createServer, type IncomingMessage, type ServerResponse } from "node:http"
 import { isIPv6, type Socket } from "node:net"
 import type { Actor } from "../actor.ts"
-import type { Interception } from "../control/interception.ts"
-import { failsAloud, refusalOf } from "../control/refusal.ts"
-import { inCurrentContext } from "../control/tasks.ts"
-import { assumeWholeBody, exchange, type HttpServer, type Upload } from "./http-call.ts"
-import { bytesIn, fieldsOf, type Frame, type Head, headersOf, headIn, isFinal, Outbox } from "./http-message.ts"
-import { MemorySocket } from "./http-socket.ts"
-import { MAX_HEADER_SIZE, readFrames, writeFrame } from "./node-http.ts"
-import { Origins, portOf } from "./origins.ts"
+import { assumeWholeBody, exchange, type HttpServer, type Upload } from "../remote/http-call.ts"
+import { bytesIn, fieldsOf, type Frame, type Head, headersOf, headIn, isFinal, Outbox } from "../remote/http-message.ts"
+import { MemorySocket } from "../remote/http-socket.ts"
+import { MAX_HEADER_SIZE, readFrames, writeFrame } from "../remote/node-http.ts"
+import { Origins, portOf } from "../remote/origins.ts"
+import type { Interception } from "./interception.ts"
+import { failsAloud, refusalOf } from "./refusal.ts"
+import { inCurrentContext } from "./tasks.ts"
 
 /** What a request passes to its agent. */
 interface Destination {

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { AnyProcess } from "../process/process.ts"
+import type { ProcessSettings } from "../rules/settings.ts"
 import { earlierProcess, isUnchanged } from "./earlier-process.ts"
-import type { ProcessSettings } from "./settings.ts"
+import type { AnyProcess } from "./process.ts"
 
 /**
  * Returns the process with its settings. This must be the last step of a constructor that changes a handler.
