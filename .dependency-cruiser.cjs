@@ -155,6 +155,13 @@ module.exports = {
       to: { dependencyTypes: ["core"] },
     },
     {
+      name: "the-explorer-page-is-not-bundled",
+      comment: "the command serves only this folder's modules to the page",
+      severity: "error",
+      from: { path: "^model-check/explorer/browser/" },
+      to: { pathNot: "^model-check/explorer/browser/", dependencyTypesNot: ["type-only"] },
+    },
+    {
       name: "nothing-imports-the-explorer",
       comment: "it is a top layer, like the command",
       severity: "error",

@@ -87,7 +87,7 @@ const files = new Map([
   ...matchingFiles("docs/*.svg").map((path) => [`files/${path}`, readFileSync(path, "utf8")] as const),
   ...Object.entries(await assets(pages.flatMap(({ search = [] }) => search))),
 ])
-if (isFullBuild) files.set("explore.html", await tryPage())
+if (isFullBuild) files.set("explore.html", await tryPage(all))
 else if (existsSync(join(SITE, "assets/search-index.js"))) files.delete("assets/search-index.js")
 if (pages.some(({ body }) => body.includes(`class="mermaid"`))) {
   files.set("assets/mermaid.min.js", readFileSync("node_modules/mermaid/dist/mermaid.min.js", "utf8"))

@@ -5,11 +5,11 @@
  * @module
  */
 import { explorerPage } from "../../model-check/explorer/page.ts"
+import { escaped } from "../../model-check/report/text/markup.ts"
 import { browserFile, bundled } from "./assets.ts"
 import { siteHeader } from "./site-page.ts"
-
-/** The configuration shown if the URL names none. */
-const FIRST = "commit/two-phase-commit/blocked-2"
+import { grouped } from "./specification-index.ts"
+import { type Subject, titleOf } from "./subject.ts"
 
 const WORKER = `
 import { answerPage } from "./model-check/explorer/worker.ts"
@@ -17,12 +17,20 @@ import { suites } from "./model-check/suites/index.ts"
 answerPage(suites)`
 
 const PAGE = `
-import { explore } from "./model-check/explorer/browser.ts"
 import { chooseAndExplore } from "./model-check/explorer/chooser.ts"
-void chooseAndExplore(explore, ${JSON.stringify(FIRST)})`
+void chooseAndExplore()`
 
-const SETUP = `<form id="chosen">
-  <select id="suite" aria-label="Suite"></select>
+/** The suites as options, by family. */
+const suiteOptions = (subjects: ReadonlyArray<Subject>): string =>
+  grouped(subjects.filter(({ suite }) => suite !== undefined)).map(({ members, title }) =>
+    `<optgroup label="${escaped(title)}">${
+      members.map((subject) => `<option value="${subject.name}">${escaped(titleOf(subject))}</option>`).join("")
+    }</optgroup>`
+  ).join("")
+
+const setup = (subjects: ReadonlyArray<Subject>): string =>
+  `<form id="chosen">
+  <select id="suite" aria-label="Protocol">${suiteOptions(subjects)}</select>
   <select id="configuration" aria-label="Configuration"></select>
   <span id="constants"></span>
   <button>Apply</button>
@@ -32,12 +40,12 @@ const SETUP = `<form id="chosen">
 <pre id="verdict" role="status"></pre>`
 
 /** The page, as HTML. */
-export const tryPage = async (): Promise<string> =>
+export const tryPage = async (subjects: ReadonlyArray<Subject>): Promise<string> =>
   explorerPage({
     title: "Try it yourself",
     banner: `${siteHeader("", false)}<script src="assets/site.js" defer></script>`,
     script: await bundled(PAGE),
-    setup: SETUP,
+    setup: setup(subjects),
     style: browserFile("header.css"),
     worker: await bundled(WORKER),
   })

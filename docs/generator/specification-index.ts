@@ -38,7 +38,15 @@ const groupOf = ({ files, name, suite }: Subject): keyof typeof GROUPS => {
   return suite.page?.group ?? (Object.hasOwn(GROUPS, folder) ? folder as Group : "specifications")
 }
 
-const grouped = (subjects: ReadonlyArray<Subject>) =>
+/** A family of protocols, or another group of the index. */
+export interface SubjectGroup {
+  readonly id: string
+  readonly title: string
+  readonly members: ReadonlyArray<Subject>
+}
+
+/** The groups of these subjects, in the order of the index. */
+export const grouped = (subjects: ReadonlyArray<Subject>): ReadonlyArray<SubjectGroup> =>
   Object.entries(GROUPS)
     .map(([id, title]) => ({ id, title, members: subjects.filter((subject) => groupOf(subject) === id) }))
     .filter(({ members }) => members.length > 0)

@@ -5,11 +5,19 @@
  *
  * @module
  */
-import type { StartingPoint } from "./explorer.ts"
-import type { SendRequest } from "./request.ts"
+import { type Element, element, history, location, part } from "./browser/dom.ts"
+import { explore } from "./browser/explore.ts"
 import type { Chosen, ModelChoice, WorkerResponse } from "./worker.ts"
 
-const { Blob, document, location, URL, Worker } = globalThis as any
+const { Blob, URL, Worker } = globalThis as any
+
+/** The suite on whose normal case the page opens. */
+const FIRST = "commit/two-phase-commit"
+
+/** The configuration of a stored URL that has a path but no query. */
+const FORMERLY_FIRST = "commit/two-phase-commit/blocked-2"
+
+const VERDICTS = { holds: "No violation expected", violated: "Counterexamples" } as const
 
 /**
  * Starts the worker and returns a function that sends it requests. Its source is embedded, so the page also works from
@@ -42,72 +50,81 @@ const choiceInUrl = (): ModelChoice => {
   return { name, set: Object.fromEntries(set.map((pair) => [pair.split("=")[0], pair.slice(pair.indexOf("=") + 1)])) }
 }
 
-/**
- * Starts the worker, and shows the configuration in the URL.
- *
- * @param explore - the `explore` function of `browser.ts`.
- * @param first - the default configuration.
- */
-export const chooseAndExplore = async (
-  explore: (ask: SendRequest, begins: StartingPoint) => () => void,
-  first: string,
-): Promise<void> => {
-  const part = (name: string): any => document.getElementById(name)
-  const ask = connectWorker(part("worker").textContent)
-  const choice = choiceInUrl()
-  const option = (chosen: string) => (name: string): any => {
-    const made = document.createElement("option")
-    made.textContent = name
-    made.selected = name === chosen
-    return made
-  }
-  /** Navigates to a configuration. If only constants change, the path is passed on and replayed as far as possible. */
-  const go = (name: string, set: ReadonlyArray<string> = [], fragment = ""): void => {
-    location.href = `${location.pathname}?${[name, ...set.map(encodeURIComponent)].join("&")}${fragment}`
-  }
+/** The URL of a configuration, with constants such as `participants=3`, and a path. */
+const urlOf = (name: string, set: ReadonlyArray<string> = [], fragment = ""): string =>
+  `${location.pathname}?${[name, ...set.map(encodeURIComponent)].join("&")}${fragment}`
+
+const showStatus = (status: string): void => {
+  part("verdict").textContent = status
+}
+
+/** Fills in the form. The page already lists the suites, by family. */
+const showChoice = ({ configuration, configurations, constants, suite }: Chosen): void => {
+  part("specification").href = `specifications/${suite.replaceAll("/", "-")}.html`
+  part("suite").value = suite
+  part("configuration").replaceChildren(
+    ...Object.entries(VERDICTS).flatMap(([expected, label]) => {
+      const options = configurations.filter(({ verdict }) => verdict === expected)
+        .map(({ name }) => element("option", {}, name))
+      return options.length === 0 ? [] : [element("optgroup", { label }, ...options)]
+    }),
+  )
+  part("configuration").value = configuration
+  part("constants").replaceChildren(...constants.map(({ description, name, value }) => {
+    const input = element("input", { name, value, size: Math.max(3, value.length) })
+    return element("label", { title: description }, `${name} `, input)
+  }))
+}
+
+/** Navigates when the form changes. If only constants change, the path is passed on and replayed as far as possible. */
+const listenToForm = ({ configuration, constants, suite }: Chosen, { set }: ModelChoice): void => {
+  part("suite").addEventListener("change", () => location.href = urlOf(part("suite").value))
+  part("configuration").addEventListener(
+    "change",
+    () => location.href = urlOf(`${suite}/${part("configuration").value}`),
+  )
+  part("chosen").addEventListener("submit", (event: any) => {
+    event.preventDefault()
+    const isSet = ({ name, value }: Element): boolean =>
+      name in set || value !== constants.find((constant) => constant.name === name)?.value
+    const changed = [...part("constants").querySelectorAll("input")].filter(isSet)
+    location.href = urlOf(
+      `${suite}/${configuration}`,
+      changed.map(({ name, value }) => `${name}=${value}`),
+      location.hash,
+    )
+  })
+}
+
+/** Starts the worker, and shows the configuration in the URL. */
+export const chooseAndExplore = async (): Promise<void> => {
+  const send = connectWorker(part("worker").textContent)
   /** Returns the first candidate that loads, and shows the error if the preferred one fails. */
   const choose = async ([wanted, ...others]: ReadonlyArray<ModelChoice>): Promise<Chosen> => {
     try {
-      return await ask({ choice: wanted })
+      return await send({ choice: wanted })
     } catch (error) {
       if (others.length === 0) throw error
       const chosen = await choose(others)
-      part("verdict").textContent = (error as Error).message
+      showStatus((error as Error).message)
       return chosen
     }
   }
-  const name = choice.name === "" ? first : choice.name
+  const choice = choiceInUrl()
   const hasPath = location.hash !== ""
-  const chosen = await choose([{ ...choice, name, hasPath }, { name, set: {}, hasPath }, { name: first, set: {} }])
-  const { begins, configuration, configurations, constants, suite, suites } = chosen
-  part("specification").href = `specifications/${suite.replaceAll("/", "-")}.html`
-  part("suite").replaceChildren(...suites.map(option(suite)))
-  part("configuration").replaceChildren(...configurations.map(option(configuration)))
-  part("constants").replaceChildren(...constants.map(({ description, name, value }) => {
-    const [label, input] = [document.createElement("label"), document.createElement("input")]
-    label.title = description
-    Object.assign(input, { name, value, size: Math.max(3, value.length) })
-    label.append(`${name} `, input)
-    return label
-  }))
-  part("suite").addEventListener("change", () => go(part("suite").value))
-  part("configuration").addEventListener("change", () => go(`${suite}/${part("configuration").value}`))
-  part("chosen").addEventListener("submit", (event: any) => {
-    event.preventDefault()
-    const isSet = ({ name, value }: any): boolean =>
-      name in choice.set || value !== constants.find((constant) => constant.name === name)?.value
-    const set = [...part("constants").querySelectorAll("input")].filter(isSet)
-    go(`${suite}/${configuration}`, set.map(({ name, value }) => `${name}=${value}`), location.hash)
-  })
+  const name = choice.name || (hasPath ? FORMERLY_FIRST : FIRST)
+  const chosen = await choose([{ ...choice, name, hasPath }, { name, set: {}, hasPath }, { name: FIRST, set: {} }])
+  // The URL is about to get a path, which means something only together with its configuration.
+  if (name === chosen.suite) {
+    const set = Object.entries(choice.set).map((pair) => pair.join("="))
+    history.replaceState(null, "", urlOf(`${name}/${chosen.configuration}`, set, location.hash))
+  }
+  showChoice(chosen)
+  listenToForm(chosen, choice)
   part("check").addEventListener("click", () => {
-    const showStatus = (status: string): void => {
-      part("verdict").textContent = status
-    }
     showStatus("Checking …")
-    void ask({ check: true }, (progress) => showStatus(`Checking: ${progress} …`)).then(
-      showStatus,
-      ({ message }: Error) => showStatus(message),
-    )
+    void send({ check: true }, (progress) => showStatus(`Checking: ${progress} …`))
+      .then(showStatus, ({ message }: Error) => showStatus(message))
   })
-  explore((request: object) => ask({ request }), begins)
+  explore((request: object) => send({ request }), chosen.begins)
 }

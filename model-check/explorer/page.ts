@@ -1,5 +1,5 @@
 /**
- * The explorer's HTML page. `browser.ts` fills it in from a model.
+ * The explorer's HTML page. The modules of `browser/` fill it in from a model.
  *
  * @module
  */
@@ -53,7 +53,7 @@ const inScript = (text: string): string => text.replaceAll(/<(?=\/script|!--)/gi
 export interface PageParts {
   /** Shown until the model has answered. */
   readonly title: string
-  /** A module that calls `explore` of `browser.ts`. */
+  /** A module that calls `explore` of `browser/explore.ts`. */
   readonly script: string
   /** The Content Security Policy nonce for the page's script and style, if the server sets one. */
   readonly nonce?: string

@@ -17,8 +17,17 @@ import { explorerPage } from "./page.ts"
 /** The server accepts only local connections. */
 const LOOPBACK = "127.0.0.1"
 
+/** The modules of the folder `browser`, as JavaScript. */
+export interface BrowserModules {
+  /** The file name of the module that exports `explore`. */
+  readonly main: string
+  /** The texts, by file name. */
+  readonly files: ReadonlyMap<string, string>
+}
+
 /** The client script that connects the page to this server. */
-const clientScript = (begins: StartingPoint): string => `
+const clientScript = ({ main }: BrowserModules, begins: StartingPoint): string => `
+import { explore } from "./${main}"
 const asked = async (request) => {
   const response = await fetch("ask", { method: "POST", body: JSON.stringify(request) })
     .catch(() => { throw new Error("touchstone explore is no longer running; start it again.") })
@@ -44,7 +53,7 @@ export interface RunningServer {
  *
  * @param title - the page title.
  * @param port - 0 for any free port.
- * @param browser - `browser.ts`, as JavaScript.
+ * @param browser - the page's modules.
  * @param begins - the page's starting point.
  * @param answer - handles each request from the page. Its errors are shown on the page.
  * @returns the server. Rejects if the port cannot be used.
@@ -52,13 +61,14 @@ export interface RunningServer {
 export const serve = async (
   title: string,
   port: number,
-  browser: string,
+  browser: BrowserModules,
   begins: StartingPoint,
   answer: (request: unknown) => Promise<unknown>,
 ): Promise<RunningServer> => {
   const [secret, ticket] = [randomBytes(24).toString("base64url"), randomBytes(24).toString("base64url")]
   let isOpened = false
-  const script = `${browser}${clientScript(begins)}`
+  const script = clientScript(browser, begins)
+  const modules = new Map(Array.from(browser.files, ([file, text]) => [`/${secret}/${file}`, text]))
   /** The pages that wait for a change. */
   const waiting = new Set<ServerResponse>()
   const writeHead = (response: ServerResponse, status: number, type: string, policy = "default-src 'none'") =>
@@ -71,14 +81,16 @@ export const serve = async (
       "x-content-type-options": "nosniff",
     })
   const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const { headers: { host }, method, url } = request
+    const { headers: { host }, method, url = "" } = request
     if (!hosts.has(host ?? "")) {
       writeHead(response, 403, "text/plain").end("Unexpected Host header.\n")
     } else if (method === "GET" && url === `/${secret}/`) {
       const nonce = randomBytes(16).toString("base64url")
       const policy =
-        `default-src 'none'; connect-src 'self'; script-src 'nonce-${nonce}'; style-src 'nonce-${nonce}'; style-src-attr 'unsafe-inline'`
+        `default-src 'none'; connect-src 'self'; script-src 'self' 'nonce-${nonce}'; style-src 'nonce-${nonce}'; style-src-attr 'unsafe-inline'`
       writeHead(response, 200, "text/html", policy).end(explorerPage({ title, script, nonce }))
+    } else if (method === "GET" && modules.has(url)) {
+      writeHead(response, 200, "text/javascript").end(modules.get(url))
     } else if (method === "GET" && url === `/${ticket}` && !isOpened) {
       isOpened = true
       response.writeHead(302, { location: `/${secret}/`, "cache-control": "no-store" }).end()

@@ -4,6 +4,7 @@
  * @module
  */
 import { Cause, Effect } from "effect"
+import { variables } from "../../src/model/language.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import { check } from "../check/check.ts"
 import { optionsFor } from "../check/configured-search.ts"
@@ -14,23 +15,23 @@ import { count } from "../report/text/count.ts"
 import { plain } from "../report/text/paint.ts"
 import type { ConstantsOf, ConstantValue } from "../suite-definition/constant.ts"
 import { type Expected, withoutCounts } from "../suite-definition/expected.ts"
+import type { ProtocolPage } from "../suite-definition/protocol-page.ts"
 import type { Configuration, Suite } from "../suite-definition/suite.ts"
-import { Explorer, sourceOf, type StartingPoint } from "./explorer.ts"
+import { Explorer, type PathSearchResult, sourceOf, type StartingPoint } from "./explorer.ts"
 import { handleRequest } from "./request.ts"
 
-/** The model to explore: `suite/configuration`, and constants as the user typed them. */
+/** The model to explore: `suite/configuration`, and constants as the user typed them. A suite alone means its normal case. */
 export interface ModelChoice {
   readonly name: string
   readonly set: { readonly [constant: string]: string }
-  /** Whether the URL has a path, which makes the search for a counterexample to start at unnecessary. */
+  /** Whether the URL has a path, which makes the search for a run to start with unnecessary. */
   readonly hasPath?: boolean
 }
 
 /** The selected configuration and the available alternatives. */
 export interface Chosen {
-  readonly suites: ReadonlyArray<string>
   readonly suite: string
-  readonly configurations: ReadonlyArray<string>
+  readonly configurations: ReadonlyArray<{ readonly name: string; readonly verdict: Expected["verdict"] }>
   readonly configuration: string
   readonly constants: ReadonlyArray<{ readonly name: string; readonly description: string; readonly value: string }>
   readonly begins: StartingPoint
@@ -57,12 +58,19 @@ interface Selected {
   readonly constants: ConstantsOf
   readonly expected: Expected
   readonly model: AnyModel
+  /** The goal of the normal case on the suite's page, if the explorer is to open on that run. */
+  readonly normalCase: ProtocolPage["good"]
 }
 
 /** @throws an Error that names the unknown configuration or invalid constant. */
-const selected = (suites: ReadonlyArray<Suite>, { name, set }: ModelChoice): Selected => {
+const selected = (suites: ReadonlyArray<Suite>, { hasPath = false, name, set }: ModelChoice): Selected => {
   const suite = suites.find((suite) => name === suite.name || name.startsWith(`${suite.name}/`))
-  const wanted = name.slice((suite?.name.length ?? 0) + 1)
+  // A stored path that names only its suite belongs to the first configuration.
+  const isOpening = name === suite?.name && !hasPath
+  const normalCase = isOpening ? suite.page?.good : undefined
+  const healthy = normalCase?.configuration ??
+    suite?.configurations.find((one) => one.expected.verdict === "holds")?.name
+  const wanted = isOpening ? healthy ?? "" : name.slice((suite?.name.length ?? 0) + 1)
   const configuration = suite?.configurations.find((one) => wanted === "" || one.name === wanted)
   if (suite === undefined || configuration === undefined) throw new Error(`unknown configuration ${name}`)
   const constants: { [name: string]: ConstantValue } = { ...configuration.constants }
@@ -72,7 +80,22 @@ const selected = (suites: ReadonlyArray<Suite>, { name, set }: ModelChoice): Sel
     constants[name] = found.value
   }
   const expected = Object.keys(set).length === 0 ? configuration.expected : withoutCounts(configuration.expected)
-  return { suite, configuration, constants, expected, model: configuration.model(constants) }
+  return { suite, configuration, constants, expected, model: configuration.model(constants), normalCase }
+}
+
+/** Searches for the run on which the explorer opens: the normal case, or else the expected counterexample. */
+const openingRun = (
+  { configuration: { expected }, model, normalCase }: Selected,
+  explorerOf: (model: AnyModel) => Explorer,
+): Effect.Effect<PathSearchResult> => {
+  if (normalCase !== undefined) {
+    const { reaches } = normalCase
+    const goal = typeof reaches === "function" ? variables({}).reachable(reaches) : model.properties[reaches]
+    return explorerOf({ ...model, properties: { goal } }).find([], { property: "goal" })
+  }
+  return expected.verdict === "violated"
+    ? explorerOf(model).find([], { property: expected.property })
+    : Effect.succeed({ way: [] })
 }
 
 /** Checks the selected configuration, and formats the result as the command line does. */
@@ -106,21 +129,13 @@ export const answerPage = (suites: ReadonlyArray<Suite>): void => {
     const chosen = selected(suites, choice)
     const { configuration, constants, model, suite } = chosen
     const source = sourceOf({ suite: suite.name, configuration: configuration.name, constants })
-    const explorer = new Explorer(
-      model,
-      suite.show,
-      source,
-      suite.page && { page: suite.page, configuration: configuration.name },
-    )
-    current = { selected: chosen, explorer }
-    const { expected } = configuration
-    const found = expected.verdict === "violated" && choice.hasPath !== true
-      ? yield* explorer.find([], { property: expected.property })
-      : undefined
+    const narrated = suite.page && { page: suite.page, configuration: configuration.name }
+    const explorerOf = (model: AnyModel): Explorer => new Explorer(model, suite.show, source, narrated)
+    current = { selected: chosen, explorer: explorerOf(model) }
+    const found = choice.hasPath === true ? undefined : yield* openingRun(chosen, explorerOf)
     const answer: Chosen = {
-      suites: suites.map(({ name }) => name),
       suite: suite.name,
-      configurations: suite.configurations.map(({ name }) => name),
+      configurations: suite.configurations.map(({ expected: { verdict }, name }) => ({ name, verdict })),
       configuration: configuration.name,
       constants: Object.entries(suite.constants).map(([name, { description }]) => ({
         name,

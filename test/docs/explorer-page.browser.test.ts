@@ -4,14 +4,38 @@ import { join } from "node:path"
 import { expect, it } from "vitest"
 import { tryPage } from "../../docs/generator/explorer-page.ts"
 import { inBrowser } from "../support/browser.ts"
+import { subjectOf } from "./subjects.ts"
 
-it("a page from disk steps through a story, and checks it with other constants", async () => {
+it("a page from disk opens on a healthy run, steps through a story, and checks it with other constants", async () => {
   const folder = mkdtempSync(join(tmpdir(), "touchstone-try-"))
   const file = join(folder, "explore.html")
-  writeFileSync(file, await tryPage())
+  const names = ["tla/two-phase", "commit/two-phase-commit", "lock/pessimistic-lock", "replication/raft-cluster"]
+  writeFileSync(file, await tryPage(await Promise.all(names.map((name) => subjectOf(name, [])))))
   try {
     await inBrowser(async (page) => {
       const verdict = `document.querySelector("#verdict").textContent`
+      const opened = `[location.search, document.querySelector("#news").innerText]`
+      await page.open(`file://${file}`)
+      await page.until(`/step [1-9]/.test(document.title)`)
+      expect(await page.value(opened)).toEqual(["?commit/two-phase-commit/nothing-fails-2", ""])
+      expect(await page.value(`document.querySelector("#summary").innerText`)).toContain("committed")
+      expect(await page.value(`[...document.querySelectorAll("#suite optgroup")].map(({ label }) => label)`))
+        .toEqual(["Atomic commit", "Replication", "Locks and leases", "TLA+ and Stateright examples"])
+
+      // Each protocol opens on its own normal case.
+      await page.value(`{
+        const suite = document.querySelector("#suite")
+        suite.value = "lock/pessimistic-lock"
+        suite.dispatchEvent(new Event("change"))
+      }`)
+      await page.until(`location.search.startsWith("?lock/pessimistic-lock/") && /step [1-9]/.test(document.title)`)
+      expect(await page.value(opened)).toEqual([expect.anything(), ""])
+
+      // Earlier releases wrote a path without a query for their first configuration.
+      await page.open(`file://${file}#/stop(coordinator)`)
+      await page.until(`document.title.endsWith("step 1")`)
+      expect(await page.value(`document.querySelector("#configuration").value`)).toBe("blocked-2")
+
       await page.open(`file://${file}?tla/two-phase/3-rms`)
       await page.until(`document.title.endsWith("step 0")`)
       await page.press("1")

@@ -6,10 +6,11 @@
  */
 import { Console, Effect } from "effect"
 import { spawn } from "node:child_process"
-import { readFileSync } from "node:fs"
+import { readdirSync, readFileSync } from "node:fs"
+import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { Worker } from "node:worker_threads"
-import { serve } from "../../explorer/server.ts"
+import { type BrowserModules, serve } from "../../explorer/server.ts"
 import { parsePath } from "../../report/trace/explorer-path.ts"
 import { reasonOf } from "../load/model-file.ts"
 import { compiled } from "../load/module-loader.ts"
@@ -21,11 +22,15 @@ import type { Loaded, LoadRequest, WorkerRequest, WorkerResponse } from "./explo
 /** Whether this runs from the sources rather than from the build. */
 const isSource = import.meta.url.endsWith(".ts")
 
-/** The script of the page. */
-const browserScript = (): string => {
-  const path = fileURLToPath(new URL(`../../explorer/browser.${isSource ? "ts" : "js"}`, import.meta.url))
-  const text = readFileSync(path, "utf8")
-  return isSource ? compiled(path, text) : text
+/** The modules of the page. */
+const browserModules = (): BrowserModules => {
+  const folder = fileURLToPath(new URL("../../explorer/browser", import.meta.url))
+  const extension = isSource ? ".ts" : ".js"
+  const files = readdirSync(folder).filter((file) => file.endsWith(extension)).map((file) => {
+    const text = readFileSync(join(folder, file), "utf8")
+    return [file, isSource ? compiled(join(folder, file), text) : text] as const
+  })
+  return { main: `explore${extension}`, files: new Map(files) }
 }
 
 /** The command that opens a URL in the default browser, by platform. */
@@ -96,7 +101,7 @@ export const explore = Effect.fnUntraced(function*({ open, path, port, set, targ
       serve(
         name,
         port,
-        browserScript(),
+        browserModules(),
         start === "" ? begins : { way: parsePath(start) },
         (request) => model.request(request),
       ),

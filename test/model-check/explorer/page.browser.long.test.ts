@@ -28,6 +28,9 @@ const explored = async <A>(args: ReadonlyArray<string>, use: (address: string) =
 /** A browser expression that is true once the page shows a path of `count` steps. */
 const steps = (count: number): string => `document.title.endsWith("step ${count}")`
 
+/** A browser expression that unfolds the state's tables, and gives their text. */
+const ALL_VARIABLES = `document.querySelector("#variables").open = true, document.querySelector("#state").innerText`
+
 describe("the page of the explorer", () => {
   it("supports keyboard navigation, and restores the state from its URL", async () => {
     await explored(["commit/two-phase-commit/blocked-2"], (address) =>
@@ -53,7 +56,7 @@ describe("the page of the explorer", () => {
         await page.until(steps(2))
         await page.press("ArrowRight")
         await page.until(steps(3))
-        const state = await page.value(`document.querySelector("#state").innerText`)
+        const state = await page.value(ALL_VARIABLES)
         expect(state).toMatch(/^coordinator\n(?:.+\n)*?status\tstopped/)
 
         await page.press("Home")
@@ -64,7 +67,7 @@ describe("the page of the explorer", () => {
 
         await page.open(address + path)
         await page.until(steps(3))
-        expect(await page.value(`document.querySelector("#state").innerText`)).toBe(state)
+        expect(await page.value(ALL_VARIABLES)).toBe(state)
       }))
   })
 

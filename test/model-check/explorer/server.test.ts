@@ -6,7 +6,8 @@ import { type RunningServer, serve } from "../../../model-check/explorer/server.
 
 /** Runs a server with the given handler for the duration of `use`. */
 const served = async (use: (running: RunningServer) => Promise<void>, answer = async (query: unknown) => query) => {
-  const running = await serve("a </title> <b>", 0, "/* the script */", { way: ["</script>"] }, answer)
+  const browser = { main: "explore.js", files: new Map([["explore.js", "/* the script */"]]) }
+  const running = await serve("a </title> <b>", 0, browser, { way: ["</script>"] }, answer)
   try {
     await use(running)
   } finally {
@@ -28,10 +29,12 @@ it("requires the secret URL and a valid Host header", () =>
     expect((await send(address)).status).toBe(200)
     expect((await send(address, { host: `localhost:${port}` })).status).toBe(200)
     expect(await send(`${address}ask`, query)).toMatchObject({ status: 200, body: query.body })
+    expect(await send(`${address}explore.js`)).toMatchObject({ status: 200, body: "/* the script */" })
+    expect((await send(`${address}other.js`)).status).toBe(404)
 
     expect((await send(address, { host: `example.org:${port}` })).status).toBe(403)
     expect((await send(`${address}ask`, { ...query, host: "example.org" })).status).toBe(403)
-    for (const path of ["/", "/ask", "/changes"]) {
+    for (const path of ["/", "/ask", "/changes", "/explore.js"]) {
       expect((await send(`${origin}${path}`, path === "/ask" ? query : {})).status).toBe(404)
     }
     const { headers } = await send(address)

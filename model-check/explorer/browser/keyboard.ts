@@ -1,0 +1,35 @@
+/**
+ * The explorer's keyboard shortcuts.
+ *
+ * @module
+ */
+import { document, part } from "./dom.ts"
+import type { PathNavigator } from "./path-navigator.ts"
+
+/** Moves the focus to the previous or next choice. */
+const moveFocus = (by: number): void => {
+  const choices = [...document.querySelectorAll(".choice")]
+  const at = choices.indexOf(document.activeElement)
+  choices[at < 0 ? 0 : Math.min(Math.max(at + by, 0), choices.length - 1)]?.focus()
+}
+
+/** Handles the keys of the steps, which `steps-panel.ts` assigns, and the fixed ones. */
+export const listenToKeyboard = (navigator: PathNavigator): void => {
+  const actions: { readonly [key: string]: () => void } = {
+    ArrowLeft: () => part("back").click(),
+    Backspace: () => part("back").click(),
+    ArrowRight: () => part("forward").click(),
+    ArrowDown: () => moveFocus(1),
+    ArrowUp: () => moveFocus(-1),
+    Home: () => navigator.seek(0),
+    "/": () => part("wanted").focus(),
+  }
+  document.addEventListener("keydown", (event: any) => {
+    if (event.ctrlKey || event.metaKey || event.altKey || event.target.matches("input, select")) return
+    const chosen = [...document.querySelectorAll(".choice")].find((choice) => choice.dataset.key === event.key)
+    const act = chosen === undefined ? actions[event.key] : () => chosen.click()
+    if (act === undefined) return
+    event.preventDefault()
+    act()
+  })
+}

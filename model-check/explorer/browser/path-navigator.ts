@@ -1,0 +1,115 @@
+/**
+ * The user's position: the current path, and the undone steps that can be redone. The path is also the URL's fragment,
+ * so that it survives a reload and the browser's history retraces it.
+ *
+ * @module
+ */
+import type { ExplorerPath } from "../../report/trace/explorer-path.ts"
+import type { Scene, SearchGoal, StartingPoint } from "../explorer.ts"
+import type { SendRequest } from "../request.ts"
+import { history, location } from "./dom.ts"
+import { noticesOf, showNotices } from "./notices.ts"
+
+/** Milliseconds without a response before a notice is shown. */
+const SLOW_RESPONSE_MILLISECONDS = 5_000
+const SLOW_RESPONSE = "The model has not responded yet. It may be large, or one of its functions may not terminate."
+
+/** The URL fragment of a path. */
+export const fragmentOf = (path: ExplorerPath): string => `#/${path.join("/")}`
+
+const pathInUrl = (): ExplorerPath => location.hash.slice(1).split("/").filter((name: string) => name !== "")
+
+/** The events of a {@link PathNavigator}. */
+interface Listeners {
+  /** The scene of a new position has arrived. */
+  readonly onScene: (scene: Scene) => void
+  /** The user moves or searches, as opposed to autoplay. */
+  readonly onUserAction: () => void
+}
+
+/** Moves along paths. The position changes only when the model's host has responded with the scene. */
+export class PathNavigator {
+  path: ExplorerPath = []
+  undone: ExplorerPath = []
+  readonly #send: SendRequest
+  readonly #listeners: Listeners
+  #latestRequest = 0
+
+  constructor(send: SendRequest, listeners: Listeners) {
+    this.#send = send
+    this.#listeners = listeners
+  }
+
+  /** Shows the path in the URL, or else the starting point. */
+  open({ forever, way }: StartingPoint): void {
+    const hasPath = location.hash !== ""
+    if (!hasPath) history.replaceState(null, "", fragmentOf(way))
+    void this.#load(pathInUrl(), [], hasPath ? undefined : forever)
+  }
+
+  /** Shows the path in the URL again, after the URL or the model has changed. */
+  reload(): void {
+    this.#listeners.onUserAction()
+    void this.#load(pathInUrl(), [])
+  }
+
+  /** Takes steps from the current state. */
+  take(steps: ExplorerPath): void {
+    // A name that starts with `@` selects another initial state.
+    this.#go(steps[0]?.startsWith("@") ? steps : [...this.path, ...steps], [])
+  }
+
+  /** Undoes or redoes steps until the path has this length. */
+  seek(length: number): void {
+    const whole = [...this.path, ...this.undone]
+    if (length >= 0 && length <= whole.length) this.#go(whole.slice(0, length), whole.slice(length))
+  }
+
+  /** Takes a step of autoplay. These steps replace each other in the browser's history. */
+  play(step: string): void {
+    const path = [...this.path, step]
+    history.replaceState(null, "", fragmentOf(path))
+    void this.#load(path, this.undone.slice(1))
+  }
+
+  /** Moves to the nearest state that meets a goal. */
+  find(goal: SearchGoal): void {
+    this.#listeners.onUserAction()
+    showNotices(["Searching for up to 20 seconds. Any other action cancels the search."])
+    void this.#handleLatest(this.#send({ way: this.path, wanted: goal }), (found) => {
+      if ("none" in found) showNotices([found.none])
+      else if (found.forever === undefined && fragmentOf(found.way) === fragmentOf(this.path)) {
+        showNotices(["The current state already matches."])
+      } else this.#go(found.way, [], found.forever)
+    })
+  }
+
+  #go(path: ExplorerPath, undone: ExplorerPath, forever?: string): void {
+    this.#listeners.onUserAction()
+    history.pushState(null, "", fragmentOf(path))
+    void this.#load(path, undone, forever)
+  }
+
+  async #load(path: ExplorerPath, undone: ExplorerPath, forever?: string): Promise<void> {
+    const slowTimer = setTimeout(() => showNotices([SLOW_RESPONSE, "bad"]), SLOW_RESPONSE_MILLISECONDS)
+    await this.#handleLatest(this.#send({ way: path }), (scene) => {
+      this.path = scene.reached
+      // Steps that could not be replayed stay redoable, since the model may change again.
+      this.undone = [...scene.lost?.steps ?? [], ...undone]
+      showNotices(...noticesOf(scene, forever))
+      this.#listeners.onScene(scene)
+    })
+    clearTimeout(slowTimer)
+  }
+
+  /** Handles a response, unless a newer request has superseded it. */
+  async #handleLatest<A>(pending: Promise<A>, use: (response: A) => void): Promise<void> {
+    const request = ++this.#latestRequest
+    try {
+      const response = await pending
+      if (request === this.#latestRequest) use(response)
+    } catch (error) {
+      if (request === this.#latestRequest) showNotices([error instanceof Error ? error.message : String(error), "bad"])
+    }
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * The panel of the enabled steps and faults, each a button with a keyboard shortcut.
+ *
+ * @module
+ */
+import type { Scene, StepDescription } from "../explorer.ts"
+import { document, type Element, element, part } from "./dom.ts"
+
+/** Assigns keyboard shortcuts: a digit to each step, and to each fault the first unused letter of its name. */
+const keysOf = (next: ReadonlyArray<StepDescription>): ReadonlyArray<string> => {
+  const free = new Set("abcdefghijklmnopqrstuvwxyz")
+  let digit = 0
+  return next.map(({ isFault, name }) => {
+    if (!isFault) return digit < 9 ? String(++digit) : ""
+    const key = [...name.toLowerCase(), ...free].find((letter) => free.has(letter)) ?? ""
+    free.delete(key)
+    return key
+  })
+}
+
+const lines = (texts: ReadonlyArray<string>): ReadonlyArray<Element> => texts.map((text) => element("div", {}, text))
+
+/** The details of a step: its event or its changes, and the properties that it would newly violate. */
+const stepDetails = ({ changes, says, sentence, violates }: StepDescription, violated: ReadonlySet<string>): Element =>
+  element(
+    "small",
+    {},
+    ...lines(sentence === undefined ? changes : sentence === `${says}.` ? [] : [says]),
+    ...violates.filter((name) => !violated.has(name)).map((name) =>
+      element("div", { class: "bad" }, `violates ${name}`)
+    ),
+  )
+
+/** Shows the steps of a scene. A click calls `take` with the step's name. */
+export const showSteps = ({ beginnings, claims, error, next }: Scene, take: (step: string) => void): void => {
+  const violated = new Set(claims.filter(({ verdict }) => verdict === "false").map(({ name }) => name))
+  const choice = (step: StepDescription, key = ""): Element =>
+    element(
+      "li",
+      {},
+      element(
+        "button",
+        {
+          class: `choice${step.isFault ? " fault" : ""}`,
+          "data-key": key,
+          title: step.changes.join("\n"),
+          click: () => take(step.name),
+        },
+        ...(key === "" ? [] : [element("kbd", {}, key)]),
+        step.sentence ?? step.says,
+        stepDetails(step, violated),
+      ),
+    )
+  const changing = next.filter(({ changes }) => changes.length > 0)
+  const idle = next.filter(({ changes }) => changes.length === 0)
+  const keys = keysOf(changing)
+  const choices = (isFault: boolean): ReadonlyArray<Element> =>
+    changing.flatMap((step, index) => step.isFault === isFault ? [choice(step, keys[index])] : [])
+  const group = (title: string, members: ReadonlyArray<Element>): ReadonlyArray<Element> =>
+    members.length === 0 ? [] : [element("h3", {}, title), element("ul", {}, ...members)]
+  const [expected, faults] = [choices(false), choices(true)]
+  const nothing = faults.length > 0 ? "Only faults are enabled." : "No step is enabled: this is a terminal state."
+  const hadFocus = part("next").contains(document.activeElement)
+  part("next").replaceChildren(
+    ...(error !== undefined
+      ? [element("p", { class: "bad" }, error)]
+      : expected.length > 0
+      ? [element("ul", {}, ...expected)]
+      : [element("p", {}, nothing)]),
+    ...group("Faults", faults),
+    ...group("Steps that change nothing", idle.map((step) => choice(step))),
+    ...group("Other initial states", beginnings.map((step) => choice(step))),
+  )
+  // The focused button has been replaced, and a user of the keyboard would lose their place.
+  if (hadFocus) document.querySelector(".choice")?.focus({ preventScroll: true })
+}
