@@ -20,6 +20,8 @@ export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = 
   "Replicated store": [
     "consensus/multi-paxos",
     "replication/abd-register",
+    "replication/failover",
+    "replication/primary-backup",
     "replication/raft-cluster",
     "replication/raft-reads",
   ],
@@ -36,17 +38,30 @@ export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = 
   "Transactional outbox": ["service/transactional-outbox"],
 }
 
-/** Empty if no kit checks the subject's problem. */
-export const kitSection = ({ name }: Pick<Subject, "name">): string => {
+/** A kit's function, and the section of a guide that has its example. */
+export interface Kit {
+  readonly name: string
+  readonly guide: string
+  readonly anchor: string
+  readonly example: string
+}
+
+/** The kit that checks a subject's problem, if there is one. */
+export const kitOf = ({ name }: Pick<Subject, "name">): Kit | undefined => {
   const heading = Object.keys(KIT_PAGES).find((heading) => KIT_PAGES[heading].includes(name))
-  if (heading === undefined) return ""
+  if (heading === undefined) return undefined
   const guide = GUIDES.find((path) => readFileSync(path, "utf8").includes(`\n## ${heading}\n`)) ?? GUIDES[0]
   const section = readFileSync(guide, "utf8").split(/^## /m).find((text) => text.startsWith(`${heading}\n`))
   const [, example = ""] = /^```ts.*\n([^]*?)\n```/m.exec(section ?? "") ?? []
   const [kit] = /\bassert[A-Z]\w+/.exec(example) ?? []
   if (kit === undefined) throw new Error(`No guide has an example of a kit under the heading ${heading}`)
-  const url = `../${guidePath(guide)}#${heading.toLowerCase().replaceAll(" ", "-")}`
-  return `<h2 id="test">Test your implementation</h2>
-<p><a href="${url}"><code>${kit}</code></a> tests your own async code.</p>
-${folded("A complete test", "", codeMarkup(example))}`
+  return { name: kit, guide, anchor: heading.toLowerCase().replaceAll(" ", "-"), example }
+}
+
+/** Empty if no kit checks the subject's problem. */
+export const kitSection = (subject: Pick<Subject, "name">): string => {
+  const kit = kitOf(subject)
+  return kit === undefined ? "" : `<h2 id="test">Test your implementation</h2>
+<p><a href="../${guidePath(kit.guide)}#${kit.anchor}"><code>${kit.name}</code></a> tests your own async code.</p>
+${folded("A complete test", "", codeMarkup(kit.example))}`
 }

@@ -19,7 +19,7 @@ import { resultSection } from "./result-section.ts"
 import type { Page } from "./site-page.ts"
 import { sourcePageOf } from "./source-page.ts"
 import { goodCase, storyConfigurations, storyMarkup } from "./story.ts"
-import { linked, type Links, pageOf, pathOf, type Subject, titleOf } from "./subject.ts"
+import { isPorted, linked, type Links, pageOf, pathOf, type Subject, titleOf } from "./subject.ts"
 
 const anchor = (name: string, { titles }: Links): string => {
   const title = titles.get(name)
@@ -150,6 +150,7 @@ export const searchEntries = (subject: Subject): ReadonlyArray<SearchEntry> => {
       context: subject.suite === undefined ? "Specification" : subject.name,
       url,
       keywords: page?.keywords ?? [],
+      isAdvanced: isPorted(subject),
       text: textOf(inline(text.join(" "))),
     },
     ...Object.entries(page?.configurations ?? {}).flatMap(([name, { story }]): ReadonlyArray<SearchEntry> =>
@@ -158,6 +159,7 @@ export const searchEntries = (subject: Subject): ReadonlyArray<SearchEntry> => {
         title: story.title,
         context: `${title}: ${FAILURE_KINDS[kindOf(page, name)].label.toLowerCase()}`,
         url: `${url}#${story.id}`,
+        isAdvanced: isPorted(subject),
         text: textOf(inline(story.why)),
       }]
     ),

@@ -54,6 +54,9 @@ const ORIGINS: { readonly [folder: string]: string } = {
   tutorials: "from tutorials",
 }
 
+/** Whether a subject is a port of a public specification, which the site lists under "Advanced". */
+export const isPorted = ({ name }: Pick<Subject, "name">): boolean => /^(tla|stateright)\//.test(name)
+
 /** `redis-lock` as words. */
 export const inWords = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1).replaceAll("-", " ")
 
