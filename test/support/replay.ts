@@ -32,17 +32,6 @@ export const all = process.env["TOUCHSTONE_ALL"] === "true"
 
 const times = Number(process.env["TOUCHSTONE_TIMES"] ?? 1)
 
-/**
- * How many random cases a test tries, given the number for the slow tests. A test file that calls this is in both tiers.
- *
- * @param slice - the number for `npm test`, if the test needs more than a twentieth to reach its cases.
- */
-export const models = (usually: number, slice = usually / 20): number =>
-  Number(process.env["TOUCHSTONE_MODELS"] ?? Math.ceil((isSlice ? slice : usually) * times))
-
-/**
- * A lower bound on how many random cases were interesting, which shows that a test reaches its case. A slice is too
- * small for statistics, and must reach the case once; if it does not, enlarge it or declare the test `slow`. A smaller run
- * varies more, so its bound shrinks faster than its size.
- */
-export const inFull = (least: number): number => isSlice ? 0 : Math.floor(least * Math.min(times, 1) ** 2)
+/** How many random cases a test tries, given the number for the full tier. See also `reaching`. */
+export const models = (usually: number): number =>
+  Number(process.env["TOUCHSTONE_MODELS"] ?? Math.ceil((isSlice ? usually / 20 : usually) * times))

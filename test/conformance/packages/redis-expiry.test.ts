@@ -7,7 +7,8 @@ import * as fc from "fast-check"
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, expect, it } from "vitest"
 import { simulate } from "../../../model-check/testing/simulation/index.ts"
-import { all, inFull, models } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
+import { all } from "../../support/replay.ts"
 import { redisServer } from "../servers/redis.ts"
 import type { Server } from "../servers/server.ts"
 import { libraries } from "./redis-libraries.ts"
@@ -199,6 +200,5 @@ it.each(libraries)("keys expire as in a model of Redis, with $name", async (libr
     }
     expiries += model.expiries
   })
-  await fc.assert(property, { numRuns: models(all ? 150 : 30) })
-  expect(expiries).toBeGreaterThan(inFull(all ? 300 : 40))
+  await fc.assert(property, reaching(all ? 150 : 30, { expiries: all ? 300 : 40 }, () => ({ expiries })))
 }, 300_000)

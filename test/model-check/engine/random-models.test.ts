@@ -22,13 +22,12 @@ const generator = <A>(
 ) => ({
   runs,
   most,
-  agree: (onSize: (size: number) => void) =>
+  compare: () =>
     fc.assert(
       fc.property(described, choices, (description, choices) => {
         const size = agree(modelOf(description), choices, most)
         // A tiny model, or one that both reject, is compared too, but does not count as a run.
         fc.pre(size !== undefined && size > 5)
-        onSize(size)
       }),
       { numRuns: runs, ...replay },
     ),
@@ -48,10 +47,9 @@ it.each([
     ),
   },
   { name: "large models", ...generator(largeModelDescription, largeModel, Math.ceil(models(40) / 100), 4_000) },
-])("agrees with the naive twin on $runs random $name of up to $most states", ({ agree }) => {
-  const sizes: Array<number> = []
-  agree((size) => sizes.push(size))
-  expect(Math.max(...sizes)).toBeGreaterThan(5)
+])("agrees with the naive twin on $runs random $name of up to $most states", ({ compare }) => {
+  expect.hasAssertions()
+  compare()
 }, 7_200_000)
 
 it("reports the same trace in every run", () => {

@@ -23,6 +23,7 @@ import { processesOf, symmetricDescription, symmetricModel } from "../../support
 import { randomSystem, systemDescription } from "../../support/random-system.ts"
 import { thresholds } from "../../support/random-thresholds.ts"
 import { randomValueModel, valueModelDescription } from "../../support/random-value-model.ts"
+import { reaching } from "../../support/reaching.ts"
 import { models, replay } from "../../support/replay.ts"
 import { lower } from "../../support/thresholds.ts"
 import { finished, lengths, liveSystems, paintedGraphs } from "./liveness/live-models.ts"
@@ -50,7 +51,7 @@ it.each([
 ])(
   "agrees with the naive twin on random $what under random thresholds",
   ({ described }) => {
-    let most = 0
+    let large = 0
     fc.assert(
       fc.property(
         described,
@@ -60,12 +61,11 @@ it.each([
           lower(thresholds)
           const size = agree(modelOf(), choices, 150)
           fc.pre(size !== undefined)
-          most = Math.max(most, size)
+          if (size > 5) large++
         },
       ),
-      { numRuns: models(12), ...replay },
+      reaching(12, { large: 1 }, () => ({ large })),
     )
-    expect(most).toBeGreaterThan(0)
   },
   7_200_000,
 )
@@ -114,13 +114,12 @@ it("finds the same lassos under random thresholds, also from a checkpoint", () =
       }
       if (usual.properties.some(({ trace }) => trace?.loop !== undefined)) lassos++
     }),
-    { numRuns: models(16), ...replay },
+    reaching(16, { lassos: 1 }, () => ({ lassos })),
   )
-  expect(lassos).toBeGreaterThan(0)
 }, 7_200_000)
 
 it("chooses the same canonical counterexamples, and takes the same walks, under random thresholds", () => {
-  const { described, kind, runs } = everyKind({ grids: 16 }).find(({ kind }) => kind === "grids")!
+  const { described, fullRuns, kind } = everyKind({ grids: 16 }).find(({ kind }) => kind === "grids")!
   const sizes = { ...THREAD_SIZES, alone: 0, transferSize: 1, log2: 1, most: 12, page: 1, transfer: 2 ** 16 }
   let violations = 0
   fc.assert(
@@ -140,9 +139,8 @@ it("chooses the same canonical counterexamples, and takes the same walks, under 
       expect(lowered).toEqual(usual)
       violations += usual.violated.length
     }),
-    { numRuns: runs, ...replay },
+    reaching(fullRuns, { violations: 1 }, () => ({ violations })),
   )
-  expect(violations).toBeGreaterThan(0)
 }, 7_200_000)
 
 // These add views, obsolete messages and clocks to what the generators make.

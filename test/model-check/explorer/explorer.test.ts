@@ -12,7 +12,8 @@ import { type AnyModel, fifo, machine, named, names, record, system, unordered, 
 import { randomModel, soundDescription } from "../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../support/random-system.ts"
 import { randomValueModel, valueModelDescription } from "../../support/random-value-model.ts"
-import { inFull, models, replay } from "../../support/replay.ts"
+import { reaching, sameCount } from "../../support/reaching.ts"
+import { slowRows } from "../../support/slow.ts"
 
 const workers = names("w", 2)
 const { action, always, eventually, model, reachable } = variables({
@@ -352,19 +353,16 @@ describe("the explorer on random models", () => {
   }
 
   it("agrees with the search", () => {
-    fc.assert(fc.property(soundDescription, (description) => agrees(randomModel(description))), {
-      ...replay,
-      numRuns: models(20),
-    })
-    fc.assert(fc.property(valueModelDescription, (description) => agrees(randomValueModel(description))), {
-      ...replay,
-      numRuns: models(15),
-    })
-    fc.assert(fc.property(systemDescription, (description) => agrees(randomSystem(description))), {
-      ...replay,
-      numRuns: models(10),
-    })
-    const reached = ["always", "deadlockFree", "reachable", "refines", "step"].filter((kind) => kinds.has(kind))
-    expect(reached.length).toBeGreaterThan(inFull(4))
+    const random = fc.oneof(
+      { weight: 4, arbitrary: soundDescription.map((description) => () => randomModel(description)) },
+      { weight: 3, arbitrary: valueModelDescription.map((description) => () => randomValueModel(description)) },
+      { weight: 2, arbitrary: systemDescription.map((description) => () => randomSystem(description)) },
+    )
+    // The smallest slice would have to grow tenfold to have every kind of property.
+    const wanted = ["always", "reachable", ...slowRows(["deadlockFree", "refines", "step"])]
+    fc.assert(
+      fc.property(random, (modelOf) => agrees(modelOf())),
+      reaching(45, sameCount(wanted, 1), () => sameCount(kinds, 1)),
+    )
   })
 })

@@ -9,7 +9,8 @@ import { instantiate } from "../../../src/system/proof/instance.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
 import { viewsOf } from "../../../src/system/proof/view.ts"
 import { system } from "../../../src/system/system.ts"
-import { models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
+import { replay } from "../../support/replay.ts"
 import { proofsOf } from "./modules.ts"
 import { choices, type Chooser, mappedPairs, requests, tickets } from "./random-protocol.ts"
 import { resultOf } from "./solver.ts"
@@ -76,18 +77,21 @@ const KINDS: ReadonlyArray<readonly [string, (pick: Chooser) => string | Promise
 
 describe("a proved claim holds in the explicit checker at sizes 1 to 5, with the faults of its scope", () => {
   it.each(KINDS)("%s", async (name, generate, witness) => {
-    const reports: Array<string> = []
-    for (const pick of fc.sample(choices, { seed: replay.seed + name.length, numRuns: models(8) })) {
+    let witnesses = 0
+    const isSound = fc.asyncProperty(fc.noShrink(choices), async (pick) => {
       const text = await generate(pick)
       const proof = (await proofsOf(text))[0]
       const result = await resultOf(proof, { maxStates: 1 })
       const { scope } = proof.summary()
       const withAllFaults = await failureOf(proof, scope)
-      reports.push(`${proofText(result)}\n${withAllFaults ?? "no failure"}`)
-      if (result.verdict !== "proved") continue
+      if (witness.test(`${proofText(result)}\n${withAllFaults ?? "no failure"}`)) witnesses++
+      if (result.verdict !== "proved") return
       const failure = result.scope === scope ? withAllFaults : await failureOf(proof, result.scope)
       expect(failure && `${failure}\n${text}`).toBeUndefined()
-    }
-    expect(reports).toContainEqual(expect.stringMatching(witness))
+    })
+    await fc.assert(isSound, {
+      ...reaching(8, { witnesses: 1 }, () => ({ witnesses })),
+      seed: replay.seed + name.length,
+    })
   })
 })

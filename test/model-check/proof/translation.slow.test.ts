@@ -7,6 +7,7 @@ import type { Occurrence } from "../../../model-check/proof/result.ts"
 import { type Refusal, Refusals } from "../../../model-check/proof/symbolic/refusal.ts"
 import { instantiate } from "../../../src/system/proof/instance.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
+import { reaching } from "../../support/reaching.ts"
 import { models, replay } from "../../support/replay.ts"
 import { nodeProof, proofsOf, sourceOf, translationOf } from "./modules.ts"
 import { code, expand, focusedCode, handlersOf, snapshots } from "./random-code.ts"
@@ -66,34 +67,40 @@ describe("the subset table of the guide", () => {
 })
 
 describe("the translation of random code", () => {
+  /** One compiler run translates a whole batch. The error names the failing program, so a batch is not shrunk. */
+  const batches = <A>(program: fc.Arbitrary<A>) => fc.noShrink(fc.array(program, { minLength: 15, maxLength: 15 }))
+
   it("agrees with plain evaluation, in the steps of handlers and in the values of claims", async () => {
-    const cases = fc.sample(code, { seed: replay.seed, numRuns: models(60) })
-    const proofs = await proofsOf(
-      cases.map(({ claim, handler }, index) => nodeProof(`r${index}`, handler, claim)).join(""),
-    )
     const values: Array<boolean> = []
-    for (const [index, { claim, handler }] of cases.entries()) {
-      const proof = proofs.find(({ name }) => name === `r${index}`)!
-      await compare(proof, proof, replay.seed + index, 8).then((found) => values.push(...found), (cause: unknown) => {
-        if (!(cause instanceof Refusals)) throw new Error(`${handler}\n${claim}`, { cause })
-      })
-    }
-    expect(values.length).toBeGreaterThan(cases.length * 5)
-    expect(new Set(values)).toEqual(new Set([true, false]))
+    const agrees = fc.asyncProperty(batches(code), async (cases) => {
+      const proofs = await proofsOf(
+        cases.map(({ claim, handler }, index) => nodeProof(`r${index}`, handler, claim)).join(""),
+      )
+      for (const [index, { claim, handler }] of cases.entries()) {
+        const proof = proofs.find(({ name }) => name === `r${index}`)!
+        await compare(proof, proof, replay.seed + index, 8).then((found) => values.push(...found), (cause: unknown) => {
+          if (!(cause instanceof Refusals)) throw new Error(`${handler}\n${claim}`, { cause })
+        })
+      }
+    })
+    const counts = () => ({ steps: values.length, holds: values.includes(true), violated: values.includes(false) })
+    await fc.assert(agrees, reaching(4, { steps: 300, holds: 1, violated: 1 }, counts))
   })
 
   it("with a focus allows every step of plain evaluation", async () => {
-    const cases = fc.sample(focusedCode, { seed: replay.seed, numRuns: models(60) })
-    const proofs = await proofsOf(
-      cases.map(({ handler, options }, index) => nodeProof(`r${index}`, handler, "s.b", options)).join(""),
-    )
     let steps = 0
-    for (const proof of proofs) {
-      await compare(proof, proof, replay.seed + steps, 8).then(({ length }) => steps += length, (cause: unknown) => {
-        if (!(cause instanceof Refusals)) throw new Error(JSON.stringify(cases[Number(proof.name.slice(1))]), { cause })
-      })
-    }
-    expect(steps).toBeGreaterThan(cases.length * 4)
+    const allows = fc.asyncProperty(batches(focusedCode), async (cases) => {
+      const proofs = await proofsOf(
+        cases.map(({ handler, options }, index) => nodeProof(`r${index}`, handler, "s.b", options)).join(""),
+      )
+      for (const proof of proofs) {
+        const index = Number(proof.name.slice(1))
+        await compare(proof, proof, replay.seed + index, 8).then(({ length }) => steps += length, (cause: unknown) => {
+          if (!(cause instanceof Refusals)) throw new Error(JSON.stringify(cases[index]), { cause })
+        })
+      }
+    })
+    await fc.assert(allows, reaching(4, { steps: 240 }, () => ({ steps })))
   })
 
   it.each([

@@ -6,7 +6,7 @@ import { fuzz } from "../../../model-check/testing/testing.ts"
 import { type AnyModel, encode, fair, range, variables } from "../../../src/index.ts"
 import { naiveReplay } from "../../support/naive-twin.ts"
 import { randomSystem, systemDescription } from "../../support/random-system.ts"
-import { inFull, models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
 
 const { action, always, deadlockFree, eventually, model, reachable } = variables({ n: Schema.Int, noise: range(0, 2) })
 const actions = {
@@ -88,9 +88,8 @@ describe("behaviours", () => {
         expect(last.steps.length).toBeLessThanOrEqual(16)
         steps += last.steps.length - 1
       }),
-      { numRuns: models(30), ...replay },
+      reaching(30, { steps: 30 }, () => ({ steps })),
     )
-    expect(steps).toBeGreaterThan(inFull(30))
   })
 
   it("reject invalid arguments", () => {

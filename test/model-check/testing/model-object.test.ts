@@ -3,7 +3,8 @@ import { describe, expect, it } from "vitest"
 import { judge, recorded, type RecordedOperation } from "../../../model-check/oracle/index.ts"
 import { objectOf } from "../../../model-check/testing/testing.ts"
 import { record, variables } from "../../../src/index.ts"
-import { models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
+import { replay } from "../../support/replay.ts"
 import { randomHistory, type Subject, subjects } from "../oracle/histories/random-history.ts"
 
 const cell = variables({ value: [0, 1, 2] })
@@ -35,9 +36,8 @@ describe("a model as a sequential specification", () => {
         )
         expect(judge(register, inItsWords).verdict).toBe(verdict)
       }),
-      { numRuns: models(1_000, 100), ...replay },
+      reaching(1_000, { consistent: 100, inconsistent: 100 }, () => seen),
     )
-    expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(10)
   })
 
   it("may start in any initial state, until a result determines which", () => {

@@ -7,7 +7,7 @@ import { asJson, checkResult } from "../../../model-check/report/reporters/json.
 import { replay, traceCodec } from "../../../model-check/testing/testing.ts"
 import { type AnyModel, encode, isModelError, type Trace, variables } from "../../../src/index.ts"
 import { randomValueModel, valueModelDescription } from "../../support/random-value-model.ts"
-import { inFull, models, replay as seeded } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
 
 /** A trace after a round trip through JSON. */
 const written = (model: AnyModel, trace: Trace) => JSON.parse(JSON.stringify(asJson.trace(model, trace)))
@@ -83,9 +83,8 @@ describe("a trace that was written as JSON", () => {
           if (!isModelError(error)) throw error
         }
       }),
-      { numRuns: models(60), ...seeded },
+      reaching(60, { steps: 5 }, () => ({ steps })),
     )
-    expect(steps).toBeGreaterThan(inFull(5))
   })
 })
 

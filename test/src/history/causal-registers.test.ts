@@ -5,7 +5,7 @@ import { keyValueStore } from "../../../model-check/oracle/index.ts"
 import { checkCausalRegisters } from "../../../src/history/causal-registers.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
 import type { Entry } from "../../../src/history/witness.ts"
-import { inFull, models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
 
 const step = fc.record({
   process: fc.nat(3),
@@ -54,9 +54,8 @@ it("agrees with the causal search, and orders every completed operation exactly 
       const isComplete = entries.every(({ answer }, entry) => answer === undefined || places[entry] >= 0)
       return search.ending === "found" && isComplete && new Set(found.order).size === found.order.length
     }),
-    { numRuns: models(1_000), ...replay },
+    reaching(1_000, { yes: 50, no: 50, inapplicable: 50 }, () => ({ yes, no, inapplicable })),
   )
-  expect(Math.min(yes, no, inapplicable)).toBeGreaterThan(inFull(50))
 })
 
 const entry = (operation: object, result: object): Entry => ({ operation, answer: { result }, invoked: 0, returned: 0 })

@@ -12,7 +12,8 @@ import {
   type RegisterOperation,
   returned,
 } from "../../../src/index.ts"
-import { inFull, models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
+import { replay } from "../../support/replay.ts"
 
 /** An invocation or a response. */
 type Event =
@@ -111,9 +112,8 @@ describe("the witness search", () => {
         else no++
         expect(isLinearizable(register(0), historyOf(events))).toBe(explained)
       }),
-      { numRuns: models(2_000), ...replay },
+      reaching(2_000, { yes: 100, no: 100 }, () => ({ yes, no })),
     )
-    expect(Math.min(yes, no)).toBeGreaterThan(inFull(100))
   })
 
   it("agrees with brute force on sequential consistency", () => {
@@ -128,9 +128,8 @@ describe("the witness search", () => {
         else no++
         expect(isSequentiallyConsistent(register(0), historyOf(events))).toBe(explained)
       }),
-      { numRuns: models(2_000), ...replay },
+      reaching(2_000, { yes: 100, no: 100 }, () => ({ yes, no })),
     )
-    expect(Math.min(yes, no)).toBeGreaterThan(inFull(100))
   })
 
   it("finds every linearizable history without abandoned operations sequentially consistent", () => {

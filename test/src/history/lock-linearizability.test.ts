@@ -1,10 +1,10 @@
 import * as fc from "fast-check"
-import { expect, it } from "vitest"
+import { it } from "vitest"
 import { mutex } from "../../../model-check/oracle/index.ts"
 import { checkLockHistory } from "../../../src/history/lock-linearizability.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
-import { models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
 
 /** One operation of an owner, with the pause before it and its duration. Acquires and releases mostly alternate. */
 const request = fc.record({
@@ -67,7 +67,6 @@ it("the lock fast path agrees with the search, and returns a linearization or a 
       return isLinearizable && inTime && isComplete &&
         hasWitness([inOrder.map((entry) => ({ ...entry, invoked: 0, returned: 0 }))])
     }),
-    { numRuns: models(1_000), ...replay },
+    reaching(1_000, { yes: 50, no: 50 }, () => ({ yes, no })),
   )
-  expect(Math.min(yes, no)).toBeGreaterThan(models(1_000) / 20)
 })

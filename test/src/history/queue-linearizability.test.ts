@@ -1,10 +1,10 @@
 import * as fc from "fast-check"
-import { expect, it } from "vitest"
+import { it } from "vitest"
 import { queue } from "../../../model-check/oracle/index.ts"
 import { checkQueueHistory, unmatchedDequeues } from "../../../src/history/queue-linearizability.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
-import { models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
 
 const when = fc.record({ invoked: fc.nat(20), lasts: fc.nat(8) })
 const entries = fc.record({
@@ -77,7 +77,6 @@ it("the queue fast path agrees with the search, and returns a linearization or a
       return isLinearizable && inTime && isComplete &&
         hasWitness([inOrder.map((entry) => ({ ...entry, invoked: 0, returned: 0 }))])
     }),
-    { numRuns: models(1_000), ...replay },
+    reaching(1_000, { yes: 50, no: 50 }, () => ({ yes, no })),
   )
-  expect(Math.min(yes, no)).toBeGreaterThan(models(1_000) / 20)
 })

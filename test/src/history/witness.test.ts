@@ -11,7 +11,7 @@ import type { NondeterministicObject, SequentialObject } from "../../../src/hist
 import { Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
 import { encode, register } from "../../../src/index.ts"
-import { inFull, models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
 
 type Threads = ReadonlyArray<ReadonlyArray<Entry>>
 interface Recorded {
@@ -209,9 +209,8 @@ it.each(objects.slice(0, 3))(
         seen[search.ending ?? "memory"]++
         expect(search.ending).toBe(hasWitness(object, threads) ? "found" : "none")
       }),
-      { numRuns: models(200), ...replay },
+      reaching(200, { found: 5, none: 5 }, () => seen),
     )
-    expect(Math.min(seen.found, seen.none)).toBeGreaterThan(inFull(5))
   },
 )
 
@@ -234,9 +233,8 @@ describe.each(objects)("a witness of $name", ({ object, recorded }) => {
           const left = search.entries.filter((entry) => !order.includes(entry))
           expect(expected && left.some(({ answer }) => answer !== undefined)).toBe(false)
         }),
-        { numRuns: models(600), ...replay },
+        reaching(600, { yes: 5, no: 5 }, () => ({ yes, no })),
       )
-      expect(Math.min(yes, no)).toBeGreaterThan(inFull(5))
     },
   )
 })

@@ -1,10 +1,10 @@
 import * as fc from "fast-check"
-import { expect, it } from "vitest"
+import { it } from "vitest"
 import { Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
 import { checkByZones } from "../../../src/history/zones.ts"
 import { register } from "../../../src/index.ts"
-import { inFull, models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
 
 const when = fc.record({ invoked: fc.nat(24), lasts: fc.nat(6) })
 const entries = fc.record({
@@ -52,7 +52,6 @@ it("the zone check agrees with the search, and returns a valid linearization", (
       const isWhole = entries.every(({ answer }, index) => answer === undefined || found.order.includes(index))
       return search.ending === "found" && again.ending === "found" && inTime && isWhole
     }),
-    { numRuns: models(1_000), ...replay },
+    reaching(1_000, { yes: 50, no: 50 }, () => ({ yes, no })),
   )
-  expect(Math.min(yes, no)).toBeGreaterThan(inFull(50))
 })

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { type KeyValueOperation, keyValueStore } from "../../../src/history/objects/key-value-store.ts"
 import { type Envelope, fifo, names, range, react } from "../../../src/index.ts"
 import { raftCluster, raftObject, raftServer } from "../../../src/replication/index.ts"
-import { models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
 import { HandDriven } from "../hand-driven.ts"
 
 const object = keyValueStore()
@@ -297,9 +297,8 @@ describe("the replicated store", () => {
           overlaid += Number(state("s1").recentWrites !== undefined)
         }
       }),
-      { ...replay, numRuns: models(50) },
+      reaching(50, { overlaid: 1 }, () => ({ overlaid })),
     )
-    expect(overlaid).toBeGreaterThan(0)
   })
 
   it("is not copied by a write once it is large", () => {

@@ -13,7 +13,7 @@ import {
   serviceClient,
   viewstampedReplication,
 } from "../../../src/replication/index.ts"
-import { inFull, models } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
 import { HandDriven } from "../hand-driven.ts"
 
 /** Appends each operation, so the state shows how often each was executed. */
@@ -145,9 +145,8 @@ describe("the session table", () => {
         expect(new Set(results).size).toBe(results.length)
         expiries += run.answers.length - results.length
       }),
-      { numRuns: models(100) },
+      reaching(100, { expiries: 5 }, () => ({ expiries })),
     )
-    expect(expiries).toBeGreaterThan(inFull(5))
   })
 })
 

@@ -5,7 +5,7 @@ import { serialize } from "node:v8"
 import { expect, it } from "vitest"
 import { machine, named, system, unordered } from "../../../src/index.ts"
 import { messagesOf } from "../../../src/runtime/codec.ts"
-import { inFull, models, replay } from "../../support/replay.ts"
+import { reaching, sameCount } from "../../support/reaching.ts"
 import { running, simulated } from "./simulated.ts"
 
 type Fields = { readonly [field: string]: Schema.Codec<any> }
@@ -125,9 +125,8 @@ it("reads back the state and the messages that were written, for random Schemas"
       reached.absentLists += Number(absent.some((field) => fields[field].ast._tag === "Arrays"))
       reached.droppedFields += Number(absent.some((field) => field in states[0]))
     }),
-    { ...replay, numRuns: models(400) },
+    reaching(400, sameCount(Object.keys(reached), 16), () => reached),
   )
-  for (const count of Object.values(reached)) expect(count).toBeGreaterThanOrEqual(inFull(16))
 })
 
 const List = Schema.optionalKey(Schema.Array(Schema.Int))

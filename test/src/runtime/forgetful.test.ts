@@ -25,7 +25,7 @@ const leftOver = (kept: ReadonlyMap<string, StoreContents>) =>
 describe("forgetful processes", () => {
   it("agree, conform to their model and leave no state, despite loss, duplication and crashes", async () => {
     const outcomes = new Set<boolean>()
-    for (let seed = 1; seed <= models(4); seed++) {
+    for (let seed = 1; seed <= models(4) || (outcomes.size < 2 && seed <= 20); seed++) {
       const random = seededRandom(seed)
       const transactions = ["t1", "t2", "t3"]
       const applied = new Map(transactions.map((id) => [id, new Map<string, Set<boolean>>()]))
@@ -66,7 +66,7 @@ describe("forgetful processes", () => {
       }
       expect(leftOver(kept)).toEqual([])
     }
-    expect(outcomes.size).toBeGreaterThanOrEqual(models(4) >= 4 ? 2 : 1)
+    expect(outcomes).toEqual(new Set([true, false]))
   })
 
   it("apply the instance limit only to concurrent transactions", async () => {

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest"
 import { defer, fifo, machine, named, system, unordered } from "../../../src/index.ts"
 import { environment, inMemoryStore, type Receive, start, Transport } from "../../../src/runtime/index.ts"
 import { Lines } from "../../../src/runtime/tcp/lines.ts"
+import { reaching } from "../../support/reaching.ts"
 import { models } from "../../support/replay.ts"
 import { collectedLog } from "./logged.ts"
 import { pass, simulated, type StoreContents } from "./simulated.ts"
@@ -147,9 +148,8 @@ describe.each(networks)("on a network with loss $loss, a node keeps running", (n
         expect(begun).not.toContain("NodeStopped")
         for (const one of rejected) seen.add(one)
       }),
-      { numRuns: models(30) },
+      reaching(30, { accepted: 1, rejected: 1 }, () => ({ accepted: seen.has(false), rejected: seen.has(true) })),
     )
-    expect(seen.size).toBe(2)
   })
 })
 

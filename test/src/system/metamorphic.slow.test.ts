@@ -14,7 +14,7 @@ import {
   propertiesOf,
   weakenings,
 } from "../../support/random-live-system.ts"
-import { models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
 
 /** A larger system is left `incomplete`, which contradicts nothing. */
 const MAX_STATES = 200
@@ -83,9 +83,8 @@ it("monotonicity: a weaker network, clock, detector or assumption, or more fault
         }
       }
     }),
-    { numRuns: models(100), ...replay },
+    reaching(100, { weakenings: 4 }, () => ({ weakenings: witnesses.size })),
   )
-  expect(witnesses.size).toBeGreaterThan(3)
 })
 
 /** A subsystem that never stops, and has a failure detector of its own where it can. */
@@ -146,7 +145,6 @@ it("independence: neither another property nor an unrelated subsystem changes a 
         if (name === "eventually") tally(seen, verdict)
       }
     }),
-    { numRuns: models(100), ...replay },
+    reaching(100, { holds: 1, violated: 1 }, () => Object.fromEntries(seen)),
   )
-  expect([...seen.keys()].toSorted()).toEqual(["holds", "violated"])
 })

@@ -14,6 +14,7 @@ import {
   systemDescription,
   systemOf,
 } from "../../support/random-system.ts"
+import { reaching } from "../../support/reaching.ts"
 import { models, replay } from "../../support/replay.ts"
 import { type Core, inOrder, reach, simulator, type SystemGraph, text } from "../../support/system-simulator.ts"
 
@@ -121,7 +122,7 @@ const verdictsOf = (description: SystemDescription, { depths, states, steps, tex
 }
 
 it("compiled systems have the same states, steps and verdicts as the reference simulator", () => {
-  const sizes: Array<number> = []
+  let large = 0
   fc.assert(
     fc.property(systemDescription, (description) => {
       const graph = reach(simulator(systemOf(description).definition, restartDefaults(description), true), MAX_STATES)
@@ -145,11 +146,10 @@ it("compiled systems have the same states, steps and verdicts as the reference s
         stuttering: steps.filter((some, index) => some.length > 0 && onlyStutters(index)).length,
         properties: verdictsOf(description, graph),
       })
-      sizes.push(states.length)
+      if (states.length > 5) large++
     }),
-    { numRuns: models(15), ...replay },
+    reaching(15, { large: 1 }, () => ({ large })),
   )
-  expect(Math.max(...sizes)).toBeGreaterThan(5)
 }, 3_600_000)
 
 /** The same system without faults. */
@@ -190,9 +190,8 @@ it("adding faults never hides a deadlock", () => {
       expect(verdict).not.toBe("holds")
       if (verdict === "violated") found++
     }),
-    { numRuns: models(60), ...replay },
+    reaching(60, { mostFound: 1 }, () => ({ mostFound: found > deadlocks / 2 })),
   )
-  expect(found).toBeGreaterThan(deadlocks / 2)
 }, 3_600_000)
 
 it("the engine agrees with the naive twin on random systems", () => {

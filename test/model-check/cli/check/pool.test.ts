@@ -4,7 +4,8 @@ import { expect, it } from "vitest"
 import type { Result } from "../../../../model-check/cli/check/ordered-output.ts"
 import { type Listener, Pool, type PoolWorker } from "../../../../model-check/cli/check/pool.ts"
 import type { Instruction } from "../../../../model-check/cli/check/publication.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { models, replay } from "../../../support/replay.ts"
 
 /** The behaviour of a configuration. A `tight` one fits in memory only alone, and a `huge` one never. */
 const KINDS = ["holds", "holds", "holds", "large", "tight", "huge", "hangs", "crashes"] as const
@@ -129,10 +130,8 @@ it("prints the same output as a single worker under any interleaving", async () 
       if (several.concurrent > 1) concurrent++
       if (several.repeated > 0) repeated++
     }),
-    { ...replay, numRuns: models(600) },
+    reaching(600, { concurrent: 100, repeated: 50 }, () => ({ concurrent, repeated })),
   )
-  expect(concurrent).toBeGreaterThan(inFull(100))
-  expect(repeated).toBeGreaterThan(inFull(50))
 })
 
 it("ends after an interrupt at any moment, with its results in order", async () => {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { costOf, parseShard, shardOf } from "../../../../model-check/cli/check/shard.ts"
 import type { Expected } from "../../../../model-check/suite-definition/expected.ts"
 import { range } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 import { touchstone } from "../../touchstone.ts"
 
@@ -49,9 +49,8 @@ it("partitions configurations into balanced shards, and checks a suite's coverag
         if (count > 1 && holding.length > 1) seen[judges.length === 0 ? "split" : "together"]++
       }
     }),
-    { numRuns: models(300), ...replay },
+    reaching(300, { together: 50, split: 50 }, () => seen),
   )
-  expect(Math.min(seen.together, seen.split)).toBeGreaterThan(inFull(50))
 })
 
 const shard = (which: string, ...flags: ReadonlyArray<string>) =>

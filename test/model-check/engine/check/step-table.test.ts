@@ -6,7 +6,7 @@ import { StepTable } from "../../../../model-check/engine/check/step-table.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { reserveCopies, walkVectors } from "../../../support/random-walk.ts"
-import { models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { lower } from "../../../support/thresholds.ts"
 
 // Fields widen and move with nearly every new value, and many predicates read too much for a table.
@@ -37,7 +37,6 @@ it("caches steps, and only those that satisfy all predicates", () => {
         }
       })
     }),
-    { numRuns: models(500), ...replay },
+    reaching(500, { known: 2_000 }, () => ({ known })),
   )
-  expect(known).toBeGreaterThan(100)
 })

@@ -18,7 +18,7 @@ import {
   variables,
 } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../support/naive-twin.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { runnersInMemory, searchAsRunner } from "../cluster/runners-in-memory.ts"
 import { graphDescription, load } from "../threads/random-source.ts"
 import { verdicts } from "../threads/report-summary.ts"
@@ -139,7 +139,6 @@ it("gives the twin's result for a randomly changed graph, or rejects it", async 
         : summary({ ...report, properties: verdicts(report) })
       expect(actual).toEqual(typeof report === "string" || summary(naiveTwin(after)))
     }),
-    { numRuns: models(100), ...replay },
+    reaching(100, { accepted: 10, rejected: 10 }, () => outcomes),
   )
-  expect(Math.min(outcomes.accepted, outcomes.rejected)).toBeGreaterThan(inFull(10))
 })

@@ -11,7 +11,7 @@ import { withoutLiveness } from "../../../../model-check/engine/explore/safety-m
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { type AnyModel, fair, implies, range, variables } from "../../../../src/index.ts"
 import { naiveReplay } from "../../../support/naive-twin.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { runnersInMemory, searchAsRunner, TINY } from "../cluster/runners-in-memory.ts"
 import { finished, lengths } from "../liveness/live-models.ts"
 
@@ -129,9 +129,8 @@ it.each([
         }
       },
     ),
-    { numRuns: models(runs), ...replay },
+    reaching(runs, { accepted: runs / 6, rejected: runs / 6 }, () => seen),
   )
-  expect(Math.min(seen.accepted, seen.rejected)).toBeGreaterThan(inFull(runs / 6))
 })
 
 const chain = range(1, 700).map(() => 1)

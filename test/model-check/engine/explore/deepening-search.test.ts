@@ -9,7 +9,7 @@ import { range, variables } from "../../../../src/index.ts"
 import { naiveReplay } from "../../../support/naive-twin.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 
 const finished = (search: ExplicitSearch | DeepeningSearch, slice = 1_000): Report => {
@@ -49,9 +49,8 @@ describe("iterative deepening", () => {
           expect(naiveReplay(model, trace, name, parameters)).toBeUndefined()
         }
       }),
-      { numRuns: models(runs), ...replay },
+      reaching(runs, { traces: runs / 4 }, () => ({ traces })),
     )
-    expect(traces).toBeGreaterThan(inFull(runs / 4))
   }, 600_000)
 
   it("stops at the first violation, with a shortest trace", () => {
@@ -71,9 +70,8 @@ describe("iterative deepening", () => {
           traces += trace === undefined ? 0 : 1
         }
       }),
-      { numRuns: models(20), ...replay },
+      reaching(20, { traces: 10 }, () => ({ traces })),
     )
-    expect(traces).toBeGreaterThan(inFull(10))
   }, 600_000)
 
   it("finds examples and deadlocks at their depth, and decides unreachability only on completion", () => {

@@ -21,7 +21,7 @@ import {
 import { naiveReplay } from "../../../support/naive-twin.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 /** The actions of the trace of a model's only property. */
 const actionsOf = async (model: AnyModel, options: CheckOptions = {}): Promise<ReadonlyArray<string | null>> => {
@@ -125,9 +125,8 @@ describe("in random models", () => {
           expect(naiveReplay(model, trace, name, parameters)).toBeUndefined()
         }
       }),
-      { numRuns: models(25), ...replay },
+      reaching(25, { traces: 25 }, () => ({ traces })),
     )
-    expect(traces).toBeGreaterThan(inFull(25))
   }, 3_600_000)
 
   const places = range(0, 6)

@@ -9,7 +9,7 @@ import { suites } from "../../../../model-check/suites/index.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { add, type AnyModel, fault, range, record, set, variables } from "../../../../src/index.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
-import { models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 import { lower } from "../../../support/thresholds.ts"
 import { everyKind, load } from "../threads/random-source.ts"
@@ -71,16 +71,16 @@ const configurations = suites.flatMap(({ configurations, name }) =>
 const sources = [
   ...everyKind({ graphs: 30, models: 150, systems: 30, "models with a constraint": 30, "symmetric models": 30 })
     .filter(({ kind }) => kind !== "models of rich values")
-    .map(({ described, kind, runs }) => ({
+    .map(({ described, fullRuns, kind }) => ({
       described,
       kind,
-      runs,
+      fullRuns,
       make: (described: unknown) => load({ kind, described }),
     })),
   {
     described: fc.noBias(fc.constantFrom(...configurations.map(({ name }) => name))) as fc.Arbitrary<unknown>,
     kind: "configurations of the suites",
-    runs: models(25),
+    fullRuns: 25,
     make: (wanted: unknown) => {
       const { constants, model } = configurations.find(({ name }) => name === wanted)!
       return model(constants)
@@ -89,8 +89,8 @@ const sources = [
 ]
 
 it.each(sources)(
-  "gives identical reports with and without the kernel on $runs random $kind",
-  ({ described, make, runs }) => {
+  "gives identical reports with and without the kernel on random $kind",
+  ({ described, fullRuns, make }) => {
     const built = vi.spyOn(Kernel.prototype, "build")
     let states = 0
     fc.assert(
@@ -112,10 +112,9 @@ it.each(sources)(
           built.mockClear()
         },
       ),
-      { numRuns: runs, ...replay },
+      reaching(fullRuns, { states: fullRuns / 2 }, () => ({ states })),
     )
     built.mockRestore()
-    expect(states).toBeGreaterThan(runs / 2)
   },
   7_200_000,
 )

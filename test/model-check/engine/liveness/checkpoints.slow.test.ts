@@ -12,7 +12,7 @@ import type { SearchOptions } from "../../../../model-check/engine/explore/searc
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { type AnyModel, variant } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { releaseReservedMemory } from "../checkpoint/reserved-memory.ts"
 import { counters } from "./counters.ts"
 import { finished, lengths, liveSystems, paintedGraphs } from "./live-models.ts"
@@ -91,9 +91,8 @@ it.each([["graphs", paintedGraphs, 24], ["systems", liveSystems, 8]] as const)(
           if (trace.loop !== undefined) seen.lassos++
         }
       }),
-      { numRuns: models(runs), ...replay },
+      reaching(runs, { resumed: runs / 4, lassos: runs / 4 }, () => seen),
     )
-    expect(Math.min(seen.resumed, seen.lassos)).toBeGreaterThan(inFull(runs / 4))
   },
 )
 

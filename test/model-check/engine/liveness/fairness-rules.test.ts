@@ -4,7 +4,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { type AnyModel, fault, faultsEnd, variables } from "../../../../src/index.ts"
 import type { Obligation } from "../../../../src/model/properties/fairness-rules.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 const STATES = [0, 1, 2]
 const OBLIGATIONS: ReadonlyArray<Obligation> = [
@@ -106,7 +106,6 @@ it("fairness rules agree with brute force: self-loops, pending obligations, rese
       expect([verdict, again]).toEqual([expected, expected === "holds" ? undefined : "returns"])
       seen[expected]++
     }),
-    { numRuns: models(500), ...replay },
+    reaching(500, { holds: 50, violated: 50 }, () => seen),
   )
-  expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(inFull(50))
 })

@@ -6,6 +6,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import type { PropertyResult } from "../../../../model-check/engine/report.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { type AnyModel, fair, fault, faultsEnd, range, variables, variant } from "../../../../src/index.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { shortestLasso, type SmallAction, type SmallGraph } from "./by-definition.ts"
 
@@ -95,9 +96,8 @@ describe("liveness checking", () => {
         const again = found.trace && replayed(model, found.trace).violation?.property
         expect(again).toBe(length === undefined ? undefined : "promise")
       }),
-      { numRuns: models(500), ...replay },
+      reaching(500, { holds: 1, violated: 1 }, () => seen),
     )
-    expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(0)
   })
 
   it("decides many properties in one search", () => {

@@ -14,7 +14,7 @@ import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { type AnyModel, fair, range, variables, view } from "../../../../src/index.ts"
 import { naiveLasso, naiveLiveness } from "../../../support/naive-liveness.ts"
 import { naiveInitial, naiveSteps } from "../../../support/naive-twin.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 import { finished, lengths, liveSystems, paintedGraphs, smallGraphs, timeless } from "./live-models.ts"
 
@@ -72,9 +72,8 @@ describe("a partial graph of a random model", () => {
         seen.early += expected.length
         seen.hidden += violatedWithin(model, levels.flat()).length - expected.length
       }),
-      { numRuns: models(100), ...replay },
+      reaching(100, { early: 10, hidden: 10 }, () => seen),
     )
-    expect(Math.min(seen.early, seen.hidden)).toBeGreaterThan(inFull(10))
   })
 
   it("ends the search at the first periodic check that has a lasso, whatever the slices", () => {
@@ -97,9 +96,8 @@ describe("a partial graph of a random model", () => {
         expect(timeless(sliced)).toEqual(timeless(report))
         if (stopped !== undefined) early++
       }),
-      { numRuns: models(100), ...replay },
+      reaching(100, { early: 10 }, () => ({ early })),
     )
-    expect(early).toBeGreaterThan(inFull(10))
   })
 
   it.each([["graphs", paintedGraphs, 20], ["systems", liveSystems, 10]] as const)(
@@ -125,9 +123,8 @@ describe("a partial graph of a random model", () => {
             lassos++
           }
         }),
-        { numRuns: models(runs), ...replay },
+        reaching(runs, { lassos: 3 }, () => ({ lassos })),
       )
-      expect(lassos).toBeGreaterThan(inFull(2))
     },
   )
 })
@@ -156,9 +153,8 @@ it.each([["graphs", paintedGraphs, 30], ["systems", liveSystems, 8]] as const)(
         })
         vi.clearAllMocks()
       }),
-      { numRuns: models(runs), ...replay },
+      reaching(runs, { built: runs, relisted: runs }, () => ({ built, relisted })),
     )
-    expect(Math.min(built, relisted)).toBeGreaterThan(inFull(runs))
   },
 )
 

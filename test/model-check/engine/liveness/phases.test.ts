@@ -9,7 +9,7 @@ import type { SearchOptions } from "../../../../model-check/engine/explore/searc
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { type AnyModel, variant } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 import { counters } from "./counters.ts"
 import { finished, lengths, symmetricModels, timeless } from "./live-models.ts"
@@ -50,9 +50,8 @@ it("two phases agree with one search on random symmetric models, and keep the sa
       expect(limited.verdict).not.toBe("holds")
       kept++
     }),
-    { numRuns: models(20), ...replay },
+    reaching(20, { kept: 4 }, () => ({ kept })),
   )
-  expect(kept).toBeGreaterThan(inFull(3))
 })
 
 it("a long safety phase gives turns to the liveness search, whose lasso ends the check", () => {

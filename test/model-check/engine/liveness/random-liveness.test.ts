@@ -19,7 +19,7 @@ import { naiveLasso, naiveLiveness } from "../../../support/naive-liveness.ts"
 import { naiveInitial } from "../../../support/naive-twin.ts"
 import { constrained } from "../../../support/random-constraint.ts"
 import { condition, holds, randomModel, soundDescription } from "../../../support/random-model.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 
 /** The largest state count for which brute force can try every subset. */
@@ -122,18 +122,17 @@ const verdictsOf = (
 const orders = fc.constantFrom("bfs" as const, "bfs" as const, "bfs" as const, "dfs" as const)
 
 it("liveness verdicts agree with brute force on random models, and every lasso is fair", () => {
-  const seen = new Set<string>()
+  const seen = { holds: 0, violated: 0, incomplete: 0 }
   fc.assert(
     fc.property(liveDescription, orders, (description, order) => {
       const model = modelOf(description)
       const expected = naiveLiveness(model, { least: 2, most: MAX_STATES })
       fc.pre(expected !== undefined)
       expect(verdictsOf(model, order)).toEqual(expected)
-      for (const verdict of Object.values(expected)) seen.add(verdict)
+      for (const verdict of Object.values(expected)) seen[verdict]++
     }),
-    { numRuns: models(250), ...replay },
+    reaching(250, { holds: 1, incomplete: 1, violated: 1 }, () => seen),
   )
-  expect([...seen].toSorted()).toEqual(["holds", "incomplete", "violated"])
 })
 
 /** A small graph with liveness properties. */
@@ -216,9 +215,8 @@ it("liveness verdicts agree with brute force on disjoint unions of random graphs
         for (const one of expected) for (const verdict of Object.values(one ?? {})) seen[verdict]++
       },
     ),
-    { numRuns: models(200), ...replay },
+    reaching(200, { holds: 1, violated: 1 }, () => seen),
   )
-  expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(0)
 })
 
 slow("walks report only fair lassos that no bound causes, and find most violations", () => {
@@ -238,10 +236,12 @@ slow("walks report only fair lassos that no bound causes, and find most violatio
         if (verdict !== undefined) seen.found++
       }
     }),
-    { numRuns: models(60), ...replay },
+    reaching(
+      60,
+      { holds: 1, incomplete: 1, mostFound: 1 },
+      () => ({ ...seen, mostFound: seen.found > 0.9 * seen.violated }),
+    ),
   )
-  expect(Math.min(seen.holds, seen.incomplete)).toBeGreaterThan(inFull(0))
-  expect(seen.found).toBeGreaterThan(inFull(0.9 * seen.violated))
 })
 
 const PLACES = range(0, 3)
@@ -340,9 +340,10 @@ slow("fair groups agree with brute force, even where per-action fairness gives a
       if (expected["lasts"] !== expected["follows"]) seen.unlikeLeadsTo++
       if (expected["lasts"] !== expected["settles"]) seen.unlikeEventuallyAlways++
     }),
-    { numRuns: models(80), ...replay },
+    reaching(
+      80,
+      { onlyTogether: 3, onlyApart: 3, unlikeLeadsTo: 3, unlikeEventuallyAlways: 3, mostWalked: 1 },
+      () => ({ ...seen, mostWalked: seen.walked > 0.8 * seen.violated }),
+    ),
   )
-  const { violated, walked, ...differences } = seen
-  expect(Math.min(...Object.values(differences))).toBeGreaterThan(inFull(2))
-  expect(walked).toBeGreaterThan(inFull(0.8 * violated))
 })

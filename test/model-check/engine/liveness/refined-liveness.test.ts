@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { fair, type Fairness, range, variables } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { shortestLasso, type SmallAction } from "./by-definition.ts"
 
 const STATES = range(0, 3)
@@ -78,9 +78,8 @@ describe("a refinement with liveness", () => {
           seen[refined?.verdict as "holds"]++
         },
       ),
-      { numRuns: models(300), ...replay },
+      reaching(300, { holds: 20, violated: 20 }, () => seen),
     )
-    expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(inFull(20))
   })
 
   it("is violated if an abstract liveness property fails, and names that property", () => {

@@ -11,7 +11,7 @@ import type { Report } from "../../../../model-check/engine/report.ts"
 import { CompiledModel } from "../../../../model-check/engine/step/compiled-model.ts"
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { runToEnd, withFallback } from "../threads/report-summary.ts"
 import { ignoresOrder, initialOf, inJavaScript, load, type Program, programs, successor } from "./ordered-programs.ts"
 
@@ -35,9 +35,8 @@ const assertLaw = (runs: number, compare: (program: Program, expected: ReturnTyp
         seen.rejected++
       }
     }),
-    { ...replay, numRuns: models(runs) },
+    reaching(runs, { rejected: 5, varying: 5, fixed: 5 }, () => seen),
   )
-  return Math.min(...Object.values(seen))
 }
 
 const searching = (search: "bfs" | "dfs" | "dfid" | "symbolic") => (program: Program): Report =>
@@ -72,22 +71,20 @@ it.each([
   { name: "symbolic search", search: searching("symbolic") },
   { name: "two threads", search: inThreads },
 ])("holds for $name", ({ search }) => {
-  const rarest = assertLaw(60, (program, { distinct, verdict }) => {
+  assertLaw(60, (program, { distinct, verdict }) => {
     expect(search(program)).toMatchObject(verdict === "holds" ? { distinct, verdict } : { verdict })
   })
-  expect(rarest).toBeGreaterThan(inFull(4))
 })
 
 it("holds for random simulation", () => {
-  const rarest = assertLaw(60, (program, { verdict }) => {
+  assertLaw(60, (program, { verdict }) => {
     const report = Effect.runSync(check(load(program), { search: "walk", walks: 200, depth: 30 }))
     expect(report.verdict).toBe(verdict === "holds" ? "incomplete" : verdict)
   })
-  expect(rarest).toBeGreaterThan(inFull(4))
 })
 
 it("holds for a path that is taken step by step, as in a replay", () => {
-  const rarest = assertLaw(100, (program) => {
+  assertLaw(100, (program) => {
     const compiled = new CompiledModel(load({ ...program, isSystem: false }))
     let [state, real] = [compiled.initial(), initialOf(program)]
     for (const choice of fc.sample(fc.noBias(fc.nat()), 40)) {
@@ -99,7 +96,6 @@ it("holds for a path that is taken step by step, as in a replay", () => {
       expect(compiled.plain(state)["out"]).toBe(real.out)
     }
   })
-  expect(rarest).toBeGreaterThan(inFull(4))
 })
 
 it.each(["set", "map"] as const)("reorders a %s that is read only in some orders of another container", (second) => {

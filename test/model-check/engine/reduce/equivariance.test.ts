@@ -22,7 +22,8 @@ import {
 } from "../../../../src/index.ts"
 import { jobQueue } from "../../../bench/symmetric-models.ts"
 import { naiveInitial, naiveState, naiveSteps, plain, type State, text } from "../../../support/naive-twin.ts"
-import { all, inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { all } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 
 const explored = (model: AnyModel, options: SearchOptions = {}) => {
@@ -130,9 +131,8 @@ it("rejects an action if and only if it is asymmetric in some reachable state, h
       expect(isRejected).toBe(!isSymmetric)
       seen[isRejected ? "rejected" : "accepted"]++
     }),
-    { numRuns: models(30), ...replay },
+    reaching(30, { accepted: 5, rejected: 5 }, () => seen),
   )
-  expect(Math.min(seen.accepted, seen.rejected)).toBeGreaterThan(inFull(4))
 }, 7_200_000)
 
 it("distinguishes names that seemed interchangeable until another permutation extended the read set", () => {

@@ -21,7 +21,7 @@ import {
 } from "../../../../src/index.ts"
 import { callsThroughBreaker } from "../../../../src/service/index.ts"
 import { naiveInitial, naiveState, naiveSteps, plain, type State, text } from "../../../support/naive-twin.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 
 const checked = (model: AnyModel, options: CheckOptions = {}) => Effect.runSync(check(model, options))
@@ -159,9 +159,8 @@ slow("explores one state per class of renumberings, and rejects functions that m
       expect(explore()).toMatchObject({ distinct: states.size, generated })
       if (isOwned) seen.owned++
     }),
-    { numRuns: models(48), ...replay },
+    reaching(48, { owned: 2, rejected: 2 }, () => seen),
   )
-  expect(Math.min(seen.owned, seen.rejected)).toBeGreaterThan(inFull(1))
 }, 7_200_000)
 
 const count = action({ c: C }, (s, { c }) => ({ id: { [c]: s.id[c] + 1 } }))

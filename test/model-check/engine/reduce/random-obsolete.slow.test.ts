@@ -21,7 +21,7 @@ import {
 } from "../../../../src/index.ts"
 import { systemPartsOf } from "../../../../src/model/system-parts.ts"
 import { type SystemDescription, systemDescription, systemOf } from "../../../support/random-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 /** Larger systems are skipped. */
 const MAX_STATES = 120
@@ -194,6 +194,7 @@ const verdicts = ({ properties, verdict }: Report, withLengths: boolean) => ({
 it("agrees with the full search, or rejects a wrong declaration", () => {
   const seen = new Map<string, number>()
   const count = (what: string) => void seen.set(what, 1 + (seen.get(what) ?? 0))
+  const total = (start: string) => [...seen].reduce((sum, [what, n]) => what.startsWith(start) ? sum + n : sum, 0)
   fc.assert(
     fc.property(example, (given) => {
       const model = modelOf(given)
@@ -227,11 +228,15 @@ it("agrees with the full search, or rejects a wrong declaration", () => {
         if (report.properties.some(({ trace }) => (trace?.steps.length ?? 0) > 2)) count("merged, with a trace")
       }
     }),
-    { ...replay, numRuns: models(160) },
+    reaching(
+      160,
+      { merged: 20, revived: 4, handled: 2, off: 4 },
+      () => ({
+        merged: seen.get("merged"),
+        revived: total("rejected: revived"),
+        handled: total("rejected: handled"),
+        off: total("off: the property"),
+      }),
+    ),
   )
-  const total = (start: string) => [...seen].reduce((sum, [what, n]) => what.startsWith(start) ? sum + n : sum, 0)
-  expect(seen.get("merged") ?? 0).toBeGreaterThan(inFull(20))
-  expect(total("rejected: revived")).toBeGreaterThan(inFull(3))
-  expect(total("rejected: handled")).toBeGreaterThan(inFull(1))
-  expect(total("off: the property")).toBeGreaterThan(inFull(3))
 })

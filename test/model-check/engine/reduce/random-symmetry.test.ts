@@ -9,6 +9,7 @@ import {
   symmetricDescription,
   symmetricModel,
 } from "../../../support/random-symmetry.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 
@@ -42,9 +43,8 @@ it("rejects models that single out a name, unless that makes no difference", () 
       expect(isOdd === true || !isPlainlySpecial(description)).toBe(true)
       if (isOdd === true) rejected++
     }),
-    { numRuns: models(100, 10), ...replay },
+    reaching(100, { rejected: 10 }, () => ({ rejected })),
   )
-  expect(rejected).toBeGreaterThan(0)
 }, 7_200_000)
 
 slow("rejects parameters over the members of a set exactly if they single out a name", () => {

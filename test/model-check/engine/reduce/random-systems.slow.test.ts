@@ -4,7 +4,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import type { SearchOptions } from "../../../../model-check/engine/explore/search-options.ts"
 import { type AnyModel, isLinearizable, NotSymmetric, register, system } from "../../../../src/index.ts"
 import { namesOf, type SystemDescription, systemDescription, systemOf } from "../../../support/random-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 /** Removes sends to a fixed process from a description. In message handlers, they become replies to the sender. */
 const repliesOnly = (part: unknown, mayReply: boolean): unknown => {
@@ -70,9 +70,8 @@ it(
           if (!(error instanceof NotSymmetric)) throw error
         }
       }),
-      { numRuns: models(12), ...replay },
+      reaching(12, { counted: 1 }, () => ({ counted })),
     )
-    expect(counted).toBeGreaterThan(inFull(0))
   },
   7_200_000,
 )

@@ -16,7 +16,7 @@ import {
   variables,
   view,
 } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 
 /** The verdict, or the error that rejects the view. */
@@ -215,7 +215,6 @@ slow("never lets a random view hide a shallow violation, and never rejects a sou
       if (isSound) seen.sound++
       if (isRejected) seen.rejected++
     }),
-    { numRuns: models(60), ...replay },
+    reaching(60, { rejected: 5, sound: 5 }, () => seen),
   )
-  expect(Math.min(seen.rejected, seen.sound)).toBeGreaterThan(inFull(5))
 }, 7_200_000)

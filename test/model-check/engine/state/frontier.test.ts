@@ -72,7 +72,7 @@ describe("the frontier", () => {
         expect(taken).toEqual(expected)
         expect(most).toBeLessThanOrEqual(order === "bfs" ? 1_024 : 32)
       }),
-      { numRuns: models(50, 10) },
+      { numRuns: models(50) },
     )
   })
 

@@ -8,7 +8,7 @@ import { add, remove, set, variables } from "../../../../src/index.ts"
 import { modelDescription, randomModel } from "../../../support/random-model.ts"
 import { symmetricDescription, symmetricModel } from "../../../support/random-symmetry.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { liveSystems, modelsOf, paintedGraphs } from "../liveness/live-models.ts"
 import { outcome } from "../threads/report-summary.ts"
 
@@ -65,12 +65,12 @@ const abandoning = <A>(period: number, search: () => A): { readonly result: A; r
 
 // Low thresholds abandon trees before any table has copied from them. Here it happens when the tables are in use.
 it.each([
-  { kind: "models", all: modelsOf(modelDescription, randomModel), runs: models(40) },
-  { kind: "systems", all: modelsOf(systemDescription, randomSystem), runs: models(16) },
-  { kind: "symmetric models", all: modelsOf(symmetricDescription, symmetricModel), runs: models(30) },
-  { kind: "graphs with liveness properties", all: paintedGraphs, runs: models(30) },
-  { kind: "systems with liveness properties", all: liveSystems, runs: models(12) },
-])("abandoning trees at random moments changes no result, in $runs random $kind", ({ all, runs }) => {
+  { kind: "models", all: modelsOf(modelDescription, randomModel), runs: 40 },
+  { kind: "systems", all: modelsOf(systemDescription, randomSystem), runs: 16 },
+  { kind: "symmetric models", all: modelsOf(symmetricDescription, symmetricModel), runs: 30 },
+  { kind: "graphs with liveness properties", all: paintedGraphs, runs: 30 },
+  { kind: "systems with liveness properties", all: liveSystems, runs: 12 },
+])("abandoning trees at random moments changes no result, in random $kind", ({ all, runs }) => {
   let total = 0
   fc.assert(
     fc.property(all, fc.integer({ min: 2, max: 40 }), fc.constantFrom("bfs", "dfs"), (model, period, order) => {
@@ -89,7 +89,6 @@ it.each([
       expect(compared(result)).toEqual(compared(expected))
       total += abandoned
     }),
-    { numRuns: runs, ...replay },
+    reaching(runs, { abandoned: 1 }, () => ({ abandoned: total })),
   )
-  expect(total).toBeGreaterThan(inFull(0))
 }, 7_200_000)

@@ -6,7 +6,7 @@ import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-
 import { type AnyModel, encode, type Model, range, record, set, type State, variables } from "../../../../src/index.ts"
 import { isModelError } from "../../../../src/model/errors.ts"
 import { agree, choices } from "../../../support/agreement.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 import { lower } from "../../../support/thresholds.ts"
 
@@ -152,18 +152,17 @@ describe("on random actions", () => {
   const thresholds = fc.record({ FEW_BYTES: fc.constantFrom(600, 2 ** 20), SMALLEST_GROUP: fc.constantFrom(2, 4) })
 
   it("groups agree with the naive twin", () => {
-    let most = 0
+    let large = 0
     fc.assert(
       fc.property(description, choices, thresholds, (description, choices, drawn) => {
         use(drawn)
         const size = agree(modelOf({ ...description, isFailing: false }), choices, 60)
         fc.pre(size !== undefined)
-        most = Math.max(most, size)
+        // The action `tick` alone reaches three states.
+        if (size > 12) large++
       }),
-      { numRuns: models(10), ...replay },
+      reaching(10, { large: 1 }, () => ({ large })),
     )
-    // The action `tick` alone reaches three states.
-    expect(most).toBeGreaterThan(inFull(12))
   }, 7_200_000)
 
   slow("groups change neither a report nor an error, and save calls", () => {
@@ -178,10 +177,8 @@ describe("on random actions", () => {
         if (grouped.userCalls < single.userCalls) saved++
         if (typeof single.result === "string") failed++
       }),
-      { numRuns: models(60), ...replay },
+      reaching(60, { saved: 8, failed: 5 }, () => ({ saved, failed })),
     )
-    expect(saved).toBeGreaterThan(inFull(8))
-    expect(failed).toBeGreaterThan(inFull(4))
   }, 7_200_000)
 })
 

@@ -7,7 +7,7 @@ import { explore } from "../../../support/explore.ts"
 import { naiveInitial, naiveSteps, naiveTwin, text } from "../../../support/naive-twin.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
-import { models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { lower } from "../../../support/thresholds.ts"
 
 // Steps come from tables and from loose instances, in small batches, while vectors move.
@@ -76,9 +76,8 @@ describe("an observer", () => {
         }
         if (lost > 0) violated++
       }),
-      { numRuns: models(15, 2), ...replay },
+      reaching(15, { violated: 1 }, () => ({ violated })),
     )
-    expect(violated).toBeGreaterThan(0)
   }, 7_200_000)
 })
 

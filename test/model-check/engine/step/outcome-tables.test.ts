@@ -7,7 +7,7 @@ import { range, set, variables } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { walkVectors } from "../../../support/random-walk.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { lower } from "../../../support/thresholds.ts"
 
 // Fields widen with nearly every new value, and move. Many read too much for a table.
@@ -48,9 +48,8 @@ it.each([
         })
       },
     ),
-    { numRuns: models(200), ...replay },
+    reaching(200, { known: 100 }, () => ({ known })),
   )
-  expect(known).toBeGreaterThan(inFull(100))
 })
 
 it("invalidates a disabled outcome when an element that the instance searched for is discovered", () => {

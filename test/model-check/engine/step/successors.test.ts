@@ -6,7 +6,7 @@ import { Successors } from "../../../../model-check/engine/step/successors.ts"
 import { compile } from "../../../../model-check/engine/step/transitions.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { lower } from "../../../support/thresholds.ts"
 
 const narrow = (bits: number, bytes: number, states: number): void =>
@@ -86,7 +86,6 @@ it.each([
         }
       },
     ),
-    { numRuns: models(200), ...replay },
+    reaching(200, { listed: 1_000 }, () => ({ listed })),
   )
-  expect(listed).toBeGreaterThan(inFull(1_000))
 })

@@ -18,7 +18,7 @@ import { randomSystem, systemDescription } from "../../../support/random-system.
 import { randomValueModel, valueModelDescription } from "../../../support/random-value-model.ts"
 
 /** Generators of models. Each value is a function, so that fast-check does not print the model. */
-export const generators: ReadonlyArray<{ readonly what: string; readonly modelOf: fc.Arbitrary<() => AnyModel> }> = [
+const generators: ReadonlyArray<{ readonly what: string; readonly modelOf: fc.Arbitrary<() => AnyModel> }> = [
   { what: "models", modelOf: modelDescription.map((of) => () => randomModel(of)) },
   { what: "models of rich values", modelOf: valueModelDescription.map((of) => () => randomValueModel(of)) },
   {
@@ -28,6 +28,14 @@ export const generators: ReadonlyArray<{ readonly what: string; readonly modelOf
   { what: "symmetric models", modelOf: symmetricDescription.map((of) => () => symmetricModel(of)) },
   { what: "systems", modelOf: systemDescription.map((of) => () => randomSystem(of)) },
 ]
+
+/** The names of the generators. */
+export const SOURCES: ReadonlyArray<string> = generators.map(({ what }) => what)
+
+/** A model of any generator, with the name of that generator. */
+export const anyModel = fc.oneof(
+  ...generators.map(({ modelOf, what }) => fc.record({ what: fc.constant(what), modelOf })),
+)
 
 /** The limits to try on one model, if any. */
 export const limits = fc.option(

@@ -6,9 +6,9 @@ import { SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { range, variables, variant } from "../../../../src/index.ts"
 import { thresholds } from "../../../support/random-thresholds.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching, sameCount } from "../../../support/reaching.ts"
 import { lower } from "../../../support/thresholds.ts"
-import { agree, generators, limits, Reached } from "./agreement.ts"
+import { agree, anyModel, limits, Reached, SOURCES } from "./agreement.ts"
 
 beforeEach(() => lower({}))
 
@@ -73,22 +73,20 @@ it(
     const relevel = vi.spyOn(Diagrams.prototype, "relevel")
     const retry = vi.spyOn(Examiner.prototype, "retry")
     const reached = new Reached()
-    for (const { modelOf } of generators) {
-      fc.assert(
-        fc.property(modelOf, limits, thresholds, (modelOf, limits, thresholds) => {
-          lower({ ...thresholds, ...KEEP_TREES })
-          fc.pre(agree(modelOf(), limits, 60, reached))
-          reached.add("inserted levels", relevel.mock.calls.length)
-          reached.add("retries", retry.mock.results.filter(({ value }) => value === true).length)
-          relevel.mockClear()
-          retry.mockClear()
-        }),
-        { numRuns: models(6), ...replay },
-      )
-    }
-    vi.restoreAllMocks()
     const wanted = ["collections", "relayouts", "inserted levels", "retries", "long traces", "over 20 states"]
-    expect(wanted.filter((name) => reached.count(name) <= inFull(0))).toEqual([])
+    fc.assert(
+      fc.property(anyModel, limits, thresholds, ({ modelOf, what }, limits, thresholds) => {
+        lower({ ...thresholds, ...KEEP_TREES })
+        fc.pre(agree(modelOf(), limits, 60, reached))
+        reached.add(what)
+        reached.add("inserted levels", relevel.mock.calls.length)
+        reached.add("retries", retry.mock.results.filter(({ value }) => value === true).length)
+        relevel.mockClear()
+        retry.mockClear()
+      }),
+      reaching(30, { ...sameCount(SOURCES, 3), ...sameCount(wanted, 1) }, () => Object.fromEntries(reached)),
+    )
+    vi.restoreAllMocks()
   },
   7_200_000,
 )

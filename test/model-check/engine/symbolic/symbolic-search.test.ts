@@ -13,7 +13,7 @@ import { plain } from "../../../../model-check/report/text/paint.ts"
 import { holds, violates } from "../../../../model-check/testing/testing.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { add, type AnyModel, bag, names, range, record, symmetric, variables } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { counts, verdicts } from "./agreement.ts"
 
 const checked = (model: AnyModel, options: CheckOptions = {}) =>
@@ -249,9 +249,8 @@ describe("errors", () => {
         expect(found.depth).toBe(0)
         if (found.distinct > 5 && found.distinct < 100) sparse++
       }),
-      { numRuns: models(20), ...replay },
+      reaching(20, { sparse: 5 }, () => ({ sparse })),
     )
-    expect(sparse).toBeGreaterThan(inFull(4))
   })
 })
 

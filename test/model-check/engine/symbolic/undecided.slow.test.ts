@@ -8,7 +8,8 @@ import { junit } from "../../../../model-check/report/reporters/junit.ts"
 import { textRenderer } from "../../../../model-check/report/reporters/outcome-text.ts"
 import type { Expected } from "../../../../model-check/suite-definition/expected.ts"
 import { type AnyModel, names, record, variables } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { models, replay } from "../../../support/replay.ts"
 import { finished, smallGraphs } from "../liveness/live-models.ts"
 
 const keeping = (model: AnyModel, kept: ReadonlyArray<string>): AnyModel => ({
@@ -47,9 +48,8 @@ it("exits with 0 after an exhaustive search only if every property is decided, o
       if (status === 2) seen.unnamed++
       if (status === 0 && undecided.length > 0) seen.named++
     }),
-    { numRuns: models(200), ...replay },
+    reaching(200, { named: 5, unnamed: 5 }, () => seen),
   )
-  expect(Math.min(seen.named, seen.unnamed)).toBeGreaterThan(inFull(5))
 })
 
 const lamp = variables({ isOdd: [false, true] })

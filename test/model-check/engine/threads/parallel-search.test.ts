@@ -7,7 +7,8 @@ import { type ParallelOptions, ParallelSearch } from "../../../../model-check/en
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import type { AnyModel } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
-import { inFull, isSlice, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { isSlice, replay } from "../../../support/replay.ts"
 import { everyKind, isDivisible, load, options } from "./random-source.ts"
 import { outcome, runToEnd, verdicts, withFallback } from "./report-summary.ts"
 
@@ -132,10 +133,9 @@ it.each(everyKind(RUNS).filter(({ kind }) => kind === "grids" || !isSlice))(
         }
         if (typeof one !== "string" && !isDeepStrictEqual(first, counterexamples(model, single.report()))) chosen++
       }),
-      { numRuns: runs, ...replay },
+      // Only in grids is the chosen counterexample often not the first one that a search finds.
+      kind === "grids" ? reaching(RUNS.grids, { chosen: 5 }, () => ({ chosen })) : { numRuns: runs, ...replay },
     )
-    // These counterexamples are not the first ones that a search finds.
-    expect(chosen).toBeGreaterThan(kind === "grids" ? inFull(5) : -1)
   },
   7_200_000,
 )

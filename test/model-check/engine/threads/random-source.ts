@@ -126,11 +126,15 @@ const descriptions: { readonly [kind in Kind]: fc.Arbitrary<unknown> } = {
   "symmetric models": symmetricDescription,
 }
 
-/** Each kind of model with its generator and its number of runs (default: 5). Grids are included only on request. */
+/**
+ * Each kind of model with its generator, and its number of runs in the full tier (default: 5) and in this one. Grids are
+ * included only on request.
+ */
 export const everyKind = (runs: { readonly [kind in Kind]?: number }) =>
   (Object.keys(kinds) as Array<Kind>).filter((kind) => kind !== "grids" || kind in runs).map((kind) => ({
     kind,
     described: descriptions[kind],
+    fullRuns: runs[kind] ?? 5,
     runs: models(runs[kind] ?? 5),
   }))
 

@@ -6,7 +6,8 @@ import { type Walk, walks } from "../../../../model-check/engine/walk/walk.ts"
 import { encode, names, NoInitialState, range, record, variables, variant } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { models, replay } from "../../../support/replay.ts"
 import { long, slowRows } from "../../../support/slow.ts"
 
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
@@ -34,9 +35,8 @@ describe("a guided walk", () => {
             if (isResumed) resumed++
           }
         }),
-        { numRuns: models(100), ...replay },
+        reaching(100, { resumed: 10 }, () => ({ resumed })),
       )
-      expect(resumed).toBeGreaterThan(inFull(10))
     },
   )
 
@@ -50,8 +50,7 @@ describe("a guided walk", () => {
         if (segments.some(([seed = 0]) => seed >= 2 ** 32)) slow++
       }
     })
-    fc.assert(isReproduced, { numRuns: models(30), ...replay })
-    expect(slow).toBeGreaterThan(inFull(10))
+    fc.assert(isReproduced, reaching(30, { slow: 10 }, () => ({ slow })))
   })
 
   it.each(

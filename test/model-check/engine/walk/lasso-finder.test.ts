@@ -14,7 +14,7 @@ import {
   view,
 } from "../../../../src/index.ts"
 import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../support/random-live-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 const fuzzed = (model: AnyModel, options: CheckOptions = { walks: 50, depth: 40 }) =>
   Effect.runSync(check(model, { search: "walk", keepGoing: true, ...options })).properties
@@ -95,9 +95,7 @@ describe("bounded liveness", () => {
           seen.found++
         }
       }),
-      { numRuns: models(15), ...replay },
+      reaching(15, { holds: 5, mostFound: 1 }, () => ({ ...seen, mostFound: seen.found > 0.7 * seen.violated })),
     )
-    expect(seen.holds).toBeGreaterThan(inFull(5))
-    expect(seen.found).toBeGreaterThan(inFull(0.7 * seen.violated))
   })
 })

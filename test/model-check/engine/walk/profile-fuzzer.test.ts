@@ -8,7 +8,7 @@ import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { type AnyModel, machine, named, system, unordered, variant } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 const fuzz = (model: AnyModel, options: CheckOptions = {}) =>
   check(model, { search: "walk", scheduler: "profiles", walks: 20, depth: 60, ...options })
@@ -43,10 +43,8 @@ it("a direct walk of a random system has the states and verdicts of the compiled
         expect(violation !== undefined || direct.reached.has("quiet") === reached.has("quiet")).toBe(true)
       }
     }),
-    { ...replay, numRuns: models(200) },
+    reaching(200, { steps: 1_000, violations: 40, passes: 40 }, () => seen),
   )
-  expect(seen.steps).toBeGreaterThan(inFull(1_000))
-  expect(Math.min(seen.violations, seen.passes)).toBeGreaterThan(inFull(40))
 })
 
 describe("the scheduler profiles", () => {

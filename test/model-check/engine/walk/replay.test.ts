@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
 import { type AnyModel, fair, fault, range, system, variables } from "../../../../src/index.ts"
 import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../support/random-live-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 const fuzzed = (model: AnyModel, options: CheckOptions) =>
   Effect.runSync(check(model, { search: "walk", ...options })).properties
@@ -68,8 +68,7 @@ describe("the replay numbers of a report", () => {
           }
         }
       }),
-      { numRuns: models(20), ...replay },
+      reaching(20, { replayed: 40 }, () => ({ replayed })),
     )
-    expect(replayed).toBeGreaterThan(inFull(40))
   })
 })

@@ -10,7 +10,7 @@ import { type AnyModel, encode, InvalidDefinition, type Trace, variables } from 
 import { naiveReplay, naiveTrace, naiveTwin, type TakenStep } from "../../../support/naive-twin.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 const walked = (model: AnyModel, options: WalkOptions = {}): Report => {
   const search = new WalkSearch(model, options)
@@ -72,9 +72,8 @@ describe("a search by walks", () => {
           expectSound({ ...model, properties: { [name]: property } })
         }
       }),
-      { numRuns: models(20), ...replay },
+      reaching(20, { decided: 10 }, () => ({ decided })),
     )
-    expect(decided).toBeGreaterThan(models(20) / 2)
   }, 600_000)
 
   it("reports only correct verdicts and traces for random systems", () => {
@@ -83,9 +82,8 @@ describe("a search by walks", () => {
       fc.property(systemDescription, (description) => {
         decided += expectSound(randomSystem(description))
       }),
-      { numRuns: models(15), ...replay },
+      reaching(15, { decided: 8 }, () => ({ decided })),
     )
-    expect(decided).toBeGreaterThan(models(15) / 2)
   }, 600_000)
 
   it("finds most of the violations that the naive twin finds in small models", () => {
@@ -101,10 +99,8 @@ describe("a search by walks", () => {
         wrong++
         if (walked(model, { walks: 100, depth: 20 }).verdict === "violated") found++
       }),
-      { numRuns: models(60), ...replay },
+      reaching(60, { wrong: 5, mostFound: 1 }, () => ({ wrong, mostFound: found > 0.9 * wrong })),
     )
-    expect(wrong).toBeGreaterThan(inFull(5))
-    expect(found / wrong).toBeGreaterThan(0.9)
   }, 600_000)
 
   it("respects its limits, and never reports holds", () => {

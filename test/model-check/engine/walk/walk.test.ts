@@ -18,7 +18,8 @@ import {
 import { naiveTwin } from "../../../support/naive-twin.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
@@ -87,9 +88,8 @@ describe("a walk", () => {
           if (walked.violation !== undefined) violations++
         }
       }),
-      { numRuns: models(100), ...replay },
+      reaching(100, { violations: 50 }, () => ({ violations })),
     )
-    expect(violations).toBeGreaterThan(inFull(50))
   })
 
   it("is a behaviour of a system", () => {
@@ -101,9 +101,8 @@ describe("a walk", () => {
         expectAgreement(model, walked)
         steps += walked.length
       }),
-      { numRuns: models(100), ...replay },
+      reaching(100, { steps: 30 }, () => ({ steps })),
     )
-    expect(steps).toBeGreaterThan(inFull(30))
   })
 
   it("depends only on the model and the numbers, not on earlier walks", () => {

@@ -5,7 +5,8 @@ import { flatStruct } from "../../../../model-check/oracle/formats/flat-struct.t
 import { TextValues } from "../../../../model-check/oracle/formats/text-values.ts"
 import { isCounted } from "../../../../model-check/oracle/histories/recorded-operation.ts"
 import { HistoryReader, UnreadableHistory } from "../../../../model-check/oracle/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { models, replay } from "../../../support/replay.ts"
 
 /** The values of a text and the error that ends it, if any. */
 const split = (notation: "json" | "edn", pieces: ReadonlyArray<string>): ReadonlyArray<unknown> => {
@@ -65,9 +66,8 @@ it("recognises only values that the Schema accepts", () => {
         }
       },
     ),
-    { numRuns: models(200), ...replay },
+    reaching(200, { recognised: 50 }, () => ({ recognised })),
   )
-  expect(recognised).toBeGreaterThan(inFull(50))
 })
 
 it("reads plain objects, whose copies no longer count as having logical times", () => {

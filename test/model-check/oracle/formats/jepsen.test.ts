@@ -10,7 +10,7 @@ import {
   type RecordableName,
   recordableObjects,
 } from "../../../../model-check/oracle/index.ts"
-import { models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { parseErrorOf } from "../histories/parse-error.ts"
 
 const readerOf = (text: string, as: RecordableName, options: ReadingOptions) => {
@@ -286,9 +286,8 @@ describe("a drained queue", () => {
         else no++
         expect(judge(queue(), history).verdict).toBe(verdict)
       }),
-      { numRuns: models(2_000, 200), ...replay },
+      reaching(2_000, { yes: 500, no: 500 }, () => ({ yes, no })),
     )
-    expect(Math.min(yes, no)).toBeGreaterThan(50)
   })
 
   it("is rejected if a drain's result is unknown or malformed", () => {

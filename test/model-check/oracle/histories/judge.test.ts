@@ -18,7 +18,8 @@ import {
   sharedCounter,
 } from "../../../../model-check/oracle/index.ts"
 import { encode, register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { models, replay } from "../../../support/replay.ts"
 import { slow, slowRows } from "../../../support/slow.ts"
 import {
   bruteForce,
@@ -84,9 +85,8 @@ describe.each(subjects)("$name", (subject) => {
         const expected = explained === undefined ? "unknown" : explained ? "consistent" : "inconsistent"
         expect(judge(subject.object, history, { consistency, staleness }).verdict).toBe(expected)
       }),
-      { numRuns: models(400), ...replay },
+      reaching(400, { yes: 1, no: 1 }, () => ({ yes, no })),
     )
-    expect(Math.min(yes, no)).toBeGreaterThan(inFull(0))
   })
 
   it.each(consistencies.filter((one) => one !== "convergent"))(

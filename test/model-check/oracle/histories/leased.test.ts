@@ -17,7 +17,7 @@ import {
   recorded,
   type RecordedOperation,
 } from "../../../../model-check/oracle/index.ts"
-import { models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 type History = ReadonlyArray<RecordedOperation<any, any>>
 
@@ -130,9 +130,8 @@ describe("leased", () => {
         two += Number(inLease) + Number(inLock)
         wrong += Number(byLease) + Number(byLock)
       }),
-      { numRuns: models(300), ...replay },
+      reaching(300, { oftenReported: 1 }, () => ({ oftenReported: two > wrong / 4 })),
     )
-    expect(two).toBeGreaterThan(wrong / 4)
   })
 
   it("reports no overlap if an owner unlocked before locking again", () => {
@@ -162,9 +161,8 @@ describe("leased", () => {
         expect(found.verdict).toBe(expected ? "consistent" : "inconsistent")
         expect(verdict(inOrder(history), leased(mutex(), { milliseconds: LEASE }))).toBe(found.verdict)
       }),
-      { numRuns: models(500), ...replay },
+      reaching(500, { yes: 50, no: 50, ended: 25 }, () => ({ yes, no, ended })),
     )
-    expect(Math.min(yes, no, 2 * ended)).toBeGreaterThan(models(500) / 10)
   })
 
   it("gives each owner the whole lease, however long it has waited", () => {

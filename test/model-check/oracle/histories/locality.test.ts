@@ -5,6 +5,7 @@ import { isCompleted } from "../../../../model-check/oracle/histories/recorded-o
 import { explain, judge, keyValueStore, type RecordedOperation } from "../../../../model-check/oracle/index.ts"
 import { linearizeJointly } from "../../../../src/history/joint-registers.ts"
 import { readsFrom } from "../../../../src/history/reads-from.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 import { bruteForce, type Subject } from "./random-history.ts"
@@ -62,9 +63,8 @@ it("agrees with brute force across keys, and linearizable implies sequentially c
       const keys = [...Map.groupBy(history, ({ operation }) => operation.key).values()]
       if (!isLinearizable && keys.every((own) => judge(store, own).verdict === "consistent")) nonLocal++
     }),
-    { ...replay, numRuns: models(3_000) },
+    reaching(3_000, { nonLocal: 1 }, () => ({ nonLocal })),
   )
-  expect(nonLocal).toBeGreaterThan(0)
 })
 
 it.each([{}, { time: 1 }, { versions: 2 }])("agrees with brute force on timeouts, with staleness %o", (staleness) => {
@@ -77,9 +77,8 @@ it.each([{}, { time: 1 }, { versions: 2 }])("agrees with brute force on timeouts
       const apart = history.map((one, at) => one.outcome._tag === "Ok" ? one : { ...one, process: `alone${at}` })
       if (!isLinearizable && bruteForce(subject, apart, criterion)) decidedByProgramOrder++
     }),
-    { ...replay, numRuns: models(1_500) },
+    reaching(1_500, { decidedByProgramOrder: 1 }, () => ({ decidedByProgramOrder })),
   )
-  expect(decidedByProgramOrder).toBeGreaterThan(0)
 })
 
 it.each([0, 1])("the fast path for registers agrees with brute force, with reads stale by %i", (time) => {

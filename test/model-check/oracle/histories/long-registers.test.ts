@@ -14,7 +14,8 @@ import {
 } from "../../../../model-check/oracle/index.ts"
 import { encode, register, type SequentialObject } from "../../../../src/index.ts"
 import { below, concurrentEvents } from "../../../bench/generated-histories.ts"
-import { all, inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { all, models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 
 type Spec = SequentialObject<any, any, any>
@@ -137,9 +138,8 @@ describe.each(subjects)("for $name", (subject) => {
             expect(order.some((one, at) => order.slice(at).some((later) => precedes(own, later, one)))).toBe(false)
           }
         }),
-        { numRuns: models(150), ...replay },
+        reaching(150, { consistent: 15, inconsistent: 15 }, () => found),
       )
-      expect(Math.min(found.consistent, found.inconsistent)).toBeGreaterThan(inFull(15))
     },
   )
 

@@ -9,7 +9,7 @@ import {
   type RecordedOperation,
 } from "../../../../model-check/oracle/index.ts"
 import { register, type RegisterOperation, type RegisterResult } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow, slowRows } from "../../../support/slow.ts"
 import { randomHistory, subjects } from "./random-history.ts"
 
@@ -37,9 +37,8 @@ describe("OnlineJudge", () => {
           if (expected === "inconsistent") return
         }
       }),
-      { numRuns: models(150), ...replay },
+      reaching(150, { yes: 10, no: 10 }, () => ({ yes, no })),
     )
-    expect(Math.min(yes, no)).toBeGreaterThan(inFull(10))
   })
 
   slow("needs no more memory for a long history than for a short one", () => {

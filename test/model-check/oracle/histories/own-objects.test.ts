@@ -14,7 +14,7 @@ import {
   operationsOf,
 } from "../../../../model-check/oracle/index.ts"
 import { range, type SequentialObject } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 type Own = SequentialObject<any, any, unknown>
 /** Rounds of concurrent operations, each with its result. */
@@ -68,9 +68,8 @@ describe.each([["judge", offline], ["OnlineJudge", online]])("%s", (_, verdictOf
         seen[verdict]++
         expect(verdictOf(cache((keys) => new Set(keys)), rounds).verdict).toBe(verdict)
       }),
-      { ...replay, numRuns: models(1_000) },
+      reaching(1_000, { consistent: 20, inconsistent: 20 }, () => seen),
     )
-    expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(inFull(20))
   })
 
   it("merges orders that are too many and do not matter, and says so", () => {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { judge, type RecordedOperation } from "../../../../model-check/oracle/index.ts"
 import { queue } from "../../../../src/history/objects/queue.ts"
 import { register } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { bruteForce, randomHistory, subjects, wildHistory } from "./random-history.ts"
 
 const completed = (process: string, operation: object, result: object, invoked: number, at: number) =>
@@ -41,9 +41,8 @@ it.each(subjects.filter(({ name }) => ["register", "keyValueStore", "queue", "mu
         const apart = history.map((recorded, index) => ({ ...recorded, process: `p${index}` }))
         if (isLinearizable !== bruteForce(subject, apart, { consistency: "linearizable" })) decidedByProgramOrder++
       }),
-      { ...replay, numRuns: models(1_000, 150) },
+      reaching(1_000, { decidedByProgramOrder: 1 }, () => ({ decidedByProgramOrder })),
     )
-    expect(decidedByProgramOrder).toBeGreaterThan(inFull(0))
   },
 )
 

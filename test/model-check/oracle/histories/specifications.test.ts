@@ -21,7 +21,8 @@ import {
   type RecordedOperation,
   unfairness,
 } from "../../../../model-check/oracle/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { models, replay } from "../../../support/replay.ts"
 import { bruteForce, randomHistory, type Subject } from "./random-history.ts"
 
 type History = ReadonlyArray<RecordedOperation<any, any>>
@@ -128,9 +129,8 @@ describe.each(specifications)("the specification $name", (subject) => {
         const happened = history.filter(({ outcome }) => outcome._tag !== "Failed")
         expect(isConsistent).toBe(subject.definition?.(happened) ?? isConsistent)
       }),
-      { numRuns: models(600), ...replay },
+      reaching(600, { consistent: 50, inconsistent: 50 }, () => ({ consistent, inconsistent })),
     )
-    expect(Math.min(consistent, inconsistent)).toBeGreaterThan(inFull(50))
   })
 
   it("checks histories that are read from a file", () => {

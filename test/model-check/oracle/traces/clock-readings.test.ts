@@ -15,6 +15,7 @@ import {
 } from "../../../../src/index.ts"
 import { naiveInitial, naiveSteps, plain, type State, text } from "../../../support/naive-twin.ts"
 import { namesOf, randomSystem, type SystemDescription, systemDescription } from "../../../support/random-system.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { choices, chooser } from "./naive-judge.ts"
 
@@ -236,10 +237,9 @@ describe("clock readings", () => {
           }
         },
       ),
-      { numRuns: models(25, 3), ...replay },
+      reaching(25, { consistent: 1, inconsistent: 1 }, () => seen),
     )
     expect(seen.unknown).toBe(0)
-    expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(0)
   }, 7_200_000)
 
   const Ball = Schema.TaggedStruct("Ball", {})

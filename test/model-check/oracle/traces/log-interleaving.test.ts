@@ -6,7 +6,7 @@ import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
 import { add, type AnyModel, fifo, record, remove, set, unordered, variables } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow, slowRows } from "../../../support/slow.ts"
 import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
 import { post, reactions } from "./post.ts"
@@ -69,9 +69,8 @@ describe("the logs of several machines", () => {
         expect(verdict.verdict === "inconsistent" ? verdict.explained : wrong.flat().length)
           .toBe(naivelyExplained(model, wrong, 0))
       }),
-      { numRuns: models(runs), ...replay },
+      reaching(runs, { inconsistent: 1 }, () => seen),
     )
-    expect(seen.inconsistent).toBeGreaterThan(inFull(0))
   }, 7_200_000)
 
   const { action, each, model } = variables({

@@ -20,6 +20,7 @@ import {
   variables,
 } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
@@ -54,16 +55,14 @@ describe("trace validation", () => {
             expect(online < 0 ? wrong.length : online).toBe(explained(verdict, [wrong]))
           }
         }),
-        { numRuns: models(30), ...replay },
+        reaching(30, { consistent: 4, inconsistent: 4 }, () => seen),
       )
       expect(seen.unknown).toBe(0)
-      expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(models(30) / 10)
     },
     7_200_000,
   )
 
   it("agrees with the reference validator on multiple logs that are ordered only by messages", () => {
-    const runs = models(240, 6)
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
     const reversed = { consistent: 0, inconsistent: 0, unknown: 0 }
     fc.assert(
@@ -105,10 +104,12 @@ describe("trace validation", () => {
         seen[verdict.verdict]++
         return explained(verdict, wrong) === naivelyExplained(model, wrong, 0)
       }),
-      { numRuns: runs, ...replay },
+      reaching(
+        240,
+        { consistent: 12, inconsistent: 12, reversedConsistent: 1, reversedInconsistent: 1 },
+        () => ({ ...seen, reversedConsistent: reversed.consistent, reversedInconsistent: reversed.inconsistent }),
+      ),
     )
-    expect(Math.min(seen.consistent, seen.inconsistent)).toBeGreaterThan(runs / 20)
-    expect(Math.min(reversed.consistent, reversed.inconsistent)).toBeGreaterThan(0)
   }, 7_200_000)
 
   it("accepts the traces that random simulation reports", () => {

@@ -6,7 +6,7 @@ import { ParikhBounds } from "../../../../model-check/oracle/traces/parikh-bound
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
 import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
 import { fifo, unordered } from "../../../../src/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
 import { post, reactions } from "./post.ts"
@@ -51,9 +51,8 @@ describe("Parikh bounds", () => {
         }
         expect(new Oracle(model).judge(events).verdict).toBe("consistent")
       }),
-      { numRuns: models(400), ...replay },
+      reaching(400, { pruned: 5 }, () => ({ pruned })),
     )
-    expect(pruned).toBeGreaterThan(models(400) / 100)
   }, 7_200_000)
 
   it("change no verdict on corrupted traces", () => {
@@ -71,9 +70,8 @@ describe("Parikh bounds", () => {
         expect(verdict.verdict === "inconsistent" ? verdict.explained : wrong.length)
           .toBe(naivelyExplained(model, [wrong], 0))
       }),
-      { numRuns: models(60), ...replay },
+      reaching(60, { inconsistent: 1 }, () => ({ inconsistent })),
     )
-    expect(inconsistent).toBeGreaterThan(inFull(0))
   }, 7_200_000)
 
   slow("change no verdict on traces of two-phase commit", () => {
@@ -99,8 +97,7 @@ describe("Parikh bounds", () => {
         const rejectedAt = wrong.findIndex((event) => oracle.record(event).verdict !== "consistent")
         expect(rejectedAt < 0 ? wrong.length : rejectedAt).toBe(explained)
       }),
-      { numRuns: models(10), ...replay },
+      reaching(10, { inconsistent: 1, pruned: 1 }, () => ({ inconsistent, pruned })),
     )
-    expect(Math.min(inconsistent, pruned)).toBeGreaterThan(inFull(0))
   }, 7_200_000)
 })

@@ -14,7 +14,7 @@ import { add, type AnyModel, bag, record, symmetric, variables } from "../../../
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { nearlySymmetricDescription, symmetricDescription, symmetricModel } from "../../../support/random-symmetry.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow, slowRows } from "../../../support/slow.ts"
 import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
 
@@ -59,22 +59,20 @@ describe("interchangeable names", () => {
     readonly length: number
     /** The maximum number of random events to append. */
     readonly more?: number
-    /** The minimum number of rejections that must use symmetry reduction. */
-    readonly least: number
+    /** The minimum number of rejections that must use symmetry reduction, for models that have a symmetry. */
+    readonly least?: number
   }>(slowRows([
     {
       what: "random models",
       described: soundDescription.map((of) => () => randomModel(of)),
       runs: 30,
       length: 5,
-      least: 0,
     },
     {
       what: "random systems",
       described: systemDescription.map((of) => () => randomSystem(of)),
       runs: 5,
       length: 4,
-      least: 0,
     },
     {
       what: "highly symmetric models",
@@ -112,7 +110,7 @@ describe("interchangeable names", () => {
       least: 8,
     },
   ]))("change no verdict on traces of $what", ({ described, least, length, more = 0, runs }) => {
-    let used = 0
+    let [rejected, used] = [0, 0]
     fc.assert(
       fc.property(described, choices, fc.nat(1), (modelOf, choices, unlogged) => {
         const model = modelOf()
@@ -126,14 +124,14 @@ describe("interchangeable names", () => {
         const verdict = oracle.judge(wrong)
         const explained = verdict.verdict === "inconsistent" ? verdict.explained : wrong.length
         expect(explained).toBe(naivelyExplained(model, [wrong], unlogged))
+        if (verdict.verdict === "inconsistent") rejected++
         if (verdict.verdict === "inconsistent" && verdict.interchangeable.length > 0) used++
         oracle.begin()
         const online = wrong.findIndex((event) => oracle.record(event).verdict !== "consistent")
         expect(online < 0 ? wrong.length : online).toBe(explained)
       }),
-      { numRuns: models(runs), ...replay },
+      reaching(runs, least === undefined ? { rejected: 1 } : { used: least }, () => ({ rejected, used })),
     )
-    expect(used).toBeGreaterThanOrEqual(inFull(least))
   }, 7_200_000)
 
   slow("are distinguished if one behaves differently in a few states", () => {
@@ -176,10 +174,9 @@ describe("interchangeable names", () => {
           if (explained !== naivelyExplained(cells, [events], 0)) wrong++
         }
       }),
-      { numRuns: models(30), ...replay },
+      reaching(30, { used: 1 }, () => ({ used })),
     )
     expect(wrong).toBe(0)
-    expect(used).toBeGreaterThan(0)
   })
 
   slow(
@@ -220,9 +217,8 @@ describe("interchangeable names", () => {
           expect(verdict.verdict === "inconsistent" ? verdict.explained : events.length)
             .toBe(naivelyExplained(bell, [events], 0))
         }),
-        { numRuns: models(100), ...replay },
+        reaching(100, { used: 5, special: 5 }, () => ({ used, special })),
       )
-      expect(Math.min(used, special)).toBeGreaterThan(inFull(models(100) / 20))
     },
   )
 

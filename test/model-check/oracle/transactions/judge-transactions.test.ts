@@ -11,7 +11,8 @@ import {
   type TransactionValue,
 } from "../../../../model-check/oracle/index.ts"
 import { seededRandom } from "../../../src/balance/seeded-random.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { models, replay } from "../../../support/replay.ts"
 import { bruteForce } from "./brute-force.ts"
 import { record } from "./database.ts"
 
@@ -114,9 +115,8 @@ describe.each([{ of: "lists", isList: true }, { of: "registers", isList: false }
         else no++
         expect(judgeTransactions(level, history).verdict).toBe(isPossible ? "consistent" : "inconsistent")
       }),
-      { numRuns: models(1_000), ...replay },
+      reaching(1_000, { yes: 50, no: 50 }, () => ({ yes, no })),
     )
-    expect(Math.min(yes, no)).toBeGreaterThan(inFull(50))
   })
 })
 
@@ -130,9 +130,8 @@ it.each(levels.slice(-2))("orders the transactions of one process although their
       expect(judgeTransactions(level, history).verdict).toBe(isPossible ? "consistent" : "inconsistent")
       if (isPossible !== bruteForce(level, apart)) decidedByProgramOrder++
     }),
-    { numRuns: models(400, 50), ...replay },
+    reaching(400, { decidedByProgramOrder: 1 }, () => ({ decidedByProgramOrder })),
   )
-  expect(decidedByProgramOrder).toBeGreaterThan(0)
 })
 
 describe("accepts the histories of a correct database", () => {

@@ -1,7 +1,8 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { simulate } from "../../../../model-check/testing/simulation/index.ts"
-import { all, inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { all } from "../../../support/replay.ts"
 import { bruteForce } from "./brute-force.ts"
 import { programs, scenarioOf } from "./random-program.ts"
 
@@ -10,9 +11,9 @@ const maxExecutions = all ? 1_000 : 400
 
 // The long tier multiplies the count by ten, which gives 2,000 programs without shared memory.
 it.each([
-  { shares: false, numRuns: models(all ? 200 : 50) },
-  { shares: true, numRuns: models(50) },
-])("finds the outcomes of a brute-force enumeration (shared memory: $shares)", async ({ numRuns, shares }) => {
+  { shares: false, count: all ? 200 : 50 },
+  { shares: true, count: 50 },
+])("finds the outcomes of a brute-force enumeration (shared memory: $shares)", async ({ count, shares }) => {
   const seen = { late: 0, lost: 0, pause: 0, crash: 0, racy: 0, reduced: 0 }
   await fc.assert(
     fc.asyncProperty(programs(shares), async (program) => {
@@ -41,7 +42,6 @@ it.each([
       if (expected.outcomes.size > 1) seen.racy++
       if (shares || runs[1].executions < runs[0].executions) seen.reduced++
     }),
-    { ...replay, numRuns },
+    reaching(count, { late: 1, lost: 1, pause: 1, crash: 1, racy: 1, reduced: 1 }, () => seen),
   )
-  expect(Math.min(...Object.values(seen))).toBeGreaterThan(inFull(0))
 })

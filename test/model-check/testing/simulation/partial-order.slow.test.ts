@@ -10,7 +10,8 @@ import { byPartialOrder } from "../../../../model-check/testing/simulation/searc
 import { Progress } from "../../../../model-check/testing/simulation/search/progress.ts"
 import type { Enumeration } from "../../../../model-check/testing/simulation/search/schedule.ts"
 import { Warnings } from "../../../../model-check/testing/simulation/warnings.ts"
-import { all, inFull, models, replay } from "../../../support/replay.ts"
+import { reaching, sameCount } from "../../../support/reaching.ts"
+import { all } from "../../../support/replay.ts"
 import { type IsolatedProgram, isolatedPrograms, isolatedScenario } from "./isolated-program.ts"
 
 const faultOf = ({ action, actor, event }: Choice): string => {
@@ -129,7 +130,13 @@ it.each([
 ])("partial-order reduction finds the outcomes of $of", async ({ caches, count, limit, shapes }) => {
   const seen = { late: 0, lost: 0, pause: 0, crash: 0, racy: 0, reduced: 0 }
   const rare = { "broken connection": 0, "crash of a handler": 0, "pause of a handler": 0, prolong: 0 }
-  let beyondDeadlock = 0
+  let [programs, beyondDeadlock] = [0, 0]
+  const minimums = {
+    ...sameCount(Object.keys(seen), count / 10),
+    // The few programs of the comparison with state caching need not have each rare fault.
+    ...sameCount(caches ? [] : Object.keys(rare), 1),
+    seldomBeyondDeadlock: 1,
+  }
   await fc.assert(
     fc.asyncProperty(isolatedPrograms(...shapes), async (program) => {
       const full = await outcomesOf(program, byDeviations, caches, limit)
@@ -141,13 +148,14 @@ it.each([
       expect({ missing, extra: [...outcomes.difference(full.outcomes)] }).toEqual({ missing: [], extra: [] })
       for (const fault of ["late", "lost", "pause", "crash"] as const) seen[fault] += Number(fault in progress.faults)
       for (const action of Object.keys(rare) as Array<keyof typeof rare>) rare[action] += Number(actions.has(action))
+      programs++
       seen.racy += Number(outcomes.size > 2)
       seen.reduced += Number(progress.executions < full.progress.executions / 2)
     }),
-    { ...replay, numRuns: models(count) },
+    reaching(
+      count,
+      minimums,
+      () => ({ ...seen, ...rare, seldomBeyondDeadlock: beyondDeadlock <= Math.ceil(programs / 100) }),
+    ),
   )
-  expect(beyondDeadlock).toBeLessThanOrEqual(Math.ceil(models(count) / 100))
-  expect(Math.min(...Object.values(seen))).toBeGreaterThan(inFull(count / 10))
-  // The few programs of the comparison with state caching need not have each rare fault.
-  expect(Object.entries(rare).filter(([, programs]) => programs === 0 && !caches)).toEqual([])
 }, 1_800_000)

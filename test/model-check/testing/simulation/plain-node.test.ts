@@ -7,7 +7,7 @@ import * as fc from "fast-check"
 import { setImmediate as turn } from "node:timers/promises"
 import { expect, it } from "vitest"
 import { simulate } from "../../../../model-check/testing/simulation/index.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching, sameCount } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 import { ACTIONS, callsOf, instantiate, type Platform, type Statement, statements } from "./application-program.ts"
 
@@ -66,18 +66,17 @@ const callsIn = (program: Program): number => program.flat().reduce((sum, statem
 
 it("runs a single process without faults exactly as plain Node does", async () => {
   const sequential = Object.keys(ACTIONS).filter((action) => action !== "parallel")
-  const used: Array<string> = []
+  const used = sameCount(sequential, 0)
   const bodies = fc.array(statements(sequential), { minLength: 3, maxLength: 8 })
   await fc.assert(
     fc.asyncProperty(bodies, fc.boolean(), async (body, ordered) => {
       const { outcomes, report } = await simulated([body], ordered, { maxDeviations: 1 })
       expect(report).not.toMatch(/^violated/)
       expect([...outcomes]).toEqual([await inPlainNode([body], () => 0)])
-      used.push(...body.map(({ action }) => action))
+      for (const { action } of body) used[action]++
     }),
-    { ...replay, numRuns: models(300) },
+    reaching(300, sameCount(sequential, 60), () => used),
   )
-  for (const action of sequential) expect(used.filter((one) => one === action).length).toBeGreaterThan(inFull(60))
 })
 
 slow("explores every outcome that plain Node has with random latencies, or names the assumption", async () => {
@@ -105,8 +104,6 @@ slow("explores every outcome that plain Node has with random latencies, or names
       expectCovered(await sample(true), unordered, "reach their listeners immediately")
       if (ordered) expectCovered(plain, await simulated(program, true), "ordered: false")
     }),
-    { ...replay, numRuns: models(200) },
+    reaching(200, { races: 100, excluded: 20 }, () => reached),
   )
-  expect(reached.races).toBeGreaterThan(inFull(100))
-  expect(reached.excluded).toBeGreaterThan(inFull(20))
 })

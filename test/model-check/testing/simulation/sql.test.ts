@@ -7,7 +7,8 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { clockUsesOf, embeddedIn } from "../../../../model-check/testing/simulation/postgres/clock-uses.ts"
 import { outlineOf, statementsOf } from "../../../../model-check/testing/simulation/postgres/sql.ts"
-import { inFull, models } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { models } from "../../../support/replay.ts"
 
 /** Everything that opens or closes something, or would read the clock if it were code. */
 const noise = fc.array(
@@ -90,9 +91,8 @@ it("splits a query into its statements, and finds exactly the expressions that r
       expect(readings).toEqual(statements.map((expected) => expected.readings))
       found += readings.flat().length
     }),
-    { numRuns: models(4_000) },
+    reaching(4_000, { found: 2_000 }, () => ({ found })),
   )
-  expect(found).toBeGreaterThan(inFull(2_000))
 })
 
 it("finds the same expressions in code that is quoted once or twice", () => {

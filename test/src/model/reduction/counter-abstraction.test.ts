@@ -21,7 +21,7 @@ import {
   view,
 } from "../../../../src/index.ts"
 import { shortestLasso, type SmallGraph } from "../../../model-check/engine/liveness/by-definition.ts"
-import { models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 
 const errorOf = (model: AnyModel): string => Effect.runSync(Effect.flip(check(model))).message
@@ -124,9 +124,8 @@ describe("a view", () => {
           }
         },
       ),
-      { numRuns: models(200, 20), ...replay },
+      reaching(200, { holds: 100, violated: 100 }, () => seen),
     )
-    expect(Math.min(seen.holds, seen.violated)).toBeGreaterThan(10)
   })
 
   it("is rejected if an action or a property distinguishes equivalent states", () => {

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { snapshot } from "../../../../model-check/engine/state/snapshot.ts"
 import { quickCheck } from "../../../../src/model/validation/quick-check.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 /** A Schema, and values that mostly satisfy it. */
 interface Described {
@@ -83,10 +83,12 @@ it("accepts no invalid value and nearly all valid ones, also from its cache", ()
         }
       }
     }),
-    { numRuns: models(200), ...replay },
+    reaching(
+      200,
+      { passed: 300, invalid: 300, seldomMissed: 1 },
+      () => ({ ...seen, seldomMissed: seen.missed <= seen.passed / 20 }),
+    ),
   )
-  expect(Math.min(seen.passed, seen.invalid)).toBeGreaterThan(inFull(300))
-  expect(seen.missed).toBeLessThanOrEqual(seen.passed / 20)
 })
 
 it("examines a shared immutable part once, and a mutable one each time", () => {

@@ -24,6 +24,7 @@ import {
   systemDescription,
   systemOf,
 } from "../../../support/random-system.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { capturedWarnings } from "../../../support/warnings.ts"
 
@@ -273,9 +274,8 @@ describe("a process whose roles have wires between them", () => {
         expect(checked(whole(composedProcess(roles, wires)))).toEqual(hand)
         if (hand.distinct !== checked(whole(composedProcess(roles)), MAX_STATES).distinct) wired++
       }),
-      { numRuns: models(20), ...replay },
+      reaching(20, { wired: 1 }, () => ({ wired })),
     )
-    expect(wired).toBeGreaterThan(0)
   })
 })
 

@@ -12,7 +12,7 @@ import {
   system,
   unordered,
 } from "../../../../src/index.ts"
-import { models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 import { capturedWarnings } from "../../../support/warnings.ts"
 
 const { broadcast, cancelTimer, input, next, process, reply, send, setTimer } = machine({
@@ -41,7 +41,7 @@ const scenarios = fc.record({
 
 it("reports exactly the commands that a handler creates and does not return", () => {
   const printed = capturedWarnings()
-  const seen = new Set<boolean>()
+  const seen = { warned: 0, silent: 0 }
   fc.assert(
     fc.property(scenarios, ({ calls, handler, ignores, isEmbedded, isRole, search }) => {
       const run = () => calls.flatMap(([[, create], isReturned]) => [create()].flat().filter(() => isReturned))
@@ -75,9 +75,8 @@ it("reports exactly the commands that a handler creates and does not return", ()
         new Set(discarded.map(([[text]]) => text)),
       )
       for (const remark of remarks) expect(printed).toContain(`touchstone: ${remark}`)
-      seen.add(remarks.length > 0)
+      seen[remarks.length > 0 ? "warned" : "silent"]++
     }),
-    { ...replay, numRuns: models(200, 15) },
+    reaching(200, { warned: 10, silent: 1 }, () => seen),
   )
-  expect(seen.size).toBe(2)
 })

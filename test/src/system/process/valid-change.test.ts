@@ -2,7 +2,7 @@ import { Schema } from "effect"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { validChange } from "../../../../src/system/process/valid-change.ts"
-import { inFull, models, replay } from "../../../support/replay.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 const Field = Schema.Struct({
   list: Schema.Array(Schema.Struct({ n: Schema.Int, note: Schema.optionalKey(Schema.String) })),
@@ -24,18 +24,15 @@ const edited = (value: any, [choice, ...path]: ReadonlyArray<number>, leaf: unkn
 it("a change is accepted only if the whole value satisfies the Schema", () => {
   const leaf = fc.constantFrom<unknown>(3, 0.5, "b", "absent", undefined, null, [], [1], {}, { n: 3 })
   const [isValidChange, is] = [validChange(Field), Schema.is(Field)]
-  const verdicts: Array<boolean> = []
+  const seen = { valid: 0, invalid: 0 }
   fc.assert(
     fc.property(fc.array(fc.nat(9), { minLength: 1, maxLength: 3 }), leaf, (path, leaf) => {
       const after = edited(valid, path, leaf)
-      verdicts.push(is(after))
+      seen[is(after) ? "valid" : "invalid"]++
       expect(isValidChange(valid, after)).toBe(is(after))
     }),
-    { ...replay, numRuns: models(1_000) },
+    reaching(1_000, { valid: 50, invalid: 50 }, () => seen),
   )
-  for (const verdict of [true, false]) {
-    expect(verdicts.filter((one) => one === verdict).length).toBeGreaterThan(inFull(50))
-  }
 })
 
 it("the parts that a step shares with the previous state are not validated again", () => {

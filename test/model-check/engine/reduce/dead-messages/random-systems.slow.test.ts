@@ -12,7 +12,7 @@ import { Fallback } from "../../../../../model-check/engine/explore/fallback.ts"
 import type { Report } from "../../../../../model-check/engine/report.ts"
 import { CompiledModel } from "../../../../../model-check/engine/step/compiled-model.ts"
 import type { AnyModel, Trace } from "../../../../../src/index.ts"
-import { inFull, models, replay } from "../../../../support/replay.ts"
+import { reaching } from "../../../../support/reaching.ts"
 import { randomProtocol } from "./random-protocol.ts"
 
 /** Larger systems are skipped. */
@@ -80,9 +80,19 @@ it("finds the verdicts, local states, steps and deadlocks of the unreduced searc
       if (report.distinct >= full.distinct) return
       for (const what of ["fewer", kind, report.verdict, ...hasTwins ? ["symmetric"] : []]) count(what)
     }),
-    { ...replay, numRuns: models(600), examples: REGRESSIONS },
+    {
+      ...reaching(600, {
+        bag: 30,
+        set: 30,
+        fifo: 30,
+        connections: 30,
+        symmetric: 30,
+        holds: 30,
+        violated: 30,
+        off: 30,
+        oftenFewer: 1,
+      }, () => ({ ...Object.fromEntries(counts), oftenFewer: counts.get("fewer")! > counts.get("all")! / 3 })),
+      examples: REGRESSIONS,
+    },
   )
-  expect(counts.get("fewer")).toBeGreaterThan(counts.get("all")! / 3)
-  const cases = ["bag", "set", "fifo", "connections", "symmetric", "holds", "violated", "off"]
-  expect(cases.filter((what) => (counts.get(what) ?? 0) <= inFull(30))).toEqual([])
 }, 3_600_000)

@@ -10,7 +10,7 @@ import { safetyModel } from "../../../../../model-check/engine/explore/safety-mo
 import { Kernel } from "../../../../../model-check/engine/kernel/kernel.ts"
 import { suites } from "../../../../../model-check/suites/index.ts"
 import type { AnyModel } from "../../../../../src/index.ts"
-import { inFull, models, replay } from "../../../../support/replay.ts"
+import { reaching } from "../../../../support/reaching.ts"
 import { lower } from "../../../../support/thresholds.ts"
 import { randomProtocol } from "./random-protocol.ts"
 
@@ -44,10 +44,10 @@ const shipped = suites.flatMap(({ configurations }) => configurations)
   .filter(({ expected }) => expected.verdict === "holds" && expected.fuzz === undefined)
 
 it.each([
-  { kind: "random systems", runs: models(150), make: (seed: number) => randomProtocol(seed, () => {}).model },
+  { kind: "random systems", runs: 150, make: (seed: number) => randomProtocol(seed, () => {}).model },
   {
     kind: "shipped systems",
-    runs: models(16),
+    runs: 16,
     make: (seed: number) => {
       const { constants, model } = shipped[seed % shipped.length]
       return safetyModel(model(constants))
@@ -68,8 +68,7 @@ it.each([
       })
       removeDead.mockClear()
     }),
-    { ...replay, numRuns: runs },
+    reaching(runs, { steps: 2_000 }, () => ({ steps })),
   )
   removeDead.mockRestore()
-  expect(steps).toBeGreaterThan(inFull(2_000))
 }, 3_600_000)
