@@ -1,10 +1,11 @@
 /**
  * The algorithm on a specification page, after figure 2 of the Raft paper: for each role its state, its messages, and
- * the rule of each handler beside its code.
+ * the rule of each handler beside its code. Extensions are folded.
  *
  * @module
  */
 import { escaped } from "../../model-check/report/text/markup.ts"
+import { EXTENSIONS } from "./algorithm/extensions.ts"
 import type { Role, Rule } from "./algorithm/roles.ts"
 import type { Field } from "./algorithm/schemas.ts"
 import { codeMarkup, counted, folded, inline } from "./markup.ts"
@@ -53,48 +54,104 @@ const eventWords = ({ events }: Rule): string =>
 /** The anchor of a role on its page. */
 const idOf = ({ name }: Role): string => `role-${name}`
 
-const roleMarkup = (role: Role, links: Links): string => {
-  const { about, helpers, messages, name, parameters, rules, state, types } = role
-  const render = (markdown: string): string => inline(linked(markdown, links))
-  const field = ({ initial, meaning, name, parts, type }: Field & { readonly initial?: string | undefined }): string =>
-    `<div><dt><b>${code(name)}</b> ${type && code(type)}</dt><dd>${render(meaning)}${
-      initial === undefined || initial === name ? "" : ` <span class="quiet">Initially ${code(initial)}.</span>`
-    }${parts.map(([path, meaning]) => `<br>${code(path)}: ${render(meaning)}`).join("")}</dd></div>`
-  const fields = (title: string, all: ReadonlyArray<Field>): string =>
-    all.length === 0 ? "" : `<h4>${title}</h4><dl class="fields">${all.map(field).join("\n")}</dl>`
-  // Files may have helpers of the same name, and a link must not lead to the wrong one.
-  const anchorOf = (word: string): string | undefined =>
-    helpers.filter((helper) => helper.name === word).length === 1 ? `${name}.${word}` : undefined
-  const row = (title: string, { code, text }: Pick<Rule, "code" | "text">, id?: string): string =>
-    `<div class="rule"${id === undefined ? "" : ` id="${id}"`}><p><b>${title}</b> ${render(text)}</p>${
-      codeMarkup(code, "ts", (word) => code.includes(`${word}(`) ? anchorOf(word)?.replace(/^/, "#") : undefined)
-    }</div>`
+/** The anchor of a definition that a role's code uses. Files may have definitions of the same name, which get none. */
+const anchorOf = ({ helpers, name }: Role, word: string): string | undefined =>
+  helpers.filter((helper) => helper.name === word).length === 1 ? `${name}.${word}` : undefined
+
+/** A rule or a definition beside its code. */
+const row = (role: Role, title: string, words: string, code: string, id?: string): string =>
+  `<div class="rule"${id === undefined ? "" : ` id="${id}"`}><p><b>${title}</b> ${words}</p>${
+    codeMarkup(code, "ts", (word) => code.includes(`${word}(`) ? anchorOf(role, word)?.replace(/^/, "#") : undefined)
+  }</div>`
+
+const inPageOrder = (rules: ReadonlyArray<Rule>): ReadonlyArray<Rule> =>
+  rules.toSorted((one, other) => rankOf(one) - rankOf(other))
+
+/** Renders Markdown with its links. */
+type Render = (markdown: string) => string
+
+const fieldsMarkup = (
+  title: string,
+  fields: ReadonlyArray<Field & { readonly initial?: string | undefined }>,
+  render: Render,
+): string =>
+  fields.length === 0 ?
+    "" :
+    `<h4>${title}</h4><dl class="fields">${
+      fields.map(({ initial, meaning, name, parts, type }) =>
+        `<div><dt><b>${code(name)}</b> ${type && code(type)}</dt><dd>${render(meaning)}${
+          initial === undefined || initial === name ? "" : ` <span class="quiet">Initially ${code(initial)}.</span>`
+        }${parts.map(([path, meaning]) => `<br>${code(path)}: ${render(meaning)}`).join("")}</dd></div>`
+      ).join("\n")
+    }</dl>`
+
+/** The state, messages and rules of one extension of a role, or of its basic algorithm. */
+const partMarkup = (role: Role, id: string | undefined, render: Render): string => {
+  const own = <A extends Pick<Field, "extension">>(all: ReadonlyArray<A>): ReadonlyArray<A> =>
+    all.filter(({ extension }) => extension === id)
+  const rules = own(role.rules)
   const timers = new Set(
     rules.flatMap(({ events }) => events).filter(({ key }) => key === "timers")
       .map(({ name }) => name === undefined ? "one for each process or call that it waits for" : code(name)),
   )
-  const topics = Map.groupBy(rules, ({ topic }) => rules.length > MAX_UNGROUPED ? topic : "")
+  const isGrouped = id === undefined && role.rules.length > MAX_UNGROUPED
+  const topics = Map.groupBy(rules, ({ topic }) => isGrouped ? topic : "")
+  const changes = inPageOrder(role.rules).flatMap((rule) =>
+    rule.changes.filter(({ name }) => name === id)
+      .map(({ meaning }) => `<div><dt><b>${eventWords(rule)}</b></dt><dd>${render(meaning)}</dd></div>`)
+  )
+  return [
+    ...Object.entries(STORAGE).map(([kind, title]) =>
+      fieldsMarkup(title, own(role.state).filter(({ storage }) => storage === kind), render)
+    ),
+    fieldsMarkup("Added fields", own(role.additions), render),
+    fieldsMarkup("Messages received", own(role.messages), render),
+    fieldsMarkup("Types", own(role.types), render),
+    timers.size === 0 ? "" : `<h4>Timers <span>${[...timers].join(", ")}</span></h4>`,
+    ...[...topics].flatMap(([topic, rules]) => [
+      `<h4>Rules${topics.size === 1 ? "" : `: ${topic.replaceAll("-", " ")}`}</h4>`,
+      ...inPageOrder(rules).map((rule) => row(role, eventWords(rule), render(rule.text), rule.code)),
+    ]),
+    changes.length === 0 ? "" : `<h4>Changes to other rules</h4><dl class="fields">${changes.join("\n")}</dl>`,
+  ].join("\n")
+}
+
+const roleMarkup = (role: Role, links: Links, isOpen: boolean): string => {
+  const { about, helpers, name, parameters } = role
+  const render: Render = (markdown) => inline(linked(markdown, links))
+  const { basis = "the basic algorithm", extensions = [] } = EXTENSIONS[name] ?? {}
+  const isExtended = extensions.length > 0
+  const options = fieldsMarkup("Parameters", parameters, render)
   return folded(
     code(name),
     "",
     [
-      `<p>${render(about)}</p>`,
-      fields("Parameters", parameters),
-      ...Object.entries(STORAGE).map(([kind, title]) => fields(title, state.filter(({ storage }) => storage === kind))),
-      fields("Messages received", messages),
-      fields("Types", types),
-      timers.size === 0 ? "" : `<h4>Timers <span>${[...timers].join(", ")}</span></h4>`,
-      ...[...topics].flatMap(([topic, rules]) => [
-        `<h4>Rules${topics.size === 1 ? "" : `: ${topic.replaceAll("-", " ")}`}</h4>`,
-        ...rules.toSorted((one, other) => rankOf(one) - rankOf(other)).map((rule) => row(eventWords(rule), rule)),
-      ]),
+      `<p>${render(about)}${
+        isExtended
+          ? ` The tables and rules describe ${basis}. The code also has the branches of the <a href="#${
+            idOf(role)
+          }-extensions">extensions</a>.`
+          : ""
+      }</p>`,
+      isExtended ? "" : options,
+      partMarkup(role, undefined, render),
+      isExtended ? `<h4 id="${idOf(role)}-extensions">Extensions</h4>` : "",
+      ...extensions.map(({ about, id, title }) =>
+        `<details class="extension" id="${idOf(role)}-${id}"><summary><b>${title}</b><span>${
+          render(about)
+        }</span></summary>${partMarkup(role, id, render)}</details>`
+      ),
+      // Most parameters of such a role belong to its extensions.
+      isExtended ? options : "",
       helpers.length === 0
         ? ""
         : `<details class="change"><summary>${counted(helpers.length, "definition")} that the code uses</summary>${
-          helpers.map((helper) => row(code(helper.name), helper, anchorOf(helper.name))).join("\n")
+          helpers.map(({ name, text, ...helper }) =>
+            row(role, code(name), render(text), helper.code, anchorOf(role, name))
+          ).join("\n")
         }</details>`,
     ].join("\n"),
-    ` class="role" id="${idOf(role)}" open`,
+    ` class="role" id="${idOf(role)}"${isOpen ? " open" : ""}`,
   )
 }
 
@@ -107,9 +164,11 @@ export const algorithmSection = ({ roles = [] }: Subject, links: Links): string 
       code(role.name)
     }</a>${definedBy === undefined ? "" : ` (of ${escaped(links.titles.get(definedBy) ?? definedBy)})`}`
   )
+  // Beside a server with extensions, a client is a detail.
+  const isLarge = roles.some(({ name }) => Object.hasOwn(EXTENSIONS, name))
   return `<section class="algorithm"><h2 id="algorithm">Algorithm</h2>
 ${roles.length === 1 && own.length === 1 ? "" : `<p><b>Roles:</b> ${anchors.join(", ")}.</p>`}
 ${own.some(({ messages }) => messages.length > 0) ? `<p class="quiet">${SEMANTICS}</p>` : ""}
 ${own.length === 0 ? "" : `<p class="screen"><label><input type="checkbox" checked> Show the code</label></p>`}
-${own.map((role) => roleMarkup(role, links)).join("\n")}</section>`
+${own.map((role) => roleMarkup(role, links, !(isLarge && role.name.endsWith("Client")))).join("\n")}</section>`
 }

@@ -77,13 +77,15 @@ export const participantsOf = ({ definition }: CommitmentSystem): ReadonlyArray<
  *
  * | property | meaning | formula |
  * |---|---|---|
- * | `agreement` | no two participants decide differently, even if one has since crashed; read-only participants are exempt | `∀ p, q : ¬(decision[p] = committed ∧ decision[q] = aborted ∧ vote[q] ≠ readOnly)` |
- * | `validity` | a participant commits only if every participant voted yes or is read-only | `∀ p, q : decision[p] = committed ⇒ vote[q] ∈ {yes, readOnly}` |
+ * | `agreement` | no two participants decide differently, even if one has since crashed | `∀ p, q : ¬(decision[p] = committed ∧ decision[q] = aborted)` |
+ * | `validity` | a participant commits only if every participant voted yes | `∀ p, q : decision[p] = committed ⇒ vote[q] = yes` |
  * | `stability` | a decision never changes | `∀ p : decision[p] ≠ none ⇒ decision′[p] = decision[p]` |
  * | `votedWhenAsked` | a participant votes at most once, after it is asked and before it decides | `∀ p : vote′[p] ≠ vote[p] ⇒ vote[p] = none ∧ asked[p] ∧ decision[p] = none` |
- * | `truthful` | the client never receives both outcomes, and no participant with updates contradicts the reply | `¬({committed, aborted} ⊆ replies) ∧ ∀ p : (decision[p] = committed ⇒ aborted ∉ replies) ∧ (decision[p] = aborted ∧ vote[p] ≠ readOnly ⇒ committed ∉ replies)` |
+ * | `truthful` | the client never receives both outcomes, and no participant contradicts the reply | `¬({committed, aborted} ⊆ replies) ∧ ∀ p : (decision[p] = committed ⇒ aborted ∉ replies) ∧ (decision[p] = aborted ⇒ committed ∉ replies)` |
  * | `mayCommit` | in some run, all participants commit and the client is notified | `(∀ p : decision[p] = committed) ∧ committed ∈ replies` |
  * | `mayAbort` | in some run, all participants abort and the client is notified | `(∀ p : decision[p] = aborted) ∧ aborted ∈ replies` |
+ *
+ * Where a protocol has a `readOnly` vote, it counts as a yes, and that participant's abort contradicts nothing.
  *
  * @category Atomic commitment
  * @example
@@ -180,6 +182,10 @@ export const abortsForCause = (system: CommitmentSystem): Always => {
  * waiting for a process that will recover does not count as blocking. Waiting for one that has crashed permanently
  * does.
  *
+ * | property | formula |
+ * |---|---|
+ * | `nonBlocking` | `¬ENABLED Next ⇒ ∀ p : decision[p] ≠ none ∨ status[p] ≠ up` |
+ *
  * @category Atomic commitment
  */
 export const nonBlocking = (system: CommitmentSystem): DeadlockFree => {
@@ -192,6 +198,10 @@ export const nonBlocking = (system: CommitmentSystem): DeadlockFree => {
 /**
  * Termination: every participant eventually decides, however often it crashes, unless it crashes permanently or is
  * read-only. No participant holds its locks forever.
+ *
+ * | property | formula |
+ * |---|---|
+ * | `terminates` | `∀ p : ◇ (decision[p] ≠ none ∨ status[p] = stopped)` |
  *
  * @category Atomic commitment
  * @example

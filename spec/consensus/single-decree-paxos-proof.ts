@@ -29,7 +29,7 @@ export const singleDecreePaxosProof: Proof = proof(
         proposers,
         (p) => ({ value: proposal(p), rounds: rounds(p) }),
         quorums,
-        any.fixed("negativeAnswers", true),
+        any.fixed("sendsNacks", true),
       ),
     })
     type View = ViewOf<typeof always>

@@ -97,8 +97,8 @@ export const participantBehaviour = <M extends Tagged>(
     timers: {
       /**
        * If it has not voted, abort and send a no vote. If it voted yes, it must not decide alone: send
-       * `DecisionRequest` and set the timer again, up to `maxDecisionRequests` times. Two-phase commit asks the
-       * coordinator and all other participants; Paxos Commit asks the leaders.
+       * `DecisionRequest` to the other processes that answer such requests, and set the timer again, up to
+       * `maxDecisionRequests` times.
        */
       [waitsFor]: (state: State) => state.vote === "yes" ? requestDecision(state) : abort(state),
     },

@@ -14,7 +14,11 @@
 import { Schema } from "effect"
 import { PROBE } from "./sessions.ts"
 
-/** The numbers that a client may use without having written `reserved`. Logs of release 0.3.0 have no such field. */
+/**
+ * The numbers that a client may use without having written `reserved`.
+ *
+ * @remarks Logs of release 0.3.0 have no such field.
+ */
 const FIRST_BLOCK = 1_000_000_000
 
 /** Greater numbers derive from a clock. */

@@ -48,7 +48,11 @@ export interface ServiceRequests {
 const client = (first: ReplicaView) =>
   machine({
     durable: {
-      /** Each view is announced only once, so it must survive a crash. Logs of release 0.3.0 have none. */
+      /**
+       * The latest view. Each view is announced only once, so it must survive a crash.
+       *
+       * @remarks Logs of release 0.3.0 have none.
+       */
       view: ReplicaView.pipe(Schema.withDecodingDefaultKey(Effect.succeed(first))),
       /** No incarnation of the client has used a greater sequence number. Absent until the first restart. */
       reserved: Schema.optionalKey(Schema.Int),
@@ -68,8 +72,8 @@ const client = (first: ReplicaView) =>
  *
  * @param definition - the first `view`; the workload ({@link ServiceRequests}); `serverFor`, which picks the member
  *   that receives an operation; the servers' `maxSessions` ({@link SessionLimit}); `needsSession`, which is false
- *   for operations that bypass the session table; and who announces the views: the view service or failover manager
- *   `views`, or the `replicas` of Viewstamped Replication.
+ *   for operations that bypass the session table; and who announces the views: one process (`views`), or the
+ *   `replicas` themselves.
  * @throws InvalidBudget
  *
  * @example

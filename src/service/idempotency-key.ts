@@ -109,7 +109,11 @@ const Claim = Schema.Struct({ key: Schema.String, request: Schema.Json, client: 
 
 /** A completed request. It expires at `until` on the service's clock, or never if that is `null`. */
 const Done = Schema.Struct({
-  /** Absent if the key is valid for all clients: with the `global` scope, and in logs of release 0.3.0. */
+  /**
+   * Absent if the key is valid for all clients, as with the `global` scope.
+   *
+   * @remarks It is also absent in logs of release 0.3.0.
+   */
   client: Schema.optionalKey(Schema.String),
   key: Schema.String,
   request: Schema.Json,

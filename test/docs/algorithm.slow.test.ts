@@ -3,9 +3,12 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { algorithmSection } from "../../docs/generator/algorithm-section.ts"
+import { EXTENSIONS } from "../../docs/generator/algorithm/extensions.ts"
 import { missingRules, rolesIn } from "../../docs/generator/algorithm/roles.ts"
 import { Sources } from "../../docs/generator/algorithm/sources.ts"
 import { textOf } from "../../docs/generator/markup.ts"
+import { propertySection } from "../../docs/generator/property-section.ts"
+import { resultSection } from "../../docs/generator/result-section.ts"
 import { modelOf } from "../../docs/generator/subject.ts"
 import { linksOf, readSubjects } from "../../docs/generator/subjects.ts"
 
@@ -79,5 +82,72 @@ describe("the algorithms of the shipped protocols", () => {
   it("include shared roles, and link to those of another protocol", () => {
     expect(section("lock/fenced-lease")).toContain(`id="role-resource"`)
     expect(section("replication/raft-reads")).toContain(`href="replication-raft-cluster.html#role-raftServer"`)
+  })
+
+  it("show Raft's figure 2 first, and fold each extension with its changes to the basic rules", () => {
+    const [basic, ...folded] = section("replication/raft-cluster").split(`<details class="extension"`).map(textOf)
+    expect(basic).toMatch(
+      /currentTerm.* votedFor.* log.* nextIndex.*On message RequestVote.*become a candidate.*On message AppendEntries/,
+    )
+    expect(basic).not.toMatch(/pre-?vote|PreCandidate|isLoyal|learner|\blease|Confirm|Chunk|InstallSnapshot|probing/i)
+    expect(folded).toHaveLength(9)
+    expect(folded[0]).toMatch(
+      /Pre-vote.* Role\.PreCandidate .*On message RequestPreVote.*Changes to other rules.*On timeout election Instead of/,
+    )
+  })
+
+  it("have no extension with an unknown member, and no rule that names an unknown extension", () => {
+    const roles = subjects.flatMap(({ roles = [] }) => roles)
+    const extensionsOf = (role: string) => EXTENSIONS[role]?.extensions ?? []
+    const found = new Set(roles.flatMap(({ additions, messages, name, rules, state }) =>
+      [
+        ...[...state, ...messages, ...additions].map(({ name }) => name),
+        ...rules.flatMap(({ events, topic }) =>
+          events.flatMap(({ key, name = key }) => [name, `${topic}.ts`, `${topic}.ts:${name}`])
+        ),
+      ].filter((member) => extensionsOf(name).some(({ members }) => members.includes(member)))
+    ))
+    const listed = Object.keys(EXTENSIONS).flatMap(extensionsOf).flatMap(({ members }) => members)
+    expect(listed.filter((member) => !found.has(member))).toEqual([])
+    expect(Object.keys(EXTENSIONS).filter((role) => !roles.some(({ name }) => name === role))).toEqual([])
+    const changes = roles.flatMap(({ name: role, rules }) =>
+      rules.flatMap(({ changes }) => changes).map(({ name }) => ({ name, role }))
+    )
+    expect(changes.length).toBeGreaterThan(20)
+    expect(changes.filter(({ name, role }) => !extensionsOf(role).some(({ id }) => id === name))).toEqual([])
+  })
+
+  describe("with their properties and configurations", () => {
+    const links = linksOf(subjects)
+    const pages = subjects.map((subject) => ({
+      name: subject.name,
+      // A link to another page may name its protocol.
+      text: [algorithmSection(subject, links), propertySection(subject, links), resultSection(subject)].join("\n")
+        .replaceAll(/<a href="[a-z-]+\.html.*?<\/a>( \(of .*?\))?/g, "").replaceAll(/<[^>]+>/g, ""),
+    }))
+    const mentioning = (term: RegExp) => pages.filter(({ text }) => term.test(text)).map(({ name }) => name)
+
+    it("show no migration, earlier release or deprecated name", () => {
+      expect(mentioning(/migration|DecodingDefault|legacy|deprecated|(release|version) 0\.\d|negativeAnswers/i))
+        .toEqual([])
+    })
+
+    it.each([
+      [/readOnly/, /presumed-abort/],
+      [/presumed abort/i, /presumed-abort/],
+      [/Paxos Commit/, /paxos-commit/],
+      // With one acceptor, Paxos Commit is two-phase commit.
+      [/two-phase commit|2PC/i, /two-phase|shop|tla\/paxos-commit/],
+      [/three-phase|3PC/i, /three-phase/],
+      // One comment in the code of failover compares its rule to pre-vote.
+      [/Raft/, /raft|failover/],
+      [/Viewstamped/, /viewstamped/],
+      [/chain replication/i, /chain/],
+      [/failover manager/i, /failover/],
+      [/Redlock/, /redlock/],
+      [/Maekawa|Ricart/, /maekawa|ricart/],
+    ])("use the term %s only on its own protocol's pages", (term, own) => {
+      expect(mentioning(term).filter((name) => !own.test(name))).toEqual([])
+    })
   })
 })

@@ -8,8 +8,9 @@
  */
 import { basename } from "node:path"
 import ts from "typescript"
+import { type Extension, extensionOf, EXTENSIONS } from "./extensions.ts"
 import { type Field, Schemas } from "./schemas.ts"
-import { calleeOf, codeOf, commentOf, descendants, type Member, parametersOf, type Sources } from "./sources.ts"
+import { calleeOf, codeOf, commentOf, descendants, type Member, type Sources, tagsOf } from "./sources.ts"
 
 /** The keys of a process that hold a table of handlers. */
 const TABLES = ["inputs", "receive", "timers"]
@@ -26,6 +27,10 @@ export interface Rule {
   readonly code: string
   /** The name of the file that attaches it to its event, such as `election`. */
   readonly topic: string
+  /** The extension that it belongs to, if any. */
+  readonly extension: string | undefined
+  /** How other extensions change it: the `name` of each, and the change as Markdown. */
+  readonly changes: ReadonlyArray<{ readonly name: string; readonly meaning: string }>
   /** The file and line. */
   readonly place: string
 }
@@ -44,6 +49,8 @@ export interface Role {
   readonly messages: ReadonlyArray<Field>
   /** The named types of its state and messages. */
   readonly types: ReadonlyArray<Field>
+  /** The fields that extensions add to its basic types and messages. */
+  readonly additions: ReadonlyArray<Field>
   /** In the order of the source, in which those for the same event run. */
   readonly rules: ReadonlyArray<Rule>
   /** The constants that the code of its rules uses. */
@@ -86,22 +93,32 @@ const addedHandlers = (sources: Sources, call: ts.CallExpression): ReadonlyArray
     .flatMap((wrapper) => handlersOf(sources, sources.membersOf(wrapper)))
     .filter(({ key, name }) => key === "receive" && name !== undefined)
 
-const rulesOf = (sources: Sources, all: ReadonlyArray<Handler>): Pick<Role, "rules" | "helpers"> => {
+const rulesOf = (
+  sources: Sources,
+  all: ReadonlyArray<Handler>,
+  extensions: ReadonlyArray<Extension>,
+): Pick<Role, "rules" | "helpers"> => {
   const handlers = all.map(({ node, value, ...handler }) => {
     const declaration = sources.declarationOf(value)
     const named = declaration !== undefined && ts.isVariableDeclaration(declaration) ? declaration : node
-    return { ...handler, named, node: commentOf(node) === "" ? named : node }
+    const { key, name: event = key, topic } = handler
+    const extension = extensionOf(extensions, `${topic}.ts:${event}`, `${topic}.ts`, event)
+    return { ...handler, extension, named, node: commentOf(node) === "" ? named : node }
   })
-  const byNode = Map.groupBy(handlers, ({ node }) => node)
+  // A handler for the events of several extensions is a rule of each.
+  const groups = [...Map.groupBy(handlers, ({ node }) => node).values()]
+    .flatMap((same) => [...Map.groupBy(same, ({ extension }) => extension).values()])
   const isHelper = ({ initializer }: ts.VariableDeclaration): boolean =>
     initializer !== undefined && !/^(machine\(|Schema\.)/.test(initializer.getText())
   return {
-    rules: Array.from(byNode, ([node, events]) => ({
+    rules: groups.map((events) => ({
       events: events.map(({ key, name }) => ({ key, name })),
-      text: commentOf(node),
+      text: commentOf(events[0].node),
       code: codeOf(events[0].named),
       topic: events[0].topic,
-      place: placeOf(node),
+      extension: events[0].extension,
+      changes: tagsOf(events[0].node, "extension"),
+      place: placeOf(events[0].node),
     })),
     helpers: sources.constantsUsedBy(handlers.map(({ named }) => named), isHelper)
       .map((helper) => ({ name: helper.name.getText(), text: commentOf(helper), code: codeOf(helper) })),
@@ -117,7 +134,9 @@ const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
   const all = calleeOf(call) === "process" ? [...behaviour, ...declaredBy(sources, call)] : behaviour
   const at = (key: string): ReadonlyArray<ts.Node> => all.filter(({ name }) => name === key).map(({ value }) => value)
   const membersAt = (key: string): ReadonlyArray<Member> => at(key).flatMap((value) => sources.membersOf(value))
-  const schemas = new Schemas(sources)
+  const owner = ts.findAncestor(call, isTopLevel)!
+  const { extensions = [] } = EXTENSIONS[owner.name.getText()] ?? {}
+  const schemas = new Schemas(sources, extensions)
   const initial = new Map(membersAt("initial").map(({ name, value }) => [name, value.getText()]))
   const fields = {
     durable: membersAt("durable"),
@@ -127,19 +146,19 @@ const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
   }
   const handlers = [...handlersOf(sources, behaviour), ...addedHandlers(sources, call)]
   const received = new Set(handlers.filter(({ key }) => key === "receive").map(({ name }) => name))
-  const owner = ts.findAncestor(call, isTopLevel)!
   return {
     name: owner.name.getText(),
     path: call.getSourceFile().fileName,
     about: commentOf(owner).split("\n\n")[0],
-    parameters: parametersOf(owner).map((parameter) => ({ ...parameter, type: "", parts: [] })),
+    parameters: tagsOf(owner, "param").map((parameter) => ({ ...parameter, type: "", parts: [] })),
     state: Object.entries(fields).flatMap(([storage, members]) =>
       members.map((member) => ({ ...schemas.field(member), storage, initial: initial.get(member.name) }))
     ),
     messages: at("messages").flatMap((schema) => schemas.casesOf(schema)).filter(({ name }) => received.has(name))
       .map((member) => schemas.field(member)),
     types: [...schemas.types.values()],
-    ...rulesOf(sources, handlers),
+    additions: [...schemas.additions.values()],
+    ...rulesOf(sources, handlers, extensions),
   }
 }
 

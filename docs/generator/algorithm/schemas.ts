@@ -4,6 +4,7 @@
  * @module
  */
 import ts from "typescript"
+import { type Extension, extensionOf } from "./extensions.ts"
 import { calleeOf, commentOf, type Member, type Sources } from "./sources.ts"
 
 /** A field of a state, a message, or a named type. */
@@ -15,6 +16,15 @@ export interface Field {
   readonly meaning: string
   /** The documented fields and cases inside it, by their paths. */
   readonly parts: ReadonlyArray<readonly [path: string, meaning: string]>
+  /** The extension that it belongs to, if any. */
+  readonly extension?: string | undefined
+}
+
+/** The field whose Schema is being read. */
+interface Owner {
+  readonly name: string
+  readonly extension: string | undefined
+  readonly parts: Array<readonly [string, string]>
 }
 
 /** A named Schema with a longer text is referred to by its name. */
@@ -23,16 +33,20 @@ const MAX_INLINE_LENGTH = 64
 /** Reads the Schemas of one role, and collects the named types that they refer to. */
 export class Schemas {
   readonly #sources: Sources
+  readonly #extensions: ReadonlyArray<Extension>
   readonly types = new Map<string, Field>()
+  /** The fields that extensions add to the basic types and messages, whose descriptions leave them out. */
+  readonly additions = new Map<string, Field>()
 
-  constructor(sources: Sources) {
+  constructor(sources: Sources, extensions: ReadonlyArray<Extension>) {
     this.#sources = sources
+    this.#extensions = extensions
   }
 
   /** Describes a field, or a case of a tagged union. */
-  field({ name = "", node, value }: Member): Field {
-    const parts: Array<readonly [string, string]> = []
-    return { name, type: this.#text(value, [], parts), meaning: commentOf(node).split("\n\n")[0], parts }
+  field({ name = "", node, value }: Member, extension = extensionOf(this.#extensions, name)): Field {
+    const owner: Owner = { name, extension, parts: [] }
+    return { ...owner, type: this.#text(value, [], owner), meaning: commentOf(node).split("\n\n")[0] }
   }
 
   /** The cases of a union of messages. */
@@ -52,12 +66,18 @@ export class Schemas {
     })
   }
 
-  #text(schema: ts.Node, path: ReadonlyArray<string>, parts: Array<readonly [string, string]>): string {
-    const text = (node: ts.Node): string => this.#text(node, path, parts)
+  #text(schema: ts.Node, path: ReadonlyArray<string>, owner: Owner): string {
+    const text = (node: ts.Node): string => this.#text(node, path, owner)
     const members = (object: ts.Node, separator: string): ReadonlyArray<string> =>
-      this.#sources.membersOf(object).map(({ name = "…", node, value }) => {
-        if (commentOf(node) !== "") parts.push([[...path, name].join("."), commentOf(node)])
-        return `${name}${separator}${this.#text(value, [...path, name], parts)}`.trimEnd()
+      this.#sources.membersOf(object).flatMap(({ name = "…", node, value }) => {
+        const qualified = `${path.at(-1) ?? owner.name}.${name}`
+        const extension = extensionOf(this.#extensions, qualified) ?? owner.extension
+        if (extension !== owner.extension) {
+          this.additions.set(qualified, this.field({ name: qualified, node, value }, extension))
+          return []
+        }
+        if (commentOf(node) !== "") owner.parts.push([[...path, name].join("."), commentOf(node)])
+        return `${name}${separator}${this.#text(value, [...path, name], owner)}`.trimEnd()
       })
     if (ts.isAsExpression(schema) || ts.isSpreadElement(schema)) return text(schema.expression)
     if (ts.isArrayLiteralExpression(schema)) return schema.elements.map(text).join(" | ")
@@ -82,6 +102,12 @@ export class Schemas {
           return `optional ${text(first)}`
         case "TaggedUnion":
           return members(first, " ").join(" | ")
+        case "TaggedStruct":
+          return text(second)
+        // Defaults and migrations concern stored data, and not the algorithm.
+        case "pipe":
+          return text((schema.expression as ts.PropertyAccessExpression).expression)
+        case "withLogMigration":
         case "Literal":
         case "Literals":
         case "Struct":
@@ -93,9 +119,14 @@ export class Schemas {
     if (node === undefined || !ts.isVariableDeclaration(node) || node.initializer === undefined) {
       return schema.getText().replaceAll("Schema.", "")
     }
-    const named = this.field({ name: schema.getText(), node, value: node.initializer })
-    if (named.type.length <= MAX_INLINE_LENGTH || /^[a-z]/.test(named.name)) return text(node.initializer)
-    this.types.set(named.name, named)
+    const named = this.field({ name: schema.getText(), node, value: node.initializer }, owner.extension)
+    if (/^[a-z]/.test(named.name)) return text(node.initializer)
+    if (named.type.length <= MAX_INLINE_LENGTH) {
+      owner.parts.push(...named.parts.map(([part, meaning]) => [[...path, part].join("."), meaning] as const))
+      return named.type
+    }
+    // A type that the basic algorithm uses too is shown there.
+    if (!this.types.has(named.name) || named.extension === undefined) this.types.set(named.name, named)
     return named.name
   }
 }

@@ -25,11 +25,14 @@ const partsOf = (node: ts.Node): ReadonlyArray<string> => {
 /** A node's doc comment without its tags, as Markdown. */
 export const commentOf = (node: ts.Node): string => partsOf(node)[0]
 
-/** The parameters that a node's doc comment describes. */
-export const parametersOf = (node: ts.Node): ReadonlyArray<{ readonly name: string; readonly meaning: string }> =>
-  partsOf(node).flatMap((tag) => {
-    const [, name, meaning = ""] = /^param (\S+) - ([^]*)/.exec(tag) ?? []
-    return name === undefined ? [] : [{ name, meaning: meaning.charAt(0).toUpperCase() + meaning.slice(1) }]
+/** The tags of one kind in a node's doc comment, each of the form `@kind name - meaning`. */
+export const tagsOf = (
+  node: ts.Node,
+  kind: "param" | "extension",
+): ReadonlyArray<{ readonly name: string; readonly meaning: string }> =>
+  partsOf(node).slice(1).flatMap((tag) => {
+    const [, own, name = "", meaning = ""] = /^(\w+) (\S+) - ([^]*)/.exec(tag) ?? []
+    return own === kind ? [{ name, meaning: meaning.charAt(0).toUpperCase() + meaning.slice(1) }] : []
   })
 
 /** A node's source, without the indentation of its first line. */

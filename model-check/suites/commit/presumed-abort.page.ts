@@ -119,6 +119,14 @@ export const presumedAbortPage: ProtocolPage = {
     onlyUpdatesCommit: "a read-only participant skips the second phase",
     nobodyElseVotes: "only the intended participants vote",
   },
+  formulas: {
+    agreement: "∀ p, q : ¬(decision[p] = committed ∧ decision[q] = aborted ∧ vote[q] ≠ readOnly)",
+    validity: "∀ p, q : decision[p] = committed ⇒ vote[q] ∈ {yes, readOnly}",
+    truthful:
+      "¬({committed, aborted} ⊆ replies) ∧ ∀ p : (decision[p] = committed ⇒ aborted ∉ replies) ∧ (decision[p] = aborted ∧ vote[p] ≠ readOnly ⇒ committed ∉ replies)",
+    nonBlocking: "¬ENABLED Next ⇒ ∀ p : decision[p] ≠ none ∨ status[p] ≠ up ∨ vote[p] = readOnly",
+    terminates: "∀ p : ◇ (decision[p] ≠ none ∨ status[p] = stopped ∨ vote[p] = readOnly)",
+  },
   configurations: {
     "all-faults-1": { fails: "One participant under every kind of fault" },
     "stabilizes-2": { fails: "Crashes, loss and duplication, until the faults end" },

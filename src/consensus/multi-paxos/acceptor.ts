@@ -34,9 +34,11 @@ export const acceptor = (sendsNacks: boolean, batchBytes: number): MachineRole<t
   return {
     receive: {
       /**
-       * If `ballot < promised`, reply `Preempted`. Otherwise set `promised` to it, and unless this is a keep-alive or
-       * a vote has this ballot, reply `Promise` with the votes from `slot` on. If these exceed `batchBytes`, reply
-       * `PartialPromise` with the first batch instead.
+       * If `ballot < promised`, reply `Preempted`. Otherwise set `promised` to it, and unless a vote has this ballot,
+       * reply `Promise` with the votes from `slot` on.
+       *
+       * @extension batches - If the votes exceed `batchBytes`, reply `PartialPromise` with the first batch instead.
+       * @extension acknowledged-heartbeats - With `keepAlive`, send no `Promise`.
        */
       Prepare: (state, { ballot, keepAlive, slot }, { from }) => {
         if (ballot < state.promised) return nack(state, from)

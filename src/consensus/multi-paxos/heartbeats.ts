@@ -73,8 +73,10 @@ export const heartbeats = ({ acknowledgedHeartbeats, batchBytes, isPaced, peers 
   return {
     timers: {
       /**
-       * As a leader or candidate, broadcast `Heartbeat`, and set the timer again. With plain heartbeats, broadcast
-       * `Prepare` instead, and as the leader also every open `Accept` and `Chosen` for the whole log.
+       * As a leader or candidate, broadcast `Prepare`, and set the timer again. As the leader, also broadcast every
+       * open `Accept`, and `Chosen` for the whole log.
+       *
+       * @extension acknowledged-heartbeats - Broadcast only `Heartbeat` instead.
        */
       heartbeat: (state) => {
         const { log, role } = state

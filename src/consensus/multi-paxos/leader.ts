@@ -173,7 +173,9 @@ export const leader = ({ isPaced, keepsBallot, object, quorums, rounds, self }: 
     timers: {
       /**
        * Become the candidate of this server's lowest ballot above `promised`, promise it, broadcast `Prepare`, and set
-       * both timers. With acknowledged heartbeats and nacks, a candidate only resets this timer.
+       * both timers.
+       *
+       * @extension acknowledged-heartbeats - If servers send nacks, a candidate only resets this timer.
        */
       election: (state) => {
         // A candidate that cannot receive would otherwise preempt the leader on every timeout.

@@ -46,11 +46,18 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
   const ignoresCandidates = ({ isLoyal, role }: State): boolean => isLoyal || (stickyLeader && role._tag === "Leader")
 
   /**
-   * Unless `isLoyal` or a sticky leader: if `term > currentTerm`, adopt it, clear `votedFor`, and become a follower.
+   * If `term > currentTerm`, adopt it, clear `votedFor`, and become a follower.
+   *
+   * @extension stickiness - As the leader, or while `isLoyal`, ignore the request and its `term`.
+   * @extension leases - While `isLoyal`, ignore the request and its `term`.
    */
   const seeCandidate = (state: State, message: Termed) => ignoresCandidates(state) ? ignore : seeTerm(state, message)
 
-  /** If `term` is current, become a follower, and restart the election timer. With stickiness, set `isLoyal`. */
+  /**
+   * If `term` is current, become a follower, and restart the election timer.
+   *
+   * @extension stickiness - Also set `isLoyal`.
+   */
   const follow = (state: State, { term }: Termed, { from: leader }: { readonly from: string }) => {
     // A deposed leader must not postpone an election.
     if (term < state.currentTerm) return ignore
@@ -131,9 +138,11 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
       start: wait,
       receive: {
         /**
-         * Unless `isLoyal` or a sticky leader: reject an earlier `term`. If `votedFor` is null or the candidate, and
-         * the candidate's log is at least as up to date, set `votedFor`, grant the `Vote`, and restart the election
-         * timer.
+         * Reject an earlier `term`. If `votedFor` is null or the candidate, and the candidate's log is at least as up
+         * to date, set `votedFor`, grant the `Vote`, and restart the election timer.
+         *
+         * @extension stickiness - As the leader, or while `isLoyal`, neither grant nor reject the vote.
+         * @extension leases - While `isLoyal`, neither grant nor reject the vote.
          */
         RequestVote: (state, message, { from: candidate }) => {
           const { currentTerm, role, votedFor } = state
@@ -149,8 +158,10 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
         },
         /**
          * As a candidate of this `term`, count a granted vote. With a majority, become the leader: set each `nextIndex`
-         * past the log and each `matchIndex` to 0, and send heartbeats. If `log` has unapplied entries, and always
-         * with `reads` or `changes`, append a no-op.
+         * past the log and each `matchIndex` to 0, and send heartbeats. If `log` has unapplied entries, append a no-op.
+         *
+         * @extension membership - A new leader always appends a no-op.
+         * @extension reads - A new leader always appends a no-op.
          */
         Vote: count("Candidate"),
         /**
@@ -181,9 +192,17 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
       },
       timers: {
         /**
-         * As the leader, step down unless a majority is `active`, and drop a silent learner. Otherwise clear `isLoyal`,
-         * and unless known to be removed, send `RequestPreVote` to the members (without pre-vote, become a candidate).
-         * Restart the timer.
+         * Unless it is the leader, become a candidate: increment `currentTerm`, vote for yourself, send `RequestVote`
+         * to the members, and restart the timer.
+         *
+         * @extension pre-vote - Instead of becoming a candidate, keep the term, become a pre-candidate, and send
+         *   `RequestPreVote` to the members.
+         * @extension stickiness - Unless it is the leader, clear `isLoyal`.
+         * @extension check-quorum - As the leader, step down unless a majority is `active`. Otherwise reset `active`,
+         *   and restart the timer.
+         * @extension membership - As the leader, drop a silent `learner`. A server that is known to be removed starts
+         *   no election.
+         * @extension leases - Unless it is the leader, clear `isLoyal`.
          */
         election: (given) => {
           if (given.role._tag === "Leader") {

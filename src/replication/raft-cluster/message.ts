@@ -56,12 +56,13 @@ export const RaftMessage = Schema.TaggedUnion({
   },
   /**
    * The response to entries or a snapshot. On success, the follower's log matches the leader's up to `index`. Otherwise
-   * it has no matching entry at `index`, and if it is far behind, it reports its `lastLogIndex`.
+   * it has no matching entry at `index`.
    */
   Appended: {
     term: Schema.Int,
     success: Schema.Boolean,
     index: Schema.Int,
+    /** In a rejection, the end of the follower's log, if it is far behind. */
     lastLogIndex: Schema.optionalKey(Schema.Int),
   },
   /** The leader sends a snapshot that fits into one message, in place of entries that it has discarded. */

@@ -78,9 +78,11 @@ export const reconfirmReads = (settings: Settings, state: State): Step =>
 export const reads = (settings: Settings): MachineRole<typeof server> => ({
   receive: {
     /**
-     * As the leader, defer a read until an entry of this term is committed. If the lease is held, respond immediately.
-     * Otherwise start a round: send `Confirm` to the members, and with leases, start the lease timer unless it is
-     * running.
+     * As the leader, defer a read until an entry of this term is committed. Then start a round: send `Confirm` to the
+     * members.
+     *
+     * @extension leases - If the lease is `held`, respond immediately. Otherwise also start the lease timer, unless it
+     *   is running.
      */
     Request: (state, { operation, sequence }, { from: client, isDue = () => false }) => {
       const { isRead, lease, self } = settings
@@ -117,7 +119,9 @@ export const reads = (settings: Settings): MachineRole<typeof server> => ({
       term < state.currentTerm ? ignore : next(state, send(leader, { _tag: "Confirmed", term, asked })),
     /**
      * As the leader of this `term`, count the sender for round `asked` and all earlier ones. Respond to the reads of
-     * each round with a majority, and hold the lease if its timer has run since that round started.
+     * each round with a majority.
+     *
+     * @extension leases - With a majority, hold the lease if its timer has run since that round started.
      */
     Confirmed: (state, { asked, term }, { from: follower, isDue = () => false }) => {
       const { currentTerm, role } = state

@@ -22,7 +22,11 @@ export const withWrites = <V>(
   return Object.fromEntries(merged)
 }
 
-/** The field of a server's state. Version 0.4.0 logged `sessions.object` without these writes. */
+/**
+ * The field of a server's state.
+ *
+ * @remarks Version 0.4.0 logged `sessions.object` without these writes.
+ */
 export const RecentWrites = withLogMigration(Schema.optionalKey(Buckets), (state) => {
   const { recentWrites, sessions } = state
   if (!isPlain(sessions) || !isPlain(sessions["object"]) || !Schema.is(Buckets)(recentWrites)) return state

@@ -139,8 +139,11 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
   receive: {
     /**
      * As the leader, repeat the response to an applied request. Append any other to `log` and send it to the followers,
-     * unless it is pending in this term or bypasses the log. As a follower that knows the leader, reply `NotLeader`.
-     * Defer a request numbered 0, which opens a session, until the entries of earlier terms are applied.
+     * unless it is pending in this term. As a follower that knows the leader, reply `NotLeader`.
+     *
+     * @extension reads - Do not append a read.
+     * @extension expiry - Defer a request numbered 0, which opens a session, until the entries of earlier terms are
+     *   applied.
      */
     Request: (state, { operation, sequence }, { from: client }) => {
       const { commitIndex, currentTerm, role, sessions } = state
@@ -197,8 +200,11 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
     /**
      * As the leader of this `term`, on success, advance `matchIndex` and `nextIndex`, and send any unsent entries.
      * Commit up to the last entry of this term that a majority stores, apply, and respond to the clients. If the entry
-     * before `nextIndex` is rejected, lower `nextIndex`. Then, or if a batch in flight is rejected, probe with an empty
-     * `AppendEntries`, and resend the entries when that succeeds. If they are discarded, send the snapshot.
+     * before `nextIndex` is rejected, lower `nextIndex`, and retry.
+     *
+     * @extension flow-control - To retry, and if a batch in flight is rejected, probe with an empty `AppendEntries`,
+     *   and resend the entries when that succeeds.
+     * @extension snapshots - If the entries from `nextIndex` on are discarded, send the snapshot.
      */
     Appended: (state, { index, lastLogIndex, success, term }, { from: follower }) => {
       const { currentTerm, role } = state
@@ -212,8 +218,10 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
   },
   timers: {
     /**
-     * Send each follower an empty `AppendEntries` after the last entry sent, or an empty chunk during a snapshot
-     * transfer (without `emptyHeartbeats`, its unacknowledged data). Restart the timer.
+     * Send each follower an empty `AppendEntries` after the last entry sent, and restart the timer.
+     *
+     * @extension flow-control - Without `emptyHeartbeats`, send the unacknowledged data instead.
+     * @extension snapshots - During a snapshot transfer, send an empty chunk instead.
      */
     heartbeat: (state) => sendHeartbeats(settings, state),
   },

@@ -24,8 +24,10 @@ import { server } from "./state.ts"
 import { timerRulesOf } from "./timing.ts"
 
 /**
- * One Raft server. Its timer `election` starts an election, or makes a leader check its quorum. The timers `heartbeat`
- * and `lease` are the leader's.
+ * One Raft server: a follower, a candidate or the leader.
+ *
+ * Its timer `election` starts an election, or makes a leader check its quorum. The timers `heartbeat` and `lease` are
+ * the leader's.
  *
  * @param definition - the {@link RaftOptions}, and: the server's name (`self`); the `clients` to which it announces
  *   itself as the leader; the last term in which it may be a candidate (`terms`, unbounded by default); and

@@ -116,6 +116,8 @@ export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
     /**
      * As the leader of this `term`, if `offset` is new for the current transfer, record it, and send that chunk. If the
      * chunk in flight `isMissing`, or a response without that field repeats the offset, probe the follower instead.
+     *
+     * @remarks Followers of version 0.6.0 or earlier do not send `isMissing`.
      */
     ChunkReceived: (state, { isMissing, lastIncludedIndex, offset, term }, { from: follower }) => {
       const { currentTerm, role } = state
@@ -125,7 +127,7 @@ export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
       // The response is from a transfer that has finished, or from one that a later transfer has replaced.
       if (lastIncludedIndex <= progress.matchIndex || lastIncludedIndex < transfer.lastIncludedIndex) return ignore
       const isRepeated = lastIncludedIndex === transfer.lastIncludedIndex && offset === transfer.offset
-      // A follower of version 0.6.0 or earlier only repeats its offset, whether the chunk is lost or still in flight.
+      // A response without `isMissing` only repeats the offset, whether the chunk is lost or still in flight.
       const mayBeLost = isMissing ?? (isRepeated && settings.emptyHeartbeats)
       // Every heartbeat after a lost chunk reports it, and only the first report counts.
       if (mayBeLost) return progress.mode === "snapshot" ? sendProbe(settings, state, progress) : ignore

@@ -65,8 +65,8 @@ export const query = ({ isRead, object }: Settings, state: State, operation: Sch
 /**
  * The replicated object at a Raft server, after all entries that the server has applied.
  *
- * It equals `state.sessions.object`, except in states that version 0.4.0 stored, where that field may lack the writes
- * since the last snapshot.
+ * @remarks It equals `state.sessions.object`, except in states that version 0.4.0 stored, where that field may lack the
+ * writes since the last snapshot.
  *
  * @category Raft
  * @example

@@ -91,11 +91,11 @@ export const server = machine({
     votedFor: Schema.NullOr(Schema.String),
     /** Replaces the start of the log. It covers only committed entries. */
     snapshot: RaftSnapshot,
-    /** The entries after the snapshot. */
+    /** The log entries, except for those that a snapshot has replaced. */
     log: Schema.Array(RaftLogEntry),
   },
   volatile: {
-    /** Follower, pre-candidate, candidate or leader, with the state of that role. */
+    /** The server's role, with the state of that role. */
     role: Role,
     /** Whether the server ignores vote requests until its election timer fires: for a lease, or for stickiness. */
     isLoyal: Schema.Boolean,

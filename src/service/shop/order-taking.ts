@@ -96,12 +96,14 @@ const taking = machine({
  * Its state is volatile. The stores keep the votes, which alone determine the decision, so any service that processes
  * the same order decides the same.
  *
+ * @remarks Release 0.3.0 used the `"global"` key scope: keep that while stores hold unfinished orders from it, unless
+ * their keys are those of {@link shop}.
+ *
  * @param self - the name of the service.
  * @param how - the {@link OrderTaking} options; the `balancer` to which it reports finished orders, if that recovers
- *   them; and the `keyScope` (default: `"client"`). Release 0.3.0 used the `"global"` scope: keep that while stores
- *   hold unfinished orders from it, unless their keys are those of {@link shop}. `notices` names a balancer that
- *   counts requests or renews its recoveries: the service reports finished orders `to` it, and after a crash sends it
- *   `restartCopies` of `Restarted`. `sendsNotices: false` turns both off.
+ *   them; and the `keyScope` (default: `"client"`). `notices` names a balancer that counts requests or renews its
+ *   recoveries: the service reports finished orders `to` it, and after a crash sends it `restartCopies` of `Restarted`.
+ *   `sendsNotices: false` turns both off.
  *
  * @example
  * ```ts

@@ -41,7 +41,7 @@ describe.each(proofs)("$name", (proof) => {
 it.each([
   ["lock/fenced-lease", `any requests ≥ 0 or unbounded and only fencing: "all"`],
   ["lock/optimistic-lock", `only compares: "version"`],
-  ["consensus/single-decree-paxos", "any rounds ≥ 0 or unbounded for each and only negativeAnswers: true"],
+  ["consensus/single-decree-paxos", "any rounds ≥ 0 or unbounded for each and only sendsNacks: true"],
 ])("the scope of %s names its budgets and fixed options", (name, words) => {
   expect(proofs.find((proof) => proof.name === name)!.summary().scope).toContain(words)
 })
