@@ -15,6 +15,7 @@ import { kitSection } from "./kit-section.ts"
 import { folded, inline, proseMarkup, textOf } from "./markup.ts"
 import { PROBLEMS } from "./problems.ts"
 import { propertySection } from "./property-section.ts"
+import { sourceMarkup } from "./publications.ts"
 import { resultSection } from "./result-section.ts"
 import type { Page } from "./site-page.ts"
 import { sourcePageOf } from "./source-page.ts"
@@ -58,7 +59,7 @@ const opening = (subject: Subject, links: Links): string => {
 ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.join(" · "))}</p>`}
 <p class="lead">${render(page.purpose)}</p>
 <p>${render(page.idea)}</p>
-<p class="quiet">Based on ${escaped(source)}.${
+<p class="quiet">Based on ${sourceMarkup(source)}.${
     page.usedIn === undefined ? "" : ` <b>Used in:</b> ${render(page.usedIn)}`
   }</p></div>`
   const summary = `${good}

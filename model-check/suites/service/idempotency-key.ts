@@ -115,7 +115,8 @@ export const idempotencyKeySuite: Suite = suite({
   page: idempotencyKeyPage,
   aliases: ["idempotency-key"],
   description: "Retried requests that take effect once because they carry an idempotency key",
-  source: "Jena and Dalal, The Idempotency-Key HTTP Header Field (IETF draft); Helland (2007, 2012)",
+  source:
+    "Jena and Dalal, The Idempotency-Key HTTP Header Field (IETF draft); Helland, Life beyond Distributed Transactions (2007) and Idempotence Is Not a Medical Condition (2012)",
   constants,
   pairwise: {
     features: {
