@@ -5,14 +5,17 @@
  *
  * @module
  */
+import { isDecidedByWalks } from "../../model-check/engine/walk/walk.ts"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import type { Configuration, Suite } from "../../model-check/suite-definition/suite.ts"
+import { violationsOf, violationsWithin } from "./large-enough.ts"
 import { counted, inline } from "./markup.ts"
 import { type Scope, scopeOf } from "./scope.ts"
-import type { Subject } from "./subject.ts"
+import { modelOf, pageOf, type Subject } from "./subject.ts"
 
 /** A configuration that holds. */
 export interface Evidence extends Scope {
+  readonly configuration: Configuration
   readonly name: string
   readonly isFuzzed: boolean
   /** The number of distinct states that the suite expects, or 0. */
@@ -35,7 +38,8 @@ export const strongest = (suite: Suite, configurations: ReadonlyArray<Configurat
   const all = configurations.flatMap((configuration): ReadonlyArray<Evidence> => {
     const { expected, name } = configuration
     if (expected.verdict !== "holds") return []
-    return [{ ...scopeOf(suite, configuration), name, isFuzzed: isFuzzed(expected), states: expected.distinct ?? 0 }]
+    const states = expected.distinct ?? 0
+    return [{ ...scopeOf(suite, configuration), configuration, name, isFuzzed: isFuzzed(expected), states }]
   })
   const explored = all.filter(({ isFuzzed }) => !isFuzzed)
   const best = [...greatest(explored, byNodes), ...greatest(explored, byFaults)]
@@ -44,21 +48,52 @@ export const strongest = (suite: Suite, configurations: ReadonlyArray<Configurat
   return [...new Set(best), ...greatest(withDefaults, byNodes), ...greatest(fuzzed, byNodes)]
 }
 
-/** A configuration's scope, name and size, as HTML. */
-export const evidenceWords = ({ name, states, words }: Evidence): string =>
-  inline(`${words} (\`${name}\`${states === 0 ? "" : `, ${counted(states, "state")}`})`)
+/** The configurations that hold, and whose search can find a violation of this property. */
+export const checking = ({ configurations }: Suite, name: string): ReadonlyArray<Configuration> =>
+  configurations.filter((configuration) => {
+    const { expected } = configuration
+    if (expected.verdict !== "holds") return false
+    const property = modelOf(configuration).properties[name]
+    return property?.sought === "counterexample" &&
+      (isFuzzed(expected) ? isDecidedByWalks(property) : !expected.undecided?.includes(name))
+  })
+
+/**
+ * The configurations that a page cites for a property: the strongest of those that are large enough for it to fail. If
+ * nothing violates the property, that size is unknown, and only those with the most nodes are cited.
+ */
+export const evidenceFor = (suite: Suite, property: string): ReadonlyArray<Evidence> => {
+  const all = checking(suite, property)
+  return violationsOf(suite, property).length > 0
+    ? strongest(suite, all.filter((configuration) => violationsWithin(suite, configuration, property).length > 0))
+    : Array.from(Map.groupBy(strongest(suite, all), ({ isFuzzed }) => isFuzzed).values(), ([largest]) => largest)
+}
+
+/** The anchor of the definition of restricted schedules on a specification page. */
+export const RESTRICTED = "restricted-schedules"
+
+/** A configuration's name, size and scope, as HTML. */
+export const evidenceWords = ({ name, restrictions, states, words }: Evidence): string =>
+  inline(
+    `\`${name}\`${states === 0 ? "" : ` (${counted(states, "state")})`}${words === "" ? "" : `: ${words}`}.${
+      restrictions.length === 0 ? "" : ` [Restricted schedules](#${RESTRICTED}): ${restrictions.join("; ")}.`
+    }`,
+  )
 
 /** A summary of the evidence for a subject, as HTML. Empty if it has no suite. */
-export const evidenceLine = ({ proof, suite }: Subject): string => {
+export const evidenceLine = ({ name, proof, suite }: Subject): string => {
   if (suite === undefined) return ""
   const proved = proof?.statements.filter(({ kind }) => kind !== "lemma") ?? []
   const holding = suite.configurations.filter(({ expected }) => expected.verdict === "holds")
   const fuzzed = holding.filter(({ expected }) => isFuzzed(expected)).length
   const largest = strongest(suite, holding).find(({ isFuzzed }) => !isFuzzed)
+  const restricted = largest?.restrictions.length
+    ? `; [restricted schedules](${pageOf({ name })}.html#${RESTRICTED})`
+    : ""
   return inline([
     ...proved.length === 0 ? [] : [`Proved for any size: ${proved.map(({ name }) => `\`${name}\``).join(", ")}.`],
     ...largest === undefined ? [] : [`Explored exhaustively: ${counted(holding.length - fuzzed, "configuration")}.`],
-    ...largest?.words ? [`The largest: ${largest.words}.`] : [],
+    ...largest?.words ? [`The largest: ${largest.words}${restricted}.`] : [],
     ...fuzzed === 0 ? [] : [`Only fuzzed: ${counted(fuzzed, "configuration")}.`],
   ].join(" "))
 }

@@ -3,16 +3,17 @@
  *
  * @module
  */
-import { isDecidedByWalks } from "../../model-check/engine/walk/walk.ts"
 import { escaped } from "../../model-check/report/text/markup.ts"
-import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
+import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import { type TimerLanguage, waits } from "../../spec/timer-discipline.ts"
 import { type Property, variables } from "../../src/index.ts"
-import { type Evidence, evidenceWords, strongest } from "./evidence.ts"
-import { kindOf } from "./failure-kind.ts"
+import { type Evidence, evidenceFor, evidenceWords, RESTRICTED } from "./evidence.ts"
+import { FAILURE_KINDS, kindOf } from "./failure-kind.ts"
 import { formulaOf } from "./formula.ts"
+import { violationsWithin } from "./large-enough.ts"
 import { counted, folded, inline } from "./markup.ts"
 import { scenarioOf } from "./result-section.ts"
+import { scopeOf } from "./scope.ts"
 import { linked, type Links, modelOf, type Subject } from "./subject.ts"
 
 /** Further properties are collapsed. */
@@ -70,6 +71,36 @@ const badge = (kind: string, text: string): string => `<span class="badge ${kind
 const formulaMarkup = (markdown: string): string =>
   `<dd class="formula">${inline(markdown).replaceAll(/<\/?code>/g, "")}</dd>`
 
+/** The line that says what violates a property at the size of the cited configurations, or that nothing does. */
+const sensitivity = (suite: Suite, property: string, shown: ReadonlyArray<Evidence>): ReadonlyArray<string> => {
+  if (shown.length === 0) return []
+  const names = new Set(
+    shown.flatMap(({ configuration }) => violationsWithin(suite, configuration, property)[0]?.name ?? []),
+  )
+  if (names.size === 0) {
+    return [`${badge("unseeded", "No seeded bug")} Nothing shows that these runs are large enough to violate it.`]
+  }
+  const links = Array.from(
+    names,
+    (name) =>
+      `the ${
+        FAILURE_KINDS[kindOf(suite.page, name)].label.toLowerCase()
+      } <a href="../explore.html?${suite.name}/${name}"><code>${name}</code></a>`,
+  )
+  return [`${badge("sensitive", "Large enough")} to find ${links.join(" and ")}.`]
+}
+
+const NOTATION = "A primed variable (x′) is its value after a step. ◇ means eventually, □ always, and ↝ leads to."
+
+const CITING = `Each property cites the <a href="#checked">configurations</a> with the most nodes and the most kinds of
+fault, among those that are <i>large enough</i>: a seeded bug, or another variant, violates the property with no more
+processes and no greater constants. That variant may have other faults. Fault counts are upper bounds.`
+
+const RESTRICTIONS =
+  `A configuration has <dfn id="${RESTRICTED}">restricted schedules</dfn> if it explores only the runs
+that meet a stated condition, which keeps its search small or expresses a timing assumption. It cannot find a bug that
+needs another run.`
+
 /** The scope of the subject's proof, and its lemmas. */
 const proofMarkup = ({ name, proof }: Subject): string => {
   if (proof === undefined) return ""
@@ -108,17 +139,27 @@ export const propertySection = (subject: Subject, links: Links): string => {
   )
   const proved = new Map(proof?.statements.filter(({ kind }) => kind !== "lemma").map((one) => [one.name, one]))
 
-  /** By the names of some configurations, the first property that has them as its evidence. */
-  const firstWith = new Map<string, string>()
+  /** The configurations whose scope an earlier property has given. */
+  const described = new Set<string>()
+
+  /** The lines that cite some configurations. Each is described where it is first cited, and linked after that. */
+  const citations = (shown: ReadonlyArray<Evidence>): ReadonlyArray<string> =>
+    [...Map.groupBy(shown, ({ isFuzzed }) => isFuzzed)].flatMap(([isFuzzed, same]) => {
+      const label = isFuzzed
+        ? badge("fuzzed", same.length === shown.length ? "Only fuzzed" : "Fuzzed")
+        : badge("exhaustive", "Exhaustively checked")
+      const [earlier, fresh] = [true, false].map((is) => same.filter(({ name }) => described.has(name) === is))
+      for (const { name } of fresh) described.add(name)
+      const references = earlier.map(({ name }) => `<a href="#cited-${name}"><code>${name}</code></a>`)
+      return [
+        ...references.length === 0 ? [] : [`${label} ${references.join(", ")}`],
+        ...fresh.map((one) => `<span id="cited-${one.name}">${label}</span> ${evidenceWords(one)}`),
+      ]
+    })
 
   const entry = (name: string): string => {
     const claims = claimed.get(name) ?? []
-    const shown = strongest(
-      suite,
-      claims.filter(({ configuration: { expected }, property }) =>
-        isFuzzed(expected) ? isDecidedByWalks(property) : !expected.undecided?.includes(name)
-      ).map(({ configuration }) => configuration),
-    )
+    const shown = evidenceFor(suite, name)
     const { property } = claims.find(({ configuration }) => configuration.name === shown[0]?.name) ?? claims[0] ?? {}
     const row = documented(subject, links, name) ?? timerRow(property)
     // Some tables describe a property in words under the heading "formula".
@@ -131,19 +172,9 @@ export const propertySection = (subject: Subject, links: Links): string => {
     const limits = suite.configurations.filter(({ expected, name: configuration }) =>
       expected.verdict === "violated" && expected.property === name && kindOf(page, configuration) === "limitation"
     ).map((configuration) => `${scenarioOf(subject, configuration)}.`)
-    const badgeOf = ({ isFuzzed }: Evidence): string =>
-      isFuzzed
-        ? badge("fuzzed", shown.length === 1 ? "Only fuzzed" : "Fuzzed")
-        : badge("exhaustive", "Exhaustively checked")
-    const key = shown.map(({ name }) => name).join()
-    const earlier = firstWith.get(key)
-    if (earlier === undefined && shown.length > 0) firstWith.set(key, name)
     const evidence = [
-      ...earlier === undefined ? shown.map((one) => `${badgeOf(one)} ${evidenceWords(one)}`) : [
-        `${[...new Set(shown.map(badgeOf))].join(" ")} with the same nodes, faults and options as <a href="#${
-          idOf(earlier)
-        }"><code>${escaped(earlier)}</code></a>`,
-      ],
+      ...citations(shown),
+      ...sensitivity(suite, name, shown),
       ...limits.length === 0
         ? []
         : [
@@ -176,7 +207,10 @@ export const propertySection = (subject: Subject, links: Links): string => {
   const list = (names: ReadonlyArray<string>): string => `<dl class="properties">${names.map(entry).join("\n")}</dl>`
   return [
     `<h2 id="properties">Properties</h2>`,
-    `<p class="quiet">A primed variable (x′) is its value after a step. ◇ means eventually, □ always, and ↝ leads to. Each property lists its <a href="#checked">configurations</a> with the most nodes and the most kinds of fault. Fault counts are upper bounds; restrictions on schedules are among the assumptions there.</p>`,
+    `<p class="quiet">${NOTATION} ${CITING}</p>`,
+    holding.some((configuration) => scopeOf(suite, configuration).restrictions.length > 0)
+      ? `<p class="quiet">${RESTRICTIONS}</p>`
+      : "",
     list(names.slice(0, open)),
     open === names.length ? "" : folded(`${names.length - open} more properties`, "", list(names.slice(open))),
     proofMarkup(subject),

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { showConstants } from "../../model-check/index.ts"
 import { escaped } from "../../model-check/report/text/markup.ts"
 import { extentOf } from "../../model-check/suite-definition/extent.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/properties/assumption.ts"
 import { FAILURE_KINDS, type FailureKind, kindOf } from "./failure-kind.ts"
 import { codeMarkup, count, counted, folded, inline, tableMarkup } from "./markup.ts"
+import { constantWords } from "./scope.ts"
 import { changeOf } from "./story.ts"
 import { inWords, modelOf, type Subject } from "./subject.ts"
 
@@ -32,7 +32,7 @@ const explored = (subject: Subject): ReadonlyArray<string> => {
     return [[
       scenarioOf(subject, configuration),
       `${code(name)}${expected.search === undefined ? "" : " (symbolic search)"}`,
-      escaped(showConstants(constants)),
+      escaped(constantWords({ constants })),
       `${expected.distinct === undefined ? "" : count(expected.distinct)}${long ? "†" : ""}`,
     ]]
   })
@@ -48,7 +48,7 @@ const fuzzed = (subject: Subject): ReadonlyArray<string> => {
   const rows = extentOf({ configurations }).fuzzed.map(({ constants, covers, depth, name, walks }) => [
     scenarioOf(subject, configurations.find((configuration) => configuration.name === name)!),
     code(name),
-    escaped(showConstants(constants)),
+    escaped(constantWords({ constants })),
     `${count(walks)} × ${count(depth)}`,
     escaped(covers.join("; ")),
   ])

@@ -25,6 +25,8 @@ import { modelOf } from "./subject.ts"
 export interface Scope {
   /** Markdown: `1 coordinator, 3 participants; FIFO network with 1 lost message; no process fails`. */
   readonly words: string
+  /** The guards and constraints that leave some schedules unexplored, each in words. */
+  readonly restrictions: ReadonlyArray<string>
   /** The numbers of processes that are not clients, and of all processes. */
   readonly nodes: readonly [servers: number, all: number]
   /** The number of fault kinds. One that spares some processes counts half. */
@@ -116,6 +118,13 @@ const wordingFor = (kinds: ReadonlyMap<string, ReadonlyArray<string>>): Wording 
   choice: (name) => CHOICES[name] ?? name,
 })
 
+/** The current names of constants that keep an earlier one on the command line. */
+const RENAMED: { readonly [constant: string]: string } = { negativeAnswers: "sendsNacks" }
+
+/** The constants of a configuration: `participants=2`. */
+export const constantWords = ({ constants }: Pick<Configuration, "constants">): string =>
+  showConstants(Object.fromEntries(Object.entries(constants).map(([name, value]) => [RENAMED[name] ?? name, value])))
+
 /** The scope of one of a suite's configurations. */
 export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope => {
   const model = modelOf(configuration)
@@ -137,7 +146,7 @@ export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope =>
   return {
     words: [
       ...processes.length === 0
-        ? [scenario, showConstants(configuration.constants)]
+        ? [scenario, constantWords(configuration)]
         : [Array.from(kinds, ([noun, { length }]) => counted(length, noun)).join(", ")],
       bounds === undefined
         ? (assumed.get("bound") ?? []).map(({ description }) => description).join("; ")
@@ -148,8 +157,8 @@ export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope =>
         ...rules.flatMap(([option, value]) => value === false ? [] : `\`${option}: ${value}\``),
         ...options.flatMap(optionWords),
       ].join(", "),
-      restrictions.length === 0 ? "" : "restricted schedules",
     ].filter((part) => part !== "").join("; "),
+    restrictions: restrictions.map(({ description }) => description),
     nodes: [processes.length - (kinds.get("client")?.length ?? 0), processes.length],
     faults: (bounds ? faultKindsIn(bounds) : []).reduce((sum, { isPartial }) => sum + (isPartial ? 0.5 : 1), 0),
     isReduced: off.length > 0,

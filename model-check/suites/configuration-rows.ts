@@ -24,6 +24,9 @@ export interface Timing {
 /** A scenario, or a function from the constants to one. */
 type ScenarioSource<K, C> = C | ((constants: K) => C)
 
+/** Builds a model with only the named property. */
+type ModelFor<K> = (constants: K, property: string) => AnyModel
+
 /**
  * Creates the row constructors of a suite.
  *
@@ -53,25 +56,11 @@ export const configurationRows = <K, C extends Timing, S extends { readonly mode
           : Object.fromEntries(Object.entries(source).map(([name, property]) => [name, property(system)]))
       ),
     )
-  const broken = (
-    name: string,
-    constants: K,
-    property: string,
-    steps: number,
-    who: string,
-    change: Required<Sabotage>["change"],
-    under: ScenarioSource<K, C> = usual,
-  ): Row<K> => {
-    const model = (constants: K): AnyModel => {
-      const scenario = scenarioOf(under, constants)
-      const made = sabotage(
-        systemOf(constants, scenario) as S & System<any, any, any, any, any>,
-        { who, property, change },
-        (system) => propertiesOf(system as S & typeof system, constants, scenario, all),
-      )
-      return timed(made, scenario)
-    }
-    return violated<K>(name, constants, model, property, steps)
+  /** The violating rows so far, by name, each with the builder of its model for any property. */
+  const violations = new Map<string, { readonly constants: K; readonly modelFor: ModelFor<K> }>()
+  const row = (name: string, constants: K, property: string, steps: number, modelFor: ModelFor<K>): Row<K> => {
+    violations.set(name, { constants, modelFor })
+    return violated<K>(name, constants, (constants) => modelFor(constants, property), property, steps)
   }
   return {
     /** Builds models of the system with some of its properties. */
@@ -82,15 +71,39 @@ export const configurationRows = <K, C extends Timing, S extends { readonly mode
         return timed(system.model(propertiesOf(system, constants, scenario, some)), scenario)
       },
     /** The row of a seeded bug, in which some processes break a rule. */
-    broken,
+    broken: (
+      name: string,
+      constants: K,
+      property: string,
+      steps: number,
+      who: string,
+      change: Required<Sabotage>["change"],
+      under: ScenarioSource<K, C> = usual,
+    ): Row<K> =>
+      row(name, constants, property, steps, (constants, property) => {
+        const scenario = scenarioOf(under, constants)
+        const made = sabotage(
+          systemOf(constants, scenario) as S & System<any, any, any, any, any>,
+          { who, property, change },
+          (system) => propertiesOf(system as S & typeof system, constants, scenario, all),
+        )
+        return timed(made, scenario)
+      }),
     /** The row of a system that violates a property without a seeded bug. */
-    violating: (name: string, constants: K, property: string, steps: number, under: ScenarioSource<K, C>): Row<K> => {
-      const model = (constants: K): AnyModel => {
+    violating: (name: string, constants: K, property: string, steps: number, under: ScenarioSource<K, C>): Row<K> =>
+      row(name, constants, property, steps, (constants, property) => {
         const scenario = scenarioOf(under, constants)
         const system = systemOf(constants, scenario)
         return timed(showing(system, propertiesOf(system, constants, scenario, all), property), scenario)
-      }
-      return violated<K>(name, constants, model, property, steps)
+      }),
+    /**
+     * An earlier row of `broken` or `violating` again, with another property or other constants. It shows that the
+     * configurations of that size can expose a violation of that property. Its name is `${earlier}-${suffix}`.
+     */
+    again: (earlier: string, suffix: string, changed: Partial<K>, property: string, steps: number): Row<K> => {
+      const found = violations.get(earlier)
+      if (found === undefined) throw new InvalidDefinition({ reason: `no earlier row ${earlier} violates a property` })
+      return row(`${earlier}-${suffix}`, { ...found.constants, ...changed }, property, steps, found.modelFor)
     },
   }
 }

@@ -7,7 +7,7 @@ const suiteOf = (name: string) => suites.find((suite) => suite.name.endsWith(nam
 
 describe("the evidence for a protocol", () => {
   it.each([
-    ["single-decree-paxos", "undisturbed", /^2 proposers, 1 acceptor; .*no process fails; restricted schedules$/],
+    ["single-decree-paxos", "undisturbed", /^2 proposers, 1 acceptor; .*no process fails$/],
     [
       "single-decree-paxos",
       "majority",

@@ -20,10 +20,8 @@ export const tutorialLockPage: ProtocolPage = {
   doesNotPromise: "There is no mutual exclusion if a client is paused, or works for longer than expected.",
   good: {
     configuration: "in-time-2",
-    title: "A run without failures or pauses",
-    reaches: (s) =>
-      s.owner.server === null && s.state.c1.phase === "idle" && s.state.c2.phase === "idle" &&
-      s.foreignRelease.server === false,
+    title: "One client gets the lock, and the server rejects the other",
+    reaches: (s) => s.phase.c1 === "holding" && s.network.some({ _tag: "Envelope", to: "c2" }),
   },
   look: (s, process) => process === SERVER ? "free" : s.phase[process] === "holding" ? "done" : "free",
   looks: { done: "believes that it holds the lock" },
