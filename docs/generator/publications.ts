@@ -110,7 +110,7 @@ export const PUBLICATIONS: { readonly [citation: string]: string } = {
 
 /** A suite's `source` as HTML, with a link to each work. */
 export const sourceMarkup = (source: string): string => {
-  const [citation] = Object.keys(PUBLICATIONS).filter((citation) => source.includes(citation))
+  const citation = Object.keys(PUBLICATIONS).find((citation) => source.includes(citation))
   return citation === undefined
     ? escaped(source)
     : source.split(citation).map(sourceMarkup).join(`<a href="${PUBLICATIONS[citation]}">${escaped(citation)}</a>`)
