@@ -16,7 +16,7 @@ export interface Fuzzing {
   readonly depth: number
   /** The random seed. Default: 0. */
   readonly seed?: number
-  /** How steps are chosen. `profiles` suits long runs of large systems. Default: `swarm`. */
+  /** How steps are chosen. `profiles` suits long runs of large systems. Default: as in `check`. */
   readonly scheduler?: "swarm" | "profiles" | "uniform"
 }
 

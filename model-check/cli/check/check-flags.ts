@@ -84,7 +84,7 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
   ),
   scheduler: Flag.Literals("scheduler", ["swarm", "uniform", "profiles"]).pipe(
     Flag.withDescription(
-      "with --search walk: swarm (default), uniform (seeds of earlier releases), or profiles (large systems)",
+      "with --search walk: swarm, profiles (large systems) or uniform (default: swarm, mixed with profiles if faster)",
     ),
     Flag.optional,
   ),

@@ -14,7 +14,7 @@ import { isEach, isParameter } from "../../../src/model/actions/parameter.ts"
 import { FAULT, MILESTONES, type Update } from "../../../src/model/actions/update.ts"
 import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
-import type { StateProperty, StepProperty } from "../../../src/model/properties/property.ts"
+import type { Property, StateProperty, StepProperty } from "../../../src/model/properties/property.ts"
 import type { Layout } from "../state/layout.ts"
 import { bind, type Bound } from "../step/bindings.ts"
 import { admitCaught } from "../step/caught-errors.ts"
@@ -50,15 +50,38 @@ const bindings = (layout: Layout, of: string, parameters: DependentParameters): 
   return all
 }
 
-const unsupported = ({ name }: AnyModel, what: string): InvalidDefinition =>
-  new InvalidDefinition({ reason: `the scheduler "profiles" cannot fuzz ${name}, which ${what}; use "swarm"` })
+/** Whether an action has the same steps in all states. The parameters of an input may depend on each other. */
+const hasFixedSteps = (name: string, { parameters }: Action<any>): boolean =>
+  isStatic(parameters) || (name.includes(".") && !Object.values(parameters).some(isEach))
+
+const rangesOverOneSet = ({ parameters }: Action<any>): boolean => {
+  const all = Object.values(parameters)
+  return all.length === 1 && isEach(all[0])
+}
+
+/** The reason why a model has no direct walks, as a predicate of the model; undefined if it has them. */
+export const obstacleToDirectWalks = ({ actions, constraint, numbers, processes }: AnyModel): string | undefined => {
+  if (processes === undefined) return "is not a system"
+  if ((constraint ?? numbers) !== undefined) return "has a constraint or a view"
+  const [name] = Object.entries(actions).find(([name, one]) => !hasFixedSteps(name, one) && !rangesOverOneSet(one)) ??
+    []
+  return name && `has a dependent parameter, or each(…) beside another one, in ${name}`
+}
+
+const isCheckedAtEachStep = (property: Property): property is StateProperty | StepProperty =>
+  (property.about === "states" || property.about === "steps") && isStatic(property.parameters)
+
+/**
+ * Whether a direct walk evaluates all that a compiled one does. It omits refinements, liveness, and parameters that
+ * depend on the state; no walk evaluates a property of the whole graph.
+ */
+export const isCheckedDirectly = ({ properties }: AnyModel): boolean =>
+  Object.values(properties).every((one) => one.about === "ends" || one.about === "graph" || isCheckedAtEachStep(one))
 
 /** Makes one direct walk at a time. Its methods throw whatever the model's functions throw. */
 export class DirectWalker {
   /** By action name. */
   readonly candidates: ReadonlyMap<string, Candidates>
-  /** Whether it evaluates all properties. It omits refinements, liveness, and parameters that depend on the state. */
-  readonly checksAll: boolean
   /** The model's remarks that steps have reached, and the errors that they have caught, as milestones. */
   readonly remarks = new Set<string>()
   readonly state: DirectState
@@ -80,8 +103,11 @@ export class DirectWalker {
 
   /** @throws a ModelError if the model is invalid, or is not that of a system. */
   constructor(model: AnyModel, onCall?: (call: ModelCall) => void) {
-    if (model.processes === undefined) throw unsupported(model, "is not a system")
-    if ((model.constraint ?? model.numbers) !== undefined) throw unsupported(model, "has a constraint or a view")
+    const obstacle = obstacleToDirectWalks(model)
+    if (obstacle !== undefined) {
+      const reason = `the scheduler "profiles" cannot fuzz ${model.name}, which ${obstacle}; use "swarm"`
+      throw new InvalidDefinition({ reason })
+    }
     const transitions = compile({ ...model, actions: {} })
     const { layout } = transitions
     this.#model = model
@@ -90,13 +116,11 @@ export class DirectWalker {
     this.#initial = model.initial
       .map((_, index) => this.state.valuesOf(layout.plain(transitions.initial(model, index), 0)))
     this.candidates = new Map(Object.keys(model.actions).map((name) => [name, this.#candidatesOf(layout, name)]))
-    this.checksAll = true
     for (const [name, property] of Object.entries(model.properties)) {
-      if ((property.about === "states" || property.about === "steps") && isStatic(property.parameters)) {
-        for (const parameters of bindings(layout, `property ${name}`, property.parameters)) {
-          this.#checks.push({ kind: "property", name, parameters, property, isCurrent: false })
-        }
-      } else if (property.about !== "ends") this.checksAll = false
+      if (!isCheckedAtEachStep(property)) continue
+      for (const parameters of bindings(layout, `property ${name}`, property.parameters)) {
+        this.#checks.push({ kind: "property", name, parameters, property, isCurrent: false })
+      }
     }
   }
 
@@ -202,16 +226,11 @@ export class DirectWalker {
       update: undefined,
       writes: undefined,
     })
-    const parameters = Object.entries(action.parameters)
-    // The parameters of a process's input may depend on each other, but never on the state.
-    if (isStatic(action.parameters) || (name.includes(".") && !parameters.some(([, one]) => isEach(one)))) {
+    if (hasFixedSteps(name, action)) {
       const steps = bindings(layout, `action ${name}`, action.parameters).map(stepOf)
       return { count: () => steps.length, at: (index) => steps[index] }
     }
-    if (parameters.length > 1 || !isEach(parameters[0][1])) {
-      throw unsupported(this.#model, `has a dependent parameter, or each(…) beside another one, in ${name}`)
-    }
-    const [[parameter, { pattern, variable }]] = parameters as [[string, Each<unknown>]]
+    const [[parameter, { pattern, variable }]] = Object.entries(action.parameters) as [[string, Each<unknown>]]
     const slot = layout.slots.findIndex((one) => one.name === variable)
     const steps = new Map<unknown, DirectStep>()
     this.#steps.push(steps)

@@ -9,14 +9,14 @@
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import { shrinkList } from "../../../src/model/values/shrink.ts"
-import { type DirectStep, DirectWalker } from "./direct-walker.ts"
+import { type DirectStep, DirectWalker, isCheckedDirectly } from "./direct-walker.ts"
 import { randomProfile } from "./fault-profiles.ts"
 import { ProfileScheduler } from "./profile-scheduler.ts"
 import { Random } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
 import { hashOf, NO_STEP, type Walk, type Walker, type WalkerOptions, type WalkPath } from "./walk.ts"
 
-/** Faults may occur in up to this share of the depth. The rest is left for recovery. */
+/** By default, faults occur in up to this share of the depth. The rest is left for recovery. */
 const FAULTY_SHARE = 1 / 3
 /** The steps that may be spent on shrinking the faulty part of a counterexample. */
 const SHRINK_EFFORT = 100_000
@@ -31,15 +31,19 @@ export interface ProfileWalk extends Pick<Walk, "length" | "reached" | "violatio
 export class ProfileFuzzer {
   readonly direct: DirectWalker
   readonly #name: string
+  readonly #checksAll: boolean
+  readonly #faultyShare: number
   readonly #walkers: RenewingWalker
   readonly #scheduler: ProfileScheduler
   /** The last walk: its settings, and its steps before the fair suffix. */
   #last: { readonly seed: number; readonly depth: number; readonly faulty: ReadonlyArray<DirectStep> } | undefined
 
   /** @throws a ModelError. */
-  constructor(model: AnyModel, walkers: RenewingWalker, onCall?: WalkerOptions["onCall"]) {
+  constructor(model: AnyModel, walkers: RenewingWalker, onCall?: WalkerOptions["onCall"], faultyShare = FAULTY_SHARE) {
     this.direct = new DirectWalker(model, onCall)
     this.#name = model.name
+    this.#checksAll = isCheckedDirectly(model)
+    this.#faultyShare = faultyShare
     this.#walkers = walkers
     this.#scheduler = new ProfileScheduler(model, this.direct)
   }
@@ -54,11 +58,11 @@ export class ProfileFuzzer {
     // The first walk is always replayed: only the compiled model audits the purity of functions.
     const isFirst = this.#last === undefined
     const random = new Random(~seed)
-    const length = Math.ceil(depth * FAULTY_SHARE * (1 + random.below(16)) / 16)
+    const length = Math.ceil(depth * this.#faultyShare * (1 + random.below(16)) / 16)
     const faulty = this.#run(seed, depth, () => this.#scheduler.disturb(random, randomProfile(random), length))
     this.#last = { seed, depth, faulty }
-    const { checksAll, path, reached, state, violated } = this.direct
-    if (checksAll && !isFirst && violated === undefined && !reached.values().some(isOpen)) {
+    const { path, reached, state, violated } = this.direct
+    if (this.#checksAll && !isFirst && violated === undefined && !reached.values().some(isOpen)) {
       return { length: path.length, reached, violation: undefined, isDirect: true }
     }
     const walker = this.#walkers.next()
@@ -71,15 +75,15 @@ export class ProfileFuzzer {
   }
 
   /**
-   * Shrinks the last walk, which violates a property. Each trial gets a new fair suffix, since the old one rarely
+   * Shrinks the last walk, if it violates a property. Each trial gets a new fair suffix, since the old one rarely
    * survives the removal of an earlier step.
    *
    * @returns the shorter path on the current walker, if one was found.
    * @throws a ModelError.
    */
   *shrink(property: string): Generator<void, WalkPath | undefined> {
-    const { depth, faulty, seed } = this.#last!
     if (this.direct.violated !== property) return undefined
+    const { depth, faulty, seed } = this.#last!
     const follow = (steps: ReadonlyArray<DirectStep>) => this.#run(seed, depth, () => this.direct.follow(steps))
     let effort = SHRINK_EFFORT
     follow(

@@ -6,6 +6,7 @@
  */
 import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
+import { isOrderIndependent } from "../../../src/model/reduction/order-independent.ts"
 import { oneOf } from "../../../src/model/validation/definition.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { shrinkList } from "../../../src/model/values/shrink.ts"
@@ -15,8 +16,9 @@ import { type Faults, NO_FAULTS } from "../explore/minimal-faults.ts"
 import { validateLimit } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
 import { LimitReached } from "../memory.ts"
-import type { Progress, PropertyResult, Report, Stopped } from "../report.ts"
+import type { Progress, PropertyResult, Remark, Report, Stopped } from "../report.ts"
 import type { VaryingLocations } from "../state/varying-locations.ts"
+import { AdaptiveFuzzer, isAdaptable } from "./adaptive-fuzzer.ts"
 import { Fuzzer } from "./fuzzer.ts"
 import { GoalCoverage } from "./goal-coverage.ts"
 import { GuidedWalker, numbersOf } from "./guided-walk.ts"
@@ -35,9 +37,9 @@ export interface WalkOptions {
   /** The same model and seed give the same walks. Default: 0. */
   readonly seed?: number
   /**
-   * `swarm`, the default, varies the rates of faults and timeouts, and ends walks with a fair schedule. `uniform` makes
-   * the walks of `guidedWalks`, which treat faults like other steps. Use it to repeat a seed of an earlier release.
-   * `profiles` is for long runs of large systems: it is faster there, and injects faults in patterns.
+   * `swarm` varies the rates of faults and timeouts, and ends walks with a fair schedule. `profiles` is for long runs of
+   * large systems: it is faster there, and injects faults in patterns. `uniform` makes the walks of `guidedWalks`, which
+   * treat faults like other steps. The default is `swarm`, mixed with `profiles` where states rarely recur.
    */
   readonly scheduler?: "swarm" | "profiles" | "uniform"
   /**
@@ -87,6 +89,7 @@ export class WalkSearch implements Search {
   readonly #options: WalkOptions
   readonly #walkers: RenewingWalker
   readonly #next: (seed: number, index: number, depth: number) => ProfileWalk
+  /** Makes the direct walks, if the run has any. */
   readonly #profiles: ProfileFuzzer | undefined
   /** Absent without liveness properties. */
   readonly #lassosOf: ((walker: Walker) => LassoFinder) | undefined
@@ -96,6 +99,8 @@ export class WalkSearch implements Search {
   readonly #results = new Map<string, PropertyResult>()
   #shortenings: Array<Iterator<void>> = []
   #made = 0
+  /** The walks that did not run on the compiled model. */
+  #direct = 0
   #steps = 0
   #longest = 0
   #seconds = 0
@@ -107,19 +112,20 @@ export class WalkSearch implements Search {
     validateWalks(options)
     this.#model = model
     this.#options = options
-    const { memory = Infinity, onCall, scheduler, varying } = options
-    if (scheduler === "uniform") {
-      const guided = new GuidedWalker(model, memory, options)
-      this.#walkers = guided.walkers
+    const { memory = Infinity, onCall, replay, scheduler, varying } = options
+    const guided = scheduler === "uniform" ? new GuidedWalker(model, memory, options) : undefined
+    this.#walkers = guided?.walkers ?? new RenewingWalker(model, { most: memory, onCall, varying })
+    if (guided !== undefined) {
       this.#next = (seed, index, depth) => guided.walk(numbersOf(seed, index, depth))
     } else if (scheduler === "profiles") {
-      this.#walkers = new RenewingWalker(model, { most: memory, onCall, varying })
-      const fuzzer = new ProfileFuzzer(model, this.#walkers, onCall)
-      this.#profiles = options.replay === undefined ? fuzzer : undefined
-      this.#next = (seed, index, depth) =>
-        fuzzer.walk(draw(seed, index, 2 ** 32), depth, (property) => !this.#results.has(property))
+      const fuzzer = this.#profiles = new ProfileFuzzer(model, this.#walkers, onCall)
+      this.#next = (seed, index, depth) => fuzzer.walk(draw(seed, index, 2 ** 32), depth, this.#isOpen)
+    } else if (scheduler === undefined && replay === undefined && isAdaptable(model)) {
+      const fuzzer = new AdaptiveFuzzer(model, this.#walkers, onCall)
+      this.#profiles = fuzzer.profiles
+      this.#next = (seed, index, depth) => fuzzer.walk(seed, index, depth, this.#isOpen)
     } else {
-      const fuzzer = new Fuzzer(model, this.#walkers = new RenewingWalker(model, { most: memory, onCall, varying }))
+      const fuzzer = new Fuzzer(model, this.#walkers)
       this.#next = (seed, index, depth) => fuzzer.guided(draw(seed, index, 2 ** 32), depth)
     }
     this.#lassosOf = lassoFinders(model)
@@ -179,8 +185,8 @@ export class WalkSearch implements Search {
       ...this.#results.get(name) ?? { name, kind, verdict: "incomplete" },
       ...(sought === "example" && { reachedBy: this.#reachedBy.get(name) ?? 0 }),
     }))
-    // A violation cuts walks short, so an unmet goal then says nothing.
-    const unmet = this.#isDecided() ? [] : this.#goals.remarks()
+    // A violation cuts walks short, so an unmet goal then says nothing. Nor do audits qualify that verdict.
+    const gaps = this.#isDecided() ? [] : [...this.#goals.remarks(), ...this.#auditRemarks()]
     return {
       model: this.#model.name,
       verdict: properties.some(({ verdict }) => verdict === "violated") ? "violated" : "incomplete",
@@ -188,7 +194,7 @@ export class WalkSearch implements Search {
       coverage: [],
       stuttering: 0,
       ...this.progress(),
-      ...remarksOn(this.#model, this.#walkers.milestones.union(this.#profiles?.direct.remarks ?? new Set()), unmet),
+      ...remarksOn(this.#model, this.#walkers.milestones.union(this.#profiles?.direct.remarks ?? new Set()), gaps),
       peakMemoryBytes: this.#walkers.memory.peak,
       collisionProbability: 0,
       ...(this.#stopped !== undefined && { stopped: this.#stopped }),
@@ -199,6 +205,17 @@ export class WalkSearch implements Search {
   samples(): ReadonlyArray<Sample> {
     return []
   }
+
+  #auditRemarks(): ReadonlyArray<Remark> {
+    // A shipped configuration is audited by a test instead.
+    if (this.#direct === 0 || isOrderIndependent(this.#model)) return []
+    const [direct, made] = [this.#direct, this.#made].map((walks) => walks.toLocaleString("en-US"))
+    const text = `${direct} of ${made} walks skipped memoisation, and with it the audits of purity and insertion ` +
+      `order; the scheduler "swarm" is slower, but skips neither`
+    return [{ kind: "search", text }]
+  }
+
+  readonly #isOpen = (property: string): boolean => !this.#results.has(property)
 
   #isDecided(): boolean {
     return Array.from(this.#results.values()).some(({ verdict }) => verdict === "violated")
@@ -218,16 +235,15 @@ export class WalkSearch implements Search {
     this.#steps += walk.length
     this.#longest = Math.max(this.#longest, walk.length)
     for (const property of walk.reached) this.#reachedBy.set(property, (this.#reachedBy.get(property) ?? 0) + 1)
-    if (walk.isDirect) return
+    if (walk.isDirect) return void this.#direct++
     const walker = this.#walkers.current
     const course = walker.lastPath
-    const isOpen = (property: string): boolean => !this.#results.has(property)
     const decided = [...walk.reached, ...(walk.violation === undefined ? [] : [walk.violation.property])]
-    this.#shortenings = decided.filter(isOpen).map((property) => this.#shorten(property, course))
+    this.#shortenings = decided.filter(this.#isOpen).map((property) => this.#shorten(property, course))
     const lassos = this.#lassosOf?.(walker)
     if (lassos === undefined) return
     // Replay numbers do not name their property, and one walk may violate several. So a replay looks for each.
-    const found = replay === undefined ? [lassos.find(course, isOpen, this.#goals)] : lassos.findEach(course)
+    const found = replay === undefined ? [lassos.find(course, this.#isOpen, this.#goals)] : lassos.findEach(course)
     for (const lasso of found) if (lasso !== undefined) this.#shortenings.push(this.#shortenLasso(lassos, lasso))
   }
 
@@ -264,7 +280,7 @@ export class WalkSearch implements Search {
       parameters,
       trace,
       ...(fairness !== undefined && { fairness }),
-      replay: this.#walkers.current.replayOf(course, false),
+      replay: this.#replayOf(course, false),
     })
   }
 
@@ -282,8 +298,13 @@ export class WalkSearch implements Search {
       verdict: isExample ? "holds" : "violated",
       parameters: walker.decidedFor(property),
       trace,
-      replay: walker.replayOf(course, about === "ends"),
+      replay: this.#replayOf(course, about === "ends"),
     })
+  }
+
+  #replayOf(course: WalkPath, isDeadlock: boolean): ReadonlyArray<number> {
+    // Only the walks of `profiles` are independent of what the walker has cached.
+    return this.#walkers.current.replayOf(course, isDeadlock, this.#options.scheduler === "profiles")
   }
 
   faults(): Faults {

@@ -69,6 +69,13 @@ const mix = (choice: number, hash: number): number => {
   return (mixed ^ (mixed >>> 16)) >>> 0
 }
 
+/** A number in (0, 1] from a choice and a hash. */
+const uniform = (choice: number, hash: number): number => (mix(choice, hash) + 1) / 2 ** 32
+
+const smallest = (matches: (number: number) => boolean): number => {
+  for (let number = 0;; number++) if (matches(number)) return number
+}
+
 /** Rarities are powers of `RARER`, up to the exponent `RAREST`. */
 const RARER = 4
 const RAREST = 3
@@ -311,25 +318,22 @@ export class Walker {
     })
   }
 
-  /** Small numbers that reproduce a path, as one segment. */
-  numbers({ start, taken }: WalkPath): ReadonlyArray<number> {
-    const smallest = (matches: (number: number) => boolean): number => {
-      for (let number = 0;; number++) if (matches(number)) return number
-    }
+  /**
+   * The smallest numbers that reproduce a path, as one segment.
+   *
+   * @param isFrugal - finds the same numbers with far fewer calls. The cache then fills later, and a guided walk depends on
+   * when its walker was replaced. So only a run without guided walks may set it; others would change their seeds.
+   */
+  numbers({ start, taken }: WalkPath, isFrugal = false): ReadonlyArray<number> {
     const swarmSeed = smallest((number) => this.startOf(number) === start)
     this.#setRarities(swarmSeed)
     const choices: Array<number> = []
+    const rivals = new Set<number>()
     this.#choose = (open, count, words, base) => {
       const instance = taken[choices.length]
       if (instance === undefined) return END_WALK
-      // Many numbers are tried in one state, so each instance is evaluated once, and dropped if it is disabled.
-      const [candidates, enabled] = [new Set(open.subarray(0, count)), new Set<number>()]
-      const mayTake = (one: number): boolean => {
-        if (enabled.has(one) || this.#mayTake(one, this.#stutters, words, base)) enabled.add(one)
-        else candidates.delete(one)
-        return enabled.has(one)
-      }
-      choices.push(smallest((number) => this.#pick(number, candidates, mayTake) === instance))
+      const point = this.#choicePoint(open, count, words, base)
+      choices.push(isFrugal ? this.#numberByRivals(instance, point, rivals) : this.#numberByPicks(instance, point))
       return { instance, kinds: CHANGE }
     }
     this.#from(start)
@@ -337,8 +341,41 @@ export class Walker {
   }
 
   /** The numbers that reproduce a walk. A deadlock shows only when one more number asks for a step. */
-  replayOf(course: WalkPath, isDeadlock: boolean): ReadonlyArray<number> {
-    return [...this.numbers(course), ...isDeadlock ? [0] : []]
+  replayOf(course: WalkPath, isDeadlock: boolean, isFrugal = false): ReadonlyArray<number> {
+    return [...this.numbers(course, isFrugal), ...isDeadlock ? [0] : []]
+  }
+
+  /** The smallest number that picks an instance. It evaluates nearly all others. */
+  #numberByPicks(instance: number, { isEnabled, open }: ChoicePoint): number {
+    // Many numbers are tried in one state, so each instance is evaluated once, and dropped if it is disabled.
+    const [candidates, enabled] = [new Set(open), new Set<number>()]
+    const mayTake = (one: number): boolean => {
+      if (enabled.has(one) || isEnabled(one)) enabled.add(one)
+      else candidates.delete(one)
+      return enabled.has(one)
+    }
+    return smallest((number) => this.#pick(number, candidates, mayTake) === instance)
+  }
+
+  /**
+   * The same number. One enabled instance of higher rank rules a number out, so a few of them rule out most.
+   *
+   * @param rivals - the instances that have done so in earlier states, whose outcomes are probably memoised. It adds to them.
+   */
+  #numberByRivals(instance: number, { isEnabled, open }: ChoicePoint, rivals: Set<number>): number {
+    const likely = [...rivals]
+    const enabled: Array<number> = []
+    return smallest((number) => {
+      const own = this.#rank(number, instance)
+      const outranks = (one: number): boolean => this.#rank(number, one) > own
+      if (enabled.some(outranks)) return false
+      const wins = (one: number): boolean => outranks(one) && isEnabled(one)
+      const rival = likely.find(wins) ?? open.find(wins)
+      if (rival === undefined) return true
+      enabled.push(rival)
+      rivals.add(rival)
+      return false
+    })
   }
 
   /** Schedules these instances as the next steps, followed by a deadlock check. */
@@ -447,22 +484,25 @@ export class Walker {
 
   /** The instance of highest rank that may be taken, or -1. */
   #pick(choice: number, open: Iterable<number>, mayTake: (instance: number) => boolean): number {
-    const { instances } = this.#transitions
     this.#hashInstances()
     let best = -1
     let highest = -Infinity
     for (const instance of open) {
-      const uniform = (mix(choice, this.#hashes[instance]) + 1) / 2 ** 32
       // `uniform - 1` is a cheap upper bound on the rank, so instances that cannot win are skipped.
-      if (uniform - 1 <= highest) continue
-      // An exponential race: the probability of the highest rank is inversely proportional to the rarity.
-      const rank = Math.log(uniform) * this.#rarities[instances[instance].action] *
-        rarityOf(this.#slow, this.#hashes[instance])
+      if (uniform(choice, this.#hashes[instance]) - 1 <= highest) continue
+      const rank = this.#rank(choice, instance)
       if (rank <= highest || !mayTake(instance)) continue
       best = instance
       highest = rank
     }
     return best
+  }
+
+  /** An exponential race: the probability of the highest rank is inversely proportional to the rarity. */
+  #rank(choice: number, instance: number): number {
+    const hash = this.#hashes[instance]
+    const { action } = this.#transitions.instances[instance]
+    return Math.log(uniform(choice, hash)) * this.#rarities[action] * rarityOf(this.#slow, hash)
   }
 
   #hashInstances(): void {

@@ -87,7 +87,7 @@ describe("the scheduler profiles", () => {
     ["an undeclared read", acting((s) => s.state.r)],
     ["an undeclared write", acting(() => ({ status: { r: "up" } }))],
     ["a value outside its domain", acting(() => ({ status: { p: "gone" } }))],
-  ])("reports %s as the default scheduler does", (_, mistaken) => {
+  ])("reports %s as the scheduler swarm does", (_, mistaken) => {
     const errorOf = (options: CheckOptions) => Effect.runSync(Effect.flip(fuzz(mistaken, options)))._tag
     expect(errorOf({})).toBe(errorOf({ scheduler: "swarm" }))
   })

@@ -2,8 +2,11 @@ import { Effect } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
+import { Walker } from "../../../../model-check/engine/walk/walk.ts"
 import { type AnyModel, fair, fault, range, system, variables } from "../../../../src/index.ts"
+import { wholeLogRaft } from "../../../bench/user-models.ts"
 import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../support/random-live-system.ts"
+import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
 
 const fuzzed = (model: AnyModel, options: CheckOptions) =>
@@ -70,5 +73,37 @@ describe("the replay numbers of a report", () => {
       }),
       reaching(20, { replayed: 40 }, () => ({ replayed })),
     )
+  })
+})
+
+describe("the frugal search for replay numbers", () => {
+  /** Makes a walk on a new walker, and returns its smallest numbers with the calls that they have cost. */
+  const numbered = (model: AnyModel, choices: ReadonlyArray<number>, isFrugal: boolean) => {
+    const walker = new Walker(model)
+    walker.walk([choices])
+    const { lastPath, userCalls } = walker
+    return { numbers: walker.numbers(lastPath, isFrugal), calls: walker.userCalls - userCalls }
+  }
+
+  it("finds the same numbers on random systems", () => {
+    let large = 0
+    const choices = fc.array(fc.nat(), { minLength: 25, maxLength: 25 })
+    fc.assert(
+      fc.property(systemDescription, choices, (description, choices) => {
+        const model = { ...randomSystem(description), properties: {} }
+        const { numbers } = numbered(model, choices, false)
+        expect(numbered(model, choices, true).numbers).toEqual(numbers)
+        large += numbers.filter((number) => number > 5).length
+      }),
+      reaching(60, { large: 60 }, () => ({ large })),
+    )
+  })
+
+  it("makes fewer calls where many steps are enabled", () => {
+    const raft = wholeLogRaft({ servers: 5, candidates: 5, terms: 100, entries: 100, loss: 20, crashes: 5 })
+    const choices = range(0, 40).map((step) => 7_919 * step)
+    const [usual, frugal] = [numbered(raft, choices, false), numbered(raft, choices, true)]
+    expect(frugal.numbers).toEqual(usual.numbers)
+    expect(frugal.calls).toBeLessThan(usual.calls / 2)
   })
 })

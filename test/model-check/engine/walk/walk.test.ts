@@ -21,34 +21,13 @@ import { randomSystem, systemDescription } from "../../../support/random-system.
 import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
+import { along } from "./along.ts"
 
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
 
-/** A model that starts in a walk's initial state, and can take only that walk's steps, in order. */
-const along = (model: AnyModel, { trace: { steps } }: Walk): AnyModel => {
-  const [start, ...taken] = steps
-  const { action, model: make, sequence } = variables({ ...model.variables, at: Schema.Int })
-  const takes = taken.map(({ action: name, parameters }, index) => {
-    const { run } = model.actions[String(name)]
-    const once = action((s: any) => {
-      const update: unknown = s.at === index && run(s, parameters)
-      return typeof update === "object" && update !== null && sequence(update as any, { at: index + 1 } as any)
-    })
-    return [`${index}`, once] as const
-  })
-  // The end of a walk need not be a deadlock.
-  const properties = Object.entries(model.properties).filter(([, { kind }]) => kind !== "deadlockFree")
-  return make({
-    name: `a walk of ${model.name}`,
-    initial: { ...start?.state, at: 0 } as any,
-    actions: Object.fromEntries(takes),
-    properties: Object.fromEntries(properties),
-  })
-}
-
 /** Expects the naive twin to agree with the verdicts of a walk. */
 const expectAgreement = (model: AnyModel, walk: Walk): void => {
-  const { distinct, properties } = naiveTwin(along(model, walk))
+  const { distinct, properties } = naiveTwin(along(model, walk.trace))
   expect(distinct).toBe(walk.length + 1)
   const decided = Object.entries(properties).filter(([, { steps }]) => steps !== undefined)
   const violated = decided.filter(([, { verdict }]) => verdict === "violated")
