@@ -20,6 +20,7 @@ import {
   start,
   Transport,
 } from "../../../src/runtime/index.ts"
+import { capturedLog } from "../runtime/logged.ts"
 import { running, simulated } from "../runtime/simulated.ts"
 
 const write = (value: string | number) => ({ _tag: "Write", value }) as const
@@ -71,6 +72,7 @@ it("traces of release 0.3.0 are valid for Raft without the extensions", () => {
 })
 
 it("an oversized request is rejected immediately, and the largest accepted one can be replicated", async () => {
+  const log = capturedLog()
   const messageBytes = 8_192
   const operations = sampled(Write, [write("")]) as ServiceRequests["operations"]
   const cluster = raftCluster({
@@ -100,4 +102,5 @@ it("an oversized request is rejected immediately, and the largest accepted one c
     const largest = 9_000 - (Number(bytes) - Number(limit))
     expect(yield* request(client, write("x".repeat(largest)))).toEqual({ _tag: "WriteOk" })
   })))
+  expect(log.map((line) => /WARN .* (s\d) sends batches of up to \d+ bytes/.exec(line)?.[1])).toEqual(["s1", "s2"])
 })

@@ -5,6 +5,7 @@
  */
 import { Effect, Logger } from "effect"
 import { setTimeout as pause } from "node:timers/promises"
+import { onTestFinished, vi } from "vitest"
 
 /** A layer that collects log messages in place of printing them. */
 export const collectedLog = () => {
@@ -17,4 +18,12 @@ export const collectedLog = () => {
       return lines.find((one) => one.includes(text)) as string
     })
   return { lines, layer, line }
+}
+
+/** Collects what the default logger prints in the rest of this test. Unlike a layer, it also serves `run`. */
+export const capturedLog = (): ReadonlyArray<string> => {
+  const lines: Array<string> = []
+  const spy = vi.spyOn(console, "log").mockImplementation((...parts) => void lines.push(parts.join(" ")))
+  onTestFinished(() => spy.mockRestore())
+  return lines
 }

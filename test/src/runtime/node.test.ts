@@ -1,6 +1,6 @@
 import { Effect, Fiber, Layer, Schema } from "effect"
 import { TestClock } from "effect/testing"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, vi } from "vitest"
 import { judgeTrace } from "../../../model-check/testing/trace-assertion.ts"
 import {
   fifo,
@@ -19,7 +19,7 @@ import { raftCluster } from "../../../src/replication/index.ts"
 import { inMemoryStore, Store, StoreFailed } from "../../../src/runtime/index.ts"
 import { models } from "../../support/replay.ts"
 import { seededRandom } from "../balance/seeded-random.ts"
-import { collectedLog } from "./logged.ts"
+import { capturedLog, collectedLog } from "./logged.ts"
 import { pass, running, simulated, type StoreContents, until } from "./simulated.ts"
 import { transfer } from "./transfer.ts"
 
@@ -109,9 +109,16 @@ describe("a running process", () => {
         },
       }
     })
+    const log = capturedLog()
     const { message, verdict } = await voteAndCrash(late)
     expect(verdict.verdict).toBe("inconsistent")
     expect(message).toContain("Yes")
+    // The processes outlive the program, and p1 stops when the rejection arrives.
+    await vi.waitUntil(() => log.length > 1, { timeout: 300_000 })
+    expect(log).toEqual([
+      expect.stringMatching(/WARN .* coordinator rejects the messages of p1, whose store is older/),
+      expect.stringMatching(/ERROR .* p1 has stopped: StoreMismatch: the store of p1 is older/),
+    ])
   })
 
   it("fails trace validation if it loses a durable field", async () => {
@@ -132,12 +139,15 @@ describe("a running process", () => {
           forced,
         ),
     }))
+    const log = capturedLog()
     const { message, verdict } = await voteAndCrash(forgetful)
     expect(verdict.verdict).toBe("inconsistent")
     expect(message).toContain("restart")
+    expect(log).toEqual([])
   })
 
   it("stops without sending its vote if its disk is full, and recovers once there is space", async () => {
+    const log = capturedLog()
     let isFull = false
     const full = changed(({ write }) => ({
       write: (changes, forced) =>
@@ -167,6 +177,7 @@ describe("a running process", () => {
     }))
     // Its vote was never persisted, so it aborts.
     expect(outcomes).toEqual(["aborted"])
+    expect(log).toEqual([expect.stringMatching(/ERROR .* p1 has stopped: StoreFailed: .* disk is full/)])
   })
 
   it("shows no state that is not in its log, and logs why it stops", async () => {

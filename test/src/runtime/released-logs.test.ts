@@ -10,6 +10,7 @@ import { afterAll, expect, it, vi } from "vitest"
 import { judgeTrace } from "../../../model-check/testing/trace-assertion.ts"
 import { run } from "../../../src/runtime/index.ts"
 import { freePorts } from "./free-ports.ts"
+import { capturedLog } from "./logged.ts"
 import { transfer } from "./transfer.ts"
 
 const root = mkdtempSync(join(tmpdir(), "touchstone-released-"))
@@ -27,6 +28,7 @@ const restored = (): string => {
 }
 
 it("logs of release 0.3.0 open with all their data, and an in-doubt transaction completes", async () => {
+  const log = capturedLog()
   const options = { peers, directory: restored(), milliseconds: 100, trace: true }
   for (const decision of ["none", "committed"]) {
     const p1 = await run(transfer, { name: "p1", ...options })
@@ -46,6 +48,8 @@ it("logs of release 0.3.0 open with all their data, and an in-doubt transaction 
     expect(judgeTrace(transfer.model(), traces)).toMatchObject({ verdict: { verdict: "consistent" } })
     await Promise.all([coordinator, p1, p2].map((node) => node.close()))
   }
+  // The processes start sequentially, so one may call a peer that is not listening yet.
+  expect(log.filter((line) => !/WARN .* cannot reach /.test(line))).toEqual([])
 })
 
 it("the main file of such a log is rejected without its -wal", async () => {

@@ -6,6 +6,7 @@ import { connections } from "../../../src/index.ts"
 import { queueLock } from "../../../src/lock/index.ts"
 import { run, type RunOptions } from "../../../src/runtime/index.ts"
 import { freePorts } from "./free-ports.ts"
+import { capturedLog } from "./logged.ts"
 import { transfer } from "./transfer.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "touchstone-run-"))
@@ -48,6 +49,7 @@ it("rejects a system whose assumptions the runtime cannot satisfy", async () => 
 })
 
 it("a misspelt name in peers is rejected; a table with more or with fewer names is not", async () => {
+  const log = capturedLog()
   const { p2, ...fewer } = peers
   await expect(run(transfer, { ...options, peers: { ...fewer, P2: p2 } })).rejects.toThrow(
     "peers names P2, and the system two-phase commit has no such process; these have no address: p2",
@@ -55,9 +57,11 @@ it("a misspelt name in peers is rejected; a table with more or with fewer names 
   for (const others of [fewer, { ...peers, monitor: p2 }]) {
     await (await run(transfer, { ...options, peers: others })).close()
   }
+  expect(log).toEqual([expect.stringMatching(/WARN .* peers names monitor, and the system .* has no such process/)])
 })
 
 it("a process does not start on an empty folder or an old backup while a peer remembers more", async () => {
+  const log = capturedLog()
   const ports = await freePorts(3)
   const peers = Object.fromEntries(
     ["coordinator", "p1", "p2"].map((name, index) => [name, `127.0.0.1:${ports[index]}`]),
@@ -82,6 +86,7 @@ it("a process does not start on an empty folder or an old backup while a peer re
   const restored = await p1In("backup", { acceptDataLoss: true })
   expect([await restored.state("t1"), await restored.state("t2")]).toMatchObject([{ vote: "yes" }, undefined])
   await Promise.all([restored, p2, coordinator].map((node) => node.close()))
+  expect(log).toContainEqual(expect.stringMatching(/WARN .* p1 starts with acceptDataLoss; remove it/))
 })
 
 it("processes that restart together lose no message, and check each other's logs", async () => {

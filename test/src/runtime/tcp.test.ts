@@ -4,6 +4,7 @@ import { connect } from "node:net"
 import { expect, it } from "vitest"
 import { environment, inMemoryStore, start, tcpTransport, Transport } from "../../../src/runtime/index.ts"
 import { freePorts } from "./free-ports.ts"
+import { capturedLog } from "./logged.ts"
 import { transfer } from "./transfer.ts"
 
 const greeting = (from: string, system = "two-phase commit") =>
@@ -56,6 +57,7 @@ it("a process survives malformed input, and still handles valid messages", async
 })
 
 it("drops messages while the peer is not listening, and delivers later ones", async () => {
+  const log = capturedLog()
   const [one, other] = await freePorts(2)
   const peers = { a: `127.0.0.1:${one}`, b: `127.0.0.1:${other}` }
   const received = await Effect.runPromise(Effect.provide(
@@ -63,7 +65,7 @@ it("drops messages while the peer is not listening, and delivers later ones", as
       const { listen, send } = yield* Transport
       const inbox = yield* Queue.unbounded<string>()
       yield* send("a", "b", "early")
-      yield* Effect.sleep("50 millis")
+      while (log.length === 0) yield* Effect.sleep("5 millis")
       yield* listen("b", (from, text) => Queue.offer(inbox, `${from}: ${text}`))
       // The sender reconnects after a backoff.
       yield* Effect.forkScoped(Effect.forever(Effect.andThen(send("a", "b", "late"), Effect.sleep("50 millis"))))
@@ -72,4 +74,5 @@ it("drops messages while the peer is not listening, and delivers later ones", as
     tcpTransport({ system: "test", peers }),
   ))
   expect(received).toBe("a: late")
+  expect(log[0]).toContain(`a cannot reach b at ${peers.b}: `)
 })
