@@ -1,3 +1,4 @@
+/** The slow tier has `suites.slow.test.ts` in place of this file, so add no check here that it lacks. */
 import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { check } from "../../model-check/check/check.ts"
@@ -9,14 +10,6 @@ const counted = suites.flatMap(({ configurations, name }) =>
   configurations.filter(isCounted).map((one) => [`${name}/${one.name}`, one, measuredCounts[name]?.[one.name]] as const)
 )
 const small = counted.filter(([, { long = false }, counts]) => !long && !isLarge(counts))
-
-it("has no missing or unused count (npm run counts -- --missing corrects both)", () => {
-  const recorded = Object.entries(measuredCounts)
-    .flatMap(([suite, rows]) => Object.keys(rows).map((name) => `${suite}/${name}`))
-  expect(recorded.toSorted()).toEqual(counted.map(([name]) => name).toSorted())
-  const unpinned = counted.filter(([, { expected }]) => expected.verdict === "holds" && expected.distinct === undefined)
-  expect(unpinned.map(([name]) => name)).toEqual([])
-})
 
 it.each(small)("%s is as expected", async (_, { constants, expected, model }) => {
   const report = await Effect.runPromise(check(model(constants)))

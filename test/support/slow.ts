@@ -6,13 +6,13 @@
 import { it } from "vitest"
 import { all, isSlice } from "./replay.ts"
 
-/** Declares a test that `npm run test:slow` runs, and `npm test` does not. A file that uses it is in both tiers. */
+/** Declares a test that `npm run test:slow` runs, and `npm test` does not. */
 export const slow = (name: string, test: () => unknown, timeout?: number): void => {
   // oxlint-disable-next-line vitest/expect-expect, vitest/no-conditional-tests, vitest/valid-title -- the caller's test
   if (!isSlice) it(name, test, timeout)
 }
 
-/** Rows of `it.each` that `npm test` leaves out. The file must be in both tiers. */
+/** Rows of `it.each` that `npm test` leaves out. */
 export const slowRows = <A>(rows: ReadonlyArray<A>): ReadonlyArray<A> => isSlice ? [] : rows
 
 /** Declares a test that runs only with `TOUCHSTONE_ALL=true`, as it is each night. */
