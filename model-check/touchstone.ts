@@ -61,6 +61,7 @@ export type { SearchOptions } from "./check/options.ts"
 export { CheckpointFailed } from "./engine/checkpoint/checkpoint-failed.ts"
 export type {
   ActionCoverage,
+  AuditCost,
   FairnessWitness,
   FunctionProfile,
   Growing,

@@ -4,7 +4,7 @@
  * @module
  */
 import { type CaughtError, describeCaught } from "../../src/model/caught-error.ts"
-import type { Remark, Report, Unaudited } from "./report.ts"
+import type { AuditCost, Remark, Report, Unaudited } from "./report.ts"
 
 /** The number of caught errors that get a sentence. An error's text may contain values, so there can be thousands. */
 const DESCRIBED_ERRORS = 5
@@ -31,21 +31,31 @@ export const unauditedRemark = (unaudited: Unaudited): Remark => ({
       "for a dependence on it; to rule one out, store the entries in a sorted array",
 })
 
+/** The remark on an order audit that was a large share of the search. */
+export const costRemark = (auditCost: AuditCost): Remark => ({
+  kind: "cost",
+  auditCost,
+  text: `the insertion order of ${auditCost.variables.join(", ")} varies, so ${count(auditCost.trials)} calls were ` +
+    "repeated in other orders; for a faster check, use a set(…) or record(…) variable, or insert in sorted order",
+})
+
 /** The fields of a report that hold these remarks, each once. */
 export const remarkFields = (
   remarks: ReadonlyArray<Remark>,
-): Pick<Report, "caught" | "remarks" | "typedRemarks" | "unaudited"> => {
+): Pick<Report, "auditCost" | "caught" | "remarks" | "typedRemarks" | "unaudited"> => {
   const byText = new Map(remarks.map((remark) => [remark.text, remark]))
   if (byText.size === 0) return {}
   const typedRemarks = [...byText.values()]
   const caught = typedRemarks.flatMap((remark) => remark.kind === "caught" ? [remark.error] : [])
   const others = typedRemarks.flatMap(({ kind, text }) => kind === "caught" ? [] : [text])
   const unaudited = typedRemarks.flatMap((remark) => remark.kind === "unaudited" ? [remark.unaudited] : [])
+  const cost = typedRemarks.findLast((remark) => remark.kind === "cost")
   return {
     remarks: [...others, ...caughtSentences(caught)],
     typedRemarks,
     ...(caught.length > 0 && { caught }),
     ...(unaudited.length > 0 && { unaudited }),
+    ...(cost !== undefined && { auditCost: cost.auditCost }),
   }
 }
 

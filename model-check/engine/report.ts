@@ -214,6 +214,18 @@ export type Unaudited =
   /** The insertion order of these variables varies, and a limit ended the audit of the calls that came before that. */
   | { readonly kind: "order"; readonly variables: ReadonlyArray<string> }
 
+/**
+ * The cost of testing that no function depends on an insertion order that varies.
+ *
+ * @category Reports
+ */
+export interface AuditCost {
+  /** The number of times that a call was repeated in another order. These are not among the `userCalls`. */
+  readonly trials: number
+  /** The sets, maps and records that caused most of them. */
+  readonly variables: ReadonlyArray<string>
+}
+
 /** A note on a run. */
 export type Remark =
   | {
@@ -227,6 +239,7 @@ export type Remark =
   /** On the obligation at this index of the model's `obligations`. */
   | { readonly kind: "obligation"; readonly text: string; readonly index: number }
   | { readonly kind: "unaudited"; readonly text: string; readonly unaudited: Unaudited }
+  | { readonly kind: "cost"; readonly text: string; readonly auditCost: AuditCost }
   | { readonly kind: "caught"; readonly text: string; readonly error: CaughtError }
 
 /**
@@ -261,6 +274,8 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   readonly undecided?: ReadonlyArray<string>
   /** The audits that covered only a sample; a remark explains each. Absent if there are none. */
   readonly unaudited?: ReadonlyArray<Unaudited>
+  /** Present if the audit of insertion orders was at least a third of a long search; a remark gives the remedy. */
+  readonly auditCost?: AuditCost
   /** Notes on the run, one sentence each; see {@link touchstone!Model.remarks}. Absent if there are none. */
   readonly remarks?: ReadonlyArray<string>
   /**

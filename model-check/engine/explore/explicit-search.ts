@@ -7,8 +7,9 @@
 import type { AnyModel } from "../../../src/model/model.ts"
 import { underView } from "../../../src/model/reduction/counter-abstraction.ts"
 import type { Found } from "../check/checks.ts"
+import { auditCostOf } from "../memo/audit-cost.ts"
 import { LimitReached } from "../memory.ts"
-import { unauditedRemark, withRemarks } from "../remarks.ts"
+import { costRemark, unauditedRemark, withRemarks } from "../remarks.ts"
 import type { Progress, Report, Stopped } from "../report.ts"
 import { Paused } from "../slice.ts"
 import { collisionProbability } from "../state/fingerprint.ts"
@@ -234,7 +235,8 @@ export class ExplicitSearch implements LivenessSearch {
       collisionProbability: this.#options.exact === true ? 0 : collisionProbability(distinct),
       ...(stopped !== undefined && { stopped }),
     }
-    return withRemarks(report, ...this.#exploration.unaudited.map(unauditedRemark))
+    const cost = auditCostOf(this.#exploration.transitions.layout.orders, report)
+    return withRemarks(report, ...this.#exploration.unaudited.map(unauditedRemark), ...cost ? [costRemark(cost)] : [])
   }
 
   /** States sampled at several depths. */

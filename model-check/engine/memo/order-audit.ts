@@ -8,52 +8,72 @@
  *
  * @module
  */
-import type { ModelCall } from "../../../src/model/errors.ts"
 import { show } from "../../../src/model/values/show.ts"
-import { LimitReached } from "../memory.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
 import { type Location, RANKS } from "../state/location.ts"
-import { type Container, type Finder, keysOf, type Reorder, reorderable, type Reordering } from "../state/reordering.ts"
+import {
+  type Container,
+  type Finder,
+  keysOf,
+  type LookUp,
+  type Reorder,
+  Reorderer,
+  type Reordering,
+} from "../state/reordering.ts"
 import { type Account, TrialBudget } from "./trial-budget.ts"
-import { countOrders, reorderings, reversed, shuffled, unpermuted } from "./trial-orders.ts"
+import { TrialMemo } from "./trial-memo.ts"
+import { countOrders, isReversal, reorderings, reversed, shuffled, unpermuted } from "./trial-orders.ts"
+import { type AuditedCall, runTrial } from "./trial.ts"
 
 /** Once a budget is spent, one call in this many is also repeated on a shuffle. */
 const SHUFFLE_EVERY = 8
 /** Up to this many orders are tried without checking whether the function iterates at all. */
 const FEW_ORDERS = 4
 
-/** The result of a trial that throws, or that writes a value which the original call did not. */
-const FAILED = Symbol("failed")
+const UNCHANGED: Reordering = new Map()
 
-/** A completed call of a model's function. `K` identifies its inputs. */
-export interface AuditedCall<K> {
-  readonly callee: ModelCall
-  /** It is compared with `===`. */
-  readonly result: unknown
-  /** Lists the snapshots that the latest run has received. */
-  readonly inputs: (add: (key: K, value: unknown, location: Location) => void) => void
-  /** Runs the function again with some inputs replaced, and returns its result. */
-  readonly repeat: (substitutes: ReadonlyMap<K, unknown>) => unknown
+const isVarying = ({ varies }: Location): boolean => varies
+const isIterable = ({ kind }: Location): boolean => kind !== "struct"
+
+const membersOf = (among: Iterable<Container>, isMember: (location: Location) => boolean): ReadonlyArray<Container> => {
+  const members: Array<Container> = []
+  for (const container of among) if (isMember(container.location)) members.push(container)
+  return members
 }
 
 const locationsOf = (containers: Iterable<Container>): ReadonlyArray<Location> => [
   ...new Set(Array.from(containers, ({ location }) => location)),
 ]
 
+/** What the trials with spies have shown. */
+interface Spying {
+  /** The containers that the call iterates in some order. */
+  readonly iterated: Set<Container>
+  /** A trial has already reversed these containers, and no other order was visible to it. */
+  readonly reversed: ReadonlyArray<Container> | undefined
+}
+
 /** The trials of one call. */
 class Trials<K> implements Finder {
   readonly minRank: number
   readonly found: Array<Container> = []
+  count = 0
   readonly #orders: InsertionOrders
   readonly #call: AuditedCall<K>
   readonly #budget: TrialBudget
+  readonly #reorderer: Reorderer
   readonly #account: Account
-  readonly #inputs = new Map<K, Reorder>()
+  readonly #inputs: Array<{ readonly key: K; readonly reorder: Reorder }> = []
+  /** The values of those inputs: at first the originals, and then those of the latest trial. */
+  readonly #substitutes = new Map<K, unknown>()
+  /** The locations to which the latest trial has written another order. */
+  #targets = new Set<Location>()
 
-  constructor(orders: InsertionOrders, call: AuditedCall<K>, budget: TrialBudget) {
+  constructor(orders: InsertionOrders, call: AuditedCall<K>, budget: TrialBudget, reorderer: Reorderer) {
     this.#orders = orders
     this.#call = call
     this.#budget = budget
+    this.#reorderer = reorderer
     this.minRank = budget.minRank
     this.#account = budget.open(call.callee.name, call.result === 0)
   }
@@ -63,78 +83,109 @@ class Trials<K> implements Finder {
     return varies || (RANKS[kind] >= this.minRank && this.#budget.limit(this.#account, container) > 0)
   }
 
-  run(seed: number): void {
-    this.#findContainers()
+  run(seed: number, memo: TrialMemo): void {
+    this.#call.inputs(this.#addInput)
     if (this.found.length === 0) return
     // A rule needs all its premises, so the locations that do not vary must not be mixed into every trial.
-    this.#tryGroup(({ varies }) => varies, seed)
+    this.#tryVarying(seed, memo)
     if (this.found.every(({ location }) => location.varies)) return
     const fixed = locationsOf(this.found).filter(({ varies }) => !varies)
     for (const location of fixed) this.#tryGroup((other) => other === location, seed)
-    const isIterable = ({ kind }: Location): boolean => kind !== "struct"
+    // A result may change only if two orders change together, as when the first entries of two sets are compared.
     if (fixed.some(isIterable) && locationsOf(this.found).filter(isIterable).length > 1) {
       this.#tryGroup(isIterable, seed)
     }
   }
 
-  #findContainers(): void {
-    this.#call.inputs((key, value, location) => {
-      const reorder = this.#inputs.has(key) ? undefined : reorderable(value, location, this)
-      if (reorder !== undefined) this.#inputs.set(key, reorder)
-    })
+  readonly #addInput = (key: K, value: unknown, location: Location): void => {
+    const reorder = this.#substitutes.has(key) ? undefined : this.#reorderer.reorderable(value, location, this)
+    if (reorder === undefined) return
+    this.#inputs.push({ key, reorder })
+    this.#substitutes.set(key, value)
   }
 
-  /** Tries combinations of orders of the containers at some locations. */
-  #tryGroup(isMember: (location: Location) => boolean, seed: number): void {
-    const members = (among: Iterable<Container> = this.found) => [...among].filter(({ location }) => isMember(location))
-    const first = members()
-    if (first.length === 0) return
-    const limit = first.reduce((limit, one) => Math.max(limit, this.#budget.limit(this.#account, one)), 0)
+  /** Tries the locations that vary, unless the call behaves like one that has passed all their orders. */
+  #tryVarying(seed: number, memo: TrialMemo): void {
+    const { callee, log } = this.#call
+    if (log !== undefined && memo.has(callee, log, this.#substitutes)) return
+    const inputs = [...this.#substitutes]
+    const iterated = this.#tryGroup(isVarying, seed)
+    // This is the first group, so all trials so far are its own.
+    this.#orders.trials += this.count
+    for (const { location } of this.found) if (location.varies) location.trials += this.count
+    if (iterated === undefined || this.#call.log === undefined) return
+    const lookUps = new Map<K, ReadonlyArray<LookUp>>()
+    for (const [key, value] of inputs) {
+      // One object may be read under two keys, and then it is not known which of them was iterated.
+      const [container, ...others] = this.found.filter((one) => one.value === value)
+      if (container?.lookUps === undefined || others.length > 0 || iterated.has(container)) continue
+      lookUps.set(key, container.lookUps)
+    }
+    if (lookUps.size > 0) memo.add(callee, this.#call.log, lookUps)
+  }
+
+  /**
+   * Tries combinations of orders of the containers at some locations.
+   *
+   * @returns the containers that the call iterates, if spies have found them and all their orders were tried.
+   */
+  #tryGroup(isMember: (location: Location) => boolean, seed: number): ReadonlySet<Container> | undefined {
+    const first = membersOf(this.found, isMember)
+    if (first.length === 0) return undefined
+    let limit = 0
+    for (const one of first) limit = Math.max(limit, this.#budget.limit(this.#account, one))
     if (limit === 0) {
-      this.#tryAll([reversed(first), ...seed % SHUFFLE_EVERY === 0 ? [shuffled(first, seed)] : []])
-      return
+      this.#tryAll(seed % SHUFFLE_EVERY === 0 ? [reversed(first), shuffled(first, seed)] : [reversed(first)])
+      return undefined
     }
     // Most functions only pass most containers along. Spies find those whose orders are worth enumerating.
-    const iterated = countOrders(first) > FEW_ORDERS ? this.#findIterated(first) : undefined
-    const trials = this.#tryAll(reorderings(() => members(iterated), limit, seed), iterated)
+    const spying = countOrders(first) > FEW_ORDERS ? this.#spy(first) : undefined
+    const iterated = spying?.iterated
+    const trials = this.#tryAll(reorderings(() => membersOf(iterated ?? this.found, isMember), limit, seed), spying)
     // A varying container keeps its budget for the calls that iterate it, which may be rare and late.
     const charged = first.filter((one) => !one.location.varies || iterated?.has(one) !== false)
     if (charged.length > 0) this.#budget.spend(this.#account, charged, trials + 1)
+    return iterated !== undefined && countOrders(membersOf(iterated, isMember)) <= limit ? iterated : undefined
   }
 
-  /** Returns the number of trials. */
-  #tryAll(chosen: Iterable<Reordering>, iterated?: Set<Container>): number {
-    const decisive = new Set<Location>()
+  /** Returns the number of reorderings. */
+  #tryAll(chosen: Iterable<Reordering>, spying?: Spying): number {
+    const decisive: Array<Location> = []
     let trials = 0
     for (const reordering of chosen) {
       trials++
       // Once a location alone changes the result, further trials of it would add nothing.
-      if (decisive.size > 0 && reordering.keys().some(({ location }) => decisive.has(location))) continue
-      if (reordering.size === 0 || !this.#changesResult(reordering, iterated)) continue
+      if (decisive.length > 0 && reordering.keys().some(({ location }) => decisive.includes(location))) continue
+      if (spying?.reversed !== undefined && isReversal(reordering, spying.reversed)) continue
+      if (reordering.size === 0 || !this.#changesResult(reordering, spying?.iterated)) continue
       const premises = this.#addDependence(reordering)
-      if (premises.length === 1) decisive.add(premises[0])
+      if (premises.length === 1) decisive.push(premises[0])
     }
     return trials
   }
 
   /**
-   * Tries the reverse order, and returns the containers that the call iterates. Returns undefined if the result
-   * changes, which it also does if the function cannot run on proxies, as with `structuredClone`.
+   * Tries the reverse order with spies. Returns undefined if the result changes, which it also does if the function
+   * cannot run on proxies, as with `structuredClone`.
    */
-  #findIterated(containers: ReadonlyArray<Container>): Set<Container> | undefined {
+  #spy(containers: ReadonlyArray<Container>): Spying | undefined {
     const iterated = new Set<Container>()
-    const isSame = (reordering: Reordering) => this.#repeat(reordering, new Set(), iterated) === this.#call.result
-    if (!isSame(reversed(containers))) return undefined
+    const known = this.found.length
+    if (this.#repeat(reversed(containers), iterated) !== this.#call.result) return undefined
+    const seen = containers.filter((one) => iterated.has(one))
+    // Otherwise the enumeration must repeat this trial: to give new containers spies, or to derive the rules.
+    const isFinal = this.found.length === known && this.#targets.size === 0
     // The order of one container may decide whether another is iterated.
-    const isMixed = containers.some((one) => iterated.has(one)) && !containers.every((one) => iterated.has(one))
-    return !isMixed || isSame(new Map()) ? iterated : undefined
+    const isMixed = seen.length > 0 && seen.length < containers.length
+    if (isMixed && this.#repeat(UNCHANGED, iterated) !== this.#call.result) return undefined
+    return { iterated, reversed: isFinal ? seen : undefined }
   }
 
   /** Makes a trial. If the result is the same, records the locations to which the order was carried. */
   #changesResult(reordering: Reordering, iterated?: Set<Container>): boolean {
-    const targets = new Set<Location>()
     const known = this.found.length
-    const result = this.#repeat(reordering, targets, iterated)
+    const result = this.#repeat(reordering, iterated)
+    const targets = this.#targets
     if (iterated !== undefined && result !== this.#call.result) {
       if (this.#changesResult(reordering)) return true
       // The function cannot run on proxies, so it may have iterated any container.
@@ -144,7 +195,7 @@ class Trials<K> implements Finder {
     // The containers that this trial was the first to read had no spies.
     if (iterated !== undefined && this.found.length > known) return this.#changesResult(reordering, iterated)
     // A copy alone changes the result of a function that compares objects with `===`.
-    if (result !== this.#call.result && result !== this.#repeat(unpermuted(reordering), new Set())) return true
+    if (result !== this.#call.result && result !== this.#repeat(unpermuted(reordering))) return true
     for (const target of targets) {
       const premises = locationsOf(reordering.keys())
       if (!premises.includes(target)) this.#orders.add({ premises, target })
@@ -166,20 +217,16 @@ class Trials<K> implements Finder {
     return premises
   }
 
-  #repeat(reordering: Reordering, targets: Set<Location>, iterated?: Set<Container>): unknown {
-    const outer = this.#orders.reordered
-    this.#orders.reordered = targets
-    try {
-      const substitutes = new Map<K, unknown>()
-      for (const [key, reorder] of this.#inputs) substitutes.set(key, reorder(reordering, iterated))
-      return this.#call.repeat(substitutes)
-    } catch (cause) {
-      if (cause instanceof LimitReached) throw cause
-      return FAILED
-    } finally {
-      this.#orders.reordered = outer
-      this.#findContainers()
-    }
+  #repeat(reordering: Reordering, iterated?: Set<Container>): unknown {
+    this.count++
+    if (this.#targets.size > 0) this.#targets = new Set()
+    const result = runTrial(this.#orders, this.#targets, () => {
+      for (const { key, reorder } of this.#inputs) this.#substitutes.set(key, reorder(reordering, iterated))
+      return this.#call.repeat(this.#substitutes)
+    })
+    // In another order, the function may have read further values.
+    this.#call.inputs(this.#addInput)
+    return result
   }
 }
 
@@ -187,6 +234,9 @@ class Trials<K> implements Finder {
 export class OrderAudit {
   readonly #orders: InsertionOrders
   readonly #budget = new TrialBudget()
+  readonly #reorderer = new Reorderer()
+  readonly #memo = new TrialMemo()
+  #variations = 0
   #checks = 0
 
   constructor(orders: InsertionOrders) {
@@ -201,6 +251,10 @@ export class OrderAudit {
 
   /** @throws OrderDependent */
   check<K>(call: AuditedCall<K>): void {
-    new Trials(this.#orders, call, this.#budget).run(++this.#checks)
+    // The trials in the memo left the order of a location alone if it did not vary yet.
+    if (this.#variations < this.#orders.variations) this.#memo.clear()
+    this.#variations = this.#orders.variations
+    const trials = new Trials(this.#orders, call, this.#budget, this.#reorderer)
+    trials.run(++this.#checks, this.#memo)
   }
 }

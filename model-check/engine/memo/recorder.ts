@@ -68,6 +68,11 @@ const checkedLookup = <A>(lookup: () => A): A => {
   }
 }
 
+const holdsObject = (record: object): boolean => {
+  for (const key in record) if (typeof record[key as keyof object] === "object") return true
+  return false
+}
+
 const PATTERNS: ReadonlySet<unknown> = new Set([Object.prototype, Array.prototype, null])
 
 /**
@@ -210,7 +215,7 @@ export class Recorder {
 
   /** The arguments to pass to a function: its own, or their substitutes during a trial. */
   argumentsOf<A extends object>(args: A): A {
-    if (this.substitutes === undefined) return args
+    if (this.substitutes === undefined || !holdsObject(args)) return args
     const elements = new Map<unknown, unknown>()
     for (const [read, substitute] of this.substitutes) {
       const element = typeof read === "number" && read % 2 === 0 ? this.#layout.elementOf(read >> 1) : undefined

@@ -9,8 +9,8 @@
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Location } from "../state/location.ts"
-import type { AuditedCall } from "./order-audit.ts"
 import type { Recorder } from "./recorder.ts"
+import type { AuditedCall } from "./trial.ts"
 
 /** A read (`2 · field + side`), the key of an intermediate value, or the name of a parameter. */
 export type Input = number | string
@@ -32,6 +32,12 @@ export class ReorderedCall implements AuditedCall<Input> {
     this.callee = callee
     this.result = result
     this.#call = call
+  }
+
+  get log(): ReadonlyArray<number> | undefined {
+    // The updates of a sequence receive values that the log does not determine one by one.
+    const isWhole = this.#deviating === undefined && this.#recorder.intermediates.length === 0
+    return isWhole ? this.#log ?? this.#recorder.log : undefined
   }
 
   inputs(add: (key: Input, value: unknown, location: Location) => void): void {

@@ -21,7 +21,9 @@ const picked = (size: number, pick: (choices: number) => number): ReadonlyArray<
   const permutation = positions(size)
   for (let at = 0; at < size - 1; at++) {
     const other = at + pick(size - at)
-    ;[permutation[at], permutation[other]] = [permutation[other], permutation[at]]
+    const moved = permutation[other]
+    permutation[other] = permutation[at]
+    permutation[at] = moved
   }
   return permutation
 }
@@ -45,9 +47,20 @@ export const countOrders = (containers: ReadonlyArray<Container>): number => {
   return count
 }
 
+/** The reversing permutations of small sizes, which nearly every trial uses. */
+const REVERSALS = positions(2 * SAMPLE).map((size) => positions(size).toReversed())
+
 /** Reverses every container, which changes its first entry, its last entry, and the order of every pair. */
-export const reversed = (containers: ReadonlyArray<Container>): Reordering =>
-  reorderingOf(containers, (size) => positions(size).toReversed())
+export const reversed = (containers: ReadonlyArray<Container>): Reordering => {
+  const reordering = new Map<Container, ReadonlyArray<number>>()
+  for (const one of containers) reordering.set(one, REVERSALS[one.size] ?? positions(one.size).toReversed())
+  return reordering
+}
+
+/** Whether a reordering reverses exactly these containers. */
+export const isReversal = (reordering: Reordering, containers: ReadonlyArray<Container>): boolean =>
+  reordering.size === containers.length &&
+  containers.every((one) => reordering.get(one)?.every((from, to) => from + to === one.size - 1))
 
 /** Shuffles every container independently. */
 export const shuffled = (containers: ReadonlyArray<Container>, seed: number): Reordering => {
@@ -74,15 +87,18 @@ export function* reorderings(
   seed: number,
 ): Iterable<Reordering> {
   // The index is a mixed-radix number, in which later containers are the higher digits.
-  for (let index = 1; countOrders(containers()) <= limit; index++) {
-    if (index >= countOrders(containers())) return
+  for (let index = 1;; index++) {
+    const known = containers()
+    const orders = countOrders(known)
+    if (orders > limit) break
+    if (index >= orders) return
     let rest = index
     const digit = (radix: number): number => {
       const value = rest % radix
       rest = (rest - value) / radix
       return value
     }
-    yield reorderingOf(containers(), (size) => picked(size, digit))
+    yield reorderingOf(known, (size) => picked(size, digit))
   }
   yield reversed(containers())
   if (limit < SAMPLE) return

@@ -31,10 +31,12 @@ interface Rule<L> {
 
 /** The orders and rules of one search, for other threads and for checkpoints. */
 export interface PortableOrders {
-  readonly locations: ReadonlyArray<Pick<Location, "path" | "varies" | "orders">>
+  readonly locations: ReadonlyArray<Pick<Location, "path" | "varies" | "orders"> & { readonly trials?: number }>
   readonly rules: ReadonlyArray<Rule<Location["path"]>>
   /** How many locations were known to vary before the first call. Absent from the checkpoints of 0.6.0 and before. */
   readonly foreseen?: number
+  /** Absent from the checkpoints of 0.8.0 and before, like the trials of each location. */
+  readonly trials?: number
 }
 
 /** At most this many orders of a location are portable. */
@@ -67,6 +69,8 @@ export class InsertionOrders {
   readonly isOn: boolean
   /** The highest rank of any location. */
   rank = 0
+  /** The number of trials of the locations that vary. */
+  trials = 0
   /** Makes the error for an ambiguous result. */
   errorOf: (dependence: Dependence) => Error = (dependence) => new OrderDependent(dependence)
   /** The arguments that may stand for several orders, with their locations. */
@@ -150,13 +154,23 @@ export class InsertionOrders {
     this.assertUnambiguous()
   }
 
+  /** All locations so far. */
+  locations(): ReadonlyArray<Location> {
+    return this.#roots.values().flatMap((root) => root.all()).toArray()
+  }
+
   portable(): PortableOrders {
     return {
       foreseen: this.#foreseen,
-      locations: this.#roots.values().flatMap((root) => root.all())
+      trials: this.trials,
+      locations: this.locations()
         .filter(({ orders, varies }) => varies || orders.size > 0)
-        .map(({ orders, path, varies }) => ({ path, varies, orders: new Map(orders.entries().take(MAX_PORTABLE)) }))
-        .toArray(),
+        .map(({ orders, path, trials, varies }) => ({
+          path,
+          varies,
+          trials,
+          orders: new Map(orders.entries().take(MAX_PORTABLE)),
+        })),
       rules: Array.from(this.#rules.values(), ({ dependence, premises, target }) => ({
         premises: premises.map(({ path }) => path),
         target: target?.path,
@@ -170,10 +184,12 @@ export class InsertionOrders {
    *
    * @throws OrderDependent
    */
-  merge({ foreseen = 0, locations, rules }: PortableOrders): void {
+  merge({ foreseen = 0, locations, rules, trials = 0 }: PortableOrders): void {
     if (!this.isOn) return
-    for (const { orders, path, varies } of locations) {
+    this.trials += trials
+    for (const { orders, path, trials = 0, varies } of locations) {
       const location = this.at(path)
+      location.trials += trials
       if (varies) this.#vary(location)
       for (const [keys, order] of orders) this.#compare(location, keys, order)
     }

@@ -59,6 +59,8 @@ export class Location {
   kind: ContainerKind | undefined
   /** Whether the same keys can occur here in different orders. */
   varies = false
+  /** Once it varies: the trials of the calls that have read it. */
+  trials = 0
   /** The highest rank of this location and those below it. */
   rank = 0
   /** Whether a location below has a kind. */

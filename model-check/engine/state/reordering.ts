@@ -15,6 +15,15 @@ export interface Container {
   readonly value: object
   /** The number of entries that can move. */
   readonly size: number
+  /** The look-ups that its spies have seen. Undefined unless it is a `Set` or `Map` with few of them. */
+  lookUps: Array<LookUp> | undefined
+}
+
+/** An access to a `Set` or `Map` that does not reveal its order. */
+export interface LookUp {
+  readonly method: "has" | "get" | "size"
+  readonly key: unknown
+  readonly answer: unknown
 }
 
 /** A permutation of the entries for each of some containers. */
@@ -87,22 +96,105 @@ const layerOf = (value: object, location: Location): Layer => {
   return { location, size: 0, parts: [plainOf(value)], locate: () => location, build }
 }
 
-/** The methods of a `Set` or `Map` that do not reveal its order. */
-const LOOK_UPS: ReadonlySet<unknown> = new Set(["has", "get"])
+/** The trial in which a spy stands for a container. */
+interface Watch {
+  readonly container: Container
+  readonly iterated: Set<Container>
+}
+
+/** A call with more distinct look-ups than this is unlikely to recur. */
+const MAX_LOOK_UPS = 16
+
+const INSPECT = Symbol.for("nodejs.util.inspect.custom")
+
+const noteLookUp = ({ container }: Watch, method: LookUp["method"], key: unknown, answer: unknown): unknown => {
+  const { lookUps } = container
+  const isNew = lookUps?.every((known) => known.method !== method || known.key !== key) === true
+  if (isNew && lookUps.push({ method, key, answer }) > MAX_LOOK_UPS) container.lookUps = undefined
+  return answer
+}
+
+const noteIteration = ({ container, iterated }: Watch): void => void iterated.add(container)
+
+/** A proxy for a `Set` or `Map` that reports look-ups, and any access that may reveal its order. */
+const spyOnCollection = (collection: Set<unknown> | Map<unknown, unknown>, watch: () => Watch): object => {
+  const lookUp = (method: "has" | "get") => (key: unknown) =>
+    noteLookUp(watch(), method, key, (collection as Map<unknown, unknown>)[method](key))
+  const [has, get] = [lookUp("has"), collection instanceof Map ? lookUp("get") : undefined]
+  // `util.inspect` bypasses the traps, and looks this method up on the target.
+  Object.defineProperty(collection, INSPECT, {
+    value: () => (noteIteration(watch()), collection instanceof Map ? new Map(collection) : new Set(collection)),
+  })
+  return new Proxy(collection, {
+    get: (_, key) => {
+      if (key === "has") return has
+      if (key === "get") return get
+      if (key === "size") return noteLookUp(watch(), key, undefined, collection.size)
+      // Even a read of its type counts: a deep comparison rejects the proxy, so later trials need the real collection.
+      noteIteration(watch())
+      const member: unknown = Reflect.get(collection, key)
+      return typeof member === "function" && key !== "constructor" ? member.bind(collection) as unknown : member
+    },
+  })
+}
 
 /** A proxy that reports when the order of a container may have been seen. */
-const spyOn = (container: object, onIteration: () => void): object =>
-  new Proxy(
-    container,
-    isPlain(container) ? { ownKeys: (record) => (onIteration(), Reflect.ownKeys(record)) } : {
-      get: (collection, key) => {
-        const member: unknown = Reflect.get(collection, key)
-        if (typeof member !== "function" || key === "constructor") return member
-        if (!LOOK_UPS.has(key)) onIteration()
-        return member.bind(collection) as unknown
-      },
-    },
-  )
+const spyOn = (container: object, watch: () => Watch): object =>
+  container instanceof Set || container instanceof Map
+    ? spyOnCollection(container, watch)
+    : new Proxy(container, { ownKeys: (record) => (noteIteration(watch()), Reflect.ownKeys(record)) })
+
+/** At most this many containers are cached. */
+const MAX_CACHED = 2_048
+/** All orders of a container up to this size are cached; of a larger one, only its own and the reverse. */
+const SMALL = 3
+
+/** A number for a permutation whose copy is worth caching, since most trials use one of these few. */
+const codeOf = (permutation: ReadonlyArray<number> = []): number | undefined => {
+  const { length } = permutation
+  if (length <= SMALL) return permutation.reduce((code, from) => SMALL * code + from, 0)
+  return permutation.every((from, to) => from + to === length - 1) ? 1 : undefined
+}
+
+/** A container of a snapshot, with the copies that earlier trials have made of it. */
+class Copies {
+  readonly at: Location
+  readonly layer: Layer
+  readonly #value: object
+  readonly #plain: Array<object | undefined> = []
+  readonly #spied: Array<object | undefined> = []
+  /** The trial that has received a cached copy last. */
+  #reordering: Reordering | undefined
+  #watch: Watch | undefined
+
+  constructor(value: object, at: Location) {
+    this.#value = value
+    this.at = at
+    this.layer = layerOf(value, at)
+  }
+
+  /** A copy with other parts, or in another order. */
+  make(parts: Layer["parts"], permutation: ReadonlyArray<number> | undefined, watch?: () => Watch): object {
+    const built = this.layer.build(parts, permutation)
+    const copy = watch === undefined ? built : spyOn(built, watch)
+    // With the original's ID and location, the engine need not iterate a copy that is written back as it is.
+    markImmutableCopy(copy, this.#value)
+    cacheLocation(copy, this.at.id)
+    return copy
+  }
+
+  /** Like {@link make} with the container's own parts, but cached. */
+  reuse(reordering: Reordering, permutation: ReadonlyArray<number> | undefined, watch?: Watch): object {
+    // Two occurrences in one trial need two copies, since a spy reports to only one.
+    const code = reordering === this.#reordering ? undefined : codeOf(permutation)
+    if (code === undefined) return this.make(this.layer.parts, permutation, watch && (() => watch))
+    this.#reordering = reordering
+    this.#watch = watch
+    return watch === undefined
+      ? this.#plain[code] ??= this.make(this.layer.parts, permutation)
+      : this.#spied[code] ??= this.make(this.layer.parts, permutation, () => this.#watch!)
+  }
+}
 
 /** Selects and collects containers. */
 export interface Finder {
@@ -112,30 +204,49 @@ export interface Finder {
   readonly found: Array<Container>
 }
 
-/** Collects the wanted containers of a snapshot. Returns undefined if it has none. */
-export const reorderable = (value: unknown, at: Location, finder: Finder): Reorder | undefined => {
-  if (typeof value !== "object" || value === null || value instanceof Date) return undefined
-  if (at.rank < finder.minRank) return undefined
-  const { build, locate, location, parts, size } = layerOf(value, at)
-  const before = finder.found.length
-  const container: Container = { location, value, size }
-  const isWanted = size > 1 && finder.isWanted(container)
-  if (isWanted) finder.found.push(container)
-  const inner = parts.map((part, index) =>
-    typeof part === "object" && part !== null ? reorderable(part, locate(index), finder) : undefined
-  )
-  if (finder.found.length === before) return undefined
-  return (reordering, iterated) => {
-    const permutation = reordering.get(container)
-    const isSpied = isWanted && iterated?.has(container) === false
-    const copies = parts.map((part, index) => inner[index]?.(reordering, iterated) ?? part)
-    const isSame = permutation === undefined && copies.every((copy, index) => Object.is(copy, parts[index]))
-    if (isSame && !isSpied) return value
-    const built = build(copies, permutation)
-    const copy = isSpied ? spyOn(built, () => iterated.add(container)) : built
-    // With the original's ID and location, the engine need not iterate a copy that is written back as it is.
-    markImmutableCopy(copy, value)
-    cacheLocation(copy, at.id)
-    return copy
+/** Reorders the snapshots of one model. */
+export class Reorderer {
+  readonly #cache = new Map<object, Copies>()
+
+  /** Collects the wanted containers of a snapshot. Returns undefined if it has none. */
+  reorderable(value: unknown, at: Location, finder: Finder): Reorder | undefined {
+    if (typeof value !== "object" || value === null || value instanceof Date) return undefined
+    if (at.rank < finder.minRank) return undefined
+    const copies = this.#copiesOf(value, at)
+    const { locate, location, parts, size } = copies.layer
+    const before = finder.found.length
+    const container: Container = {
+      location,
+      value,
+      size,
+      lookUps: value instanceof Set || value instanceof Map ? [] : undefined,
+    }
+    const isWanted = size > 1 && finder.isWanted(container)
+    if (isWanted) finder.found.push(container)
+    let inner: Array<Reorder | undefined> | undefined
+    for (let index = 0; index < parts.length; index++) {
+      if (typeof parts[index] !== "object" || parts[index] === null) continue
+      const reorder = this.reorderable(parts[index], locate(index), finder)
+      if (reorder !== undefined) (inner ??= [])[index] = reorder
+    }
+    if (finder.found.length === before) return undefined
+    return (reordering, iterated) => {
+      const permutation = reordering.get(container)
+      const watch = isWanted && iterated?.has(container) === false ? { container, iterated } : undefined
+      const reordered = inner && parts.map((part, index) => inner[index]?.(reordering, iterated) ?? part)
+      if (reordered?.some((part, index) => !Object.is(part, parts[index])) === true) {
+        return copies.make(reordered, permutation, watch && (() => watch))
+      }
+      const isSame = permutation === undefined && watch === undefined
+      return isSame ? value : copies.reuse(reordering, permutation, watch)
+    }
+  }
+
+  #copiesOf(value: object, at: Location): Copies {
+    let copies = this.#cache.get(value)
+    if (copies?.at === at) return copies
+    if (this.#cache.size === MAX_CACHED) this.#cache.clear()
+    this.#cache.set(value, copies = new Copies(value, at))
+    return copies
   }
 }

@@ -150,6 +150,9 @@ export const CheckResult = Schema.Struct({
     Schema.Struct({ kind: Schema.Literal("checkpoint"), states: Count, audited: Count }),
     Schema.Struct({ kind: Schema.Literal("order"), variables: Schema.Array(Schema.String) }),
   ]))).annotate({ description: "the audits that covered only a sample; a remark explains each" }),
+  auditCost: Schema.optionalKey(Schema.Struct({ trials: Count, variables: Schema.Array(Schema.String) })).annotate({
+    description: "the calls that were repeated in other insertion orders, if they were a large share of the search",
+  }),
   undecided: Schema.optionalKey(Schema.Array(Schema.String)).annotate({
     description: "the properties that symbolic search cannot decide; a remark gives each reason",
   }),

@@ -11,16 +11,12 @@ import { UnencodableValue } from "../errors.ts"
 import { isView } from "./collection-view.ts"
 import { encodingOf } from "./immutable-cache.ts"
 import { type InstanceConverter, knownInstances } from "./instance.ts"
-import { hasOnlyEnumerableStrings } from "./plain.ts"
+import { hasOnlyEnumerableStrings, hasOwnData } from "./plain.ts"
 import { show } from "./show.ts"
 
 const SYMBOLS = "has a symbol key"
 const HIDDEN = "has non-enumerable properties"
 const EXTRA_PROPERTIES = "has own properties besides its contents"
-
-/** Whether a date, map or set has own data properties. Methods that override inherited ones do not count. */
-const hasOwnData = (value: object): boolean =>
-  Reflect.ownKeys(value).some((key) => typeof (value as { readonly [key: PropertyKey]: unknown })[key] !== "function")
 
 /** Up to this many keys, insertion sort is faster than the built-in sort. */
 const FEW_KEYS = 16

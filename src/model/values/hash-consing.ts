@@ -10,10 +10,13 @@
 import { isView } from "./collection-view.ts"
 import { cachedIdOf, cacheId, isImmutable } from "./immutable-cache.ts"
 import { NumberLists, type NumberStore } from "./number-lists.ts"
-import { hasOnlyEnumerableStrings } from "./plain.ts"
+import { hasOnlyEnumerableStrings, hasOwnData } from "./plain.ts"
 
 /** The bytes per ID, excluding its key. */
 const ID_BYTES = 20
+
+/** Up to this many members, insertion sort is faster than the built-in sort. */
+const FEW_MEMBERS = 32
 
 let internerCount = 0
 
@@ -71,7 +74,8 @@ export class HashConser {
 
   /**
    * The hash-consing key of a value. For an array: its length, then the IDs of its elements. For a record: −1, then
-   * pairs of key ID and value ID, sorted by key ID. Undefined for other objects, and for those with extra properties.
+   * pairs of key ID and value ID, sorted by key ID. For a `Set`: −2, then the sorted IDs of its members. Undefined for
+   * other objects, and for those with extra properties.
    */
   #partsOf(value: object, encode: (value: unknown) => string): ReadonlyArray<number> | undefined {
     // A snapshot is known to have nothing but its contents, and listing an object's keys is slow.
@@ -83,6 +87,9 @@ export class HashConser {
       const parts: Array<number> = [value.length]
       for (let at = 0; at < value.length; at++) parts.push(this.#intern(value[at], encode))
       return parts
+    }
+    if (prototype === Set.prototype) {
+      return isSnapshot || !hasOwnData(value) ? this.#membersOf(value as ReadonlySet<unknown>, encode) : undefined
     }
     if (prototype !== Object.prototype && prototype !== null) return undefined
     const keys = Object.keys(value)
@@ -98,6 +105,19 @@ export class HashConser {
       }
       parts[at] = id
       parts[at + 1] = part
+    }
+    return parts
+  }
+
+  #membersOf(set: ReadonlySet<unknown>, encode: (value: unknown) => string): ReadonlyArray<number> {
+    const parts = [-2]
+    for (const member of set) parts.push(this.#intern(member, encode))
+    if (parts.length > FEW_MEMBERS) return parts.toSorted((one, other) => one - other)
+    for (let from = 2; from < parts.length; from++) {
+      const id = parts[from]
+      let to = from
+      for (; parts[to - 1] > id; to--) parts[to] = parts[to - 1]
+      parts[to] = id
     }
     return parts
   }

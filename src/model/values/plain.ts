@@ -20,3 +20,7 @@ export const isPlain = (value: unknown): value is { readonly [name: string]: unk
  */
 export const hasOnlyEnumerableStrings = (value: object, enumerable = Object.keys(value).length): boolean =>
   Object.getOwnPropertyNames(value).length === enumerable && Object.getOwnPropertySymbols(value).length === 0
+
+/** Whether a date, map or set has own data properties. Methods that override inherited ones do not count. */
+export const hasOwnData = (value: object): boolean =>
+  Reflect.ownKeys(value).some((key) => typeof (value as { readonly [key: PropertyKey]: unknown })[key] !== "function")

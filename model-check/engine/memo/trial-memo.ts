@@ -1,0 +1,106 @@
+/**
+ * Remembers the calls that have passed all orders, so that the order audit skips a call that cannot differ from one.
+ *
+ * A call's decision tree tells all values of a `Set` or `Map` apart, but a function that only looks up a few keys cannot.
+ * It behaves in every order as it did on an earlier value that gave the same answers, if its other reads are the same.
+ *
+ * @module
+ */
+import type { ModelCall } from "../../../src/model/errors.ts"
+import type { LookUp } from "../state/reordering.ts"
+
+/** The memo is cleared when it has this many nodes, which take a few megabytes. */
+const MAX_NODES = 2 ** 15
+const MAX_BRANCHES = 16
+
+/** A node of a trie over the reads of a call. */
+interface Node {
+  /** The next read, or undefined at the end of a path. */
+  read: number | undefined
+  /** Its outcomes: the numbers of values, or the answers to look-ups. */
+  byNumber: Map<number, Node> | undefined
+  byLookUps: Array<{ readonly lookUps: ReadonlyArray<LookUp>; readonly next: Node }> | undefined
+  isEnd: boolean
+}
+
+/** The reads of a call, as the recorder logs them. */
+type Log = ReadonlyArray<number>
+
+const answers = (collection: unknown, lookUps: ReadonlyArray<LookUp>): boolean =>
+  (collection instanceof Set || collection instanceof Map) &&
+  lookUps.every(({ answer, key, method }) =>
+    answer === (method === "size" ? collection.size : (collection as Map<unknown, unknown>)[method]?.(key))
+  )
+
+const isSameList = (one: ReadonlyArray<LookUp>, other: ReadonlyArray<LookUp>): boolean =>
+  one.length === other.length &&
+  one.every(({ answer, key, method }, at) =>
+    method === other[at].method && key === other[at].key && answer === other[at].answer
+  )
+
+/** The calls of one model that need no further trials of the locations that vary. */
+export class TrialMemo {
+  readonly #roots = new Map<ModelCall, Node>()
+  #nodes = 0
+
+  clear(): void {
+    this.#roots.clear()
+    this.#nodes = 0
+  }
+
+  /**
+   * Whether a call behaves like one in the memo.
+   *
+   * @param values - the collections that it has read, by their reads.
+   */
+  has(callee: ModelCall, log: Log, values: ReadonlyMap<unknown, unknown>): boolean {
+    const matches = (node: Node | undefined, at: number): boolean => {
+      if (node === undefined) return false
+      if (at === log.length) return node.isEnd
+      if (node.read !== log[at]) return false
+      return matches(node.byNumber?.get(log[at + 1]), at + 2) ||
+        node.byLookUps?.some(({ lookUps, next }) => answers(values.get(log[at]), lookUps) && matches(next, at + 2)) ===
+          true
+    }
+    return matches(this.#roots.get(callee), 0)
+  }
+
+  /**
+   * Adds a call that has passed all orders of the containers that it iterates.
+   *
+   * @param lookUps - for each read of a collection that it does not iterate: the look-ups of all its trials.
+   */
+  add(callee: ModelCall, log: Log, lookUps: ReadonlyMap<unknown, ReadonlyArray<LookUp>>): void {
+    if (this.#nodes > MAX_NODES) this.clear()
+    let node = this.#roots.get(callee) ?? this.#node()
+    this.#roots.set(callee, node)
+    for (let at = 0; at < log.length; at += 2) {
+      // Under symmetry reduction the log also has the reads of permuted runs, which may differ between equal calls.
+      if ((node.read ??= log[at]) !== log[at]) return
+      const made = lookUps.get(log[at])
+      node = made === undefined ? this.#afterNumber(node, log[at + 1]) : this.#afterLookUps(node, made)
+    }
+    node.isEnd = true
+  }
+
+  #afterNumber(node: Node, number: number): Node {
+    const next = node.byNumber?.get(number) ?? this.#node()
+    ;(node.byNumber ??= new Map()).set(number, next)
+    return next
+  }
+
+  #afterLookUps(node: Node, lookUps: ReadonlyArray<LookUp>): Node {
+    const branches = node.byLookUps ??= []
+    const known = branches.find((branch) => isSameList(branch.lookUps, lookUps))
+    if (known !== undefined) return known.next
+    const next = this.#node()
+    // A look-up scans the branches, so a function with ever new answers must not add one each time.
+    if (branches.length < MAX_BRANCHES) branches.push({ lookUps, next })
+    return next
+  }
+
+  #node(): Node {
+    this.#nodes++
+    return { read: undefined, byNumber: undefined, byLookUps: undefined, isEnd: false }
+  }
+}

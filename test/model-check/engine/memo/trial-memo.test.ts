@@ -1,0 +1,83 @@
+/** The order audit skips a call that looks up the same keys as an earlier one. That must never hide a dependence. */
+import { Effect, Result, Schema } from "effect"
+import * as fc from "fast-check"
+import { inspect, isDeepStrictEqual } from "node:util"
+import { expect, it } from "vitest"
+import { check } from "../../../../model-check/check/check.ts"
+import { variables } from "../../../../src/index.ts"
+import { reaching } from "../../../support/reaching.ts"
+
+const Members = Schema.ReadonlySet(Schema.String)
+const Counts = Schema.ReadonlyMap(Schema.String, Schema.Int)
+const { action, always, model } = variables({ flags: Members, counts: Counts, queue: Members })
+
+interface State {
+  readonly flags: ReadonlySet<string>
+  readonly counts: ReadonlyMap<string, number>
+  readonly queue: ReadonlySet<string>
+}
+
+/** All three containers vary. `flags` and `counts` have two to five entries, and `queue` has three. */
+const outcomeOf = (holds: (s: State) => boolean): string => {
+  const checked = model({
+    name: "look-ups",
+    initial: { flags: new Set("xy"), counts: new Map([["x", 1], ["y", 1]]), queue: new Set("pqr") },
+    actions: {
+      reverse: action((s) => ({
+        flags: new Set([...s.flags].toReversed()),
+        counts: new Map([...s.counts].toReversed()),
+        queue: new Set([...s.queue].toReversed()),
+      })),
+      raise: action({ key: [..."abc"] }, (s, { key }) => ({ flags: new Set(s.flags).add(key) })),
+      count: action({ count: [1, 2] }, (s, { count }) => ({ counts: new Map(s.counts).set("a", count) })),
+    },
+    properties: { p: always(holds) },
+  })
+  const result = Effect.runSync(Effect.result(check(checked)))
+  return Result.isSuccess(result) ? result.success.verdict : result.failure.reason._tag
+}
+
+const CONDITIONS: { readonly [name: string]: (s: State) => boolean } = {
+  a: (s) => s.flags.has("a"),
+  notA: (s) => !s.flags.has("a"),
+  b: (s) => s.flags.has("b"),
+  four: (s) => s.flags.size === 4,
+  full: (s) => s.flags.size === 5,
+  twice: (s) => s.counts.get("a") === 2,
+  equal: (s) => isDeepStrictEqual(s.flags, new Set("xybc")),
+  printed: (s) => inspect(s.flags).includes("'c'"),
+}
+
+/** All states, but for the order of `queue`. */
+const STATES = ["", "a", "b", "c", "ab", "ac", "bc", "abc"].flatMap((flags) =>
+  [1, 2].map((count) => ({ flags: new Set(`xy${flags}`), counts: new Map([["a", count]]), queue: new Set<string>() }))
+)
+
+it("finds a dependence that needs certain answers to look-ups, and one order", () => {
+  const seen = { dependent: 0, independent: 0 }
+  const conditions = fc.shuffledSubarray(Object.keys(CONDITIONS), { minLength: 1, maxLength: 3 })
+  fc.assert(
+    fc.property(conditions, fc.constantFrom("prq", "qpr", "qrp", "rpq"), fc.boolean(), (names, order, isFirst) => {
+      const isMet = (s: State) => names.every((name) => CONDITIONS[name](s))
+      const isInOrder = (s: State) => [...s.queue].join("") === order
+      // Destructuring reads all variables, so that the calls differ in nothing but the answers.
+      const outcome = outcomeOf(({ ...s }) => isFirst ? !(isInOrder(s) && isMet(s)) : !(isMet(s) && isInOrder(s)))
+      const isDependent = STATES.some(isMet)
+      seen[isDependent ? "dependent" : "independent"]++
+      expect(outcome).toBe(isDependent ? "OrderDependent" : "holds")
+    }),
+    reaching(60, { dependent: 20, independent: 2 }, () => seen),
+  )
+})
+
+it("does not try the orders again for another set that gives the same answers", () => {
+  const runs = (isFlagged: (flags: ReadonlySet<string>) => boolean): number => {
+    let count = 0
+    expect(outcomeOf((s) => (count++, isFlagged(s.flags) && [...s.queue].length === 3))).toBe("holds")
+    return count
+  }
+  const [same, distinct] = [[..."xxx"], [..."abc"]].map((keys) =>
+    runs((flags) => keys.map((key) => flags.has(key)).length === 3)
+  )
+  expect(same).toBeLessThan(distinct * 0.7)
+})
