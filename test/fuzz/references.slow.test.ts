@@ -1,0 +1,32 @@
+import { describe, expect, it } from "vitest"
+import { suites } from "../../model-check/suites/index.ts"
+import { replay } from "../support/replay.ts"
+import { search } from "./fuzz.ts"
+import { fuzzedModel, PLANS, RUNS } from "./references.ts"
+
+/** A search continues until it has reached its witnesses or its bug, so that any seed passes. */
+const MAX_RUNS = 20_000
+
+describe.each(Object.entries(PLANS))("fuzzing %s with fast-check", (name, { depth }) => {
+  const suite = suites.find((suite) => suite.name === name)!
+  const effort = { walks: MAX_RUNS, depth, seed: replay.seed }
+
+  it("violates no property, and reaches every witness", () => {
+    const { counterexample, unreached, walks } = search(fuzzedModel(suite), { ...effort, enough: RUNS, shrinks: true })
+    expect(counterexample?.toString()).toBeUndefined()
+    expect(unreached).toEqual([])
+    expect(walks).toBeGreaterThanOrEqual(RUNS)
+  })
+
+  it("finds the shallowest bug that violates one of the fuzzed invariants", () => {
+    const { properties } = fuzzedModel(suite)
+    const [{ constants, model, property }] = suite.configurations.flatMap(({ expected, ...configuration }) =>
+      expected.verdict === "violated" && properties[expected.property]?.about === "states"
+        ? [{ ...configuration, property: expected.property, steps: expected.steps ?? Infinity }]
+        : []
+    ).toSorted((one, other) => one.steps - other.steps)
+    const broken = model(constants)
+    const { counterexample } = search({ ...broken, properties: { [property]: broken.properties[property] } }, effort)
+    expect(counterexample?.violation?.property).toBe(property)
+  })
+})
