@@ -6,7 +6,8 @@
 import { escaped } from "../../model-check/report/text/markup.ts"
 import type { ApiExport, ApiMember, ApiModule } from "./api-model.ts"
 import type { SearchEntry } from "./browser/search.ts"
-import { codeMarkup, inline, proseMarkup, textOf } from "./markup.ts"
+import { ADVANCED, ADVANCED_CATEGORIES, ENTRY_POINTS, groupOfEntryPoint } from "./entry-points.ts"
+import { advancedSection, codeMarkup, inline, proseMarkup, textOf } from "./markup.ts"
 import type { NavigationLink } from "./navigation.ts"
 import type { Page } from "./site-page.ts"
 
@@ -23,7 +24,7 @@ const CONSTRUCTORS: { readonly [name: string]: readonly [from: string, category:
 }
 
 /** The categories that come last in every entry point. */
-const LAST = ["Other", "Errors", "Type helpers"]
+const LAST = ["Other", ...ADVANCED_CATEGORIES]
 
 /** A name of an entry point. A schema and its type are one entry with two declarations. */
 interface Entry {
@@ -41,6 +42,9 @@ const modulePath = (module: string): string => `api/${slug(module)}.html`
 const categoryPath = ({ category, module }: Pick<Entry, "category" | "module">): string =>
   `api/${slug(module)}.${slug(category)}.html`
 const urlOf = (entry: Entry): string => `${categoryPath(entry)}#${entry.anchor}`
+
+const isAdvanced = ({ category, module }: Pick<Entry, "category" | "module">): boolean =>
+  groupOfEntryPoint(module) === ADVANCED || ADVANCED_CATEGORIES.includes(category)
 
 const entriesOf = ({ exports, name: module }: ApiModule): ReadonlyArray<Entry> =>
   [...Map.groupBy(exports, ({ name }) => name)].flatMap(([name, declarations]): ReadonlyArray<Entry> => {
@@ -92,17 +96,64 @@ const categorised = ({ categories }: ApiModule, entries: ReadonlyArray<Entry>) =
 const summaryOf = (markdown: string): string =>
   markdown.replace(/^# .*\n+/, "").split("\n\n")[0].replaceAll("\n", " ").split(/(?<=[^.\s]{2}\.)\s+(?=[A-Z`])/)[0]
 
-/** The pages of the reference, its part of the sidebar, and the URL of each exported name. */
+/** The pages of the reference, its parts of the sidebar, and the URL of each exported name. */
 export interface ApiReference {
   readonly pages: ReadonlyArray<Page>
   readonly link: NavigationLink
+  readonly advancedLink: NavigationLink
   readonly urls: ReadonlyMap<string, string>
+}
+
+/** The pages of an entry point, and its link in the sidebar. */
+interface ModulePages {
+  readonly index: Page
+  readonly categories: ReadonlyArray<Page>
+  readonly link: NavigationLink
+}
+
+const INDEX = "api/index.html"
+
+/** The index of the entry points, by group, and its links in the sidebar. */
+const groupedIndex = (modules: ReadonlyArray<ModulePages>): Omit<ApiReference, "urls"> => {
+  const membersOf = (group: string): ReadonlyArray<ModulePages> =>
+    ENTRY_POINTS[group].flatMap((name) => modules.filter(({ index }) => index.title === name))
+  const list = (group: string): string =>
+    `<ul class="list">${
+      membersOf(group).map(({ index: { description, path, title } }) =>
+        `<li><a href="../${path}"><code>${title}</code></a> <span>${escaped(description)}</span></li>`
+      ).join("\n")
+    }</ul>`
+  const linkOf = (group: string): NavigationLink => ({
+    title: group,
+    path: `${INDEX}#${slug(group)}`,
+    children: membersOf(group).map(({ link }) => link),
+  })
+  const groups = Object.keys(ENTRY_POINTS).filter((group) => group !== ADVANCED)
+  const index: Page = {
+    path: INDEX,
+    title: "API reference",
+    description: "The entry points of the package, and their exports.",
+    body: `<h1>API reference</h1>
+<p class="lead">The entry points are grouped by task. To write a model, start with the <a href="touchstone.html#essentials">essentials of <code>touchstone</code></a>.</p>
+${groups.map((group) => `<h2 id="${slug(group)}">${group}</h2>${list(group)}`).join("\n")}
+${
+      advancedSection(
+        "The low-level API, checks on a cluster, fault injection, and ported specifications.",
+        list(ADVANCED),
+      )
+    }`,
+  }
+  return {
+    pages: [index, ...modules.flatMap(({ categories, index }) => [index, ...categories])],
+    link: { title: index.title, path: INDEX, children: groups.map(linkOf) },
+    advancedLink: { ...linkOf(ADVANCED), title: "Advanced entry points" },
+  }
 }
 
 /**
  * Builds the reference.
  *
- * @throws if `touchstone` lacks one of the {@link ESSENTIALS}.
+ * @throws if `touchstone` lacks one of the {@link ESSENTIALS}, or an entry point belongs to no group.
  */
 export const apiReference = (modules: ReadonlyArray<ApiModule>): ApiReference => {
   const all = modules.flatMap(entriesOf)
@@ -167,6 +218,7 @@ export const apiReference = (modules: ReadonlyArray<ApiModule>): ApiReference =>
       title: entry.name,
       context: entry.from === undefined ? entry.module : `${entry.from}(…)`,
       url: urlOf(entry),
+      isAdvanced: isAdvanced(entry),
       text: textOf(summary(entry)),
     },
     // Readers look up options by name, so each gets an entry.
@@ -177,11 +229,12 @@ export const apiReference = (modules: ReadonlyArray<ApiModule>): ApiReference =>
       title: member.name,
       context: entry.name,
       url: `${urlOf(entry)}.${member.name}`,
+      isAdvanced: isAdvanced(entry),
       text: textOf(inline(resolved(summaryOf(member.markdown)))),
     })),
   ]
 
-  const modulePages = (module: ApiModule): readonly [Page, ...ReadonlyArray<Page>] => {
+  const modulePages = (module: ApiModule): ModulePages => {
     const { categories, markdown, name, reexports } = module
     const entries = all.filter((entry) => entry.module === name)
     const groups = categorised(module, entries)
@@ -193,58 +246,59 @@ export const apiReference = (modules: ReadonlyArray<ApiModule>): ApiReference =>
     })
     const others = [...new Set(reexports.flatMap((id) => byId.get(id) ?? []))]
     const tagged = new Map(groups).get("Essentials") ?? []
+    const advanced = groups.filter(([category]) => ADVANCED_CATEGORIES.includes(category))
+    const usual = groups.filter((group) => !advanced.includes(group))
     const sections = [
       ["Essentials", [...new Set([...essentials, ...tagged])]] as const,
-      ...groups.filter(([category]) => category !== "Essentials"),
+      ...usual.filter(([category]) => category !== "Essentials"),
       ["Re-exports", others] as const,
     ].filter(([, entries]) => entries.length > 0)
     const description = textOf(inline(resolved(summaryOf(markdown))))
-    return [
-      {
-        path: modulePath(name),
+    const section = (heading: string) => ([title, entries]: readonly [string, ReadonlyArray<Entry>]): string =>
+      `<${heading} id="${slug(title)}">${escaped(title)}</${heading}>${about(title)}${list(entries)}`
+    const linkOf = ([category]: typeof groups[number]): NavigationLink => ({
+      title: category,
+      path: categoryPath({ module: name, category }),
+    })
+    const path = modulePath(name)
+    const folded = advanced.length === 0 ? [] : [{
+      markup: advancedSection(advanced.map(([title]) => title).join(" · "), advanced.map(section("h3")).join("\n")),
+      link: { title: ADVANCED, path: `${path}#advanced`, children: advanced.map(linkOf) },
+    }]
+    return {
+      index: {
+        path,
         title: name,
         description,
         body: `<h1>${name}</h1><div class="prose">${prose(markdown.replace(/^# .*\n+/, ""))}</div>${
-          sections.map(([title, entries]) =>
-            `<h2 id="${slug(title)}">${escaped(title)}</h2>${about(title)}${list(entries)}`
-          ).join("\n")
+          [...sections.map(section("h2")), ...folded.map(({ markup }) => markup)].join("\n")
         }`,
-        outline: sections.map(([title]) => ({ id: slug(title), title })),
-        search: [{ kind: "api", title: name, context: "Entry point", url: modulePath(name), text: description }],
+        outline: [...sections.map(([title]) => title), ...folded.map(() => ADVANCED)]
+          .map((title) => ({ id: slug(title), title })),
+        search: [{
+          kind: "api",
+          title: name,
+          context: "Entry point",
+          url: path,
+          isAdvanced: groupOfEntryPoint(name) === ADVANCED,
+          text: description,
+        }],
       },
-      ...groups.map(([category, entries]): Page => ({
+      categories: groups.map(([category, entries]): Page => ({
         path: categoryPath({ module: name, category }),
         title: `${category} · ${name}`,
         description: `${category}: the API reference of ${name}.`,
-        body: `<p class="quiet"><a href="../${modulePath(name)}">${name}</a></p><h1>${escaped(category)}</h1>
+        body: `<p class="quiet"><a href="../${path}">${name}</a></p><h1>${escaped(category)}</h1>
 <div class="prose">${about(category)}${entries.map(entryMarkup).join("\n")}</div>`,
         outline: entries.map(({ anchor, name }) => ({ id: anchor, title: name })),
         search: entries.flatMap(searchEntries),
       })),
-    ]
+      link: { title: name, path, children: [...usual.map(linkOf), ...folded.map(({ link }) => link)] },
+    }
   }
 
-  const pages = modules.map(modulePages)
-  const index: Page = {
-    path: "api/index.html",
-    title: "API reference",
-    description: "The entry points of the package, and their exports.",
-    body: `<h1>API reference</h1>
-<p class="lead">Start with the <a href="touchstone.html#essentials">essentials of <code>touchstone</code></a>: the modelling language and the checker.</p>
-<ul class="list">${
-      pages.map(([{ description, path, title }]) =>
-        `<li><a href="../${path}"><code>${title}</code></a> <span>${escaped(description)}</span></li>`
-      ).join("\n")
-    }</ul>`,
-  }
-  const children = pages.map(([{ path, title }, ...categories]) => ({
-    title,
-    path,
-    children: categories.map(({ path, title }) => ({ title: title.split(" · ")[0], path })),
-  }))
   return {
-    pages: [index, ...pages.flat()],
-    link: { title: index.title, path: index.path, children },
+    ...groupedIndex(modules.map(modulePages)),
     urls: new Map(Array.from(byName, ([name, [entry]]) => [name, urlOf(entry)])),
   }
 }

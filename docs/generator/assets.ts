@@ -35,8 +35,11 @@ const script = async (file: string): Promise<string> => {
 
 /** The assets, by their paths in the site. */
 export const assets = async (entries: ReadonlyArray<SearchEntry>): Promise<{ readonly [path: string]: string }> => ({
-  "assets/site.css": [TRACE_STYLE, browserFile("header.css"), browserFile("site.css")].join("\n"),
+  "assets/site.css": [TRACE_STYLE, browserFile("header.css"), browserFile("site.css"), browserFile("home.css")].join(
+    "\n",
+  ),
   "assets/site.js": `${TRACE_SCRIPT};\n${await script("site.ts")}`,
+  "assets/live-figure.js": await script("live-figure.ts"),
   "assets/load-charts.js": await script("load-charts.ts"),
   "assets/search-index.js": `globalThis.searchIndex = ${JSON.stringify(searchIndex(entries))}\n`,
 })

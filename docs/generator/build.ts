@@ -1,6 +1,7 @@
 /**
- * Builds the site into `docs/site`, and fails on a dead link, a handler without a rule, or an unexpected verdict. It
- * checks only the configurations whose traces the pages draw; other results are those that the suites expect.
+ * Builds the site into `docs/site` and prints its address. It fails on a dead link, a handler without a rule, or an
+ * unexpected verdict. It checks only the configurations whose traces the pages draw; other results are those that the
+ * suites expect.
  *
  * `node docs/generator/build.ts commit/two-phase-commit …` rewrites only these specification pages, the guides and the
  * assets.
@@ -9,7 +10,7 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
-import { fileURLToPath } from "node:url"
+import { fileURLToPath, pathToFileURL } from "node:url"
 import { parseArgs } from "node:util"
 import { isAsExpected } from "../../model-check/index.ts"
 import { missingRules } from "./algorithm/roles.ts"
@@ -81,7 +82,13 @@ const measured = pages.filter(({ path }) => path === guidePath(MEASURED.file)).m
   path,
   title,
 }))
-const sidebar = navigation({ Protocols: specificationLinks(all), Reference: [api.link], Contributing: measured })
+const { advanced, main } = specificationLinks(all)
+const sidebar = navigation({
+  "Read a protocol": main,
+  Reference: [api.link],
+  Contributing: measured,
+  Advanced: [api.advancedLink, ...advanced],
+})
 const files = new Map([
   ...pages.map((page) => [page.path, sitePage(page, sidebar)] as const),
   ...matchingFiles("docs/*.svg").map((path) => [`files/${path}`, readFileSync(path, "utf8")] as const),
@@ -108,6 +115,9 @@ problems.push(
     .map(({ path }) => `${path} is larger than ${MAX_PAGE_BYTES} bytes; shorten its stories, or remove one`),
   ...isFullBuild ? deadLinks(files) : [],
 )
+// Erases the last line of progress.
+if (process.stderr.isTTY) process.stderr.write("\x1b[K")
 for (const problem of problems) console.error(problem)
 console.log(`${pages.length} pages in ${SITE}; ${outcomes.length} configurations checked`)
+console.log(`Open ${pathToFileURL(join(SITE, isFullBuild ? "index.html" : specifications[0].path)).href}`)
 process.exitCode = problems.length === 0 ? 0 : 1

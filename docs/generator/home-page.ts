@@ -1,5 +1,5 @@
 /**
- * The home page: what Touchstone is, how to install it, a model with its counterexample, and where to go next.
+ * The home page: a running protocol, the three paths through Touchstone, and the table of the reference protocols.
  *
  * @module
  */
@@ -8,9 +8,11 @@ import { orderedInRounds } from "../../model-check/explorer/story-order.ts"
 import { narrationOf } from "../../model-check/report/diagram/narration.ts"
 import { traceMarkup } from "../../model-check/report/diagram/space-time-drawing.ts"
 import { type SpaceTime, spaceTimeOf } from "../../model-check/report/diagram/space-time.ts"
-import { codeMarkup } from "./markup.ts"
+import { markdownRenderer } from "./markup.ts"
+import { guidePath } from "./navigation.ts"
+import { referenceTable } from "./reference-table.ts"
 import type { Page } from "./site-page.ts"
-import { pageOf, type Subject } from "./subject.ts"
+import { pathOf, type Subject } from "./subject.ts"
 
 /** The counterexample in the diagram: short, and common in production. */
 export const SHOWN = { suite: "lock/replicated-lock", configuration: "lost-in-failover-2" } as const
@@ -26,68 +28,87 @@ export const shownDiagram = (subjects: ReadonlyArray<Subject>): SpaceTime => {
   return spaceTimeOf(model, orderedInRounds(model, trace, false), narrationOf(suite.page, model.processes))
 }
 
-/** The README's installation commands, its first model and that model's output. Tests run these, so they stay true. */
-const quoted = (readme: string): ReadonlyArray<string> => {
+const render = markdownRenderer()
+
+/** The README's code blocks from the first with this info string on, as HTML. Tests run them, so they stay true. */
+const quoted = (readme: string, info: string, count: number): string => {
   const blocks = lexer(readme).filter((token): token is Tokens.Code => token.type === "code")
-  const find = (language: string, from = 0): number => {
-    const index = blocks.findIndex(({ lang = "" }, at) => at >= from && lang.split(" ")[0] === language)
-    if (index < 0) throw new Error(`the home page quotes a ${language} block of README.md, but there is none`)
-    return index
-  }
-  return [find("sh"), find("ts"), find("console", find("ts"))]
-    .map((index) => codeMarkup(blocks[index].text, blocks[index].lang?.split(" ")[0]))
+  const first = blocks.findIndex(({ lang }) => lang === info)
+  if (first < 0) throw new Error(`the home page quotes a ${info} block of README.md, but there is none`)
+  return `<div class="example">${blocks.slice(first, first + count).map(({ raw }) => render(raw)).join("")}</div>`
 }
 
-const FEATURES = [
-  ["models", "Model checking", "Check invariants, deadlock freedom and refinement in every reachable state."],
-  [
-    "systems",
-    "Networks and faults",
-    "Write processes; add message loss, partitions, crashes and clock skew as options.",
-  ],
-  ["liveness", "Liveness and fairness", "Find livelocks and starvation under weak and strong fairness."],
-  [
-    "simulation",
-    "Deterministic simulation",
-    "Run async code under every interleaving, with virtual time, to find race conditions.",
-  ],
-  [
-    "linearizability",
-    "Linearizability checking",
-    "Check recorded histories of registers, locks, queues and transactions.",
-  ],
-  ["fault-injection", "Fault injection", "Kill, pause and partition real processes, and check what their clients saw."],
+const processCard = (name: string): string =>
+  `<div class="node" data-node="${name}"><b>${name}</b> <span class="phase">waiting</span><div>${
+    ["Crash", "Partition"].map((action) =>
+      `<button type="button" class="${action.toLowerCase()}" disabled><span>${action}</span><i> ${name}</i></button>`
+    ).join("")
+  }</div></div>`
+
+/** The figure in which `browser/live-figure.ts` runs two-phase commit. Without that script, its buttons stay disabled. */
+const LIVE_FIGURE = `<figure id="live">
+<figcaption>The shipped <a href="${pathOf({ name: "commit/two-phase-commit" })}">two-phase commit</a>, live</figcaption>
+${processCard("coordinator")}
+<div class="network" aria-hidden="true"><svg>
+<line class="coordinator p1" x1="50%" y1="0" x2="14%" y2="86%"/><line class="coordinator p2" x1="50%" y1="0" x2="86%" y2="86%"/>
+<line class="p1 p2" x1="14%" y1="86%" x2="86%" y2="86%"/>
+<line class="p1" x1="14%" y1="86%" x2="14%" y2="100%"/><line class="p2" x1="86%" y1="86%" x2="86%" y2="100%"/>
+</svg><div class="messages"></div></div>
+${processCard("p1")}${processCard("p2")}
+<p class="status" aria-live="off">This figure needs JavaScript.</p>
+<div class="controls"><span class="transaction quiet"></span><button type="button" class="play" disabled>Play</button><button type="button" class="step" disabled>Step</button></div>
+</figure>`
+
+const PATHS = [
+  ["read", "Read a protocol", "Study its algorithm, its guarantees and the ways in which it fails."],
+  ["test", "Test your code", "Run your own implementation under many schedules and faults."],
+  ["check", "Check a design", "Explore every state of a model, and get the shortest counterexample."],
 ] as const
 
+const DESCRIPTION =
+  "Two-phase commit, Paxos, Raft, distributed locks, load balancers, failover and microservice patterns: each is a readable state machine that is model checked under faults."
+
+const link = (guide: string, text: string): string => `<a href="${guidePath(guide)}">${text}</a>`
+
 /** The home page. */
-export const homePage = (subjects: ReadonlyArray<Subject>, readme: string): Page => {
-  const [installation, model, output] = quoted(readme)
-  const description =
-    "Touchstone explores every interleaving of a protocol written in TypeScript. Either your invariants hold in every reachable state, or you get a shortest counterexample."
-  return {
-    path: "index.html",
-    title: "Touchstone: model checking for distributed protocols in TypeScript",
-    description,
-    body: `<h1 class="hero">Model checking for distributed protocols, in TypeScript</h1>
-<p class="lead">${description} It ships with checked implementations of Raft, Paxos, two-phase commit, distributed locks and load balancers.</p>
-<div class="actions"><a href="guides/tutorial.html">Tutorial</a> <a href="specifications/index.html">${
-      subjects.filter(({ suite }) => suite !== undefined).length
-    } protocols and specifications</a> <a href="guides/overview.html">Comparison with TLA+ and Jepsen</a></div>
-<h2 id="install">Install</h2>
-<p>In a checkout of the repository:</p>
-<div class="example">${installation}</div>
-<p>Run every command on this site in that checkout, or in a project that has installed it: the npm package named
-<code>touchstone</code> is unrelated. The <a href="guides/installation.html">installation guide</a> covers Node versions and adding Touchstone to a project.</p>
-<h2 id="example">Find a bug</h2>
-<p>A model has variables, actions and properties. The checker tries every order of the actions.</p>
-<div class="example">${model}${output}</div>
-<h2 id="protocols">See how protocols fail</h2>
-<p>Each specification page shows counterexamples as sequence diagrams. Here a lock server fails before it has replicated a
-grant, and <a href="specifications/${pageOf({ name: SHOWN.suite })}.html">two clients hold the lock</a>.</p>
+export const homePage = (subjects: ReadonlyArray<Subject>, readme: string): Page => ({
+  path: "index.html",
+  title: "Touchstone: verified reference protocols for distributed systems",
+  description: DESCRIPTION,
+  scripts: ["live-figure.js"],
+  body: `<div class="opening"><div><h1 class="hero">Verified reference protocols for distributed systems</h1>
+<p class="lead">${DESCRIPTION} The same TypeScript tools test your code and check your designs.</p></div>
+${LIVE_FIGURE}
+<ul class="cards">${PATHS.map(([id, title, text]) => `<li><a href="#${id}">${title}</a>${text}</li>`).join("\n")}</ul>
+</div>
+<h2 id="read">Read a protocol</h2>
+<p>Each page has the algorithm, the evidence, and the assumptions under which each property holds. These are the main
+properties of the core protocols; the index has <a href="specifications/index.html">all ${
+    subjects.filter(({ suite }) => suite !== undefined).length
+  } protocols and specifications</a>.</p>
+<div class="references">${render(referenceTable({ ofSuite: (name) => pathOf({ name }), ofGuide: guidePath }))}</div>
+<p>The pages draw counterexamples as sequence diagrams, and you can step through any run in the <a href="explore.html">explorer</a>.
+Here a lock server fails before it has replicated a grant, and <a href="${
+    pathOf({ name: SHOWN.suite })
+  }">two clients hold the lock</a>.</p>
 <div class="shown">${traceMarkup(shownDiagram(subjects))}</div>
-<h2 id="features">Features</h2>
-<ul class="cards">${
-      FEATURES.map(([guide, title, text]) => `<li><a href="guides/${guide}.html">${title}</a>${text}</li>`).join("\n")
-    }</ul>`,
-  }
-}
+<h2 id="test">Test your code</h2>
+<p id="install">Create a project from a checkout of Touchstone, and run the commands below in it: the npm package named
+<code>touchstone</code> is unrelated. The ${link("installation", "installation guide")} covers existing projects.</p>
+${quoted(readme, "sh project", 1)}
+<p>If the table names a ${link("conformance", "conformance kit")} for your problem, start with that. This lock's
+<code>release</code> does not check the owner:</p>
+${quoted(readme, "ts my-lock.mts", 2)}
+<p>For any other async code, ${
+    link("simulation", "<code>simulate</code>")
+  } explores its interleavings and faults. For a history
+that you recorded from a running system, ${link("linearizability", "<code>judge</code>")} checks linearizability.</p>
+<h2 id="check">Check a design</h2>
+<p>A model has variables, actions and properties, and the checker tries every order of the actions. Is a lease that expires
+still mutually exclusive?</p>
+${quoted(readme, "ts lease.ts", 2)}
+<p>The ${link("tutorial", "tutorial")} finds and fixes a subtler race. ${
+    link("systems", "Systems")
+  } add networks, crashes and clocks as options, and the
+${link("README.md", "overview")} compares Touchstone with TLA+ and Jepsen.</p>`,
+})

@@ -6,6 +6,7 @@
 import { Marked, type RendererObject } from "marked"
 import ts from "typescript"
 import { escaped } from "../../model-check/report/text/markup.ts"
+import { ADVANCED } from "./entry-points.ts"
 
 const classifier = ts.createClassifier()
 
@@ -79,6 +80,12 @@ export const folded = (title: string, about: string, content: string, attributes
 ${content}
 </details>`
 
+/** The folded end of a page, with what few readers need. Its content has headings of the third level. */
+export const advancedSection = (about: string, content: string): string =>
+  `<details id="advanced"><summary><h2>${ADVANCED}</h2><span>${escaped(about)}</span></summary>
+${content}
+</details>`
+
 /** Renders Markdown with highlighted code and scrollable tables. A word after a fence's language is its file name. */
 export const markdownRenderer = (renderer: RendererObject = {}): (markdown: string) => string => {
   const marked = new Marked({
@@ -110,9 +117,9 @@ export const inline = (sentence: string): string => inlineMarked.parseInline(sen
 
 const ENTITIES: { readonly [entity: string]: string } = { amp: "&", lt: "<", gt: ">", quot: "\"", "#39": "'" }
 
-/** The text of HTML that this module made, without code blocks. */
+/** The text of HTML that this module made, without code blocks and table headers. */
 export const textOf = (html: string): string =>
-  html.replaceAll(/<pre[^]*?<\/pre>/g, " ").replaceAll(/<\/?(?:p|t[dh]|li|d[dt]|br)\b[^>]*>/g, " ").replaceAll(
+  html.replaceAll(/<(pre|thead)[^]*?<\/\1>/g, " ").replaceAll(/<\/?(?:p|t[dh]|li|d[dt]|br)\b[^>]*>/g, " ").replaceAll(
     /<[^>]+>/g,
     "",
   )

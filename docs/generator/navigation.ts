@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { ADVANCED } from "./entry-points.ts"
 
 /** A link of the sidebar. Its children are shown while the reader is on it or on one of them. */
 export interface NavigationLink {
@@ -40,28 +41,25 @@ export const GUIDES = {
     guide("tutorial", "Tutorial", "quick start", "getting started"),
     guide("concepts", "Concepts", "glossary", "TLA+"),
   ],
-  "Model checking": [
-    guide("models", "Writing models", "invariant", "state machine", "refinement"),
-    guide("systems", "Processes, networks and faults", "message loss", "crash recovery", "network partition"),
-    guide("liveness", "Safety, liveness and fairness", "liveness", "livelock", "safety", "fairness", "temporal logic"),
-    guide(
-      "state-explosion",
-      "State explosion",
-      "checkpoint",
-      "symmetry reduction",
-      "obsolete messages",
-      "partial-order reduction",
-      "BDD",
-    ),
-    guide("fuzzing", "Fuzzing", "random simulation", "fast-check", "property-based testing"),
-    guide("proofs", "Proofs", "inductive invariant", "SMT", "Z3", "lemma"),
+  "Read a protocol": [
+    guide("protocols", "Catalogue", "protocols"),
+    guide("runtime", "Running a protocol", "runtime"),
+    guide("case-studies", "Case studies", "findings"),
   ],
-  "Testing real code": [
+  "Test your code": [
     guide("conformance", "Test your implementation", "conformance kit", "test my lock", "correctness oracle"),
     guide("conformance-clusters", "Test your cluster", "test my Raft", "test my Paxos"),
     guide("conformance-services", "Test your services", "test my load balancer", "test my saga", "test my outbox"),
     guide("model-based-testing", "Model-based testing", "vitest", "MBT"),
-    guide("simulation", "Deterministic simulation", "DST", "race condition", "interleaving", "virtual time"),
+    guide(
+      "simulation",
+      "Deterministic simulation",
+      "simulation",
+      "DST",
+      "race condition",
+      "interleaving",
+      "virtual time",
+    ),
     guide("simulating-applications", "Simulating applications", "fetch"),
     guide("simulating-postgresql", "Simulating PostgreSQL", "pg", "advisory lock"),
     guide("simulating-redis", "Simulating Redis", "ioredis", "TTL", "Lua"),
@@ -75,13 +73,25 @@ export const GUIDES = {
       "Jepsen",
       "Elle",
     ),
-    guide("fault-injection", "Fault injection", "chaos testing", "nemesis"),
     guide("trace-validation", "Trace validation", "conformance checking"),
   ],
-  Protocols: [
-    guide("protocols", "Catalogue", "protocols"),
-    guide("runtime", "Running a protocol", "runtime"),
-    guide("case-studies", "Case studies", "findings"),
+  "Check a design": [
+    guide("models", "Writing models", "model checking", "model checker", "invariant", "state machine", "refinement"),
+    guide("systems", "Processes, networks and faults", "message loss", "crash recovery", "network partition"),
+    guide("liveness", "Safety, liveness and fairness", "liveness", "livelock", "safety", "fairness", "temporal logic"),
+    guide(
+      "state-explosion",
+      "State explosion",
+      "too many states",
+      "out of memory",
+      "checkpoint",
+      "symmetry reduction",
+      "obsolete messages",
+      "partial-order reduction",
+      "BDD",
+    ),
+    guide("fuzzing", "Fuzzing", "random simulation", "fast-check", "property-based testing"),
+    guide("proofs", "Proofs", "inductive invariant", "SMT", "Z3", "lemma"),
   ],
   Reference: [
     guide("command-line", "Command line", "CLI", "flags", "exit codes", "entry points"),
@@ -93,6 +103,9 @@ export const GUIDES = {
   Contributing: [
     guide("CONTRIBUTING.md", "Contributing", "mutation testing"),
     guide("engine", "Engine internals", "engine", "architecture"),
+  ],
+  [ADVANCED]: [
+    guide("fault-injection", "Fault injection", "chaos testing", "nemesis"),
   ],
 } satisfies { readonly [group: string]: ReadonlyArray<Guide> }
 

@@ -6,6 +6,7 @@
 import { ARROWS } from "../../model-check/report/diagram/space-time-drawing.ts"
 import { escaped } from "../../model-check/report/text/markup.ts"
 import type { SearchEntry } from "./browser/search.ts"
+import { ADVANCED } from "./entry-points.ts"
 import type { NavigationGroup, NavigationLink } from "./navigation.ts"
 
 /** The content of a page. */
@@ -35,7 +36,7 @@ export const rootOf = (path: string): string => "../".repeat(path.split("/").len
 export const siteHeader = (root: string, hasSidebar = true): string =>
   `<header class="site" data-root="${root}">
 <a class="home" href="${root}index.html">Touchstone</a>
-<nav aria-label="Site"><a href="${root}guides/tutorial.html">Guides</a> <a href="${root}specifications/index.html">Specifications</a> <a href="${root}api/index.html">API</a></nav>
+<nav aria-label="Site"><a href="${root}specifications/index.html">Protocols</a> <a href="${root}guides/conformance.html">Test your code</a> <a href="${root}guides/tutorial.html">Check a design</a> <a href="${root}api/index.html">API</a></nav>
 <div class="search" role="search"><input id="search" type="search" placeholder="Search" aria-label="Search the site" role="combobox" aria-controls="results" aria-expanded="false" aria-autocomplete="list" autocomplete="off" spellcheck="false"><div id="results" role="listbox" aria-label="Search results" hidden></div></div>
 ${hasSidebar ? `<button id="menu" type="button" aria-controls="sidebar" aria-expanded="false">Menu</button>` : ""}
 </header>`
@@ -52,6 +53,14 @@ const linkList = (links: ReadonlyArray<NavigationLink>, root: string, current: s
       }</a>${link.children?.length && contains(link, current) ? linkList(link.children, root, current) : ""}</li>`
     ).join("")
   }</ul>`
+
+/** A group of the sidebar. The advanced one is folded, unless it contains the current page. */
+const sidebarGroup = ({ links, title }: NavigationGroup, root: string, current: string): string => {
+  const [heading, list] = [`<b>${title}</b>`, linkList(links, root, current)]
+  if (title !== ADVANCED) return heading + list
+  const open = links.some((link) => contains(link, current)) ? " open" : ""
+  return `<details${open}><summary>${heading}</summary>${list}</details>`
+}
 
 /** A page as HTML. It is readable without its scripts. */
 export const sitePage = (page: Page, navigation: ReadonlyArray<NavigationGroup>): string => {
@@ -82,7 +91,7 @@ ${body}
 </main>
 ${isArticle ? contents("outline") : ""}
 <nav id="sidebar" aria-label="Documentation">${
-    navigation.map(({ links, title }) => `<b>${title}</b>${linkList(links, root, parent ?? path)}`).join("\n")
+    navigation.map((group) => sidebarGroup(group, root, parent ?? path)).join("\n")
   }</nav>
 </div>
 </body>

@@ -7,13 +7,14 @@ import { escaped } from "../../model-check/report/text/markup.ts"
 import type { Group } from "../../model-check/suite-definition/protocol-page.ts"
 import { COMPARISON } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"
+import { ADVANCED } from "./entry-points.ts"
 import { evidenceLine } from "./evidence.ts"
 import { FAILURE_KINDS, type FailureKind, kindBadge, kindOf } from "./failure-kind.ts"
-import { inline, textOf } from "./markup.ts"
+import { advancedSection, inline, textOf } from "./markup.ts"
 import type { NavigationLink } from "./navigation.ts"
 import { PROBLEMS } from "./problems.ts"
 import type { Page } from "./site-page.ts"
-import { pageOf, pathOf, type Subject, titleOf } from "./subject.ts"
+import { isPorted, pageOf, pathOf, type Subject, titleOf } from "./subject.ts"
 import { SYMPTOMS } from "./symptoms.ts"
 
 const PATH = "specifications/index.html"
@@ -32,7 +33,14 @@ const GROUPS: { readonly [group in Group | "problems" | "parts"]: string } = {
   parts: "Shared components",
 }
 
+/** Further searches that mean a whole group. */
+const GROUP_KEYWORDS: { readonly [group: string]: ReadonlyArray<string> } = {
+  lock: ["locks"],
+  service: ["service patterns", "microservices"],
+}
+
 const groupOf = ({ files, name, suite }: Subject): keyof typeof GROUPS => {
+  if (isPorted({ name })) return "specifications"
   if (suite === undefined) return files.some(({ path }) => path.startsWith("src/")) ? "parts" : "problems"
   const [folder = ""] = name.split("/")
   return suite.page?.group ?? (Object.hasOwn(GROUPS, folder) ? folder as Group : "specifications")
@@ -51,20 +59,27 @@ export const grouped = (subjects: ReadonlyArray<Subject>): ReadonlyArray<Subject
     .map(([id, title]) => ({ id, title, members: subjects.filter((subject) => groupOf(subject) === id) }))
     .filter(({ members }) => members.length > 0)
 
-/** The specifications' part of the sidebar. */
-export const specificationLinks = (subjects: ReadonlyArray<Subject>): ReadonlyArray<NavigationLink> => [
-  {
-    title: "Specifications",
-    path: PATH,
-    children: grouped(subjects).map(({ id, members, title }) => ({
-      title,
-      path: `${PATH}#${id}`,
-      children: members.map((subject) => ({ title: titleOf(subject), path: pathOf(subject) })),
-    })),
-  },
-  { title: "Load balancer comparison", path: COMPARISON },
-  { title: "Interactive explorer", path: "explore.html" },
-]
+const isAdvanced = ({ members }: SubjectGroup): boolean => members.every(isPorted)
+
+/** The specifications' parts of the sidebar. */
+export const specificationLinks = (
+  subjects: ReadonlyArray<Subject>,
+): { readonly main: ReadonlyArray<NavigationLink>; readonly advanced: ReadonlyArray<NavigationLink> } => {
+  const linkOf = ({ id, members, title }: SubjectGroup): NavigationLink => ({
+    title,
+    path: `${PATH}#${id}`,
+    children: members.map((subject) => ({ title: titleOf(subject), path: pathOf(subject) })),
+  })
+  const groups = grouped(subjects)
+  return {
+    main: [
+      { title: "Specifications", path: PATH, children: groups.filter((group) => !isAdvanced(group)).map(linkOf) },
+      { title: "Load balancer comparison", path: COMPARISON },
+      { title: "Interactive explorer", path: "explore.html" },
+    ],
+    advanced: groups.filter(isAdvanced).map(linkOf),
+  }
+}
 
 /** More stories than any page has. */
 const MANY_STORIES = 100
@@ -112,11 +127,14 @@ const lineOf = ({ files, name, suite }: Subject): string => {
 
 /** The index. */
 export const specificationIndex = (subjects: ReadonlyArray<Subject>): Page => {
-  const [groups, symptoms] = [grouped(subjects), symptomsOf(subjects)]
+  const [all, symptoms] = [grouped(subjects), symptomsOf(subjects)]
+  const groups = all.filter((group) => !isAdvanced(group))
   const item = (subject: Subject): string =>
     `<li><a href="${pageOf(subject)}.html">${escaped(titleOf(subject))}</a> <span>${escaped(lineOf(subject))}<small>${
       evidenceLine(subject)
     }</small></span></li>`
+  const section = (heading: string) => ({ id, members, title }: SubjectGroup): string =>
+    `<${heading} id="${id}">${title}</${heading}>\n<ul class="list">\n${members.map(item).join("\n")}\n</ul>`
   return {
     path: PATH,
     title: "Specifications",
@@ -126,28 +144,40 @@ export const specificationIndex = (subjects: ReadonlyArray<Subject>): Page => {
       subjects.filter(({ suite }) => suite !== undefined).length
     } protocols and specifications, each with its guarantees, the evidence for them, and the ways in which it fails.</p>
 <p>${
-      [...groups, { id: "symptoms", title: "Failures by symptom" }].map(({ id, title }) =>
-        `<a href="#${id}">${title}</a>`
-      ).join(" · ")
+      [...groups, { id: "symptoms", title: "Failures by symptom" }, { id: "advanced", title: ADVANCED }].map((
+        { id, title },
+      ) => `<a href="#${id}">${title}</a>`).join(" · ")
     }</p>
-${
-      groups.map(({ id, members, title }) =>
-        `<h2 id="${id}">${title}</h2>\n<ul class="list">\n${members.map(item).join("\n")}\n</ul>`
-      ).join("\n")
-    }
+${groups.map(section("h2")).join("\n")}
 <h2 id="symptoms">Failures by symptom</h2>
 ${
       Object.entries(FAILURE_KINDS).map(([kind, { about }]) => `<p>${kindBadge(kind as FailureKind)} ${about}</p>`)
         .join("\n")
     }
-<div class="symptoms after">${symptoms.map(symptomMarkup).join("\n")}</div>`,
-    search: symptoms.map(({ heading, id, keywords, stories }): SearchEntry => ({
-      kind: "symptom",
-      title: heading,
-      context: "Failures by symptom",
-      url: `${PATH}#${id}`,
-      keywords,
-      text: [...new Set(stories.map(({ subject }) => titleOf(subject)))].join(", "),
-    })),
+<div class="symptoms after">${symptoms.map(symptomMarkup).join("\n")}</div>
+${
+      advancedSection(
+        "Ports of public specifications, which test the checker against published state counts.",
+        all.filter(isAdvanced).map(section("h3")).join("\n"),
+      )
+    }`,
+    search: [
+      ...groups.map(({ id, members, title }): SearchEntry => ({
+        kind: "specification",
+        title,
+        context: "Specifications",
+        url: `${PATH}#${id}`,
+        keywords: GROUP_KEYWORDS[id] ?? [],
+        text: members.map(titleOf).join(", "),
+      })),
+      ...symptoms.map(({ heading, id, keywords, stories }): SearchEntry => ({
+        kind: "symptom",
+        title: heading,
+        context: "Failures by symptom",
+        url: `${PATH}#${id}`,
+        keywords,
+        text: [...new Set(stories.map(({ subject }) => titleOf(subject)))].join(", "),
+      })),
+    ],
   }
 }

@@ -20,7 +20,7 @@ ul { list-style: none; margin: 0; padding: 0 }
 button, input, select { font: inherit; color: inherit; background: var(--ground); border: 1px solid var(--line); border-radius: 6px; padding: .35rem .75rem }
 button { cursor: pointer } button:disabled { opacity: .45; cursor: default } button:hover:enabled { border-color: var(--ink) }
 :focus-visible { outline: 3px solid var(--link); outline-offset: 1px }
-#chosen { display: flex; flex-wrap: wrap; gap: .5rem; align-items: center; margin-bottom: 1rem; padding-bottom: 1rem; border-bottom: 1px solid var(--line) } #chosen label { margin-right: .5rem; white-space: nowrap } select { max-width: 100% } #verdict { max-height: 50vh; overflow: auto } #verdict:empty { display: none }
+#chosen { display: flex; flex-wrap: wrap; gap: .5rem; align-items: center; margin-bottom: 1rem; padding-bottom: 1rem; border-bottom: 1px solid var(--line) } #chosen label { margin-right: .5rem; white-space: nowrap } select { max-width: min(22rem, 100%) } #verdict { max-height: 50vh; overflow: auto } #verdict:empty { display: none }
 #find { display: flex; flex-wrap: wrap; gap: .5rem; align-items: center; margin-top: .75rem } #wanted { flex: 1 1 14rem; min-width: 0; font-family: ui-monospace, monospace; font-size: .9rem }
 #news p { margin: .75rem 0 0; padding: .5rem .75rem; border-left: 4px solid; background: var(--stone); overflow-wrap: anywhere; white-space: pre-wrap }
 .choice { display: block; width: 100%; margin-bottom: .5rem; text-align: left; overflow-wrap: anywhere } .choice.fault { border-left: 4px solid var(--bad) }
@@ -32,11 +32,12 @@ small { display: block; font-size: .85rem; color: var(--quiet); overflow-wrap: a
 #state th, #state td { text-align: left; vertical-align: top; padding: .15rem .4rem; border-bottom: 1px solid var(--line) } #state th { font-weight: 400; width: 1% } #state td { font-family: ui-monospace, monospace; overflow-wrap: anywhere }
 #state table:last-child th { white-space: nowrap } #state table:last-child wbr { display: none }
 #parts .changed { background: var(--now); font-weight: 650 }
-#summary { overflow-x: auto } #summary table { border-collapse: collapse; width: 100%; margin-bottom: .75rem; font-size: .9rem } #summary :is(th, td) { text-align: left; padding: .3rem .4rem; border-bottom: 1px solid var(--line) } #summary td { overflow-wrap: anywhere; min-width: 4rem } #summary [scope="col"] { color: var(--quiet) }
+#summary { overflow-x: auto } #summary table { border-collapse: collapse; width: 100%; margin-bottom: .75rem; font-size: .9rem } #summary :is(th, td) { text-align: left; padding: .3rem .4rem; border-bottom: 1px solid var(--line) } #summary td { overflow-wrap: break-word; max-width: 16rem } #summary [scope="col"] { color: var(--quiet) }
 #summary:empty + details > summary { display: none } #play { min-width: 4.75rem }
 .entries { display: flex; flex-wrap: wrap; gap: 2px; margin: 0; padding: 0; list-style: none } .entries li { padding: .1rem .4rem; border: 1px solid var(--lane); border-radius: 3px }
 #claims li { display: flex; gap: .75rem; align-items: baseline; padding: .15rem 0; border-bottom: 1px solid var(--line) } #claims span:first-child { flex: 0 0 5.25rem } #claims span + span { flex: 1; min-width: 0; overflow-wrap: anywhere }
 #claims button { padding: 0 .5rem; font-size: .85rem }
+@media (max-width: 30rem) { #claims li { display: grid; grid-template-columns: 5.25rem minmax(0, 1fr); gap: .15rem .5rem; padding: .35rem 0 } #claims button { grid-column: 2; justify-self: start; min-height: 24px } }
 #near svg { display: block; width: 100%; max-width: 34rem; background: var(--stone); border-radius: 6px } #near g { cursor: pointer }
 #near path { fill: none; stroke: var(--lane) } #near path.fault { stroke: var(--bad); stroke-dasharray: 4 3 } #near text { font-size: 11px; fill: var(--ink); paint-order: stroke; stroke: var(--stone); stroke-width: 3px }
 #near circle { fill: var(--ground); stroke: var(--ink); stroke-width: 1.5 } #near .here { fill: var(--now) } #near .last { stroke-width: 4 } #near .wrong { fill: var(--bad); stroke: var(--bad) }

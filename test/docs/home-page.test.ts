@@ -9,10 +9,12 @@ const readme = readFileSync("README.md", "utf8")
 describe("the home page", async () => {
   const subject = await subjectOf(SHOWN.suite, [SHOWN.configuration])
 
-  it("has the README's installation and first model, and a counterexample", () => {
-    const { body } = homePage([subject], readme)
-    expect(body).toMatch(/npm ci[^]*variables\([^]*\$ npx touchstone check/)
-    expect(body).toMatch(/class="says">c1 [^]*class="says">c2 /)
+  it("offers the three paths, with the table, a counterexample and the README's examples", () => {
+    const [, read, test, check] = homePage([subject], readme).body.split("<h2 ")
+    expect(read).toMatch(/^id="read"[^]*<td><a href="specifications\/commit-two-phase-commit.html">/)
+    expect(read).toMatch(/class="says">c1 [^]*class="says">c2 /)
+    expect(test).toMatch(/^id="test"[^]*touchstone init[^]*checkLock\([^]*\$ node my-lock/)
+    expect(check).toMatch(/^id="check"[^]*variables\([^]*\$ npx touchstone check/)
   })
 
   it("shares its diagram with the README; -u redraws that picture", async () => {
@@ -22,6 +24,6 @@ describe("the home page", async () => {
 
   it("fails to build without its diagram or its code", () => {
     expect(() => homePage([{ ...subject, checked: [] }], readme)).toThrow(`needs the counterexample of ${SHOWN.suite}/`)
-    expect(() => homePage([subject], "# Nothing")).toThrow("quotes a sh block of README.md, but there is none")
+    expect(() => homePage([subject], "# Nothing")).toThrow("quotes a sh project block of README.md, but there is none")
   })
 })

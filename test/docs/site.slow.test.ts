@@ -7,6 +7,8 @@ import { apiReference, ESSENTIALS } from "../../docs/generator/api-pages.ts"
 import { searcher, searchIndex } from "../../docs/generator/browser/search.ts"
 import { deadLinks } from "../../docs/generator/dead-links.ts"
 import { guidePages } from "../../docs/generator/guides.ts"
+import { navigation } from "../../docs/generator/navigation.ts"
+import { sitePage } from "../../docs/generator/site-page.ts"
 import { specificationIndex } from "../../docs/generator/specification-index.ts"
 import { searchEntries } from "../../docs/generator/specification-page.ts"
 import { readSubjects } from "../../docs/generator/subjects.ts"
@@ -68,6 +70,57 @@ describe("the search", () => {
     expect(search(query)[0]?.url).toBe(url)
   })
 
+  // These are phrased as a reader would, rather than as the pages do.
+  it.each([
+    ["pessimistic locking", "specifications/lock-pessimistic-lock.html"],
+    ["optimistic locking", "specifications/lock-optimistic-lock.html"],
+    ["distributed locking", "specifications/lock-pessimistic-lock.html"],
+    ["pesimistic lock", "specifications/lock-pessimistic-lock.html"],
+    ["fencing tokens", "specifications/lock-fenced-lease.html"],
+    ["select for update", "specifications/lock-database-lock.html"],
+    ["electing a leader", "specifications/lock-leader-election.html"],
+    ["two-phase commit protocol", "specifications/commit-two-phase-commit.html"],
+    ["2 phase commit", "specifications/commit-two-phase-commit.html"],
+    ["how does Paxos work", "specifications/consensus-single-decree-paxos.html"],
+    ["the Raft algorithm", "specifications/replication-raft-cluster.html"],
+    ["consensus algorithms", "specifications/index.html#consensus"],
+    ["round-robin load balancing", "specifications/balance-round-robin.html"],
+    ["random load balancer", "specifications/balance-uniform-random.html"],
+    ["consistent hashing", "specifications/balance-consistent-hashing.html"],
+    ["health checks", "specifications/balance-health-check.html"],
+    ["redundancy", "specifications/replication-redundant-workers.html"],
+    ["fail over", "specifications/replication-failover.html"],
+    ["service patterns", "specifications/index.html#service"],
+    ["compensating transactions", "specifications/service-saga.html"],
+    ["idempotent requests", "specifications/service-idempotency-key.html"],
+    ["retry storms", "specifications/service-retry-budget.html"],
+    ["circuit breakers", "specifications/service-circuit-breaker.html"],
+    ["how do I test my lock", "guides/conformance.html"],
+    ["race conditions", "guides/simulation.html"],
+    ["linearizable", "guides/linearizability.html"],
+    ["lineariza", "guides/linearizability.html"],
+    ["network partitions", "guides/systems.html"],
+    ["too many states", "guides/state-explosion.html"],
+    ["proving invariants", "guides/proofs.html"],
+    ["installing", "guides/installation.html"],
+    ["chaos testing", "guides/fault-injection.html"],
+  ])("for %s has %s among the first three", (query, url) => {
+    expect(search(query).slice(0, 3).map(({ url }) => url)).toContain(url)
+  })
+
+  it("ranks an advanced entry below its equal, but still finds it", () => {
+    const entry = { kind: "specification", title: "Paxos", context: "" } as const
+    const entries = [{ ...entry, url: "ported", isAdvanced: true, text: "a" }, { ...entry, url: "ours", text: "b" }]
+    for (const query of ["Paxos", "pax"]) {
+      expect(searcher(searchIndex(entries))(query).map(({ url }) => url)).toEqual(["ours", "ported"])
+    }
+  })
+
+  it("marks errors, experiments and ported specifications as advanced", () => {
+    const found = ["CheckpointFailed", "nemesis", "Peterson", "Paxos"].map((query) => search(query)[0].isAdvanced)
+    expect(found).toEqual([true, true, true, false])
+  })
+
   it.each(["", "   ", "the", "zzzzqqq", "(*"])("for %j gives nothing", (query) => {
     expect(search(query)).toEqual([])
   })
@@ -76,14 +129,15 @@ describe("the search", () => {
 describe("the API reference", () => {
   const index = api.pages.find(({ path }) => path === "api/touchstone.html")!
 
-  it("lists the twenty essential names first, then the categories, with errors last", () => {
+  it("lists the twenty essential names first, then the categories, with errors folded at the end", () => {
     expect(index.outline?.map(({ title }) => title)).toEqual([
       "Essentials",
       "Properties",
       "Models",
       "Checking",
-      "Errors",
+      "Advanced",
     ])
+    expect(index.body).toMatch(/<details id="advanced">[^]*<h3 id="errors">[^]*CheckpointFailed[^]*<\/details>$/)
     const names = Array.from(index.body.matchAll(/<li><a [^>]*><code>(\w+)/g), ([, name]) => name)
     expect(names.slice(0, 20)).toEqual(ESSENTIALS)
   })
@@ -93,6 +147,16 @@ describe("the API reference", () => {
     expect(body).toContain(`<h2 id="variables.always">`)
     expect(body).toContain(`See <a href="../api/touchstone.properties.html#variables.always">`)
     expect(deadLinks(new Map(api.pages.map(({ body, path }) => [path, body])))).toEqual([])
+  })
+
+  it("folds an advanced entry point, in the index and in the sidebar of other pages", () => {
+    const cluster = { ...touchstone, name: "touchstone/cluster", exports: [exported("joinCluster", "Clusters")] }
+    const { advancedLink, link, pages } = apiReference([cluster, touchstone])
+    expect(pages[0].body).toMatch(/Check a design<.*touchstone\.html[^]*<details id="advanced">[^]*touchstone-cluster/)
+    const sidebar = navigation({ Reference: [link], Advanced: [advancedLink] })
+    const isUnfolded = (path: string): boolean =>
+      sitePage(pages.find((page) => page.path === path)!, sidebar).includes("<details open><summary><b>Advanced")
+    expect(["api/touchstone.html", "api/touchstone-cluster.clusters.html"].map(isUnfolded)).toEqual([false, true])
   })
 
   it("is not built without an essential name", () => {

@@ -30,6 +30,8 @@ export interface Page {
   readonly resize: (width: number, height: number) => Promise<void>
   /** Emulates a light screen, a dark screen or print media. */
   readonly showAs: (medium: "light" | "dark" | "print") => Promise<void>
+  /** Emulates a reader who prefers reduced motion, until the next `showAs`. */
+  readonly reduceMotion: () => Promise<void>
   /** A PNG screenshot of the whole page, or only of the viewport. */
   readonly picture: (isWhole?: boolean) => Promise<Buffer>
 }
@@ -107,6 +109,10 @@ export const inBrowser = async <A>(use: (page: Page) => Promise<A>): Promise<A> 
         void await send("Emulation.setEmulatedMedia", {
           media: medium === "print" ? "print" : "screen",
           features: [{ name: "prefers-color-scheme", value: medium === "dark" ? "dark" : "light" }],
+        }),
+      reduceMotion: async () =>
+        void await send("Emulation.setEmulatedMedia", {
+          features: [{ name: "prefers-reduced-motion", value: "reduce" }],
         }),
       picture: async (isWhole = true) => {
         const { data } = await send("Page.captureScreenshot", { captureBeyondViewport: isWhole })

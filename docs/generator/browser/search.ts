@@ -37,6 +37,11 @@ const STOP_WORDS = new Set(
     .split(" "),
 )
 
+/** The stems of words that readers add to a name, as in "the Paxos algorithm" or "how does Raft work". */
+const FILLERS = new Set(["algorithm", "protocol", "work"])
+
+const NUMERALS: { readonly [digit: string]: string } = { 2: "two", 3: "three" }
+
 const wordsOf = (text: string): Array<string> => text.match(/[\p{L}\p{N}]+/gu) ?? []
 
 /** The stems of words, in lower case, so that "locking" finds "lock". */
@@ -44,6 +49,13 @@ const termsOf = (words: ReadonlyArray<string>): Array<string> =>
   words.filter((word) => !STOP_WORDS.has(word.toLowerCase())).map((word) => stemmer(word))
 
 const normal = (phrase: string): string => termsOf(wordsOf(phrase)).join(" ")
+
+/** The words of a query that say what is sought. A filler counts only if there is no other. */
+const essenceOf = (query: string): ReadonlyArray<string> => {
+  const words = wordsOf(query).map((word) => word.replace(/^[23]$/, (digit) => NUMERALS[digit]))
+  const essence = words.filter((word) => termsOf([word]).some((term) => !FILLERS.has(term)))
+  return essence.length > 0 ? essence : words
+}
 
 const OPTIONS: Options = {
   fields: ["title", "keywords", "context", "text"],
@@ -53,10 +65,14 @@ const OPTIONS: Options = {
   processTerm: (word) => [...new Set(termsOf([word, ...word.split(/(?<=[a-z])(?=[A-Z])/)]))],
 }
 
-/** Tried in order: all words; all words despite typos, or cut off beyond their stem; any of the words. */
+/** The share of a word's letters that may be wrong. */
+const TYPOS = 0.25
+
+/** Tried in order: all words, all words despite typos, and any of the words. */
 const LENIENCIES: ReadonlyArray<SearchOptions> = [
-  { combineWith: "AND" },
-  { combineWith: "AND", fuzzy: 0.25 },
+  // A long word that is still being typed may already be longer than its stem, so a prefix search misses it.
+  { combineWith: "AND", fuzzy: (term, at, terms) => at === terms.length - 1 && term.length > 8 && TYPOS },
+  { combineWith: "AND", fuzzy: TYPOS },
   { combineWith: "OR" },
 ]
 
@@ -78,16 +94,23 @@ export const searchIndex = (entries: ReadonlyArray<SearchEntry>): string => {
 export const searcher = (json: string): (query: string) => ReadonlyArray<SearchResult> => {
   const index = MiniSearch.loadJSON(json, OPTIONS)
   return (query) => {
-    const search = (leniency: SearchOptions) =>
-      index.search(query, {
+    const words = essenceOf(query)
+    const search = (text: string, leniency: SearchOptions) =>
+      index.search(text, {
         boost: { title: 5, keywords: 5, context: 0.5 },
         boostDocument: (_, __, stored) => weightOf(stored as SearchResult),
-        prefix: (_, at, words) => at === words.length - 1,
+        prefix: (_, at, terms) => at === terms.length - 1,
         processTerm: (word) => termsOf([word]),
         ...leniency,
       })
-    const matches = LENIENCIES.values().map(search).find(({ length }) => length > 0) ?? []
-    const wanted = normal(query)
+    const phrase = words.join(" ")
+    // "fail over" may mean "failover".
+    const compounds = words.length === 2 ? [words.join("")] : []
+    const matches = [
+      ...LENIENCIES.values().map((leniency) => search(phrase, leniency)).find(({ length }) => length > 0) ?? [],
+      ...compounds.flatMap((compound) => search(compound, { prefix: false })),
+    ]
+    const wanted = new Set([query, phrase, ...compounds].map(normal))
     const rank = (result: SearchResult): number => {
       const { isAdvanced, keywords = [], kind, title } = result
       // A word in camel case, typed exactly, can only mean the export.
@@ -95,7 +118,7 @@ export const searcher = (json: string): (query: string) => ReadonlyArray<SearchR
       // The names of exports are not stemmed: "fencing" does not mean `fenced`.
       const isNamed = kind === "api"
         ? !isAdvanced && wordsOf(title).join(" ").toLowerCase() === wordsOf(query).join(" ").toLowerCase()
-        : kind !== "detail" && [title, ...keywords].some((name) => normal(name) === wanted)
+        : kind !== "detail" && [title, ...keywords].some((name) => wanted.has(normal(name)))
       // Of `model` and `Model`, the spelling that was typed comes first.
       return isNamed ? weightOf(result) + (title === query.trim() && kind === "api" ? 0.75 : 0) : 0
     }

@@ -59,7 +59,9 @@ export const showSteps = ({ beginnings, claims, error, next }: Scene, take: (ste
   const group = (title: string, members: ReadonlyArray<Element>): ReadonlyArray<Element> =>
     members.length === 0 ? [] : [element("h3", {}, title), element("ul", {}, ...members)]
   const [expected, faults] = [choices(false), choices(true)]
-  const nothing = faults.length > 0 ? "Only faults are enabled." : "No step is enabled: this is a terminal state."
+  const nothing = faults.length > 0
+    ? "Only faults are enabled."
+    : "No step is enabled: this is a terminal state. Go back, or pick a step of the trace, to try another schedule."
   const hadFocus = part("next").contains(document.activeElement)
   part("next").replaceChildren(
     ...(error !== undefined

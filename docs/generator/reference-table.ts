@@ -1,0 +1,99 @@
+/**
+ * The table of the reference protocols, in the README and on the home page. Only the choice of protocols and of their
+ * main properties is written here. The cells come from the suites, the fuzzing plan, the proofs and the kits' guides.
+ *
+ * @module
+ */
+import { isDecidedByWalks } from "../../model-check/engine/walk/walk.ts"
+import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
+import type { Suite } from "../../model-check/suite-definition/suite.ts"
+import { suites } from "../../model-check/suites/index.ts"
+import { proofs } from "../../model-check/suites/proofs.ts"
+import { fuzzedModel, PLANS } from "../../test/fuzz/references.ts"
+import { kitOf } from "./kit-section.ts"
+import { counted } from "./markup.ts"
+import { modelOf } from "./subject.ts"
+
+/** A row: the protocol's suite, its label, and the properties that a reader would look for first. */
+export type Reference = readonly [suite: string, label: string, ...properties: ReadonlyArray<string>]
+
+const REFERENCES: ReadonlyArray<Reference> = [
+  ["commit/two-phase-commit", "Two-phase commit (2PC)", "agreement", "validity", "terminates"],
+  ["consensus/single-decree-paxos", "Paxos", "agreement", "validity", "decides"],
+  ["lock/optimistic-lock", "Optimistic lock", "noLostUpdate", "oneSucceeds"],
+  ["lock/pessimistic-lock", "Pessimistic lock", "exclusive", "becomesFree"],
+  ["balance/round-robin", "Round robin", "onlyHealthy", "evenly"],
+  ["balance/uniform-random", "Random balancing", "onlyHealthy", "asLikelyAsWeighted"],
+  ["replication/redundant-workers", "Redundant workers", "once", "inTheEnd"],
+  ["replication/failover", "Failover", "linearizable", "keepsAcknowledged"],
+  ["service/idempotency-key", "Idempotency key", "once", "ownResult"],
+  ["service/transactional-outbox", "Transactional outbox", "onlyCommitted", "once"],
+  ["service/saga", "Saga", "whole", "once", "ends"],
+  ["service/circuit-breaker", "Circuit breaker", "refusesWhileOpen", "closes"],
+  ["service/retry-budget", "Retry budget", "bounded", "callsEnd"],
+  ["service/deadline", "Deadline propagation", "notInVain"],
+]
+
+/** Where the table's links lead, which differs between the repository and the site. */
+export interface Urls {
+  readonly ofSuite: (name: string) => string
+  readonly ofGuide: (file: string) => string
+}
+
+const names = (properties: ReadonlyArray<string>): string => properties.map((name) => `\`${name}\``).join(", ")
+
+/** @throws unless each property holds in an exhaustive search, and a failing configuration shows that it can fail. */
+const checkedCell = ({ configurations, name }: Suite, properties: ReadonlyArray<string>): string => {
+  const explored = configurations.filter(({ expected }) => expected.verdict === "holds" && !isFuzzed(expected))
+  const violated = new Set(configurations.map(({ expected }) => expected.verdict === "violated" && expected.property))
+  for (const property of properties) {
+    if (!explored.some((one) => property in modelOf(one).properties && !one.expected.undecided?.includes(property))) {
+      throw new Error(`the reference table names ${property}, which no exhaustive configuration of ${name} checks`)
+    }
+    if (!violated.has(property)) {
+      throw new Error(`the reference table names ${property}, which no configuration of ${name} violates`)
+    }
+  }
+  return `${counted(explored.length, "configuration")}: ${names(properties)}`
+}
+
+const fuzzedCell = (suite: Suite, properties: ReadonlyArray<string>): string => {
+  const checked = fuzzedModel(suite).properties
+  const fuzzed = properties.filter((name) => name in checked && isDecidedByWalks(checked[name]))
+  const size = Object.entries(PLANS[suite.name].size)
+    .map(([name, value]) => `${Array.isArray(value) ? value.length : value} ${name}`)
+  return fuzzed.length === 0 ? "no" : `${size.join(", ")}: ${names(fuzzed)}`
+}
+
+const provedCell = (suite: Suite): string => {
+  const { statements = [] } = proofs.find(({ name }) => name === suite.name)?.summary() ?? {}
+  return names(statements.filter(({ kind }) => kind !== "lemma").map(({ name }) => name)) || "no"
+}
+
+const kitCell = (suite: Suite, { ofGuide }: Urls): string => {
+  const kit = kitOf(suite)
+  return kit === undefined ? "none" : `[\`${kit.name}\`](${ofGuide(kit.guide)}#${kit.anchor})`
+}
+
+/**
+ * The table, as Markdown.
+ *
+ * @throws if a row names a suite or a property for which there is no evidence.
+ */
+export const referenceTable = (urls: Urls, references = REFERENCES): string => {
+  const rows = references.map(([name, label, ...properties]) => {
+    const suite = suites.find((suite) => suite.name === name)
+    if (suite === undefined) throw new Error(`the reference table names ${name}, which is not a suite`)
+    const page = `[${label}](${urls.ofSuite(name)})`
+    return [
+      page,
+      checkedCell(suite, properties),
+      fuzzedCell(suite, properties),
+      provedCell(suite),
+      kitCell(suite, urls),
+    ]
+  })
+  const head = ["protocol", "model checked", "fuzzed with fast-check", "proved for any size", "kit for your code"]
+  const line = (cells: ReadonlyArray<string>): string => `| ${cells.join(" | ")} |`
+  return [line(head), `|${"---|".repeat(head.length)}`, ...rows.map(line)].join("\n")
+}

@@ -1,0 +1,48 @@
+import { existsSync, readFileSync } from "node:fs"
+import { describe, expect, it } from "vitest"
+import { type Reference, referenceTable, type Urls } from "../../docs/generator/reference-table.ts"
+import { proofs } from "../../model-check/suites/proofs.ts"
+
+const readme = readFileSync("README.md", "utf8")
+
+/** On the site, a link to a protocol's source leads to its page. */
+const IN_REPOSITORY: Urls = { ofSuite: (name) => `src/${name}.ts`, ofGuide: (file) => file }
+
+const cellsOf = (reference: Reference): ReadonlyArray<string> =>
+  referenceTable(IN_REPOSITORY, [reference]).split("\n")[2].slice(2, -2).split(" | ")
+
+describe("the README", () => {
+  it("has the current table of reference protocols; --update=all rewrites it", async () => {
+    const generated = /(?<=reference-table\.ts.*-->\n\n)(?:\|.*\n)+/
+    const table = referenceTable(IN_REPOSITORY)
+    expect(readme).toMatch(generated)
+    expect(Array.from(table.matchAll(/\]\(([^#)]+)/g), ([, file]) => file).filter((file) => !existsSync(file))).toEqual(
+      [],
+    )
+    await expect(readme.replace(generated, () => `${table}\n`)).toMatchFileSnapshot("../../README.md")
+  })
+
+  it("counts the suites that have proofs", () => {
+    expect([/Only (\w+) suites have proofs/.exec(readme)?.[1], proofs.length]).toEqual(["nine", 9])
+  })
+})
+
+describe("the table of reference protocols", () => {
+  it("claims fuzzing and proofs only for the properties that have them", () => {
+    const [, checked, fuzzed, proved, kit] = cellsOf(["commit/two-phase-commit", "2PC", "agreement", "terminates"])
+    expect(checked).toMatch(/^\d+ configurations: `agreement`, `terminates`$/)
+    expect(fuzzed).toBe("5 participants: `agreement`")
+    expect(proved).toBe("`agreement`, `validity`, `stability`, `truthful`")
+    expect(kit).toBe("[`assertAtomicCommit`](docs/conformance-clusters.md#atomic-commit)")
+    expect(cellsOf(["service/circuit-breaker", "Breaker", "closes"]).slice(2)).toEqual(["no", "no", "none"])
+  })
+
+  it.each<readonly [Reference, string]>([
+    [["commit/one-phase-commit", "1PC"], "commit/one-phase-commit, which is not a suite"],
+    [["commit/two-phase-commit", "2PC", "fast"], "fast, which no exhaustive configuration"],
+    [["commit/two-phase-commit", "2PC", "mayCommit"], "mayCommit, which no configuration of commit/two-phase-commit"],
+    [["lock/redlock", "Redlock"], "name a configuration of lock/redlock in test/fuzz/references.ts"],
+  ])("rejects the row %j", (reference, message) => {
+    expect(() => cellsOf(reference)).toThrow(message)
+  })
+})
