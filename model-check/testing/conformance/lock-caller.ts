@@ -52,6 +52,8 @@ export class LockCaller {
   #isSynchronous = false
   /** When the lease of its last grant began. */
   #since = 0
+  /** The number of faults before its last grant. */
+  #earlierFaults = 0
   /** The running critical section of `withLock`, and the outcome of that call. */
   #section: { readonly end: PromiseWithResolvers<void>; readonly outcome: Promise<Outcome<unknown>> } | undefined
 
@@ -184,12 +186,21 @@ export class LockCaller {
     const owner = this.#id
     const isShared = this.#isShared
     const since = this.#since = method === "tryAcquire" || monitor.wasDisturbed(owner, called) ? called : world.now
+    this.#earlierFaults = world.faults.length
     const issued = token && !isShared ? checkToken(token(handle)) : undefined
     monitor.grant({ owner, isShared, since, token: issued, hasSteppedDown: this.#hasSteppedDown }, advice)
     reach("success")
   }
 
-  readonly #hasSteppedDown = (): boolean => this.#isSynchronous && this.#client.isHeld!(this.#handle) === false
+  /**
+   * An asynchronous `isHeld` cannot be called within a rival's step. If a fault has hit its caller during this hold, it
+   * is assumed to have stepped down, and the monitor checks that assumption at its next call.
+   */
+  readonly #hasSteppedDown = (): boolean => {
+    const { detectsLoss, world } = this.#context
+    if (this.#isSynchronous) return this.#client.isHeld!(this.#handle) === false
+    return detectsLoss && world.faults.slice(this.#earlierFaults).some(({ target }) => target === this.#id)
+  }
 
   async #isHeld(): Promise<boolean> {
     const { call, isAlone, monitor, terms, world } = this.#context

@@ -30,7 +30,7 @@ export const electionScenario = (
   subject: AnyLockSubject,
   connector: StoreConnector,
   { maxDelay, milliseconds, permits }: LockTerms,
-  { isAbandoned, isPartitioned, resumesAtTakeover, scripts }: LockPlan,
+  { isAbandoned, isPartitioned, resumesAtTakeover, scripts, skipsProbe }: LockPlan,
 ): KitScenario<"contention" | "success"> =>
 async (world, reach) => {
   const { store } = await connector.open(world, () => subject.store())
@@ -78,6 +78,7 @@ async (world, reach) => {
   }
 
   addProbe(world, async (id) => {
+    if (skipsProbe) return
     if (candidates.keys().every((name) => hasCrashed(world, name))) campaign(id)
     // A leader that no longer renews its lease must not count.
     if (world.faults.length > 0) await sleep(maxDelay)

@@ -30,7 +30,7 @@ export interface Grant {
   /** When its lease began. */
   readonly since: number
   readonly token?: number | bigint | undefined
-  /** Whether the owner's `isHeld` returns `false` now. */
+  /** Whether the owner has given the lock up, as far as its `isHeld` can tell. */
   readonly hasSteppedDown?: () => boolean
 }
 

@@ -17,10 +17,13 @@ describe.each([...lockDesigns, ...optimisticLockDesigns, ...handlerDesigns])("$n
 })
 
 // A rival arrives between the step down and the next call of `isHeld` only with the full budget.
-it("does not blame a holder that has stepped down after a fault", async () => {
-  const { check } = lockDesigns.find(({ name }) => name === "a lock that steps down after a failed renewal")!
-  expect((await check(undefined)).verdict).toBe("passed")
-})
+it.each(["a synchronous", "an asynchronous"])(
+  "does not blame a holder with %s isHeld for stepping down",
+  async (kind) => {
+    const { check } = lockDesigns.find(({ name }) => name.startsWith(`a lock with ${kind} isHeld`))!
+    expect((await check(undefined)).verdict).toBe("passed")
+  },
+)
 
 describe("a store that keeps its data between executions", () => {
   it.each(["tryAcquire", "acquire"])("is named as the cause, with %s", async (method) => {

@@ -135,39 +135,42 @@ export const lockDesigns = [
         }),
       }, options),
   ),
-  family(
-    "a lock that steps down after a failed renewal",
-    { "deletes its key, and still believes in it": "mutualExclusion" },
-    (bug, options) =>
-      checkLock({
-        lease: LEASE,
-        renews: true,
-        detectsLoss: true,
-        store: () => new Documents<string>(),
-        client: (db) => ({
-          async tryAcquire() {
-            const lease = { owner: crypto.randomUUID(), until: Date.now() + LEASE }
-            if (!await db.put("lock", lease.owner, { at: 0, ttl: LEASE })) return false
-            let hasSteppedDown = false
-            const timer = setInterval(async (start = Date.now()) => {
-              if (await db.touch("lock", lease.owner, LEASE).catch(() => false)) {
-                if (!hasSteppedDown) lease.until = start + LEASE
-                return
-              }
-              hasSteppedDown = true
+  ...["a synchronous", "an asynchronous"].map((kind) =>
+    family(
+      `a lock with ${kind} isHeld that steps down after a failed renewal`,
+      { "deletes its key, and still believes in it": "mutualExclusion" },
+      (bug, options) =>
+        checkLock({
+          lease: LEASE,
+          renews: true,
+          detectsLoss: true,
+          store: () => new Documents<string>(),
+          client: (db) => ({
+            async tryAcquire() {
+              const lease = { owner: crypto.randomUUID(), until: Date.now() + LEASE }
+              if (!await db.put("lock", lease.owner, { at: 0, ttl: LEASE })) return false
+              let hasSteppedDown = false
+              const timer = setInterval(async (start = Date.now()) => {
+                if (await db.touch("lock", lease.owner, LEASE).catch(() => false)) {
+                  if (!hasSteppedDown) lease.until = start + LEASE
+                  return
+                }
+                hasSteppedDown = true
+                clearInterval(timer)
+                if (!bug) lease.until = 0
+                await db.delete("lock", lease.owner).catch(() => {})
+              }, LEASE / 5)
+              return { lease, timer }
+            },
+            isHeld: ({ lease }) =>
+              kind === "a synchronous" ? Date.now() < lease.until : Promise.resolve(Date.now() < lease.until),
+            release({ lease, timer }) {
               clearInterval(timer)
-              if (!bug) lease.until = 0
-              await db.delete("lock", lease.owner).catch(() => {})
-            }, LEASE / 5)
-            return { lease, timer }
-          },
-          isHeld: ({ lease }) => Date.now() < lease.until,
-          release({ lease, timer }) {
-            clearInterval(timer)
-            return db.delete("lock", lease.owner)
-          },
-        }),
-      }, options),
+              return db.delete("lock", lease.owner)
+            },
+          }),
+        }, options),
+    )
   ),
   family(
     "a TTL of four declared leases",
@@ -283,6 +286,32 @@ export const lockDesigns = [
         return { isHeld: () => Date.now() < until }
       },
     }, options)),
+  family(
+    "an election whose leader deletes its key after a failed renewal",
+    { "steps down only after the deletion": "mutualExclusion" },
+    (bug, options) =>
+      checkLock({
+        lease: LEASE,
+        store: () => new Documents<string>(),
+        client: (db) => {
+          let until = 0
+          const term = async (owner = crypto.randomUUID(), start = Date.now()): Promise<void> => {
+            if (!await db.put("leader", owner, { at: 0, ttl: LEASE }).catch(() => false)) return
+            do {
+              until = start + LEASE
+              await sleep(LEASE / 5)
+              start = Date.now()
+            } while (await db.touch("leader", owner, LEASE).catch(() => false))
+            if (!bug) until = 0
+            await db.delete("leader", owner).catch(() => {})
+            until = 0
+          }
+          const loop = (): unknown => term().then(() => sleep(LEASE / 5)).then(loop)
+          loop()
+          return { isHeld: () => Date.now() < until }
+        },
+      }, options),
+  ),
   family(
     "an election in Effect",
     { "counts its lease from the reply": "mutualExclusion" },
