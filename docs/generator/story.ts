@@ -14,7 +14,7 @@ import { playerMarkup, traceMarkup } from "../../model-check/report/diagram/spac
 import { type SpaceTime, spaceTimeOf } from "../../model-check/report/diagram/space-time.ts"
 import { escaped } from "../../model-check/report/text/markup.ts"
 import { pathText } from "../../model-check/report/trace/explorer-path.ts"
-import { fairnessLines, loopText } from "../../model-check/report/trace/lasso-text.ts"
+import { cycleText, fairnessLines } from "../../model-check/report/trace/lasso-text.ts"
 import type { Story } from "../../model-check/suite-definition/protocol-page.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import type { PropertyResult } from "../../model-check/touchstone.ts"
@@ -147,7 +147,7 @@ export const storyMarkup = (subject: Subject, checked: Checked, links: Links, is
     ...witness,
     parameters: showArguments(parameters),
   }))
-  const forever = loopText(result.trace)
+  const forever = cycleText(result.trace)
   const render = (words: string): string => inline(linked(words, links))
   const kind = kindOf(subject.suite?.page, configuration)
   const change = kind === "seeded" ? changeOf(subject, configuration, checked.model) : undefined
@@ -156,7 +156,7 @@ export const storyMarkup = (subject: Subject, checked: Checked, links: Links, is
     ...own === undefined && forever === undefined ? [`<p>${escaped(reasonOf(model, result) ?? "")}</p>`] : [],
     ...forever === undefined
       ? []
-      : [`<p>${escaped(forever.replace(/^then (.)/, (_, first: string) => first.toUpperCase()))}.</p>`],
+      : [`<p>${escaped(inWords(forever))}.</p>`],
     ...story.rule === undefined ? [] : [`<p><b>Broken rule:</b> ${render(story.rule)}</p>`],
     ...story.helps === undefined ? [] : [`<p><b>Mitigation:</b> ${render(story.helps)}</p>`],
     `<p class="quiet">${FAILURE_KINDS[kind].label}. ${FAILURE_KINDS[kind].about}</p>`,

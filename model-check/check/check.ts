@@ -21,11 +21,12 @@ import { growingIn } from "../report/diagnosis/growth.ts"
 import { CheckFailed, MemoryTooSmall, ProgressThrew } from "../report/outcome/check-failed.ts"
 import { ExitStatus } from "../report/outcome/exit-status.ts"
 import { Budget } from "./budget.ts"
-import { rulesOf, withRules } from "./checkpoint-rules.ts"
+import { withStoredRules } from "./checkpoint-rules.ts"
 import { withFewestFaults } from "./fewest-faults.ts"
 import { withObligations } from "./obligations.ts"
 import { type CheckOptions, validateOptions } from "./options.ts"
 import { OrderReview } from "./order-review.ts"
+import { planFollowUps, storedRulesIn } from "./plan.ts"
 import { usedMemory } from "./process-memory.ts"
 import { profiledSearch } from "./profiled-search.ts"
 import { modelForReplay } from "./replay-rules.ts"
@@ -120,9 +121,6 @@ const runSlice = (
         : Effect.catch(Effect.tryPromise(() => finished), ({ cause }) => failure(model, cause, () => search.report())),
   )
 
-/** Stop reasons after which the follow-up searches (fewest faults, obligations) are skipped. */
-const ABORT_REASONS: ReadonlySet<Stopped | undefined> = new Set(["max-seconds", "memory", "interrupted", "error"])
-
 /** Stop reasons that may indicate an infinite state space. */
 const LIMITS: ReadonlySet<Stopped | undefined> = new Set([
   "max-states",
@@ -137,6 +135,20 @@ const withGrowth = (model: AnyModel, search: Search): Report => {
   const found = search.report()
   const growing = LIMITS.has(found.stopped) ? growingIn(model, search.samples()) : []
   return growing.length === 0 ? found : { ...found, growing }
+}
+
+/** A search is large once it reaches either size. One with few states per level reaches the depth much sooner. */
+export const LARGE_SEARCH = { distinct: 2_000_000, depth: 5_000 }
+
+/** The reports of a running search. Once it is large, they list the variables that had kept growing until then. */
+const partialReports = (model: AnyModel, search: Search): () => Report => {
+  let growing: Report["growing"]
+  return () => {
+    const found = search.report()
+    const isLarge = found.distinct >= LARGE_SEARCH.distinct || found.depth >= LARGE_SEARCH.depth
+    if (isLarge) growing ??= growingIn(model, search.samples())
+    return growing?.length ? { ...found, growing } : found
+  }
 }
 
 /** Validates the `slice` option, and returns it in milliseconds. */
@@ -166,17 +178,20 @@ const runReview = Effect.fnUntraced(function*(model: AnyModel, review: Generator
   }
 })
 
-/** Returns a function that runs follow-up searches: the same strategy, on another model and with other limits. */
-const followUpSearch = (options: CheckOptions, budget: Budget) => {
-  const { checkpoint: _, cluster: __, onProgress: ___, threads: ____, ...same } = options
-  // These searches are small, and an obligation may be a liveness property, which symbolic search cannot decide.
-  const searchOptions: CheckOptions = same.search === "symbolic" ? { ...same, search: "bfs", expectedStates: 0 } : same
-  return (model: AnyModel, limits: CheckOptions = {}): Effect.Effect<Report> =>
-    Effect.catch(
-      runCheck(model, { ...searchOptions, ...limits, profile: false }, budget),
-      ({ report }) => Effect.succeed(report),
-    )
-}
+/** Runs the follow-ups that the plan chooses, and returns the final report. */
+const runFollowUps = Effect.fnUntraced(function*(
+  model: AnyModel,
+  { budget, options, search }: { readonly budget: Budget; readonly options: CheckOptions; readonly search: Search },
+  report: Report,
+): Effect.fn.Return<Report, CheckFailed> {
+  const { searches, viewAudit } = planFollowUps(model, options, report)
+  if (viewAudit !== undefined) yield* runViewAudit(model, report, viewAudit)
+  if (searches === undefined) return report
+  const again = (other: AnyModel, limits: CheckOptions = {}): Effect.Effect<Report> =>
+    Effect.catch(runCheck(other, { ...searches, ...limits }, budget), ({ report }) => Effect.succeed(report))
+  const shortest = yield* withFewestFaults(model, { report, faults: (property) => search.faults(property), again })
+  return yield* withObligations(model, shortest, again)
+})
 
 /**
  * Starts a check. `next` runs one time slice, yields to other fibers, and returns the report once the check is over.
@@ -197,12 +212,12 @@ export const startCheck = Effect.fnUntraced(function*(requested: AnyModel, optio
   const slice = yield* setUp(() => sliceOf(options))
   // With checkpoints every run must make progress, so the time to set up the search does not count.
   if (options.checkpoint === undefined) budget.resume()
-  const limited = { ...options, memory: memory - used }
-  const rules = yield* setUp(() => rulesOf(requested, limited))
-  const planned = yield* setUp(() => modelForReplay(requested, limited))
-  const model = yield* setUp(() => modelUnder(planned, rules))
+  const available = { ...options, memory: memory - used }
+  const limited = yield* setUp(() => withStoredRules(requested, available))
+  const planned = yield* setUp(() => modelForReplay(requested, available))
+  const model = yield* setUp(() => modelUnder(planned, storedRulesIn(limited)))
   const review = new OrderReview()
-  const search = yield* setUp(() => profiledSearch(planned, withRules(limited, rules), review.runPlan))
+  const search = yield* setUp(() => profiledSearch(planned, limited, review.runPlan))
   const next = Effect.gen(function*() {
     if (!(yield* runSlice(model, search, budget, slice))) {
       // A cluster keeps searching between slices.
@@ -213,35 +228,26 @@ export const startCheck = Effect.fnUntraced(function*(requested: AnyModel, optio
     budget.pause()
     const report = yield* runReview(model, review.run(model, withGrowth(model, search), options, budget))
     budget.pause()
-    // After a complete exploration the safety properties have verdicts, even if the liveness check was cut short.
-    const isExplored = report.stopped !== undefined && report.vacuous !== undefined
-    const isAborted = ABORT_REASONS.has(report.stopped)
-    if (model.numbers !== undefined && (isExplored || !isAborted)) {
-      yield* runViewAudit(model, report, isExplored ? { slice } : options)
-    }
-    if (isAborted) return report
-    const faults = (property: string) => search.faults(property)
-    const again = followUpSearch(options, budget)
-    const shortest = yield* withFewestFaults(model, { report, faults, again })
-    return yield* withObligations(model, shortest, again)
+    return yield* runFollowUps(model, { budget, options, search }, report)
   })
-  return { budget, next, search, end: Effect.sync(() => search.end()) }
+  return { budget, model, next, search, end: Effect.sync(() => search.end()) }
 })
 
 /** Explores a model, and calls `onProgress`: see {@link check}. */
 const runCheck = Effect.fnUntraced(function*(
-  model: AnyModel,
+  requested: AnyModel,
   options: CheckOptions,
   shared?: Budget,
 ): Effect.fn.Return<Report, CheckFailed> {
-  const { budget, end, next, search } = yield* startCheck(model, options, shared)
+  const { budget, end, model, next, search } = yield* startCheck(requested, options, shared)
+  const partialReport = partialReports(model, search)
   const all = Effect.gen(function*() {
     for (;;) {
       const report = yield* next
       if (report !== undefined) return report
       budget.resume()
       yield* Effect.try({
-        try: () => options.onProgress?.(search.progress(), () => search.report()),
+        try: () => options.onProgress?.(search.progress(), partialReport),
         catch: (cause) => {
           search.stop("error")
           return new CheckFailed({ reason: new ProgressThrew({ cause }), report: search.report() })

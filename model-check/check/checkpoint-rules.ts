@@ -130,12 +130,19 @@ export const rulesOf = (model: AnyModel, options: CheckOptions, audited = AUDITE
   return first === undefined || isAmbiguous ? SEARCHED_AGAIN : first
 }
 
+/**
+ * The options of a check, with the rules that it must follow. Finding these reads the checkpoint and audits it, which a
+ * plan must not do; so the plan takes them from its options.
+ *
+ * @throws a ModelError; CheckpointFailed.
+ */
+export const withStoredRules = (model: AnyModel, options: CheckOptions): CheckOptions =>
+  withRules(options, rulesOf(model, options))
+
 /** The rules of a check for its report, with a remark if they may not be those that the program expects. */
 export const rulesReport = (
-  model: AnyModel,
-  { checkpoint }: CheckOptions,
+  { model, on, rules }: Phase,
 ): { readonly applied: AppliedRules; readonly remarks: ReadonlyArray<Remark> } => {
-  const rules = checkpoint?.given?.[RULES]
   const applied = rulesIn(modelUnder(model, rules))
   if (rules === SEARCHED_AGAIN) {
     const text = "an earlier release wrote the checkpoint, and may have taken steps that this model does not take, " +
@@ -144,7 +151,7 @@ export const rulesReport = (
   }
   if (applied.release === undefined) return { applied, remarks: [] }
   const settings = `the settings of Touchstone ${applied.release}`
-  const text = checkpoint === undefined
+  const text = !on.has("checkpoint")
     ? `the replayed walk violates a property only with ${settings}; to check the current rules, fuzz again`
     : `the checkpoint has ${settings}, and so do these results; to check the current rules, use a new folder`
   return { applied, remarks: [{ kind: "model", text }] }

@@ -1,10 +1,13 @@
 /**
- * The search that a suite's configuration needs.
+ * The search that a suite's configuration needs, and the results that it can expect of that search.
  *
  * @module
  */
+import type { AnyModel } from "../../src/model/model.ts"
 import type { WalkOptions } from "../engine/walk/walk-search.ts"
+import { type Expected, withoutCounts } from "../suite-definition/expected.ts"
 import type { CheckOptions } from "./options.ts"
+import { uses } from "./plan.ts"
 
 /**
  * The options of `check` for a configuration with this expected result. A fuzzed configuration is too large to explore, so
@@ -26,4 +29,20 @@ export const optionsFor = (
   }
   const { exact: _, maxDepth: __, maxStates: ___, seed = 0, ...others } = requested
   return { ...fuzz, ...others, ...seed !== 0 && { seed }, search: "walk" }
+}
+
+/** Pinned counts are those of the default plan: with obsolete messages dropped, and with dead ones kept. */
+const changesCounts = (model: AnyModel, { verdict }: Expected, options: CheckOptions): boolean =>
+  (options.reduce === true && uses(model, options, "reduce")) ||
+  (verdict === "holds" && uses(model, {}, "obsolete", "full") && !uses(model, options, "obsolete", "full"))
+
+/** The part of a configuration's expected result that a check with these options must reproduce. */
+export const expectedUnder = (model: AnyModel, pinned: Expected, options: CheckOptions): Expected => {
+  const { search = "bfs" } = options
+  const expected = changesCounts(model, pinned, options) ? withoutCounts(pinned) : pinned
+  if (search === "bfs" || search === "symbolic") return expected
+  // Depth-first search guarantees neither the depth nor, unless it is iterative, shortest counterexamples.
+  if (expected.verdict === "violated") return search === "dfid" ? expected : withoutCounts(expected)
+  const { depth: _, ...counts } = expected
+  return counts
 }

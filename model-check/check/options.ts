@@ -217,6 +217,11 @@ const validateThreads = (threads: unknown): void => {
   }
 }
 
+/** The first option that the search strategy rejects, if there is one. */
+export const misplacedOption = (options: CheckOptions): keyof CheckOptions | undefined =>
+  (options.search === "walk" ? NON_WALK_OPTIONS : WALK_OPTIONS)
+    .find((option) => options[option] !== undefined && options[option] !== false)
+
 /**
  * Validates the options on their own. The plan rejects those that do not suit the model.
  *
@@ -228,9 +233,7 @@ export const validateOptions = (options: CheckOptions): void => {
   validateLimit("maxSeconds", maxSeconds)
   validateFlags(options, ["obsolete", "reduce", "profile"])
   validateFlags(options, ["exact", "symmetry", "keepGoing"], "warn")
-  const rejected = (search === "walk" ? NON_WALK_OPTIONS : WALK_OPTIONS).find((option) =>
-    options[option] !== undefined && options[option] !== false
-  )
+  const rejected = misplacedOption(options)
   if (rejected !== undefined) {
     const reason = search === "walk"
       ? `${rejected} does not apply to search: "walk"; ${rejected === "maxDepth" ? "use depth instead" : "remove it"}`

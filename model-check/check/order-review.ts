@@ -17,7 +17,7 @@ import { REVIEWED_STATES, REVIEWED_WALK_CALLS } from "../engine/thresholds.ts"
 import type { Budget } from "./budget.ts"
 import type { CheckOptions } from "./options.ts"
 import { searchOf } from "./phase-search.ts"
-import type { Phase } from "./plan.ts"
+import { localOptions, type Phase } from "./plan.ts"
 import { usedMemory } from "./process-memory.ts"
 import { runPlan } from "./run-plan.ts"
 
@@ -83,7 +83,7 @@ export class OrderReview {
 
   /** Repeats the search on one thread, and returns whether it got far enough. */
   *#repeat(model: AnyModel, options: CheckOptions, budget: Budget, until: Position): Generator<void, boolean> {
-    const { checkpoint: _, cluster: __, expectedStates: ___, threads: ____, ...same } = options
+    const { expectedStates: _, ...same } = localOptions(options)
     const isFuzzed = same.search === "walk"
     const isCapped = !isFuzzed && same.search !== "symbolic" && (same.maxStates ?? Infinity) > REVIEWED_STATES
     const { size: reductions } = this.#varying

@@ -5,7 +5,7 @@
  */
 import { LIVENESS_FORMAT, type OpenFolder, openFolder, safetyFolderIn } from "../engine/checkpoint/checkpoint-folder.ts"
 import { ResumableSearch } from "../engine/checkpoint/resumable-search.ts"
-import { modelUnder, RULES } from "../engine/checkpoint/stored-rules.ts"
+import { modelUnder } from "../engine/checkpoint/stored-rules.ts"
 import { ClusterSearch } from "../engine/cluster/cluster-search.ts"
 import { DeadMessageSearch } from "../engine/explore/dead-message-search.ts"
 import { DeepeningSearch } from "../engine/explore/deepening-search.ts"
@@ -32,8 +32,7 @@ export const SINGLE_THREAD: ThreadOptions = { count: 1, module: "" }
  * @throws a ModelError; CheckpointFailed.
  */
 export const searchOf = (phase: Phase, requested: CheckOptions, onAudited?: () => void): Search => {
-  const { name, off, on, strategy } = phase
-  const rules = requested.checkpoint?.given?.[RULES]
+  const { name, off, on, rules, strategy } = phase
   const model = modelUnder(phase.model, rules)
   const resolved = { ...engineOptions(requested), ...(off.has("symmetry") && { symmetry: false }) }
   if (strategy === "walk") return new WalkSearch(model, requested)

@@ -1,16 +1,19 @@
 /**
- * The plan of a check: the one place that decides which features its searches use.
+ * The plan of a check: the one place that decides which searches run, with which features and rules.
  *
  * @module
  */
+import { Option, Struct } from "effect"
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { AnyModel, Property } from "../../src/model/model.ts"
 import { isLiveness } from "../../src/model/properties/liveness.ts"
 import { systemPartsOf } from "../../src/model/system-parts.ts"
+import { RULES as STORED_RULES } from "../engine/checkpoint/stored-rules.ts"
 import { deadMessageObstacle } from "../engine/explore/dead-message-search.ts"
 import type { Obstacle } from "../engine/explore/fallback.ts"
 import { safetyModel } from "../engine/explore/safety-model.ts"
 import { symmetricGroups } from "../engine/reduce/symmetry.ts"
+import type { Report, Stopped } from "../engine/report.ts"
 import { type Feature, FEATURES, type Reason, RULES, type Trait } from "./features.ts"
 import type { CheckOptions } from "./options.ts"
 
@@ -20,6 +23,8 @@ export interface Phase {
   /** The model, with the properties that this phase checks. */
   readonly model: AnyModel
   readonly strategy: NonNullable<CheckOptions["search"]>
+  /** The value of {@link storedRulesIn}. */
+  readonly rules: string | undefined
   readonly on: ReadonlySet<Feature>
   readonly off: ReadonlyMap<Feature, Reason>
 }
@@ -64,6 +69,9 @@ const MODEL_OBSTACLES: { readonly [feature in Feature]?: (model: AnyModel) => st
   reduce: deadMessageObstacle,
 }
 
+/** The shipped rules that the checkpoint of a check records, if it has one: see `withStoredRules`. */
+export const storedRulesIn = ({ checkpoint }: CheckOptions): string | undefined => checkpoint?.given?.[STORED_RULES]
+
 const phaseOf = (
   name: Phase["name"],
   model: AnyModel,
@@ -90,7 +98,7 @@ const phaseOf = (
     off.set(feature, reason)
   }
   const on = new Set(FEATURES.filter((feature) => traits.has(feature)))
-  return { name, model, strategy: options.search ?? "bfs", on, off }
+  return { name, model, strategy: options.search ?? "bfs", rules: storedRulesIn(options), on, off }
 }
 
 /** The phase without the liveness properties, and without those that prevent the removal of dead messages. */
@@ -120,4 +128,45 @@ export const plan = (model: AnyModel, options: CheckOptions, obstacles: Readonly
   const safety = safetyPhase(model, options, obstacles)
   const isUseful = Object.keys(safety.model.properties).length > 0 && !safety.on.isSubsetOf(full.on)
   return isUseful ? { full, safety } : { full }
+}
+
+/** Whether some phase of a check has a feature. It has none if its options cannot be planned, since it then fails. */
+export const uses = (model: AnyModel, options: CheckOptions, feature: Feature, phase?: "full"): boolean =>
+  Option.exists(
+    Option.liftThrowable(plan)(model, options),
+    ({ full, safety }) => full.on.has(feature) || (phase === undefined && safety?.on.has(feature) === true),
+  )
+
+/** The work that follows the phases of a plan. */
+export interface FollowUps {
+  /** The options of the audit of the model's view, if that is due. */
+  readonly viewAudit?: CheckOptions
+  /** The options of the searches for fewer faults and for the model's obligations, if these are due. */
+  readonly searches?: CheckOptions
+}
+
+/** The stop reasons that leave no budget for further searches. */
+const ABORTS: ReadonlySet<Stopped | undefined> = new Set(["max-seconds", "memory", "interrupted", "error"])
+
+/** The options of a search that repeats a part of a check in this thread, and stores nothing. */
+export const localOptions = (options: CheckOptions): CheckOptions =>
+  Struct.omit(options, ["checkpoint", "cluster", "threads", "onProgress"])
+
+/** Plans the follow-ups of a check whose phases have ended with this report. */
+export const planFollowUps = (model: AnyModel, options: CheckOptions, { stopped, vacuous }: Report): FollowUps => {
+  const isAborted = ABORTS.has(stopped)
+  // After a complete exploration the safety properties have verdicts, even if the liveness check was cut short. These
+  // verdicts depend on the view, so not even a signal may skip its audit.
+  const isExplored = stopped !== undefined && vacuous !== undefined
+  const auditsView = model.numbers !== undefined && (isExplored || !isAborted)
+  const searches: CheckOptions = {
+    ...localOptions(options),
+    profile: false,
+    // These searches are small, and an obligation may be a liveness property, which symbolic search cannot decide.
+    ...options.search === "symbolic" && { search: "bfs", expectedStates: 0 },
+  }
+  return {
+    ...auditsView && { viewAudit: isExplored ? Struct.omit(options, ["signal"]) : options },
+    ...!isAborted && { searches },
+  }
 }

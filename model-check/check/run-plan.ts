@@ -54,7 +54,7 @@ export const runPlan = (model: AnyModel, options: CheckOptions, create = searchO
   const obstacles: Array<Obstacle> = []
   let phases = plan(model, options)
   let full = create(phases.full, options)
-  const rules = rulesReport(model, options)
+  const rules = rulesReport(phases.full)
   let isFullOver = false
   /** The full phase, if it searches for fair cycles. It then has no feature that a new plan could take away. */
   const liveness = hasLiveness(model) && "nextCheck" in full ? full as LivenessSearch : undefined

@@ -121,6 +121,8 @@ export interface Growing {
   readonly to: number
   /** The kind of element that accounts for most of the growth, if any does. */
   readonly mostly?: string
+  /** If it gains copies of one element: the most copies at the deepest level. */
+  readonly copies?: number
 }
 
 /**
@@ -292,7 +294,7 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   readonly peakMemoryBytes: number
   /** An upper bound on the probability that a fingerprint collision hid a state; 0 in exact mode. */
   readonly collisionProbability: number
-  /** If a limit ended the search: the variables that grow with depth, if any. */
+  /** If a limit ended the search, or a large one is still running: the variables that grow with depth, if any. */
   readonly growing?: ReadonlyArray<Growing>
   /** With the option `profile`: the functions that the search called, the costliest first. */
   readonly profile?: ReadonlyArray<FunctionProfile>

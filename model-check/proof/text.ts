@@ -24,21 +24,27 @@ const sourceLines = (source: SourceLine | undefined): Lines => {
   return [`${near.startsWith("..") || isAbsolute(near) ? source.file : near}:${source.line}`, `  ${source.text}`]
 }
 
+/** The messages and timers of a state, which a step may remove. */
+const pendingRows = ({ messages, timers }: Snapshot): Lines => [
+  ...messages.map(({ from, message, to }) => `message ${from} → ${to}: ${showValue(message)}`),
+  ...timers.map(({ process, timer }) => `timer of ${process}: ${timer}`),
+]
+
 /** A state as labelled rows, so that two states can be compared row by row. */
-const rowsOf = ({ clocks, ghosts, messages, state, timers }: Snapshot, isWhole: boolean): Lines => [
-  ...Object.entries(state).flatMap(([process, own]) => {
+const rowsOf = (snapshot: Snapshot, isWhole: boolean): Lines => [
+  ...Object.entries(snapshot.state).flatMap(([process, own]) => {
+    const { clocks, ghosts } = snapshot
     const fields = Object.entries({ ...own, ...ghosts[process], ...(process in clocks && { now: clocks[process] }) })
     return isWhole
       ? [`${process}: ${fields.map(([name, value]) => `${name} = ${showValue(value)}`).join(", ")}`]
       : fields.map(([name, value]) => `${process}: ${name} = ${showValue(value)}`)
   }),
-  ...messages.map(({ from, message, to }) => `message ${from} → ${to}: ${showValue(message)}`),
-  ...timers.map(({ process, timer }) => `timer of ${process}: ${timer}`),
+  ...pendingRows(snapshot),
 ]
 
 const changeLines = (before: Snapshot, after: Snapshot): Lines => {
   const [old, now] = [rowsOf(before, false), rowsOf(after, false)]
-  const gone = old.filter((row) => /^(message|timer of) /.test(row) && !now.includes(row))
+  const gone = pendingRows(before).filter((row) => !now.includes(row))
   const changes = [...now.filter((row) => !old.includes(row)), ...gone.map((row) => `no ${row}`)]
   return changes.length === 0 ? ["nothing"] : changes
 }

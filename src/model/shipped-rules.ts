@@ -111,14 +111,6 @@ export const describeRules = ({ release, rules = [] }: AppliedRules): ReadonlyAr
       : `${subject}: ${options}`
   })
 
-/** Advice for a search that has ended at a limit: at most one line, with the costly rules that are on. */
-export const describeCostlyRules = ({ rules = [] }: AppliedRules): ReadonlyArray<string> => {
-  const options = [...new Set(rules.flatMap(({ costly = [] }) => costly))].map((option) => `${option}: false`)
-  return options.length === 0
-    ? []
-    : [`some deployed rules can multiply the states; to check without them, pass ${options.join(", ")}`]
-}
-
 /** A line for each correction. */
 export const describeCorrections = ({ corrections = [] }: AppliedRules): ReadonlyArray<string> =>
   corrections.map(({ after, description, of }) => `${of} was corrected after Touchstone ${after}: ${description}`)

@@ -51,7 +51,7 @@ describe("a liveness violation", () => {
 
   it("names fair if no action is fair, and following the advice removes the violation", () => {
     expect(text({ switchOn }, true)).toContain(
-      "then the behaviour stutters forever: no action is fair; if one must eventually be taken, wrap it in fair(…)",
+      "then the behaviour stutters forever: no action is fair\n    switchOn is enabled but optional; if it must",
     )
     expect(text({ switchOn: fair(switchOn, "weak") }, true)).toContain("holds      shines")
   })

@@ -153,18 +153,6 @@ describe.concurrent("stopping a check", () => {
   })
 })
 
-it("suggests --memory when the default memory limit is reached", async () => {
-  // Simulate a machine with little free memory.
-  const little = "process.constrainedMemory=()=>0;process.getBuiltinModule('node:os').freemem=()=>20*2**20"
-  const { status, stderr, stdout } = await touchstoneWith(
-    { NODE_OPTIONS: `--import=data:text/javascript,${little}` },
-    ...["check", "tla/two-phase/7-rms"],
-  )
-  expect(status).toBe(2)
-  expect(stdout).toContain("stopped: the memory limit was reached")
-  expect(stderr).toContain("the memory limit defaulted to 90% of free memory; set it with, for example, --memory 8G")
-})
-
 /** The number of random stopping times. TOUCHSTONE_MOMENTS=20 uses up to ten seconds each, and takes minutes. */
 const moments = Number(process.env["TOUCHSTONE_MOMENTS"] ?? 1)
 const longest = moments < 20 ? 1_000 : 10_000

@@ -7,13 +7,12 @@ import { Console, Effect } from "effect"
 import { parentPort, workerData } from "node:worker_threads"
 import type { CheckOptions } from "../../check/check.ts"
 import type { PropertyResult, Report } from "../../engine/report.ts"
-import { bottleneckAdvice } from "../../report/diagnosis/profile.ts"
+import { type Hint, hintText } from "../../report/diagnosis/hint.ts"
 import { ExitStatus } from "../../report/outcome/exit-status.ts"
 import { type Outcome, statusOf } from "../../report/outcome/judgement.ts"
 import { type RenderedProperty, type Renderer, renderOutcome, renderProperty } from "../../report/outcome/rendered.ts"
 import { errorText } from "../../report/reporters/outcome-text.ts"
 import { nameOf } from "../../report/text/configuration.ts"
-import { count } from "../../report/text/count.ts"
 import { legible } from "../../report/text/string.ts"
 import { withShown } from "../../report/trace/expression.ts"
 import type { Expressions } from "../../suite-definition/expressions.ts"
@@ -101,9 +100,6 @@ export const console: Console.Console = Object.assign(Object.create(globalThis.c
 /** Records the running model function in shared memory, so that the supervisor can name it if it hangs. */
 const onCall = logging(assignment?.calls ?? callLog())
 
-/** The number of states from which a search counts as large. */
-const LARGE = 2_000_000
-
 /** Publishes the progress and outcome of one check. */
 export class Publisher {
   readonly #renderer: Renderer<unknown, unknown>
@@ -111,8 +107,7 @@ export class Publisher {
   /** Rendered properties, by the trace that decides them. */
   readonly #rendered = new WeakMap<object, RenderedProperty<unknown, unknown>>()
   readonly #published = new WeakSet<object>()
-  #hasAdvised = false
-  #adviceIfLarge: string | undefined
+  readonly #hinted = new Set<Hint["kind"]>()
 
   /** @param expressions - the expressions to show at each step of a trace. */
   constructor(
@@ -127,9 +122,18 @@ export class Publisher {
     }
   }
 
-  /** The callbacks to pass to `check`. */
-  get options(): Pick<CheckOptions, "onProgress" | "onCall"> {
-    return { onCall, onProgress: (_, report) => this.#publishProgress(report) }
+  /**
+   * The callbacks to pass to `check`.
+   *
+   * @param hintsFor - the hints for a partial report. Each kind is printed once.
+   */
+  callbacks(hintsFor: (report: Report) => ReadonlyArray<Hint>): Pick<CheckOptions, "onProgress" | "onCall"> {
+    const onProgress = (_: unknown, partial: () => Report): void => {
+      const report = partial()
+      for (const hint of hintsFor(report)) this.#printOnce(hint)
+      this.#publishProgress(report)
+    }
+    return { onCall, onProgress }
   }
 
   /** Announces the start of the check, with the report to use if the worker publishes nothing more. */
@@ -137,29 +141,20 @@ export class Publisher {
     publish({ _tag: "CheckStarted", outcome: this.#render({ ...this.#about, report }) })
   }
 
-  /** Prints a line of advice if the search becomes large. */
-  adviseIfLarge(advice: string): void {
-    this.#adviceIfLarge = advice
-  }
-
-  /** Publishes the final outcome, with advice in case it is incomplete. */
-  checked(outcome: Outcome, lackedMemory: boolean, advice: ReadonlyArray<string>): void {
+  /** Publishes the final outcome, with hints in case it is incomplete. */
+  checked(outcome: Outcome, lackedMemory: boolean, hints: ReadonlyArray<Hint>): void {
     const error = statusOf(outcome) === ExitStatus.notCarriedOut
-      ? [errorText(outcome), ...advice].join("\n  ")
+      ? [errorText(outcome), ...hints.map(hintText)].join("\n  ")
       : undefined
     publish({ _tag: "Checked", outcome: this.#render(outcome), error, lackedMemory })
   }
 
-  #publishProgress(report: () => Report): void {
-    const { properties, ...rest } = report()
-    if (rest.bottleneck !== undefined && !this.#hasAdvised) {
-      this.#hasAdvised = true
-      console.error(`touchstone: ${nameOf(this.#about)}: ${bottleneckAdvice(rest.bottleneck, count)}`)
-    }
-    if (this.#adviceIfLarge !== undefined && rest.distinct >= LARGE) {
-      console.error(`touchstone: ${nameOf(this.#about)}: ${this.#adviceIfLarge}`)
-      this.#adviceIfLarge = undefined
-    }
+  #printOnce(hint: Hint): void {
+    if (!this.#hinted.has(hint.kind)) console.error(`touchstone: ${nameOf(this.#about)}: ${hintText(hint)}`)
+    this.#hinted.add(hint.kind)
+  }
+
+  #publishProgress({ properties, ...rest }: Report): void {
     const rendered = this.#renderer.texts?.(rest) ?? rest
     publish({
       _tag: "Found",

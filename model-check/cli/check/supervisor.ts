@@ -8,6 +8,7 @@
  */
 import { writeFile } from "node:fs/promises"
 import { styleText } from "node:util"
+import { hintText } from "../../report/diagnosis/hint.ts"
 import { unreachableText, untested } from "../../report/outcome/coverage-gaps.ts"
 import { ExitStatus } from "../../report/outcome/exit-status.ts"
 import { isAsExpected, statusOf } from "../../report/outcome/judgement.ts"
@@ -39,11 +40,6 @@ const [DEFAULT_WIDTH, REDIRECTED_WIDTH] = [80, 100]
 
 /** The maximum number of terminal lines that one line of a trace may wrap to. */
 const MAX_WRAPPED_LINES = 3
-
-/** The hint printed when the default memory limit is reached. */
-const DEFAULT_MEMORY_HINT =
-  "touchstone: the memory limit defaulted to 90% of free memory; set it with, for example, --memory 8G. " +
-  "The JavaScript heap has its own limit, in MiB: NODE_OPTIONS=--max-old-space-size=8000\n"
 
 /** The output options until the command line is parsed. */
 const PLAIN: OutputOptions = { reporter: "text", verbose: false, full: false, watch: false }
@@ -101,7 +97,9 @@ class Supervisor {
     this.#live?.clear()
     process.off("SIGINT", interrupt).off("SIGTERM", interrupt)
     const isFull = this.outcomes.some(({ report }) => report.stopped === "memory")
-    if (isFull && pool.settings?.hasMemoryLimit === false) this.#write("stderr", DEFAULT_MEMORY_HINT)
+    if (isFull && pool.settings?.hasMemoryLimit === false) {
+      this.#write("stderr", `touchstone: ${hintText({ kind: "memory" })}\n`)
+    }
     const whole = this.#wholeSuites()
     const ofSuites = new Map(whole.map(({ reports, suite }) => [suite.name, untested(suite, reports, suite.isPart)]))
     const gaps = [...ofSuites].flatMap(([name, own]) => own.map((gap) => `${name}: ${gap}`))

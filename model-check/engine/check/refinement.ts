@@ -81,6 +81,9 @@ interface Mapped {
   abstract: Int32Array
 }
 
+/** The name of the function that maps one abstract variable of a refinement. */
+export const mappingName = (property: string, variable: string): string => `${property} of ${variable}`
+
 /** Checks one refinement. */
 export class Refinement implements OutcomeImageSource {
   readonly property: string
@@ -232,7 +235,7 @@ export class Refinement implements OutcomeImageSource {
   #part(layout: Layout, slot: Slot, index: number, mapping: Refines["mapping"]): Part {
     const path = slot.place === undefined ? slot.path : slot.path.slice(0, -1)
     const [variable, ...keys] = path as readonly [string, ...ReadonlyArray<string | number>]
-    const callee: ModelCall = { kind: "mapping", name: `${this.property} of ${slot.name}`, parameters: {} }
+    const callee: ModelCall = { kind: "mapping", name: mappingName(this.property, slot.name), parameters: {} }
     const map = mapping[variable] as (state: object) => unknown
     const writes: Part["writes"] = []
     const numbers = new Map<string, number>()

@@ -12,6 +12,7 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import type { Dependence, Messaging } from "../../../src/model/reduction/messaging.ts"
 import { isOrderIndependent, orderIndependent } from "../../../src/model/reduction/order-independent.ts"
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
+import { mappingName } from "../check/refinement.ts"
 import { HandlerCache } from "../memo/handler-cache.ts"
 import { LocalGraphs } from "../reduce/dead-messages/local-graphs.ts"
 import { MessageIndex } from "../reduce/dead-messages/message-index.ts"
@@ -172,7 +173,9 @@ export class DeadMessageSearch implements Search {
 
   #propertyOf({ kind, name }: Pick<ModelCall, "kind" | "name">): string | undefined {
     if (kind === "property") return this.#stutters.get(name) ?? name
-    return Object.keys(this.#model.properties).find((one) => kind === "mapping" && name.startsWith(`${one} of `))
+    return Object.keys(this.#model.properties).find((one) =>
+      kind === "mapping" && name.startsWith(mappingName(one, ""))
+    )
   }
 
   /** Runs the round for a slice, and returns whether it is over. */

@@ -19,6 +19,7 @@ import { callbackCoverage } from "../step/callback-coverage.ts"
 import { caughtIn } from "../step/caught-errors.ts"
 import { evaluator } from "../step/evaluator.ts"
 
+/** Checkpoints store warnings among the milestones, so this prefix is fixed. */
 const WARNING = "warning: "
 
 const withWarnings = (model: AnyModel, milestones: ReadonlySet<string>): ReadonlySet<string> =>
@@ -30,12 +31,15 @@ export const remarksOn = (
   milestones: ReadonlySet<string>,
   own: ReadonlyArray<Remark> = [],
 ): Pick<Report, "assumptions" | "caught" | "remarks" | "typedRemarks"> => {
-  const warnings = [...withWarnings(model, milestones)].filter((text) => text.startsWith(WARNING)).toSorted()
+  const warnings = [...withWarnings(model, milestones)].filter((milestone) => milestone.startsWith(WARNING)).toSorted()
+    .map((milestone) => `warning: ${milestone.slice(WARNING.length)}`)
   const triggered = (model.remarks ?? []).filter((remark) => milestones.has(remark))
-  const remarks = [...triggered, ...warnings].map((text): Remark => {
-    const index = systemPartsOf(model).obligations?.findIndex(({ assumed }) => assumed === text) ?? -1
-    return index < 0 ? { kind: "model", text } : { kind: "obligation", text, index }
-  })
+  const { obligations = [] } = systemPartsOf(model)
+  const remarks = [
+    ...[...triggered, ...warnings].map((text): Remark => ({ kind: "model", text })),
+    // A definition also lists each obligation as a plain remark, which this one replaces.
+    ...obligations.map(({ assumed }, index): Remark => ({ kind: "obligation", text: assumed, index })),
+  ]
   const assumptions = assumptionsOf(model)
   return {
     ...remarkFields([...own, ...remarks, ...caughtIn(milestones).map(caughtRemark)]),

@@ -69,6 +69,12 @@ const STYLE = withColours(`
   text.place { fill: var(--quiet); font-size: 9px; font-weight: 400 }
   .cross { stroke: var(--bad); stroke-width: 2.5; stroke-linecap: round }`)
 
+/** The operations that the time line of a verdict shows. */
+const drawnOperations = <Operation, Result>(
+  operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
+  verdict: HistoryVerdict<Operation, Result>,
+) => shownOf(verdict.verdict === "inconsistent" ? verdict.operations ?? operations : operations, marksOf(verdict))
+
 /**
  * Draws a history as an SVG timeline, with one lane per process and one bar per operation, from invocation to response.
  *
@@ -97,7 +103,7 @@ export const timeLine = <Operation, Result>(
   verdict: HistoryVerdict<Operation, Result>,
 ): string => {
   const marks = marksOf(verdict)
-  const shown = shownOf(verdict.verdict === "inconsistent" ? verdict.operations ?? operations : operations, marks)
+  const shown = drawnOperations(operations, verdict)
   const processes = [...new Set(shown.map(({ process }) => process))]
     .toSorted((one, other) => one.localeCompare(other, "en", { numeric: true }))
   const names = processes.map((process) => truncate(process, 24))
@@ -197,7 +203,7 @@ export const timeLinePage = <Operation, Result>(
 ): string => {
   const isWrong = verdict.verdict === "inconsistent"
   const picture = timeLine(operations, verdict)
-  const left = operations.length - picture.split("<title>").length + 1
+  const left = operations.length - drawnOperations(operations, verdict).length
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

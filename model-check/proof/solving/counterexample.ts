@@ -14,7 +14,7 @@ import { decodeSnapshot } from "../checking/interpretation.ts"
 import { advance, initialSnapshot } from "../checking/snapshot.ts"
 import { loaderOf } from "../checking/tables.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
-import { Failure } from "../symbolic/paths.ts"
+import { Failure, Thrown } from "../symbolic/paths.ts"
 import { HIDDEN } from "../symbolic/template.ts"
 import { withExamples } from "../translation/focus.ts"
 import type { Path } from "../translation/transition.ts"
@@ -70,7 +70,7 @@ const confirm = (
   const after = orNothing(() => advance(instance, before, occurrence))
   if (goal !== undefined && after === undefined) return undefined
   // Untracked values allow paths that the real ones do not take.
-  if (goal === undefined && after !== undefined && path?.failure?.message.startsWith("it throws")) return undefined
+  if (goal === undefined && after !== undefined && path?.failure instanceof Thrown) return undefined
   // This also confirms that the event is enabled. It throws if the real handler disagrees with its formulas.
   const pathTo = (result: Snapshot): Path => agreement.checkStep(before, occurrence, result)[1]
   // The result of a failing path may have no encoding.

@@ -148,6 +148,9 @@ export class Failure extends Error {
   place: Place | undefined = placeIn(this)
 }
 
+/** The failure of a path on which the code throws. */
+export class Thrown extends Failure {}
+
 /** Ends this path. The proof must then show that no state which satisfies the lemmas takes it. */
 export const fail = (reason: string): never => {
   throw new Failure(reason)
@@ -169,7 +172,7 @@ export const attempt = <A>(body: () => A): A | Failure => {
   } catch (error) {
     if (error instanceof Failure) return error
     if (!(error instanceof TypeError || error instanceof ReferenceError || error instanceof RangeError)) throw error
-    return Object.assign(new Failure(`it throws ${String(error)}`), { place: placeIn(error) })
+    return Object.assign(new Thrown(`it throws ${String(error)}`), { place: placeIn(error) })
   }
 }
 

@@ -17,7 +17,7 @@ import { type Body, countUp, type Exit, loopOver, type LoopVariable } from "./lo
 import { currentTracking } from "./nondeterminism.ts"
 import { isRecord, objectLiteral, propertyOf, singleton, without } from "./object.ts"
 import { operate } from "./operators.ts"
-import { assign, countIteration, decided, fail, isSymbolic, type Local, quantify } from "./paths.ts"
+import { assign, countIteration, decided, isSymbolic, type Local, quantify, Thrown } from "./paths.ts"
 import { refuse } from "./refusal.ts"
 import {
   arbitrary,
@@ -240,7 +240,7 @@ export const runtime = {
   method: boundMethod,
   /** Precedes the operand of `throw`, which is then never evaluated symbolically. */
   throwing: (): void => {
-    if (isSymbolic()) fail("it throws")
+    if (isSymbolic()) throw new Thrown("it throws")
   },
   unsupported: (construct: string, advice: string): void => {
     if (isSymbolic()) refuse(construct, advice)

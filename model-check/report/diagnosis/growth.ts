@@ -18,6 +18,8 @@ import { PartDomain } from "./part-domain.ts"
 const MAX_REPORTED = 5
 /** The maximum nesting depth to inspect, and the largest array or map whose entries are treated as fields. */
 const [MAX_DEPTH, MAX_FIELDS] = [6, 8]
+/** Fewer copies of an element are usual in a finite model, such as one with a bounded number of retries. */
+const MIN_COPIES = 4
 
 /**
  * The size of a value: a number itself, a string's length, or a collection's element count with a breakdown by kind.
@@ -26,6 +28,8 @@ interface Size {
   readonly how: "more" | "longer" | "number"
   readonly size: number
   readonly kinds: ReadonlyMap<string, number>
+  /** The greatest number of equal elements in a collection. */
+  readonly copies?: number
 }
 
 /** The kind of an element: its tag, and for a message also its sender and receiver. */
@@ -37,10 +41,21 @@ const kindOf = (element: unknown): string => {
   return isTagged ? String(element._tag) : showValue(element)
 }
 
+/** Adds up numbers by a key. */
+const totals = <A, K>(counts: Iterable<readonly [A, number]>, keyOf: (item: A) => K): ReadonlyMap<K, number> => {
+  const sums = new Map<K, number>()
+  for (const [item, count] of counts) {
+    const key = keyOf(item)
+    sums.set(key, (sums.get(key) ?? 0) + count)
+  }
+  return sums
+}
+
 const collectionSize = (how: Size["how"], elements: ReadonlyArray<unknown>): Size => {
-  const kinds = new Map<string, number>()
-  for (const element of elements) kinds.set(kindOf(element), (kinds.get(kindOf(element)) ?? 0) + 1)
-  return { how, size: elements.length, kinds }
+  // A bag can repeat one object a million times, which is then formatted only once.
+  const objects = totals(elements.values().map((element) => [element, 1] as const), (element) => element)
+  const copies = totals(objects, showValue).values().reduce((most, count) => Math.max(most, count), 0)
+  return { how, size: elements.length, kinds: totals(objects, kindOf), copies }
 }
 
 /** The sizes of a value and of its parts, by name. Parts with a finite domain are left out: they cannot keep growing. */
@@ -98,6 +113,12 @@ const dominantKind = (before: ReadonlyArray<Size>, after: ReadonlyArray<Size>): 
   const all = average(after.map(({ size }) => size)) - average(before.map(({ size }) => size))
   return [...new Set(after.flatMap(({ kinds }) => [...kinds.keys()]))]
     .find((kind) => of(after, kind) - of(before, kind) > all / 2)
+}
+
+/** The most copies of one element at the deepest level, if that number has grown from level to level. */
+const growingCopies = (levels: ReadonlyArray<ReadonlyArray<Size>>): number | undefined => {
+  const [early, from, to] = levels.map((sizes) => Math.max(...sizes.map(({ copies = 0 }) => copies)))
+  return early < from && from < to && to >= MIN_COPIES ? to : undefined
 }
 
 /** Evidence of growth from the values that the search discovered. Unlike the states, these are not sampled. */
@@ -179,9 +200,9 @@ export const growingIn = (model: AnyModel, samples: ReadonlyArray<Sample>): Read
     }
     // A part that only takes the larger of the same few sizes more often does not grow.
     if ((how === "longer" || isLevel(name)) && largest(after) <= largest(before)) return undefined
-    const most = dominantKind(before, after)
+    const [mostly, copies] = [dominantKind(before, after), growingCopies(found)]
     const word = how !== "number" ? how : to > from ? "higher" : "lower"
-    return { variable: name, how: word, from, to, ...(most !== undefined && { mostly: most }) } satisfies Growing
+    return { variable: name, how: word, from, to, ...(mostly !== undefined && { mostly }), ...(copies && { copies }) }
   }).filter((growing) => growing !== undefined)
     .toSorted((one, other) => Math.abs(other.to / other.from) - Math.abs(one.to / one.from)).slice(0, MAX_REPORTED)
 }

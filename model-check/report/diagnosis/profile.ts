@@ -4,6 +4,7 @@
  * @module
  */
 import type { FunctionProfile } from "../../engine/report.ts"
+import { count } from "../text/count.ts"
 
 /** The maximum number of rows in a profile, and of variables in a row. */
 const MAX_FUNCTIONS = 10
@@ -20,7 +21,6 @@ const readsText = ({ reads }: FunctionProfile): string => {
 /** The table of the costliest functions, and a sentence about the remaining time. */
 export const profileTable = (
   profile: ReadonlyArray<FunctionProfile>,
-  count: (number: number) => string,
 ): { readonly head: Array<string>; readonly rows: Array<Array<string>>; readonly rest: string } => {
   const percent = (functions: ReadonlyArray<FunctionProfile>) =>
     100 * functions.reduce((sum, { share }) => sum + share, 0)
@@ -39,10 +39,9 @@ export const profileTable = (
   }
 }
 
-/** One line of advice about a function that dominates a long run. */
-export const bottleneckAdvice = (bottleneck: FunctionProfile, count: (number: number) => string): string => {
+/** Describes a function that dominates a long run. */
+export const bottleneckText = (bottleneck: FunctionProfile): string => {
   const { calls, seconds, share } = bottleneck
   return `${functionName(bottleneck)} takes ${Math.round(100 * share)}% of the time, ` +
-    `in ${count(Math.round(calls * share / seconds))} calls per second, because it reads ${readsText(bottleneck)}; ` +
-    "make it read less, or split these variables (--profile lists all functions)"
+    `in ${count(Math.round(calls * share / seconds))} calls per second, because it reads ${readsText(bottleneck)}`
 }

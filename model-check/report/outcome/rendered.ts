@@ -7,6 +7,7 @@
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { FairnessWitness, PropertyResult, Report } from "../../engine/report.ts"
+import type { Hint } from "../diagnosis/hint.ts"
 import type { SpaceTime } from "../diagram/space-time.ts"
 import type { Outcome } from "./judgement.ts"
 
@@ -26,6 +27,8 @@ export interface RenderedProperty<Values, Step> extends Omit<PropertyResult, "fa
   readonly fairness?: ReadonlyArray<Omit<FairnessWitness, "parameters"> & { readonly parameters: Values }>
   /** The explanation of a violation. */
   readonly reason?: string
+  /** What would rule out the counterexample. */
+  readonly hint?: Hint
 }
 
 /** A rendered report. */
@@ -40,6 +43,8 @@ export interface RenderedOutcome<Values, Step> extends Omit<Outcome, "model" | "
   readonly allowStutters: ReadonlyArray<string>
   /** Set if the model is a system of processes. */
   readonly isSystem?: true
+  /** What may let the search finish, if it has hit a limit. */
+  readonly hints?: ReadonlyArray<Hint>
   readonly error?: {
     readonly tag: string
     readonly message: string
@@ -53,6 +58,8 @@ export interface Renderer<Values, Step> {
   readonly values: (record: { readonly [name: string]: unknown }) => Values
   readonly trace: (model: AnyModel, trace: Trace) => RenderedTrace<Step>
   readonly reason?: (model: AnyModel, result: PropertyResult) => string | undefined
+  readonly hint?: (model: AnyModel, result: PropertyResult) => Hint | undefined
+  readonly hints?: (model: AnyModel, report: Report) => ReadonlyArray<Hint>
   /** Transforms user-supplied text, such as names and error messages. */
   readonly texts?: <A>(rendered: A) => A
 }
@@ -66,7 +73,7 @@ export const renderProperty = <Values, Step>(
   renderer: Renderer<Values, Step>,
 ): RenderedProperty<Values, Step> => {
   const { fairness, kind, name, parameters, reachedBy, replay, trace, verdict } = result
-  const reason = renderer.reason?.(model, result)
+  const [reason, hint] = [renderer.reason?.(model, result), renderer.hint?.(model, result)]
   const { texts = identity } = renderer
   return texts({
     name,
@@ -78,6 +85,7 @@ export const renderProperty = <Values, Step>(
       fairness: fairness.map((witness) => ({ ...witness, parameters: renderer.values(witness.parameters) })),
     }),
     ...(reason !== undefined && { reason }),
+    ...(hint !== undefined && { hint }),
     ...(replay !== undefined && { replay }),
     ...(reachedBy !== undefined && { reachedBy }),
   })
@@ -100,6 +108,7 @@ export const renderOutcome = <Values, Step>(
       allowStutters: Object.entries(model.properties).flatMap(([name, property]) =>
         property.about === "ends" && property.stutters === "allowed" ? [name] : []
       ),
+      ...(renderer.hints !== undefined && { hints: renderer.hints(model, report) }),
       ...(error !== undefined && {
         error: {
           tag: error._tag,

@@ -5,6 +5,7 @@
  */
 import { describeCorrections, describeRules, hasReducedProfile } from "../../../src/model/shipped-rules.ts"
 import type { Vacuous } from "../../engine/report.ts"
+import { hintText } from "../diagnosis/hint.ts"
 import type { TextOutcome, TextReport } from "../outcome/rendered.ts"
 import { nameOf } from "../text/configuration.ts"
 import { count } from "../text/count.ts"
@@ -68,7 +69,7 @@ export const vacuousLines = ({ vacuous = [] }: TextReport, paint: Paint): Readon
 export const unreachedLines = ({ properties, verdict }: TextReport, paint: Paint): ReadonlyArray<string> => {
   const names = properties.filter(({ reachedBy }) => reachedBy === 0).map(({ name }) => name)
   if (names.length === 0 || verdict === "violated") return []
-  return [`  ${paint("yellow", `warning: no walk reached ${names.join(", ")}; try more --walks or a larger --depth`)}`]
+  return [`  ${paint("yellow", `warning: ${hintText({ kind: "walks", properties: names })}`)}`]
 }
 
 /** The remarks of a report, one per line. */

@@ -5,10 +5,9 @@
  */
 import { differences, incomplete, isAsExpected } from "../outcome/judgement.ts"
 import type { TextOutcome } from "../outcome/rendered.ts"
-import { nameOf } from "../text/configuration.ts"
 import { escaped } from "../text/markup.ts"
 import { plain } from "../text/paint.ts"
-import { renderedText } from "./text.ts"
+import { renderedText, unfinishedText } from "./text.ts"
 
 /** An outcome, with the error text if its check did not finish. */
 export interface Reported {
@@ -18,8 +17,9 @@ export interface Reported {
 
 /** Summarises an unexpected outcome in one line, without the name of the configuration. */
 export const failureSummary = ({ error, outcome }: Reported): string =>
-  error?.replace(`${nameOf(outcome)}: `, "").split("\n")[0] ??
-    differences(outcome.report, outcome.expected).join("; ")
+  error === undefined
+    ? differences(outcome.report, outcome.expected).join("; ")
+    : unfinishedText(outcome).split("\n")[0]
 
 /**
  * Converts a suite name to a JUnit class name. Dots separate packages there, so `models/lock.ts` would otherwise be

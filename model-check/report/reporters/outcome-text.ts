@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { fairnessHint } from "../diagnosis/fairness-hint.ts"
+import { limitHints } from "../diagnosis/limit-hints.ts"
 import { reasonOf } from "../diagnosis/reason.ts"
 import type { Outcome } from "../outcome/judgement.ts"
 import { type Renderer, renderOutcome } from "../outcome/rendered.ts"
@@ -20,12 +22,14 @@ export const textRenderer: Renderer<string, ReadonlyArray<string>> = {
     ...(trace.loop !== undefined && { loop: trace.loop }),
   }),
   reason: reasonOf,
+  hint: fairnessHint,
+  hints: limitHints,
   texts: legibleData,
 }
 
 /**
  * Formats the outcome of one configuration: a heading, the verdict of each property, and the state counts. A violation
- * comes with its counterexample and the values that the property read in the last state.
+ * comes first, with its counterexample and the values that the property read in the last state.
  *
  * If the whole state space was explored, warnings name vacuous properties, actions that were never enabled, and
  * milestones that were never reached.

@@ -13,7 +13,7 @@ import { escaped } from "../text/markup.ts"
 import { plain } from "../text/paint.ts"
 import { legible, legibleData } from "../text/string.ts"
 import { failureSummary, type Reported } from "./junit.ts"
-import { belowTrace } from "./property-text.ts"
+import { belowTrace, violationsFirst } from "./property-text.ts"
 import { coverageTable, renderedText, verdictText } from "./text.ts"
 
 /** Extends a renderer so that each trace also has a space-time diagram. */
@@ -72,10 +72,6 @@ const section = (reported: Reported, isOpen: boolean): string => {
   const { error, report } = outcome
   const isGood = isAsExpected(outcome)
   const errorDiagram = error?.trace?.diagram
-  // Violations come first.
-  const properties = report.properties.toSorted((one, other) =>
-    Number(other.verdict === "violated") - Number(one.verdict === "violated")
-  )
   const verdict = isGood
     ? `<span class="right">${verdictText(report)}, as expected</span>`
     : `<span class="wrong">${escaped(failureSummary(reported))}</span>`
@@ -87,7 +83,7 @@ const section = (reported: Reported, isOpen: boolean): string => {
     }</summary>`,
     textReport(reported),
     ...errorDiagram === undefined ? [] : [drawnTrace("trace to the error", "", errorDiagram)],
-    ...properties.map((property) => traceOf(property, outcome)),
+    ...violationsFirst(report.properties).map((property) => traceOf(property, outcome)),
     coverageOf(outcome),
     "</details>",
   ].join("\n")

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { hintText } from "../diagnosis/hint.ts"
 import type { TextOutcome, TextProperty, TextReport } from "../outcome/rendered.ts"
 import { count, counted } from "../text/count.ts"
 import type { Paint } from "../text/paint.ts"
@@ -48,7 +49,7 @@ export const shownSteps = (
 ): ReadonlyArray<string> =>
   trace !== undefined && untraced !== true && (verdict !== "holds" || detailed === true) ? trace.steps.flat() : []
 
-/** The lines below the trace of a property: why the trace decides it, and how to reproduce a random walk. */
+/** The lines below the trace of a property: why the trace decides it, what would rule it out, and how to reproduce a random walk. */
 export const belowTrace = (
   property: TextProperty,
   report: TextReport,
@@ -56,7 +57,8 @@ export const belowTrace = (
 ): ReadonlyArray<string> => [
   ...violationLines(property, report),
   ...fairnessLines(property.fairness ?? [], maxListed).map((line) => `  ${line}`),
-  ...(property.replay === undefined ? [] : [`reproduce with: --search walk --replay ${property.replay.join()}`]),
+  ...(property.hint === undefined ? [] : [hintText(property.hint)]),
+  ...(property.replay === undefined ? [] : [hintText({ kind: "replay", choices: property.replay })]),
 ]
 
 /** Formats the verdict of a property, with its trace. */
@@ -81,3 +83,7 @@ export const propertyLines = (
     ...(shown.length > 0 || trace === undefined ? indented(belowTrace(property, report), 4) : []),
   ]
 }
+
+/** Moves the violated properties to the front, since the reader has come for them. */
+export const violationsFirst = (properties: ReadonlyArray<TextProperty>): ReadonlyArray<TextProperty> =>
+  properties.toSorted((one, other) => Number(other.verdict === "violated") - Number(one.verdict === "violated"))

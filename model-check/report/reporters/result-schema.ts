@@ -198,6 +198,9 @@ export const CheckResult = Schema.Struct({
       mostly: Schema.optionalKey(Schema.String).annotate({
         description: "the kind of element that accounts for most of the growth",
       }),
+      copies: Schema.optionalKey(Count).annotate({
+        description: "if it gains copies of one element: the most copies at the deepest sampled level",
+      }),
     })),
   ).annotate({
     description: "if a limit ended the search: the variables that grow with depth and may be unbounded",

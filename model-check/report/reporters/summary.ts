@@ -83,16 +83,10 @@ const isLimitation = (outcome: SummaryOutcome): boolean => isShown(outcome) && !
 const isOnlyFuzzed = (outcome: SummaryOutcome): boolean =>
   outcome.expected.verdict === "holds" && outcome.report.walks !== undefined && isAsExpected(outcome)
 
-/** A property counts once per suite, however many configurations verify it. Witnesses do not count. */
-const verifiedProperties = (outcomes: Outcomes): number =>
-  new Set(
-    outcomes.filter((outcome) => outcome.expected.verdict === "holds" && isAsExpected(outcome)).flatMap((outcome) =>
-      outcome.report.properties.filter(({ kind, verdict }) => verdict === "holds" && kind !== "reachable")
-        .map(({ name }) => `${outcome.suite} ${name}`)
-    ),
-  ).size
+const isVerified = (outcome: SummaryOutcome): boolean =>
+  outcome.expected.verdict === "holds" && outcome.report.walks === undefined && isAsExpected(outcome)
 
-/** One row of totals per suite, or per family if the suites would not fit a screen. */
+/** Counts the configurations of each suite, or of each family if the suites would not fit a screen. */
 const totalLines = (outcomes: Outcomes, width: number): ReadonlyArray<string> => {
   const byFamily = suiteCount(outcomes) > MAX_SUITES
   const groupOf = ({ suite }: SummaryOutcome): string => byFamily ? suite.replace(/\/[^/]*$/, "/") : suite
@@ -103,7 +97,7 @@ const totalLines = (outcomes: Outcomes, width: number): ReadonlyArray<string> =>
     ...fitted([
       [byFamily ? "family" : "suite", ...groups.map(([name]) => name)],
       ...(outcomes.every(isAsExpected) ? [] : [["✗", ...matching((outcome) => !isAsExpected(outcome))] as const]),
-      ["verified", ...counts(verifiedProperties)],
+      ["verified", ...matching(isVerified)],
       ["limitations", ...matching(isLimitation)],
       ["bugs caught", ...matching(isSeededBug)],
       ["fuzzed", ...matching(isOnlyFuzzed)],
@@ -111,9 +105,8 @@ const totalLines = (outcomes: Outcomes, width: number): ReadonlyArray<string> =>
       ["seconds", ...groups.map(([, outcomes]) => sum(outcomes, ({ seconds }) => seconds).toFixed(1))],
     ], width),
     "",
-    "verified: properties that hold in an exhaustive search of some configuration",
-    "limitations, bugs caught: expected violations of a design, and by seeded bugs",
-    "fuzzed: configurations that were only sampled by random walks",
+    "verified, fuzzed: configurations that passed a full search, or only random walks",
+    "limitations, bugs caught: those that failed by design, or through a seeded bug",
   ]
 }
 

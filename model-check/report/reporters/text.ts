@@ -1,13 +1,12 @@
 /**
- * The text report. It is readable without colours, which never carry information on their own.
+ * The text report of one configuration.
  *
  * The functions here take rendered outcomes, so they can run in a thread that does not have the model.
  *
  * @module
  */
-import type { LivenessKind } from "../../../src/model/properties/liveness.ts"
-import { describeCostlyRules } from "../../../src/model/shipped-rules.ts"
 import type { Growing, Report, Stopped } from "../../engine/report.ts"
+import { hintText } from "../diagnosis/hint.ts"
 import { profileTable } from "../diagnosis/profile.ts"
 import { differences, isAsExpected } from "../outcome/judgement.ts"
 import type { TextOutcome, TextReport } from "../outcome/rendered.ts"
@@ -27,7 +26,7 @@ import {
   unreachedLines,
   vacuousLines,
 } from "./caveats.ts"
-import { propertyLines, shownSteps, type TextOptions } from "./property-text.ts"
+import { propertyLines, shownSteps, type TextOptions, violationsFirst } from "./property-text.ts"
 
 const seconds = (time: number): string => `${time.toFixed(time < 10 ? 2 : 1)} s`
 
@@ -66,54 +65,11 @@ const GROWS: { readonly [how in Growing["how"]]: string } = {
   lower: "decreases",
 }
 
-/** The kinds of properties that can hold only if the search ends. */
-const LIVENESS: ReadonlySet<string> = new Set<LivenessKind>([
-  "eventually",
-  "leadsTo",
-  "infinitelyOften",
-  "eventuallyAlways",
-  "leadsToAlways",
-])
-
-/** Whether an exhaustive search has run out of states, time or memory. */
-const isTooLarge = ({ stopped, walks }: TextReport): boolean =>
-  walks === undefined && ["max-states", "max-seconds", "memory"].includes(stopped ?? "")
-
-/** Lists the variables that may be unbounded, with advice if a view misses them or liveness is undecided. */
-const growingLines = (
-  { assumptions, growing = [], properties }: TextReport,
-  paint: Paint,
-): ReadonlyArray<string> => {
-  const open = properties.find(({ kind, verdict }) => verdict === "incomplete" && LIVENESS.has(kind))
-  const isCounting = growing.some(({ how }) => how === "higher")
-  const remedy = isCounting && assumptions?.some(({ kind }) => kind === "view") === true
-    ? ["the view leaves these numbers unbounded; if each process counts on its own, list the processes under per"]
-    : open === undefined || !isCounting
-    ? []
-    : [
-      `no fair cycle that violates ${open.name} was found, and growing numbers can hide one; ` +
-      "abstract them with a view, or bound them",
-    ]
-  return [
-    ...growing.map(({ how, mostly, variable }) => {
-      const most = mostly === undefined ? "" : `, mostly ${mostly}`
-      return `${variable} ${GROWS[how]} with depth${most}`
-    }),
-    ...remedy,
-  ].map((line) => `  ${paint("yellow", line)}`)
-}
-
-const TRY_SYMBOLIC = "the actions read few variables, so symbolic search may get further: try --search symbolic"
-
-/**
- * Whether an explicit search hit a limit on a model that suits decision diagrams. Few calls per state show that actions read
- * little of the state; growing numbers and queues suggest an infinite state space, which no search can finish.
- */
-const suitsDiagrams = (report: TextReport): boolean =>
-  report.distinctExact === undefined && isTooLarge(report) &&
-  // The purity audit repeats the first calls, so this is about one distinct call per hundred states.
-  report.distinct > 50 * report.userCalls && (report.growing ?? []).every(({ how }) => how === "more") &&
-  report.properties.some(({ kind, verdict }) => verdict === "incomplete" && !LIVENESS.has(kind))
+/** Lists the variables that may be unbounded. */
+const growingLines = ({ growing = [] }: TextReport): ReadonlyArray<string> =>
+  growing.map(({ how, mostly, variable }) =>
+    `${variable} ${GROWS[how]} with depth${mostly === undefined ? "" : `, mostly ${mostly}`}`
+  )
 
 /** How often each action was enabled, and how many new states it gave; the first row is the head. Empty if unknown. */
 export const coverageTable = (
@@ -135,7 +91,7 @@ const coverageLines = (report: TextReport): ReadonlyArray<string> => {
 /** The costliest functions of the model. */
 const profileLines = ({ profile }: TextReport): ReadonlyArray<string> => {
   if (profile === undefined) return []
-  const { head, rest, rows } = profileTable(profile, count)
+  const { head, rest, rows } = profileTable(profile)
   return ["", ...indented([...columns(head, rows).split("\n"), rest], 2)]
 }
 
@@ -164,7 +120,7 @@ const exploredText = (
 /** Formats the rendered outcome of one configuration; see `outcomeText`. */
 export const renderedText = (outcome: TextOutcome, paint: Paint, options: TextOptions = {}): string => {
   const { detailed = false, longest = Infinity } = options
-  const { constants, error, expected, report } = outcome
+  const { constants, error, expected, hints = [], report } = outcome
   const { collisionProbability, stopped } = report
   const complete = stopped === undefined
   const shown = showConstants(constants)
@@ -173,8 +129,8 @@ export const renderedText = (outcome: TextOutcome, paint: Paint, options: TextOp
   )
   return [
     `${paint("bold", nameOf(outcome))}${shown && ` with ${shown}`}`,
-    ...report.properties.flatMap((property) => propertyLines(property, outcome, paint, options)),
-    ...(isTruncated ? ["  lines ending in … are truncated; --full shows them in full"] : []),
+    ...violationsFirst(report.properties).flatMap((property) => propertyLines(property, outcome, paint, options)),
+    ...(isTruncated ? [`  ${hintText({ kind: "full" })}`] : []),
     `  ${exploredText(report)}, ${seconds(report.seconds)}, ${showByteSize(report.peakMemoryBytes)}, ${
       count(report.userCalls)
     } ${report.userCalls === 1 ? "call" : "calls"} to model functions`,
@@ -184,9 +140,7 @@ export const renderedText = (outcome: TextOutcome, paint: Paint, options: TextOp
       }`,
     ]),
     ...(complete || stopped === "violation" ? [] : [`  ${paint("yellow", `stopped: ${reasonOf(report)}`)}`]),
-    ...growingLines(report, paint),
-    ...(suitsDiagrams(report) ? [`  ${paint("yellow", TRY_SYMBOLIC)}`] : []),
-    ...(isTooLarge(report) ? describeCostlyRules(report) : []).map((line) => `  ${paint("yellow", line)}`),
+    ...[...growingLines(report), ...hints.map(hintText)].map((line) => `  ${paint("yellow", line)}`),
     ...outsideLines(report, paint),
     ...stutteringLines(outcome, paint),
     ...vacuousLines(report, paint),
@@ -203,15 +157,17 @@ export const renderedText = (outcome: TextOutcome, paint: Paint, options: TextOp
   ].join("\n")
 }
 
+/** Why a check did not finish, without the name of its configuration. */
+export const unfinishedText = ({ error, report }: TextOutcome): string =>
+  error?.message ?? `incomplete: ${reasonOf(report)}; the results are partial`
+
 /** Explains why a check did not finish; see `errorText`. */
 export const renderedErrorText = (outcome: TextOutcome): string => {
-  const { error, report } = outcome
-  const name = nameOf(outcome)
-  if (error === undefined) return `${name}: incomplete: ${reasonOf(report)}; the results are partial`
-  const path = error.trace?.steps.flat() ?? []
-  const thrown = error.at !== undefined ? [`  thrown in ${showLocation(error.at)}`] : []
+  const { at, trace } = outcome.error ?? {}
+  const path = trace?.steps.flat() ?? []
+  const thrown = at !== undefined ? [`  thrown in ${showLocation(at)}`] : []
   return [
-    `${name}: ${error.message}`,
+    `${nameOf(outcome)}: ${unfinishedText(outcome)}`,
     ...thrown,
     ...(path.length === 0 ? [] : ["  trace to the error:", ...indented(path, 4)]),
   ].join("\n")

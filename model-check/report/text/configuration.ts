@@ -4,11 +4,10 @@
  * @module
  */
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import type { Outcome } from "../outcome/judgement.ts"
 import { showString } from "./string.ts"
 
 /** `suite/configuration`, or the name of the model if it is not in a suite. */
-export const nameOf = ({ configuration, suite }: Pick<Outcome, "suite" | "configuration">): string =>
+export const nameOf = ({ configuration, suite }: { readonly suite: string; readonly configuration: string }): string =>
   suite === "" ? configuration : `${suite}/${configuration}`
 
 /**

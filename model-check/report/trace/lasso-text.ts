@@ -6,28 +6,26 @@
 import type { Trace } from "../../../src/model/trace.ts"
 import type { FairnessWitness, PropertyResult } from "../../engine/report.ts"
 
-/** Describes the cycle at the end of a trace; `undefined` if the trace is finite. */
-export const loopText = ({ loop, steps }: Trace): string | undefined => {
+/** Describes the cycle at the end of a trace, as a clause; `undefined` if the trace is finite. */
+export const cycleText = ({ loop, steps }: Trace): string | undefined => {
   const last = steps.length - 1
   if (loop === undefined) return undefined
-  if (loop === last) return "then the behaviour stutters forever"
-  return last === loop + 1
-    ? `then step ${last} repeats forever`
-    : `then steps ${loop + 1} to ${last} repeat forever`
+  if (loop === last) return "the behaviour stutters forever"
+  return last === loop + 1 ? `step ${last} repeats forever` : `steps ${loop + 1} to ${last} repeat forever`
 }
 
-const REMEDY = "must eventually be taken, wrap it in fair(…), or an input in due(…)"
+/** The line that follows the last step of a lasso; `undefined` if the trace is finite. */
+export const loopText = (trace: Trace): string | undefined =>
+  trace.loop === undefined ? undefined : `then ${cycleText(trace)}`
 
-/** Describes the cycle of a counterexample, and suggests `fair` if the model has no fairness assumption. */
+/** Describes the cycle of a counterexample, and why it is fair. */
 export const lassoText = ({ fairness, replay, trace }: PropertyResult): string | undefined => {
   const phrase = trace && loopText(trace)
   if (phrase === undefined) return undefined
   if (fairness === undefined) return `${phrase}, which satisfies the fairness assumptions`
   if (fairness.length > 0) return `${phrase}, which satisfies the fairness assumptions:`
   // A walk lists only the fair actions that are enabled in its cycle, so the model may have others.
-  return replay === undefined
-    ? `${phrase}: no action is fair; if one ${REMEDY}`
-    : `${phrase}: no fair action is enabled there; if another action ${REMEDY}`
+  return `${phrase}: ${replay === undefined ? "no action is fair" : "no fair action is enabled there"}`
 }
 
 /** Above this number, fair actions that are never enabled are counted instead of listed. */

@@ -43,10 +43,10 @@ export const remedyForIo = (stack: string): string =>
 /** The call or `await` on which each unfinished process is blocked, with its stack. */
 export const waitingIn = ({ openCalls, population, trace }: Stopped): ReadonlyArray<Waiting> =>
   population.processes.filter(({ isDaemon, status }) => status === "running" && !isDaemon).map((actor) => {
-    const { request } = [...openCalls].findLast((call) => call.request.actor === actor) ?? {}
-    return request === undefined
+    const call = [...openCalls].findLast(({ request }) => request.actor === actor)
+    return call === undefined
       ? { actor, text: `${actor.name} waits`, stack: trace?.awaitOf(actor) }
-      : { actor, text: request.describe().replace(" → ", " waits for "), stack: request.stack }
+      : { actor, text: `${actor.name} waits for ${call.subject}`, stack: call.request.stack }
   })
 
 /**

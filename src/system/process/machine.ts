@@ -12,6 +12,7 @@ import { withKnownKeys } from "../../model/validation/definition.ts"
 import { encoder } from "../../model/values/encoding.ts"
 import { rejectForeignSchema } from "../../model/values/foreign-schema.ts"
 import { instancesOf } from "../../model/values/instance.ts"
+import { show } from "../../model/values/show.ts"
 import { created, watching } from "./discarded-commands.ts"
 import {
   type AnyProcess,
@@ -327,6 +328,14 @@ const validateEncodable = (
   }
 }
 
+/** Rejects a field that is not a Schema. A list of values is a likely mistake, since `variables` accepts one. */
+const requireSchema = (field: string, schema: Schema.Top | undefined): void => {
+  if (schema?.ast !== undefined) return
+  const example = Array.isArray(schema) ? "Schema.Literals([…]) for a list of values" : "Schema.Boolean"
+  const reason = `the field ${field} of a process is ${show(schema)}, but must be a Schema, such as ${example}`
+  throw new InvalidDefinition({ reason })
+}
+
 /** Rejects a field that is declared as more than one of durable, unforced and volatile. */
 const validateDistinctFields = (kinds: { readonly [kind: string]: Fields }): void => {
   const all = Object.entries(kinds)
@@ -457,6 +466,7 @@ export const machine = <
   validateDistinctFields({ durable, unforced, volatile })
   const fields = fieldsOf({ durable, unforced, volatile })
   for (const [field, schema] of Object.entries(fields)) {
+    requireSchema(field, schema)
     rejectForeignSchema(schema, `the field ${field} of a process`)
   }
   rejectForeignSchema(messages, `the Schema of a process's messages`)

@@ -3,11 +3,10 @@ import * as fc from "fast-check"
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { check, type CheckOptions } from "../../../model-check/check/check.ts"
 import type { FunctionProfile, Report } from "../../../model-check/engine/report.ts"
-import { bottleneckAdvice } from "../../../model-check/report/diagnosis/profile.ts"
+import { hintText } from "../../../model-check/report/diagnosis/hint.ts"
 import { checkResult } from "../../../model-check/report/reporters/json.ts"
 import { outcomeText } from "../../../model-check/report/reporters/outcome-text.ts"
 import { CheckResult } from "../../../model-check/report/reporters/result-schema.ts"
-import { count } from "../../../model-check/report/text/count.ts"
 import { plain } from "../../../model-check/report/text/paint.ts"
 import { TwoPhase } from "../../../spec/tla/two-phase.ts"
 import {
@@ -169,7 +168,7 @@ describe("a bottleneck", () => {
   it("is the function that dominates a long run", () => {
     const { bottleneck, profile } = checked(timed(800, { count: 30, small: 10 }))
     expect(profile).toBeUndefined()
-    expect(bottleneckAdvice(bottleneck!, count)).toMatchInlineSnapshot(
+    expect(hintText({ kind: "bottleneck", profile: bottleneck! })).toMatchInlineSnapshot(
       `"action count takes 75% of the time, in 25 calls per second, because it reads n, flag.a, pair, queue; make it read less, or split these variables (--profile lists all functions)"`,
     )
   })

@@ -19,3 +19,9 @@ it("rejects a network constructor that was not called", () => {
 it("prints a state that a handler returns without next", () => {
   expect(lamp(unordered(), { on: true })).toThrow(/it returns \{.*on.*true.*; return next/)
 })
+
+it("rejects a list of values as a field, and names the Schema that describes one", () => {
+  expect(() => machine({ durable: { on: [false, true] as any }, messages: Schema.Never })).toThrow(
+    /^the field on of a process is \[false, ?true\], but must be a Schema, such as Schema\.Literals/,
+  )
+})

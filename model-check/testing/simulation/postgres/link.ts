@@ -226,7 +226,7 @@ export class Link implements Carrier {
   #endSession(request: PendingEvent): void {
     const { connection, session } = this
     const { network, remote } = connection
-    const call: OpenCall = { request, connection, remote, nested: 0 }
+    const call: OpenCall = { request, subject: `${remote.name}: the connection closes`, connection, remote, nested: 0 }
     network.openCalls.add(call)
     void session.close().then(() => {
       network.openCalls.delete(call)

@@ -82,10 +82,7 @@ export abstract class Call implements OpenCall {
       thread: lane,
       stack,
       run: () => caller.isPartitioned ? this.loseRequest() : this.#arrive(),
-      describe: () =>
-        `${caller.name} → ${this.#text}${
-          this.#isBroken ? " (its call has failed)" : this.#isAbandoned ? " (aborted)" : ""
-        }`,
+      describe: () => `${caller.name} → ${this.subject}`,
       message: new RequestMessage(this, () => this.label, () => this.loseRequest()),
     }
     network.schedule(this.request)
@@ -151,6 +148,10 @@ export abstract class Call implements OpenCall {
     else caller.onCrash(disconnect)
     result.then(resolve, reject)
     return settled
+  }
+
+  get subject(): string {
+    return `${this.#text}${this.#isBroken ? " (its call has failed)" : this.#isAbandoned ? " (aborted)" : ""}`
   }
 
   /** Adds to the request's payload hash and description. */

@@ -36,6 +36,8 @@ export interface RemoteOptions {
 /** A call whose request has arrived, and which has no result yet. */
 export interface OpenCall {
   readonly request: PendingEvent
+  /** The remote and what it was asked to do, for reports. */
+  readonly subject: string
   readonly connection: Connection
   /** The actor that serves it. */
   readonly remote: Actor

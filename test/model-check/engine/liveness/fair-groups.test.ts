@@ -82,7 +82,7 @@ describe("a fair group", () => {
       actions: { ifUp: action({ p: ps }, () => false), ifDown: action({ p: ps }, () => false) },
     }))
     const [result] = Effect.runSync(check(stopping, { search: "walk", walks: 5 })).properties
-    expect(lassoText(result)).toContain("then the behaviour stutters forever: no fair action is enabled there; if")
+    expect(lassoText(result)).toContain("then the behaviour stutters forever: no fair action is enabled there")
   })
 
   it("rules out a lasso that is fair to each of its actions", () => {

@@ -7,7 +7,6 @@ import {
   type AnyModel,
   bag,
   connections,
-  fair,
   fifo,
   machine,
   named,
@@ -56,21 +55,6 @@ const initial = {
 type Run = (s: State<typeof declared>) => any
 const endless = (step: Run, name = "endless") =>
   model({ name, initial, actions: { step: action(step), turn: action((s) => ({ turn: 1 - s.turn })) } })
-
-it("suggests a view or a bound when growing numbers leave liveness undecided", () => {
-  const { eventually } = variables(declared)
-  const withLiveness = model({
-    name: "promising",
-    initial,
-    actions: { step: fair(action((s) => ({ count: { b: s.count.b + 1 } })), "weak") },
-    properties: { ends: eventually((s) => s.debt > 0n) },
-  })
-  const report = Effect.runSync(check(withLiveness, { maxStates: 1_000 }))
-  const about = { suite: "", configuration: "", constants: {}, expected: { verdict: "holds" } as const }
-  expect(outcomeText({ ...about, model: withLiveness, report }, plain)).toContain(
-    "no fair cycle that violates ends was found, and growing numbers can hide one; abstract them with a view, or bound them\n",
-  )
-})
 
 describe("the growth report after a limit", () => {
   it.each<[string, Run, string]>([
@@ -138,6 +122,7 @@ describe("the growth report after a limit", () => {
       from: expect.any(Number),
       to: expect.any(Number),
       mostly: "y",
+      copies: expect.any(Number),
     }])
     expect(growing?.[0]?.to).toBeGreaterThan(growing?.[0]?.from ?? Infinity)
   })

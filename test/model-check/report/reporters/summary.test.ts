@@ -19,18 +19,18 @@ const outcomes = Array.from({ length: 18 }, (_, at) => `${at < 12 ? "lock" : "co
   outcome(suite, "five", { verdict: "holds" }, { ...reportOf("incomplete"), stopped: "max-walks", walks: 5 }),
 ])
 
-it("separates verified properties, expected violations and fuzzing, by family", () => {
+it("counts each configuration in one column, by family", () => {
   expect(summaryText(outcomes, 80).split("\n").slice(0, 4)).toEqual([
     "family   verified  limitations  bugs caught  fuzzed  states  seconds",
-    "lock/          12           12           24      12     720     72.0",
-    "commit/         6            6           12       6     360     36.0",
-    "total          18           18           36      18   1,080    108.0",
+    "lock/          24           12           24      12     720     72.0",
+    "commit/        12            6           12       6     360     36.0",
+    "total          36           18           36      18   1,080    108.0",
   ])
 })
 
 it("counts a seeded bug that is missed as unexpected only", () => {
   const missed = [...outcomes, outcome("lock/new", "sabotage-three", violated, reportOf("holds"))]
-  expect(summaryText(missed)).toMatch(/\nlock\/ +1 +12 +12 +24 /)
+  expect(summaryText(missed)).toMatch(/\nlock\/ +1 +24 +12 +24 /)
   expect(nextStepsText(missed)).toBeUndefined()
 })
 

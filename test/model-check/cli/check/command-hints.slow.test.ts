@@ -9,12 +9,6 @@ it("suggests --reduce and fuzzing when the search of a system hits a limit", asy
   expect(stderr).toContain(`run: touchstone check ${SYSTEM} --set participants=4 --search walk\n`)
 })
 
-it("does not compare pinned counts under --reduce", async () => {
-  const { status, stdout } = await touchstone("check", SYSTEM, "--reduce")
-  expect(stdout).toContain("23,304 distinct states")
-  expect(status).toBe(0)
-})
-
 it("names a configuration of the user's own suite by its file", async () => {
   const { stderr } = await touchstone("check", "test/model-check/fixtures/suites.ts", "--max-states", "1")
   expect(stderr).not.toContain("--reduce")

@@ -1,0 +1,71 @@
+/**
+ * Translates the flags of `touchstone check` into the options of a check and the settings of its supervisor, and finds
+ * the flags that do not combine.
+ *
+ * @module
+ */
+import { Option, Record } from "effect"
+import { type CheckOptions, misplacedOption } from "../../check/options.ts"
+import type { CheckFlags } from "./check-flags.ts"
+import type { RunSettings } from "./publication.ts"
+import { workersFor } from "./thread-count.ts"
+
+/** The options that all selected configurations share. */
+export const optionsOf = (flags: CheckFlags): CheckOptions => {
+  const { exact, keepGoing, obsolete, profile, reduce, search, seed } = flags
+  const { depth, maxDepth, maxSeconds, maxStates, memory, replay, scheduler, symmetry, walks } = flags
+  const optional = { depth, maxDepth, maxSeconds, maxStates, memory, replay, scheduler, symmetry, walks }
+  return {
+    ...{ exact, keepGoing, profile, search, seed },
+    ...(reduce && { reduce }),
+    ...(!obsolete && { obsolete }),
+    ...Record.getSomes<string, unknown>(optional),
+  }
+}
+
+/** The part of the command line that the supervisor needs. */
+export const settingsOf = (flags: CheckFlags): RunSettings => ({
+  reporter: flags.json ? "json" : Option.getOrElse(flags.reporter, () => "text"),
+  verbose: flags.verbose || flags.profile,
+  full: flags.full,
+  watch: flags.watch,
+  ...(Option.isSome(flags.html) && { html: flags.html.value }),
+  maxSeconds: Option.getOrElse(flags.maxSeconds, () => Infinity),
+  hasCheckpoints: Option.isSome(flags.checkpoint),
+  hasMemoryLimit: Option.isSome(flags.memory),
+  workers: workersFor(flags),
+})
+
+/** Describes two flags that contradict each other, if there are any. */
+export const flagConflict = ({ all, html, json, quick, reporter }: CheckFlags): string | undefined => {
+  if (json && Option.isSome(reporter)) {
+    return `--json and --reporter ${reporter.value} both write to standard output; choose one`
+  }
+  if (json && Option.isSome(html)) return "--html and --json cannot be used together; choose one"
+  return quick && all ? "--quick and --all cannot be used together; choose one" : undefined
+}
+
+/** Describes a flag that the search strategy rejects, if there is one. */
+export const searchConflict = (options: CheckOptions): string | undefined => {
+  const flag = misplacedOption(options)?.replace(/[A-Z]/, (capital) => `-${capital.toLowerCase()}`)
+  if (flag === undefined) return undefined
+  return options.search === "walk"
+    ? `--${flag} does not apply to --search walk, whose limits are --walks, --depth and --max-seconds`
+    : `--${flag} works only with --search walk, not with --search ${options.search}`
+}
+
+/** Describes a flag that does not suit the numbers of selected configurations and of loaded files, if there is one. */
+export const selectionConflict = (
+  { checkpoint, watch }: CheckFlags,
+  { configurations, files }: { readonly configurations: number; readonly files: number },
+  isCluster: boolean,
+): string | undefined => {
+  if ((isCluster || Option.isSome(checkpoint)) && configurations > 1) {
+    return `${isCluster ? "a cluster" : "--checkpoint"} requires a single configuration, but ${configurations} are ` +
+      "selected; name one as suite/configuration"
+  }
+  if (watch && Option.isSome(checkpoint)) {
+    return "--checkpoint and --watch cannot be used together: a checkpoint is valid only for unchanged files"
+  }
+  return watch && files === 0 ? "--watch requires a model file to watch; name one" : undefined
+}

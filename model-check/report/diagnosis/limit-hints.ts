@@ -1,0 +1,65 @@
+/**
+ * Chooses the hints for a search that has hit a limit.
+ *
+ * @module
+ */
+import type { AnyModel } from "../../../src/model/model.ts"
+import { isLiveness } from "../../../src/model/properties/liveness.ts"
+import { systemPartsOf } from "../../../src/model/system-parts.ts"
+import { boundsIn } from "../../../src/system/compile/bounds.ts"
+import type { Growing, Report } from "../../engine/report.ts"
+import type { Hint } from "./hint.ts"
+
+/** Whether an exhaustive search has run out of states, time or memory. */
+const isTooLarge = ({ stopped, walks }: Report): boolean =>
+  walks === undefined && ["max-states", "max-seconds", "memory"].includes(stopped ?? "")
+
+/** Whether a part of a system's state holds messages in flight. */
+const isInFlight = ({ variable }: Growing): boolean => ["network", "channels"].includes(variable.split(".")[0])
+
+/** The hints for a system whose network fills with copies of one message. No reduction ends such a search. */
+export const retryHints = (model: AnyModel, { growing = [] }: Pick<Report, "growing">): ReadonlyArray<Hint> => {
+  const network = boundsIn(model)?.network
+  if (network === undefined || !growing.some((part) => isInFlight(part) && part.copies !== undefined)) return []
+  // Unbounded duplication makes an unordered network a set. That does not bound whatever else the retries make grow.
+  const couldBeSet = network.order === "unordered" && network.delay === undefined && growing.every(isInFlight)
+  if (couldBeSet) return [{ kind: "duplication" }]
+  // The user cannot add a counter to a shipped protocol, but can restrict its timers.
+  const allowsLongTimeouts = systemPartsOf(model).timing?.canDeliver !== undefined
+  return allowsLongTimeouts ? [{ kind: "retries" }, { kind: "timeouts" }] : [{ kind: "retries" }]
+}
+
+const counterHint = (model: AnyModel, { growing = [], properties }: Report): Hint | undefined => {
+  if (!growing.some(({ how }) => how === "higher")) return undefined
+  if (model.numbers !== undefined) return { kind: "per" }
+  const open = properties.find(({ name, verdict }) => verdict === "incomplete" && isLiveness(model.properties[name]))
+  return open && { kind: "view", property: open.name }
+}
+
+/**
+ * Suggests symbolic search for a model that suits decision diagrams. Few calls per state show that actions read little of
+ * the state; growing numbers, queues and copies suggest an infinite state space, which no search can finish.
+ */
+const symbolicHint = (model: AnyModel, report: Report): Hint | undefined => {
+  const { distinct, distinctExact, growing = [], properties, userCalls } = report
+  // The purity audit repeats the first calls, so this is about one distinct call per hundred states.
+  const readsLittle = distinct > 50 * userCalls
+  const seemsFinite = growing.every(({ copies, how }) => how === "more" && copies === undefined)
+  // Symbolic search rejects a view, and decides no liveness property.
+  const applies = model.numbers === undefined &&
+    properties.some(({ name, verdict }) => verdict === "incomplete" && !isLiveness(model.properties[name]))
+  return isTooLarge(report) && distinctExact === undefined && readsLittle && seemsFinite && applies
+    ? { kind: "symbolic" }
+    : undefined
+}
+
+const rulesHint = (_: AnyModel, report: Report): Hint | undefined => {
+  const options = [...new Set(report.rules?.flatMap(({ costly = [] }) => costly))]
+  return isTooLarge(report) && options.length > 0 ? { kind: "rules", options } : undefined
+}
+
+/** The changes to the model, or to the search strategy, that may let a search finish. */
+export const limitHints = (model: AnyModel, report: Report): ReadonlyArray<Hint> =>
+  [retryHints, counterHint, symbolicHint, rulesHint].flatMap((hintFor): Hint | ReadonlyArray<Hint> =>
+    hintFor(model, report) ?? []
+  )
