@@ -14,7 +14,7 @@ import type { KitScenario } from "./kit.ts"
 import type { LockTerms } from "./lock-monitor.ts"
 import { type AnyLockSubject, createClient, type LockClient } from "./lock-subject.ts"
 import { type LockPlan, OUTAGE, RECOVERY_LEASES } from "./lock-workloads.ts"
-import { outage } from "./outage.ts"
+import { loseNextRequest, outage } from "./outage.ts"
 import { addProbe, clientName } from "./store-clients.ts"
 import type { StoreConnector } from "./store-connector.ts"
 import { hasCrashed } from "./watchdog.ts"
@@ -30,7 +30,7 @@ export const electionScenario = (
   subject: AnyLockSubject,
   connector: StoreConnector,
   { maxDelay, milliseconds, permits }: LockTerms,
-  { isAbandoned, isPartitioned, resumesAtTakeover, scripts, skipsProbe }: LockPlan,
+  { isAbandoned, isPartitioned, losesRenewal, resumesAtTakeover, scripts }: LockPlan,
 ): KitScenario<"contention" | "success"> =>
 async (world, reach) => {
   const { store } = await connector.open(world, () => subject.store())
@@ -73,12 +73,16 @@ async (world, reach) => {
       if (arrival > 0) await sleep(milliseconds(arrival))
       campaign(clientName(index))
       if (isPartitioned && index === 0) await outage(world, milliseconds(OUTAGE.delay), milliseconds(OUTAGE.duration))
+      if (losesRenewal && index === 0) {
+        // Acquisition takes no virtual time, unless it is delayed.
+        await sleep(milliseconds(1))
+        if (leaders.includes(clientName(index))) loseNextRequest(world)
+      }
       await sleep(milliseconds(duration))
     })
   }
 
   addProbe(world, async (id) => {
-    if (skipsProbe) return
     if (candidates.keys().every((name) => hasCrashed(world, name))) campaign(id)
     // A leader that no longer renews its lease must not count.
     if (world.faults.length > 0) await sleep(maxDelay)

@@ -24,10 +24,10 @@ export interface LockPlan {
   readonly isFaultyOnce?: boolean
   /** Whether the first client has an `OUTAGE`. */
   readonly isPartitioned?: boolean
+  /** Whether the first candidate loses its first request as the leader. */
+  readonly losesRenewal?: boolean
   /** Whether a delay or pause ends as soon as another candidate takes over, which is when a stale call does most harm. */
   readonly resumesAtTakeover?: boolean
-  /** Whether an election ends with its scripts, and so checks only mutual exclusion. */
-  readonly skipsProbe?: boolean
   /** Whether the lock is unused for `IDLE` before the probe. */
   readonly isIdle?: boolean
   /** The positions of the scripts that use the shared mode. */
@@ -205,8 +205,7 @@ const electionWorkloads = ({ mayCrash, mayPartition }: LockFeatures): Workloads 
     ),
     workloadsOf({ method: "isHeld", resumesAtTakeover: true }, 2)(["pause", "late"], [0, [60]], [1, [0]]),
     // A renewal is lost, and the reply to the next call is late: a leader must step down before it deletes its key.
-    // The rival arrives late, and no probe follows, so that the budget suffices for every pair of these faults.
-    workloadsOf({ method: "isHeld", skipsProbe: true })([ZOMBIE_REQUEST], [0, [0]], [90, [1]]),
+    mayPartition && workloadsOf({ method: "isHeld", losesRenewal: true })(["late"], [0, [0]], [90, [1]]),
   )
 }
 

@@ -138,8 +138,8 @@ export class Actor {
   readonly service: string | undefined
   status: "new" | "running" | "returned" | "crashed" = "new"
   isPaused = false
-  /** Whether all its requests to remotes are lost. */
-  isPartitioned = false
+  /** How many of its next requests to remotes are lost: `Infinity` during a partition. */
+  requestsToLose = 0
   /** Whether a remote has done real I/O, so that its calls complete in real time. */
   isReal = false
   /** Describes the first real I/O of a remote. */

@@ -81,7 +81,11 @@ export abstract class Call implements OpenCall {
       lane,
       thread: lane,
       stack,
-      run: () => caller.isPartitioned ? this.loseRequest() : this.#arrive(),
+      run: () => {
+        if (caller.requestsToLose === 0) return this.#arrive()
+        caller.requestsToLose--
+        this.loseRequest()
+      },
       describe: () => `${caller.name} → ${this.subject}`,
       message: new RequestMessage(this, () => this.label, () => this.loseRequest()),
     }
