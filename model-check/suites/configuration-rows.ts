@@ -98,12 +98,12 @@ export const configurationRows = <K, C extends Timing, S extends { readonly mode
       }),
     /**
      * An earlier row of `broken` or `violating` again, with another property or other constants. It shows that the
-     * configurations of that size can expose a violation of that property. Its name is `${earlier}-${suffix}`.
+     * configurations of that size can expose a violation of that property.
      */
-    again: (earlier: string, suffix: string, changed: Partial<K>, property: string, steps: number): Row<K> => {
+    again: (name: string, earlier: string, changed: Partial<K>, property: string, steps: number): Row<K> => {
       const found = violations.get(earlier)
       if (found === undefined) throw new InvalidDefinition({ reason: `no earlier row ${earlier} violates a property` })
-      return row(`${earlier}-${suffix}`, { ...found.constants, ...changed }, property, steps, found.modelFor)
+      return row(name, { ...found.constants, ...changed }, property, steps, found.modelFor)
     },
   }
 }

@@ -174,6 +174,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "ends-2": [2767, 13834, 16],
     "ends-lossy-1": [374, 1619, 10],
     "all-faults-1": [3335, 14376, 12],
+    "all-faults-2": [980901, 8960055, 23],
     "blocked-2": [305, 621, 11],
     "blocked-3": [10256, 31812, 18],
     "blocked-forever-2": [903, 3829, 15],
@@ -247,6 +248,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-erased-in-doubt": [53, 93, 6],
     "sabotage-erased-silent": [2235, 13517, 18],
     "sabotage-name-reused": [164, 421, 9],
+    "sabotage-ack-ignored": [49, 136, 8],
   },
   "commit/three-phase-commit": {
     "nothing-fails-2": [84, 145, 13],
@@ -271,6 +273,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "ends-2": [1784, 4236, 20],
     "ends-after-recovery-2": [3087, 6008, 20],
     "all-faults-1": [1535, 4913, 12],
+    "all-faults-2": [130931, 683975, 24],
     "recovered-unnoticed-2": [427, 738, 6],
     "message-lost-2": [184, 373, 13],
     "sabotage-unwatched-leader": [1776, 4260, 20],
@@ -290,6 +293,9 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-impatient-inquiry": [3353, 6690, 14],
     "sabotage-unaware-of-crash": [447304, 1594936, 16],
     "all-failed-1": [378, 787, 14],
+    "sabotage-forgotten-decision": [36, 43, 4],
+    "sabotage-unwatched-leader-blocks": [587, 1234, 7],
+    "sabotage-misheard-vote": [32, 45, 5],
   },
   "commit/paxos-commit": {
     "nothing-fails-2-F0": [60, 92, 10],
@@ -357,12 +363,19 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-silent-restart": [600, 1225, 8],
     "sabotage-idle-successor": [268, 612, 13],
     "sabotage-untold-leaders": [98, 204, 11],
+    "sabotage-impatient-abort-2": [783, 2337, 10],
+    "sabotage-hopeful-leader-disagrees": [110, 186, 6],
+    "sabotage-forgotten-decision": [32, 47, 3],
+    "sabotage-promise-missing-1": [157, 331, 5],
+    "sabotage-needless-abort": [2, 2, 2],
   },
   "consensus/single-decree-paxos": {
     "majority": [151866, 1069152, 22],
     "retries": [596048, 3969789, 30],
     "both-retry": [23409, 105025, 31],
     "step-lemmas": [23409, 105025, 31],
+    "step-lemmas-3": [14032, 91729, 21],
+    "step-lemmas-retry": [4756, 26573, 20],
     "retry-after-crash": [1760720, 12507225, 31],
     "stop": [19024, 99005, 21],
     "lossy": [455342, 2662852, 23],
@@ -435,6 +448,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "fifo-stop": [33342, 153168, 30],
     "fifo-client-crashes": [54890, 262674, 37],
     "outbid": [34393, 403754, 21],
+    "outbid-crash-loss": [22566, 163150, 19],
     "outbid-ballots": [27398, 241446, 17],
     "outbid-entries": [1116126, 17002730, 30],
     "outbid-crash": [150434, 1768305, 23],
@@ -467,6 +481,10 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-votes-volatile": [670162, 3803343, 19],
     "sabotage-promise-volatile": [169007, 971575, 16],
     "sabotage-lowest-vote-taken": [88036, 429151, 15],
+    "sabotage-reports-dropped": [1435, 7205, 11],
+    "sabotage-deaf-leader-2": [2174, 9785, 9],
+    "sabotage-all-votes-reported-1": [1808, 9658, 11],
+    "sabotage-result-dropped": [1160, 6976, 13],
     "sabotage-operation-altered": [158, 814, 8],
     "sabotage-mute-after-vote": [488, 2093, 9],
     "sabotage-silent-refusal": [4408, 23677, 14],
@@ -538,6 +556,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "majority-never-learns": [2305, 8329, 13],
     "votes-change": [1817, 5893, 9],
     "votes-in-memory": [6392, 21377, 13],
+    "sabotage-mute-voters": [8, 13, 4],
   },
   "balance/round-robin": {
     "stable": [63, 172, 12],
@@ -624,6 +643,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-request-forgotten": [6, 7, 3],
     "sabotage-sent-not-counted": [28, 37, 6],
     "sabotage-silent-release": [35, 44, 8],
+    "sabotage-both-defer-unfinished": [23, 31, 6],
   },
   "lock/pessimistic-lock": {
     "asks-again-1": [26004, 127984, 31],
@@ -660,6 +680,10 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-no-check": [1254, 3611, 12],
     "sabotage-extends-once": [213, 250, 19],
     "sabotage-waits-for-ever": [849, 2445, 11],
+    "sabotage-given-twice-disowns": [100, 153, 6],
+    "sabotage-no-lease-stays-held": [225, 592, 8],
+    "sabotage-waits-for-ever-unfinished": [849, 2445, 11],
+    "sabotage-mute-server": [8, 10, 3],
   },
   "balance/uniform-random": {
     "anything": [854, 7785, 10],
@@ -669,6 +693,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-remainder": [1, 1, 1],
     "sabotage-blind": [13, 23, 3],
     "sabotage-refusing": [15, 23, 3],
+    "sabotage-off-by-one": [2, 3, 2],
   },
   "balance/weighted-random": {
     "anything-2-1-1": [854, 7785, 10],
@@ -678,6 +703,9 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "same-for-ever": [3, 5, 2],
     "sabotage-unweighted": [1, 1, 1],
     "sabotage-next-in-line": [7, 7, 2],
+    "sabotage-needs-a-choice": [15, 21, 3],
+    "sabotage-off-by-one": [2, 3, 2],
+    "sabotage-blind": [13, 23, 3],
   },
   "balance/least-connections": {
     "stable-1-1-1": [26, 88, 7],
@@ -694,6 +722,8 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-unweighted": [6, 11, 4],
     "sabotage-fullest": [5, 7, 3],
     "sabotage-blind": [11, 21, 3],
+    "sabotage-needs-a-choice": [13, 19, 3],
+    "sabotage-off-by-one": [2, 3, 2],
   },
   "balance/power-of-two-choices": {
     "anything-2": [245, 1781, 9],
@@ -705,6 +735,8 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-fuller-of-two": [3, 5, 2],
     "sabotage-leak": [8, 15, 3],
     "sabotage-blind": [13, 33, 3],
+    "sabotage-needs-a-choice": [15, 27, 3],
+    "sabotage-off-by-one": [3, 7, 2],
   },
   "lock/maekawa": {
     "all-compete-3": [17066, 59744, 25],
@@ -721,6 +753,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-one-is-enough": [19, 25, 4],
     "sabotage-leave-for-all": [307, 717, 11],
     "sabotage-silent-release": [210, 517, 12],
+    "sabotage-silent-release-unfinished": [210, 517, 12],
   },
   "lock/queue-lock": {
     "ask-twice-2": [741, 1353, 33],
@@ -748,6 +781,8 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-goes-on": [35, 46, 8],
     "sabotage-deaf-to-expiry": [25, 32, 8],
     "sabotage-stale-list": [42, 55, 9],
+    "sabotage-deaf-to-expiry-unfinished": [21, 27, 7],
+    "sabotage-two-nodes-remains": [57, 77, 14],
   },
   "lock/database-lock": {
     "row-3": [298, 649, 19],
@@ -766,6 +801,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-stale-read": [62, 95, 13],
     "sabotage-grants-the-dead": [502, 1210, 12],
     "sabotage-write-dropped": [7, 7, 7],
+    "sabotage-silent-grant-starves": [50, 75, 13],
   },
   "lock/pooled-lock": {
     "pinned-3": [298, 649, 19],
@@ -786,6 +822,8 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-silent-unlock": [44, 63, 10],
     "sabotage-session-left": [7, 7, 7],
     "sabotage-session-given-back": [4, 4, 4],
+    "sabotage-session-given-back-stays-held": [7, 7, 7],
+    "sabotage-silent-unlock-unfinished": [44, 63, 10],
   },
   "lock/fenced-lease": {
     "asks-again-1": [1045, 2705, 23],
@@ -808,6 +846,9 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-released-by-anybody": [1209, 2873, 14],
     "sabotage-no-lease": [1679, 4795, 11],
     "sabotage-deaf": [1492, 4224, 12],
+    "sabotage-released-by-anybody-disowns": [1382, 3273, 15],
+    "sabotage-deaf-unfinished": [1492, 4224, 12],
+    "sabotage-mute-server": [8, 10, 3],
   },
   "lock/redlock": {
     "paused-before-check-3": [516775, 3039164, 33],
@@ -837,6 +878,10 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-no-expiry": [290, 773, 8],
     "sabotage-no-check": [2091, 6843, 12],
     "sabotage-keeps-keys": [1756, 3809, 10],
+    "sabotage-no-expiry-remains": [290, 773, 8],
+    "sabotage-waits-for-ever": [1463, 3966, 14],
+    "sabotage-waits-for-ever-unfinished": [1463, 3966, 14],
+    "sabotage-mute-node": [8, 10, 3],
   },
   "lock/replicated-lock": {
     "fails-over-2": [8358, 32806, 31],
@@ -852,6 +897,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-listens-to-both": [1653, 5205, 16],
     "sabotage-released-once": [1204, 3815, 15],
     "sabotage-waits-for-ever": [302, 636, 8],
+    "sabotage-waits-for-ever-unfinished": [302, 636, 8],
   },
   "lock/leader-election": {
     "in-time-2": [47926, 113853, 64],
@@ -882,6 +928,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "unbounded-3": [332, 3733, 9],
     "all-keys-asked": [4, 16, 2],
     "bounded-2": [348, 3057, 11],
+    "bounded-3-4": [3085, 34471, 13],
     "bounded-3": [1740, 18475, 12],
     "tight-3": [1740, 18475, 12],
     "above-after-release": [19, 57, 5],
@@ -893,6 +940,8 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-one-more": [6, 12, 3],
     "sabotage-remainder": [7, 16, 2],
     "sabotage-blind": [18, 39, 3],
+    "sabotage-off-by-one": [3, 15, 2],
+    "sabotage-remainder-1": [7, 16, 2],
   },
   "balance/maglev": {
     "anything-3": [1613, 20421, 11],
@@ -905,6 +954,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-neighbours": [7, 20, 2],
     "sabotage-keyless": [1, 1, 1],
     "sabotage-refusing": [22, 89, 3],
+    "sabotage-off-by-one": [4, 35, 3],
   },
   "balance/rendezvous": {
     "anything-3": [332, 3733, 9],
@@ -916,6 +966,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-lowest": [1, 1, 1],
     "sabotage-blind": [42, 169, 3],
     "sabotage-refusing": [45, 169, 3],
+    "sabotage-off-by-one": [3, 15, 2],
   },
   "balance/jump-hash": {
     "sick-4": [81, 853, 6],
@@ -927,6 +978,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-blind": [26, 136, 3],
     "sabotage-refusing": [29, 136, 3],
     "sabotage-keyless": [1, 1, 1],
+    "sabotage-off-by-one": [3, 19, 2],
   },
   "balance/health-check": {
     "two": [10052, 61125, 26],
@@ -946,6 +998,11 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-unforgiving": [16823, 78125, 13],
     "sabotage-slow-ejection": [2280, 10118, 9],
     "sabotage-without-effect": [98, 246, 4],
+    "sabotage-hasty-2": [6, 6, 2],
+    "sabotage-late-2": [20, 32, 3],
+    "sabotage-no-floor-2": [926, 3114, 9],
+    "sabotage-unforgiving-2": [965, 3166, 9],
+    "sabotage-without-effect-2": [48, 106, 4],
   },
   "balance/envoy-health-check": {
     "counted": [16, 49, 4],
@@ -957,6 +1014,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
   },
   "lock/semaphore": {
     "two-of-three": [5833, 17110, 19],
+    "one-of-three": [1372, 3532, 19],
     "uneven-clocks-2": [420, 2215, 15],
     "ask-twice-2": [1425, 3809, 24],
     "crashes-2": [15079, 55466, 27],
@@ -973,6 +1031,10 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-stale-request": [2064, 5261, 11],
     "sabotage-duplicate-ends-lease": [521, 1083, 8],
     "sabotage-last-first": [852, 2043, 10],
+    "sabotage-given-to-all-3": [2301, 4695, 10],
+    "sabotage-endless-lease-stays-held": [370, 886, 11],
+    "sabotage-endless-lease-unfinished": [370, 886, 11],
+    "sabotage-queue-dropped": [353, 853, 17],
   },
   "lock/reader-writer-lock": {
     "two-readers": [2811, 7886, 19],
@@ -989,6 +1051,8 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-reader-beside-writer": [100, 155, 7],
     "sabotage-writers-together": [109, 163, 7],
     "sabotage-nobody-admitted": [4, 7, 3],
+    "sabotage-nobody-admitted-unfinished": [4, 7, 3],
+    "sabotage-nobody-admitted-queued": [4, 7, 3],
   },
   "balance/failing-fast": {
     "round-robin": [8, 13, 6],
@@ -1011,6 +1075,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "budget-is-used": [15, 25, 3],
     "budget-is-no-sum": [72, 245, 6],
     "budget-of-all": [35, 91, 5],
+    "no-budget": [35, 81, 4],
   },
   "replication/abd-register": {
     "one-writer": [18040, 81812, 21],
@@ -1035,6 +1100,8 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-older-version-taken": [23783, 84207, 23],
     "sabotage-number-forgotten": [773, 1543, 7],
     "sabotage-operation-forgotten": [10876, 34670, 18],
+    "sabotage-mute-replicas": [9, 14, 5],
+    "sabotage-older-version-taken-decreases": [1135, 2968, 9],
   },
   "replication/redundant-workers": {
     "same-key": [9, 13, 5],
@@ -1047,6 +1114,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "key-of-attempt": [9, 11, 4],
     "sabotage-key-forgotten": [54, 86, 4],
     "sabotage-not-restarted": [16, 33, 5],
+    "sabotage-timeout-is-done": [3, 3, 2],
   },
   "replication/raft": {
     "3-terms": [14821, 68956, 12],
@@ -1071,6 +1139,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-hint-cycle": [36, 108, 9],
     "sabotage-numbers-forgotten": [262, 918, 13],
     "leader-change": [161226, 669539, 40],
+    "refines-after-crash": [632, 1227, 25],
     "split-vote": [3763, 11367, 25],
     "leads-again": [217568, 765978, 47],
     "rivals": [7522, 24253, 20],
@@ -1267,6 +1336,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-promoted-without-state": [1482, 3423, 10],
     "sabotage-confirmations-kept": [7, 7, 3],
     "sabotage-asks-once": [1896, 5061, 16],
+    "sabotage-everybody-leads": [62, 101, 4],
   },
   "replication/chain-replication": {
     "in-any-order": [2941, 7233, 17],
@@ -1320,6 +1390,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "paused": [39, 68, 8],
     "sabotage-beats-once": [29, 57, 11],
     "sabotage-waits-once": [38, 81, 16],
+    "sabotage-beats-once-distrusted": [29, 59, 11],
   },
   "replication/failover": {
     "stops": [3576, 10292, 19],
@@ -1368,6 +1439,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-deaf-joiner-stays": [2024, 5895, 17],
     "heartbeats-full": [1767, 4649, 25],
     "heartbeats-too-rare": [597, 1226, 12],
+    "sabotage-self-promoted": [4, 4, 2],
   },
   "replication/viewstamped-replication": {
     "undisturbed": [6482, 26301, 20],
@@ -1438,6 +1510,8 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-key-forgotten": [193, 333, 6],
     "sabotage-not-compared": [23, 27, 5],
     "sabotage-claim-outlives-crash": [235, 1177, 11],
+    "sabotage-retries-once": [3, 3, 2],
+    "sabotage-work-not-started": [3, 3, 2],
   },
   "service/transactional-outbox": {
     "two-orders": [1909, 10648, 16],
@@ -1449,6 +1523,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-above-the-last": [1909, 10648, 16],
     "sabotage-not-idempotent": [9, 14, 6],
     "sabotage-mark-apart": [41, 100, 7],
+    "sabotage-above-the-last-unmarked": [1909, 10648, 16],
   },
   "service/saga": {
     "all-done": [8, 8, 8],
@@ -1474,6 +1549,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-undone-twice": [10, 23, 8],
     "sabotage-refusal-forgotten": [265, 1858, 17],
     "sabotage-hanging": [29, 57, 6],
+    "sabotage-refusal-forgotten-out-of-order": [220, 1481, 16],
   },
   "service/choreographed-saga": {
     "all-done": [4, 4, 4],
@@ -1488,6 +1564,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-done-twice": [5, 5, 4],
     "sabotage-done-after-all": [9, 10, 7],
     "sabotage-nobody-listens": [3, 3, 3],
+    "sabotage-done-after-all-out-of-order": [9, 10, 7],
   },
   "service/saga-isolation": {
     "dirty-read": [54, 259, 11],
@@ -1514,6 +1591,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-many-probes": [485, 1062, 10],
     "sabotage-late-answer-counts": [309, 636, 9],
     "sabotage-no-second-rest": [40, 63, 9],
+    "sabotage-reported-twice": [54, 75, 6],
   },
   "service/retry-budget": {
     "budget": [85, 118, 27],
@@ -1530,6 +1608,8 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "multiplied": [54, 75, 17],
     "sabotage-retries-for-free": [55, 76, 17],
     "sabotage-gives-up-in-silence": [22, 32, 8],
+    "sabotage-retries-for-free-multiply": [74, 99, 23],
+    "sabotage-reported-twice": [31, 39, 5],
   },
   "service/deadline": {
     "two-services": [834, 1388, 17],
@@ -1541,6 +1621,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
   },
   "service/shop": {
     "one-order": [287, 535, 28],
+    "spare-money": [287, 535, 28],
     "last-book": [16145, 47305, 43],
     "no-money": [517, 881, 23],
     "service-stops": [63347, 207121, 44],
@@ -1575,8 +1656,11 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "bought": [56, 316, 13],
     "no-money": [152, 1036, 16],
     "crashes": [1611, 12237, 19],
+    "spare-money": [555, 3557, 16],
     "sabotage-outbox-forgotten": [556, 3571, 16],
     "sabotage-saga-forgotten": [596, 3882, 18],
     "sabotage-step-forgotten": [108, 494, 10],
+    "sabotage-step-forgotten-misreported": [119, 604, 11],
+    "sabotage-order-forgotten": [59, 156, 7],
   },
 }

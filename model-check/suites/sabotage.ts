@@ -119,6 +119,9 @@ export const tryingOnce = {
   timers: (usual) => without(usual(), ({ _tag }) => _tag === "SetTimer"),
 } satisfies Change
 
+/** A process that handles its messages, but sends nothing in response. */
+export const mute = { receive: (usual) => without(usual(), ({ _tag }) => _tag === "Send") } satisfies Change
+
 /** The processes that break a rule, and how. */
 export interface SeededChange {
   /** The name of a process, or a prefix: `s` selects `s1`, `s2`, …. Default: `everybody`, which selects all. */

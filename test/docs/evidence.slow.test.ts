@@ -1,7 +1,12 @@
+import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { strongest } from "../../docs/generator/evidence.ts"
+import { checking, evidenceFor, evidenceWords, strongest } from "../../docs/generator/evidence.ts"
+import { violationsOf, violationsWithin } from "../../docs/generator/large-enough.ts"
 import { scopeOf } from "../../docs/generator/scope.ts"
+import { modelOf } from "../../docs/generator/subject.ts"
+import { check } from "../../model-check/check/check.ts"
 import { suites } from "../../model-check/suites/index.ts"
+import { long } from "../support/slow.ts"
 
 const suiteOf = (name: string) => suites.find((suite) => suite.name.endsWith(name))!
 
@@ -36,5 +41,90 @@ describe("the evidence for a protocol", () => {
     const suite = suiteOf("raft-cluster")
     expect(strongest(suite, suite.configurations))
       .toContainEqual(expect.objectContaining({ isFuzzed: false, isReduced: false }))
+  })
+})
+
+describe("the evidence for a property", () => {
+  const properties = suites.flatMap((suite) =>
+    Array.from(
+      new Set(suite.configurations.flatMap((configuration) => Object.keys(modelOf(configuration).properties))),
+      (property) => ({ suite, property, name: `${suite.name}: ${property}` }),
+    )
+  ).filter(({ property, suite }) => checking(suite, property).length > 0)
+  const violable = properties.filter(({ property, suite }) => violationsOf(suite, property).length > 0)
+  const cited = (suite: string, property: string) => evidenceFor(suiteOf(suite), property).map(({ name }) => name)
+
+  it("leaves out a configuration that is smaller than every seeded bug", () => {
+    expect(checking(suiteOf("commit/two-phase-commit"), "agreement").map(({ name }) => name)).toContain("all-faults-1")
+    expect(cited("commit/two-phase-commit", "agreement"))
+      .toEqual(["participant-stops-10", "all-faults-2", "all-faults-4"])
+    expect(cited("presumed-abort", "agreement")).not.toContain("all-faults-1")
+  })
+
+  it("compares lists item by item: one candidate cannot violate election safety", () => {
+    const suite = suiteOf("raft-cluster")
+    const candidates = checking(suite, "electionSafety").map((configuration) => ({
+      count: (configuration.constants["terms"] as ReadonlyArray<number>).filter((term) => term > 0).length,
+      isLargeEnough: violationsWithin(suite, configuration, "electionSafety").length > 0,
+    }))
+    expect(candidates).toContainEqual({ count: 1, isLargeEnough: false })
+    expect(candidates).not.toContainEqual({ count: 1, isLargeEnough: true })
+  })
+
+  it("does not take a greater threshold for a greater size: with two permits for three clients, only one waits", () => {
+    expect(cited("lock/semaphore", "notOvertaken")).toEqual(["one-of-three"])
+  })
+
+  it("has a configuration that is large enough, and an exhaustive one unless the property is only fuzzed", () => {
+    expect(violable.length).toBeGreaterThan(350)
+    const lacking = violable.filter(({ property, suite }) => {
+      const evidence = evidenceFor(suite, property)
+      const isExplored = strongest(suite, checking(suite, property)).some(({ isFuzzed }) => !isFuzzed)
+      return evidence.every(({ isFuzzed }) => isFuzzed && isExplored)
+    })
+    expect(lacking.map(({ name }) => name)).toEqual([])
+  })
+
+  it("has a seeded bug or another violation for the properties that a reference protocol's page explains", () => {
+    const unseeded = properties.filter(({ property, suite }) =>
+      /^(commit|consensus|lock|balance|service)\/|redundant-workers|failover/.test(suite.name) &&
+      suite.page?.claims?.[property] !== undefined && violationsOf(suite, property).length === 0
+    )
+    expect(unseeded.map(({ name }) => name)).toMatchInlineSnapshot(`
+      [
+        "commit/presumed-abort: nobodyElseVotes",
+        "commit/three-phase-commit: nobodyElseVotes",
+        "consensus/multi-paxos: askingTheirOwn",
+        "lock/replicated-lock: nobodyWaits",
+        "balance/consistent-hashing: everybodyHasKeys",
+        "balance/consistent-hashing: firstClockwise",
+        "service/saga: orchestratorsWait",
+        "service/shop: nothingIsLost",
+      ]
+    `)
+  })
+
+  it("says how a configuration's schedules are restricted", () => {
+    const [evidence] = evidenceFor(suiteOf("commit/two-phase-commit"), "agreement")
+    expect(evidenceWords(evidence))
+      .toContain(`<a href="#restricted-schedules">Restricted schedules</a>: fail-stop: a timer fires only if`)
+  })
+
+  // This finds a constant that belongs in THRESHOLDS.
+  long("is not contradicted by running the violating variant at the cited configuration's size", () => {
+    const verdicts = violable.flatMap(({ name, property, suite }) =>
+      evidenceFor(suite, property).filter(({ isFuzzed, states }) => !isFuzzed && states <= 300_000)
+        .map(({ configuration }) => {
+          const results = violationsWithin(suite, configuration, property).values().map(({ constants, model }) => {
+            const sizes = Object.entries(configuration.constants)
+              .filter(([, value]) => typeof value === "number" || Array.isArray(value))
+            return Effect.runSync(check(model({ ...constants, ...Object.fromEntries(sizes) }), { maxStates: 1_500 }))
+          })
+          const verdict = results.find(({ verdict }) => verdict !== "holds")?.verdict ?? "holds"
+          return { name: `${name} in ${configuration.name}`, verdict }
+        })
+    )
+    expect(verdicts.filter(({ verdict }) => verdict === "violated").length).toBeGreaterThan(200)
+    expect(verdicts.filter(({ verdict }) => verdict === "holds")).toEqual([])
   })
 })

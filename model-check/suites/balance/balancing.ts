@@ -47,6 +47,19 @@ export const balancing = <K, S extends Membership, C>(
     {},
   )
 
+/** A seeded bug: the balancer rejects a request if only one backend is available. */
+export const needsAChoice = <S extends Membership, C>({ choose }: Balancer<S, C>): Partial<Balancer<S, C>> => ({
+  choose: (state, request, choice) =>
+    request.candidates.length === 1 ? { state, backend: null } : choose(state, request, choice),
+})
+
+/** A seeded bug: the balancer never considers the last candidate. */
+export const offByOne = <S extends Membership, C>({ chances, choose }: Balancer<S, C>): Partial<Balancer<S, C>> => ({
+  chances: (state, request) => chances(state, { ...request, candidates: request.candidates.slice(0, -1) }),
+  choose: (state, request, choice) =>
+    choose(state, { ...request, candidates: request.candidates.slice(0, -1) }, choice),
+})
+
 const someBackendIs = (status: string) => (s: AnyState): boolean => Object.values(s.status).includes(status)
 
 /** Whether a request is routed to a backend in a step. */

@@ -38,6 +38,7 @@ export const consistentHashingPage: ProtocolPage = {
     firstClockwise: "a key belongs to the next server clockwise",
   },
   configurations: {
+    "bounded-3-4": { fails: "Three servers and four active requests; servers join, leave, fail and crash" },
     "unbounded-3": { fails: "Servers leave, rejoin, become unhealthy and crash; no bound" },
     "all-keys-asked": { fails: "No faults; no bound" },
     "bounded-2": { fails: "Servers leave, rejoin, become unhealthy and crash; with a bound" },

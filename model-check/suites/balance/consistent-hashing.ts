@@ -18,7 +18,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { backendEvents, balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, offByOne, weighted } from "./balancing.ts"
 import { consistentHashingPage } from "./consistent-hashing.page.ts"
 
 const constants = {
@@ -33,7 +33,7 @@ type Constants = ConstantsOf<typeof constants>
 /** Virtual nodes per backend on the hash ring. */
 const POINTS = 3
 
-const { modelWith, violating } = balancing(
+const { again, modelWith, violating } = balancing(
   ({ backends, inFlight, keys, percent }: Constants) => ({
     balancer: consistentHashing({ percent, points: POINTS }),
     backends: weighted(backends),
@@ -89,6 +89,7 @@ export const consistentHashingSuite: Suite = suite({
       modelWith(withoutBound, { nobodyStarves: noBackendStarves }),
     ),
     holds("bounded-2", { ...base, backends: 2, inFlight: 5 }, bounded),
+    holds("bounded-3-4", base, bounded),
     covering(holds("bounded-3", { ...base, inFlight: 3 }, bounded), "unhealthy + removed"),
     holds("tight-3", { ...base, inFlight: 3, percent: 100 }, bounded),
     // The paper's claim that no backend is ever above the bound. It relies on moving items when others are removed.
@@ -150,5 +151,12 @@ export const consistentHashingSuite: Suite = suite({
         },
       }),
     }),
+    // The last backend is never considered.
+    violating("sabotage-off-by-one", { ...base, keys: 12, inFlight: 1, percent: 100 }, "nobodyStarves", 4, {
+      ...withoutBound,
+      change: offByOne,
+    }),
+    // The hash modulo the backend count selects the backend, with one request at a time.
+    again("sabotage-remainder-1", "sabotage-remainder", { inFlight: 1, percent: 100 }, "onlyItsKeysMove", 1),
   ],
 })

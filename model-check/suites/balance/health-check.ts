@@ -165,6 +165,7 @@ const joinerNotCounted = broken("ejectedAtOnce", (constants) => {
 
 const pair = { backends: 2, fall: 1, rise: 1, failures: 1, percent: 100, panic: 50 } as const
 const three = { backends: 3, fall: 2, rise: 1, failures: 2, percent: 50, panic: 50 } as const
+const two = { ...three, backends: 2, rise: 2 }
 
 /** The suite `health-check`. */
 export const healthCheckSuite: Suite = suite({
@@ -185,7 +186,7 @@ export const healthCheckSuite: Suite = suite({
     progress: routes,
   },
   configurations: [
-    holds("two", { ...three, backends: 2, rise: 2 }, arbitraryResults),
+    holds("two", two, arbitraryResults),
     holds("calm", { ...three, backends: 2, panic: 0, percent: 100 }, arbitraryResults),
     covering(
       holds("three", { ...three, failures: 1 }, arbitraryResults),
@@ -205,5 +206,10 @@ export const healthCheckSuite: Suite = suite({
     violated("sabotage-unforgiving", three, unforgiving, "forCause", 12),
     violated("sabotage-slow-ejection", three, slowEjection, "ejectedAtOnce", 8),
     violated("sabotage-without-effect", three, withoutEffect, "onlyAble", 3),
+    violated("sabotage-hasty-2", two, hasty, "patient", 1),
+    violated("sabotage-late-2", two, late, "prompt", 2),
+    violated("sabotage-no-floor-2", two, noFloor, "floor", 8),
+    violated("sabotage-unforgiving-2", two, unforgiving, "forCause", 8),
+    violated("sabotage-without-effect-2", two, withoutEffect, "onlyAble", 3),
   ],
 })

@@ -14,7 +14,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Row, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { backendEvents, balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, offByOne, weighted } from "./balancing.ts"
 import { jumpHashPage } from "./jump-hash.page.ts"
 
 const constants = {
@@ -48,7 +48,11 @@ const { modelWith, violating } = balancing(
     inFlight: 1,
     events: ["fail", "die", "join"],
   }),
-  [balancerProperties, { onlyItsKeysMove: minimalDisruption, everybodyHasKeys: everyBackendHasKeys }],
+  [balancerProperties, {
+    onlyItsKeysMove: minimalDisruption,
+    everybodyHasKeys: everyBackendHasKeys,
+    nobodyStarves: noBackendStarves,
+  }],
 )
 
 const lastLeaves = ({ model, ...row }: Row<Constants>): Row<Constants> => ({
@@ -137,5 +141,7 @@ export const jumpHashSuite: Suite = suite({
     lastLeaves(violating("sabotage-keyless", base, "everybodyHasKeys", 0, {
       change: { choose: (state, request) => jumpHashing.choose(state, { ...request, key: "k" }, null) },
     })),
+    // The last backend is never considered.
+    violating("sabotage-off-by-one", base, "nobodyStarves", 4, { events: [], change: offByOne }),
   ],
 })

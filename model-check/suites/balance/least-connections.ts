@@ -14,7 +14,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { backendEvents, balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, needsAChoice, offByOne, weighted } from "./balancing.ts"
 import { leastConnectionsPage } from "./least-connections.page.ts"
 
 const constants = {
@@ -142,6 +142,13 @@ export const leastConnectionsSuite: Suite = suite({
         choose: (state, request, choice) =>
           leastConnections.choose(state, { ...request, candidates: backends({ [choice]: 1 }) }, choice),
       },
+    }),
+    // A request is rejected if only one backend is available.
+    violating("sabotage-needs-a-choice", base, "served", 2, { events: ["fail"], change: needsAChoice }),
+    // The last backend is never considered.
+    violating("sabotage-off-by-one", { ...base, inFlight: 1 }, "nobodyStarves", 2, {
+      fairRandom: true,
+      change: offByOne,
     }),
   ],
 })

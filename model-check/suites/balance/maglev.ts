@@ -18,7 +18,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { backendEvents, balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, offByOne, weighted } from "./balancing.ts"
 import { maglevPage } from "./maglev.page.ts"
 
 const constants = {
@@ -46,7 +46,7 @@ const { modelWith, violating } = balancing(
     inFlight: 1,
     events: ["fail"],
   }),
-  [allProperties, { onlyItsKeysMove: minimalDisruption }],
+  [allProperties, { onlyItsKeysMove: minimalDisruption, nobodyStarves: noBackendStarves }],
 )
 
 const base = { backends: 3, keys: 16, size: 31, moved: 0 }
@@ -128,5 +128,7 @@ export const maglevSuite: Suite = suite({
         },
       }),
     }),
+    // The last backend is never considered.
+    violating("sabotage-off-by-one", base, "nobodyStarves", 5, { events: [], change: offByOne }),
   ],
 })

@@ -13,7 +13,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { backendEvents, balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, needsAChoice, offByOne, weighted } from "./balancing.ts"
 import { powerOfTwoChoicesPage } from "./power-of-two-choices.page.ts"
 
 const constants = { backends: atLeast(1, "backends"), inFlight: atLeast(1, "maximum active requests") }
@@ -86,6 +86,13 @@ export const powerOfTwoChoicesSuite: Suite = suite({
         choose: (state, request, choice) =>
           powerOfTwoChoices.choose(state, { ...request, candidates: all(state) }, choice),
       },
+    }),
+    // A request is rejected if only one backend is available.
+    violating("sabotage-needs-a-choice", base, "served", 2, { events: ["fail"], change: needsAChoice }),
+    // The last backend is never considered.
+    violating("sabotage-off-by-one", { backends: 3, inFlight: 1 }, "nobodyStarves", 4, {
+      fairRandom: true,
+      change: offByOne,
     }),
   ],
 })

@@ -11,7 +11,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { backendEvents, balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, offByOne, weighted } from "./balancing.ts"
 import { rendezvousPage } from "./rendezvous.page.ts"
 
 const constants = { backends: atLeast(1, "backends"), keys: atLeast(1, "distinct keys") }
@@ -26,7 +26,12 @@ const { modelWith, violating } = balancing(
     inFlight: 1,
     events: ["fail", "die", "join"],
   }),
-  [balancerProperties, { onlyItsKeysMove: minimalDisruption, everybodyHasKeys: everyBackendHasKeys, highestScore }],
+  [balancerProperties, {
+    onlyItsKeysMove: minimalDisruption,
+    everybodyHasKeys: everyBackendHasKeys,
+    highestScore,
+    nobodyStarves: noBackendStarves,
+  }],
 )
 
 const allEvents = modelWith({}, balancerProperties, {
@@ -105,5 +110,7 @@ export const rendezvousSuite: Suite = suite({
         },
       },
     }),
+    // The last backend is never considered.
+    violating("sabotage-off-by-one", base, "nobodyStarves", 4, { events: [], change: offByOne }),
   ],
 })

@@ -64,5 +64,7 @@ export const retryingSuite: Suite = suite({
     violated("budget-is-used", { ...base, retries: 2 }, budgeted, "noStorm", 2),
     violated("budget-is-no-sum", base, bounded(50, 150), "loadAtRetry", 5),
     violated("budget-of-all", { ...base, clients: 3 }, bounded(100, 300), "loadAtRetry", 4),
+    // Without a budget, the same clients exceed the bound that the budget keeps.
+    violated("no-budget", { ...base, retries: 2, more: 1 }, unbudgeted, "noStorm", 3),
   ],
 })

@@ -10,7 +10,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { backendEvents, balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, offByOne, weighted } from "./balancing.ts"
 import { uniformRandomPage } from "./uniform-random.page.ts"
 
 const constants = { backends: atLeast(1, "backends") }
@@ -89,6 +89,12 @@ export const uniformRandomSuite: Suite = suite({
           backend: candidates.some(({ name }) => name === choice) ? choice : null,
         }),
       },
+    }),
+    // The last backend is never considered.
+    violating("sabotage-off-by-one", { backends: 2 }, "nobodyStarves", 2, {
+      ...livenessScenario,
+      fairRandom: true,
+      change: offByOne,
     }),
   ],
 })

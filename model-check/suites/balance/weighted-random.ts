@@ -10,7 +10,7 @@ import { uniformRandom, weightedRandom } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
 import { suite } from "../measured-suite.ts"
-import { backendEvents, balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, needsAChoice, offByOne, weighted } from "./balancing.ts"
 import { weightedRandomPage } from "./weighted-random.page.ts"
 
 const constants = { weights: Schema.Array(Schema.Int).annotate({ description: "the weight of each backend" }) }
@@ -76,6 +76,21 @@ export const weightedRandomSuite: Suite = suite({
           const inLine = [...state.members.slice(from), ...state.members.slice(0, from)]
           return { state, backend: inLine.find((member) => candidates.some(({ name }) => name === member)) ?? null }
         },
+      },
+    }),
+    // A request is rejected if only one backend is available.
+    violating("sabotage-needs-a-choice", { weights: [2, 1] }, "served", 2, { events: ["fail"], change: needsAChoice }),
+    // The last backend is never considered.
+    violating("sabotage-off-by-one", { weights: [2, 1] }, "nobodyStarves", 2, {
+      ...livenessScenario,
+      fairRandom: true,
+      change: offByOne,
+    }),
+    // The choice is made among all members, including unhealthy ones.
+    violating("sabotage-blind", { weights: [2, 1] }, "onlyHealthy", 2, {
+      change: {
+        chances: (state, request) => weightedRandom.chances(state, { ...request, candidates: weighted([2, 1]) }),
+        choose: (state, _, backend) => ({ state, backend }),
       },
     }),
   ],

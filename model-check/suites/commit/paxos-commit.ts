@@ -99,7 +99,7 @@ const early: PropertySet = (system, constants, { ballots = 2 }) => decidesEarly(
  */
 const unreliable: Scenario = { asks: 0, network: unordered({ duplication: "unbounded" }) }
 
-const { broken, modelWith } = configurationRows(systemOf, [safety, progress, lemmas, { terminates }], unreliable)
+const { again, broken, modelWith } = configurationRows(systemOf, [safety, progress, lemmas, { terminates }], unreliable)
 
 /** Properties of the history of sent messages. */
 const messageProperties: PropertySource<ReturnType<typeof withMessages>, Constants, Scenario> = (
@@ -436,5 +436,20 @@ export const paxosCommitProcessesSuite: Suite = suite({
     broken("sabotage-untold-leaders", { participants: 1, F: 1 }, "everybodyDecides", 10, "l", {
       receive: { Commit: () => ignore, Abort: () => ignore },
     }, { asks: 0, timers: failStop }),
+    // A participant aborts although it has voted yes, and the other one commits.
+    again("sabotage-impatient-abort-2", "sabotage-impatient-abort", { participants: 2, F: 0 }, "agreement", 9),
+    // A leader commits on a timeout, although another decision is chosen.
+    again("sabotage-hopeful-leader-disagrees", "sabotage-hopeful-leader", {}, "leadersAgree", 5),
+    // A participant forgets its decision in a crash.
+    broken("sabotage-forgotten-decision", { participants: 1, F: 0 }, "stability", 2, "p", { forgets: ["decision"] }, {
+      ...unreliable,
+      ...crash,
+    }),
+    // A leader proposes with one promise too few, for a single participant.
+    withHistory.again("sabotage-promise-missing-1", "sabotage-promise-missing", { participants: 1 }, "votes of p1", 4),
+    // A participant aborts instead of voting, although nothing has failed.
+    broken("sabotage-needless-abort", { participants: 1, F: 0 }, "abortsForCause", 1, "p", {
+      receive: { Prepare: (usual, state) => usual(state, { _tag: "Abort" }) },
+    }, stops([])),
   ],
 })

@@ -135,7 +135,7 @@ const retrying = (crashRecovery: Budget): Scenario => ({
 
 const { broken, modelWith } = configurationRows(
   systemOf,
-  [safety, completion, { abortsForCause, nobodyGivesUp: retriesUntilForgotten, terminates }],
+  [safety, completion, { abortsForCause, nobodyGivesUp: retriesUntilForgotten, terminates, forgets }],
   retrying(1),
 )
 
@@ -456,5 +456,15 @@ export const presumedAbortSuite: Suite = suite({
     erased.broken("sabotage-name-reused", one, "truthful", 8, "coordinator", {
       inputs: { open: (usual, state) => usual(state.life === "forgotten" ? { ...state, life: "unopened" } : state) },
     }),
+    // The coordinator ignores acknowledgements, so it never forgets a commit.
+    broken(
+      "sabotage-ack-ignored",
+      one,
+      "forgets",
+      5,
+      "coordinator",
+      { receive: { Ack: (_, state) => next(state) } },
+      retryingUnder({}),
+    ),
   ],
 })

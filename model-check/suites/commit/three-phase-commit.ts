@@ -74,9 +74,9 @@ const deciding: PropertySet = { allDecideOnceBack: (system) => allDecideAfterRec
 const requestBudget: PropertySet = (system, _, { maxDecisionRequests = 0 }) =>
   boundedDecisionRequests(system, { p1: "coordinator", coordinator: "p1" }, maxDecisionRequests as number)
 
-const { broken, modelWith } = configurationRows(
+const { again, broken, modelWith } = configurationRows(
   systemOf,
-  [safety, learning, limitedBlocking, clientNotified, deciding, { abortsForCause, terminates }],
+  [safety, learning, limitedBlocking, clientNotified, deciding, { abortsForCause, nonBlocking, terminates }],
   { faults: { crashStop: 2 }, detector: "failStop" },
 )
 
@@ -215,6 +215,7 @@ export const threePhaseCommitSuite: Suite = suite({
       `commit + ${ALL_FEATURES}`,
       `abort + ${ALL_FEATURES}`,
     ),
+    holds("all-faults-2", two, allFaults),
     fuzzed("two-recover-4", { participants: 4 }, modelWith(fails(2), safety, limitedBlocking), RECOVERY_WALKS),
     fuzzed(
       "all-faults-4",
@@ -308,5 +309,13 @@ export const threePhaseCommitSuite: Suite = suite({
         next(state, state.vote === "yes" && state.decision === "none" ? [setTimer("coordinator")] : []),
     }, { faults: { crashRecovery: 2 }, detector: "failStop" }),
     violated("all-failed-1", one, modelWith(allRetry, { terminates }), "terminates", 5),
+    // A participant forgets its decision in a crash.
+    broken("sabotage-forgotten-decision", one, "stability", 3, "p", { forgets: ["decision"] }, fails(1)),
+    // No process watches a new leader, so a second crash blocks the survivor.
+    again("sabotage-unwatched-leader-blocks", "sabotage-unwatched-leader", {}, "nonBlocking", 5),
+    // The coordinator treats a yes vote as a no, although nothing has failed.
+    broken("sabotage-misheard-vote", two, "abortsForCause", 4, "coordinator", {
+      receive: { Yes: (usual, state) => usual(state, { _tag: "No" }) },
+    }, stops(0)),
   ],
 })

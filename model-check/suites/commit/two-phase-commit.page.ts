@@ -97,6 +97,7 @@ export const twoPhaseCommitPage: ProtocolPage = {
     everybodyIsTold: "the client and all participants receive the decision",
   },
   configurations: {
+    "all-faults-2": { fails: "Two participants under every kind of fault" },
     "all-faults-1": { fails: "One participant under every kind of fault" },
     "stabilizes-4": { fails: "Crashes, loss and duplication, until the faults end" },
     "all-faults-4": { fails: "Four participants under every kind of fault" },

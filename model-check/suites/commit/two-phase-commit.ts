@@ -194,6 +194,7 @@ export const twoPhaseCommitSuite: Suite = suite({
       `commit + ${ALL_FEATURES}`,
       `abort + ${ALL_FEATURES}`,
     ),
+    holds("all-faults-2", two, allFaults),
     fuzzed(
       "stabilizes-4",
       { participants: 4 },

@@ -128,6 +128,7 @@ export const multiPaxosPage: ProtocolPage = {
     oneCopyInFlight: "data in flight is not retransmitted",
   },
   configurations: {
+    "outbid-crash-loss": { fails: "Two servers that both lead, with nacks, one crash and one lost message" },
     "fifo-leader-change": { fails: "Another server takes over, and a message is lost" },
     "fifo-crash": { fails: "Two entries compete, and the server that cast the only vote restarts" },
     "fifo-stop": { fails: "Another server takes over, and a follower crashes permanently" },

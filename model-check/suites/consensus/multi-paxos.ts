@@ -147,6 +147,7 @@ export const multiPaxosSuite: Suite = suite({
       serve(majority, slotVotes, answering, leaderProgress, consistentRetries),
     ),
     holds("outbid", { ...withNacks, leaders: 2 }, serve(majority, slotVotes, answering, acceptorsRespond)),
+    holds("outbid-crash-loss", { ...withNacks, servers: 2, leaders: 2, crashes: 1, crashing: 2, losses: 1 }, nacked),
     // All servers can lead and there are no requests, so only the ballots are exercised.
     holds("outbid-ballots", { ...withNacks, leaders: 3, requests: 0 }, serve(majority, acceptorsRespond)),
     { ...holds("outbid-entries", { ...rivals, negativeAnswers: true }, nacked), long: true },

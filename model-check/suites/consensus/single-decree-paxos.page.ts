@@ -90,6 +90,8 @@ export const singleDecreePaxosPage: ProtocolPage = {
     countsCurrentBallot: "counted promises and votes belong to the current ballot",
   },
   configurations: {
+    "step-lemmas-3": { fails: "The rules of single steps, with three acceptors and two proposers" },
+    "step-lemmas-retry": { fails: "The rules of single steps, with three acceptors and a retry" },
     "step-lemmas": { fails: "Step lemmas, while both proposers retry" },
     "all-faults-5": { fails: "Five acceptors under every kind of fault" },
     "grid-stop": { fails: "Grid quorums; one of four acceptors crashes permanently" },

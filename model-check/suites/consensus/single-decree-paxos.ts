@@ -326,6 +326,8 @@ export const singleDecreePaxosSuite: Suite = suite({
     // Each proposer preempts the other.
     holds("both-retry", { ...reliable, acceptors: 2, retries: 1, retrying: "all" }, withRetries),
     holds("step-lemmas", { ...reliable, acceptors: 2, retries: 1, retrying: "all" }, decide(majority, lemmas)),
+    holds("step-lemmas-3", reliable, decide(majority, lemmas)),
+    holds("step-lemmas-retry", { ...reliable, ...singleProposer }, decide(majority, lemmas)),
     // A proposer that has crashed never reuses a ballot.
     holds("retry-after-crash", { ...crashing, retries: 1, crashing: "p1" }, withRetries),
     holds("stop", { ...reliable, ...singleProposer, stops: 1 }, decide(majority, replying, terminating)),

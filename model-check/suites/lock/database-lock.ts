@@ -44,7 +44,7 @@ const allProperties = (system: ReturnType<typeof locking>, { entries }: Constant
   noDeadlock: noDeadlock(system),
 })
 
-const { broken, modelWith, violating } = configurationRows(locking, [allProperties, { starvationFree }], {})
+const { again, broken, modelWith, violating } = configurationRows(locking, [allProperties, { starvationFree }], {})
 
 /** A row lock under disconnects and crashes: it protects only database updates, and is eventually released. */
 const rowLockUnderFaults = modelWith({}, (system, constants) => {
@@ -148,5 +148,7 @@ export const databaseLockSuite: Suite = suite({
     broken("sabotage-write-dropped", { ...row, clients: 1 }, "noUpdateLost", 6, "database", {
       receive: { WriteAndRelease: (usual, state, message) => usual(state, { ...message, value: state.value }) },
     }),
+    // The next client is not told that it has the lock, so it starves.
+    again("sabotage-silent-grant-starves", "sabotage-silent-grant", {}, "starvationFree", 8),
   ],
 })

@@ -26,7 +26,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
-import { next } from "../sabotage.ts"
+import { mute, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { fencedLeasePage } from "./fenced-lease.page.ts"
 
@@ -108,7 +108,7 @@ const answered = (system: Leases, { clients }: Constants) => ({
   ),
 })
 
-const { broken, modelWith, violating } = configurationRows(leases, [all], { fencing: "all" })
+const { again, broken, modelWith, violating } = configurationRows(leases, [all, answered], { fencing: "all" })
 
 /** No faults, but unbounded message delay. */
 const slow = modelWith({ fencing: "all" }, all, answered, {
@@ -217,5 +217,11 @@ export const fencedLeaseSuite: Suite = suite({
     broken("sabotage-deaf", base, "noDeadlock", 10, "c", {
       timers: { end: (_, state) => next(state) },
     }, { fencing: "all", loss: 1 }),
+    // Any client can release the lock, so its holder no longer owns it.
+    again("sabotage-released-by-anybody-disowns", "sabotage-released-by-anybody", {}, "holdersOwn", 14),
+    // A client ignores a response, and never finishes.
+    again("sabotage-deaf-unfinished", "sabotage-deaf", {}, "clientsEnd", 10),
+    // The server handles requests, but does not respond.
+    broken("sabotage-mute-server", base, "answered", 2, "server", mute),
   ],
 })

@@ -62,7 +62,7 @@ const allProperties = (system: ReturnType<typeof nodes>, { requestSets }: Consta
   }
 }
 
-const { broken, modelWith, violating } = configurationRows(nodes, [allProperties, { starvationFree }], {})
+const { again, broken, modelWith, violating } = configurationRows(nodes, [allProperties, { starvationFree }], {})
 
 /** Adds a witness that a node relinquishes a permission. */
 const withRelinquish = modelWith({}, allProperties, { mayRelinquish })
@@ -151,5 +151,7 @@ export const maekawaSuite: Suite = suite({
     broken("sabotage-silent-release", two, "noDeadlock", 11, "p", {
       inputs: { release: (usual) => without(usual(), () => true) },
     }),
+    // A release is not announced, so another node never finishes.
+    again("sabotage-silent-release-unfinished", "sabotage-silent-release", {}, "nodesEnd", 11),
   ],
 })

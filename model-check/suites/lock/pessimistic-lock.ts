@@ -27,7 +27,7 @@ import { covering, fuzzed, holds, type Row, type Suite, violated } from "../../s
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, becomes, somewhere } from "../progress.ts"
-import { afterEachStep, due, next, sabotaged, without } from "../sabotage.ts"
+import { afterEachStep, due, mute, next, sabotaged, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { pessimisticLockPage } from "./pessimistic-lock.page.ts"
 import { keepsLock, renewingLock } from "./pessimistic-lock/renewal.ts"
@@ -82,7 +82,9 @@ const allProperties = (system: ReturnType<typeof locks>, { clients, requests }: 
   serverEnds: endsIn(system, ["server"], { owner: null, request: 0 }),
 })
 
-const { broken, modelWith, violating } = configurationRows(locks, [allProperties], {})
+const { again, broken, modelWith, violating } = configurationRows(locks, [allProperties, {
+  answersAreDue: waitersHaveMessageInFlight,
+}], {})
 
 /** No faults, but unbounded message delay. */
 const slow = modelWith({}, allProperties, { answersAreDue: waitersHaveMessageInFlight })
@@ -264,5 +266,13 @@ export const pessimisticLockSuite: Suite = suite({
     broken("sabotage-waits-for-ever", base, "noDeadlock", 9, "c", {
       timers: { even: (usual, state) => state.phase === "waiting" ? next(state) : usual() },
     }, { loss: 1 }),
+    // The server grants a lock that is held, so its holder no longer owns it.
+    again("sabotage-given-twice-disowns", "sabotage-given-twice", {}, "holdersOwn", 5),
+    // Without a lease, the lock of a crashed client stays held.
+    again("sabotage-no-lease-stays-held", "sabotage-no-lease", {}, "serverEnds", 6),
+    // A client waits for a lost response, and never finishes.
+    again("sabotage-waits-for-ever-unfinished", "sabotage-waits-for-ever", {}, "clientsEnd", 9),
+    // The server handles requests, but does not respond.
+    broken("sabotage-mute-server", base, "answersAreDue", 2, "server", mute),
   ],
 })

@@ -44,7 +44,7 @@ const allProperties = (system: ReturnType<typeof pooled>, { clients }: Constants
   databaseEnds: endsIn(system, ["database"], { holds: 0 }),
 })
 
-const { broken, modelWith, violating } = configurationRows(pooled, [allProperties, {
+const { again, broken, modelWith, violating } = configurationRows(pooled, [allProperties, {
   freedByAsManyUnlocks,
   starvationFree,
 }], {})
@@ -134,5 +134,9 @@ export const pooledLockSuite: Suite = suite({
           }),
       },
     }),
+    // A session returns to the pool with its lock, which stays held.
+    again("sabotage-session-given-back-stays-held", "sabotage-session-given-back", {}, "databaseEnds", 6),
+    // An unlock is not announced, so a client never finishes.
+    again("sabotage-silent-unlock-unfinished", "sabotage-silent-unlock", {}, "clientsEnd", 8),
   ],
 })

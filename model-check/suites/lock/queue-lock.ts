@@ -61,7 +61,7 @@ const allProperties = (system: ReturnType<typeof lock>, { clients }: Constants) 
   ensembleEnds: endsIn(system, ["ensemble"], { nodes: [], watches: [] }),
 })
 
-const { broken, modelWith, violating } = configurationRows(lock, [allProperties, { starvationFree }], {})
+const { again, broken, modelWith, violating } = configurationRows(lock, [allProperties, { starvationFree }], {})
 
 const queued = modelWith({}, allProperties)
 
@@ -202,5 +202,9 @@ export const queueLockSuite: Suite = suite({
         GetChildren: (usual, state) => andThen(usual({ ...state, nodes: state.nodes.slice(0, -1) }), () => next(state)),
       },
     }),
+    // A client ignores the expiry of its session, and never finishes.
+    again("sabotage-deaf-to-expiry-unfinished", "sabotage-deaf-to-expiry", {}, "clientsEnd", 5),
+    // A client creates a second node, and the first one remains.
+    again("sabotage-two-nodes-remains", "sabotage-two-nodes", {}, "ensembleEnds", 13),
   ],
 })

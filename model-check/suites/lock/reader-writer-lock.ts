@@ -70,7 +70,7 @@ const allProperties = (system: ReturnType<typeof locks>, { requests }: Constants
   serverEnds: endsIn(system, ["server"], { held: [], queue: [] }),
 })
 
-const { broken, modelWith, violating } = configurationRows(locks, [allProperties], {})
+const { again, broken, modelWith, violating } = configurationRows(locks, [allProperties], {})
 
 /** Clients and the server crash and recover, and lose the messages that they have not sent yet. */
 const crashing = modelWith({ faults: { crashRecovery: 1 } }, safety, sharedLockWaits, { noDeadlock })
@@ -179,5 +179,9 @@ export const readerWriterLockSuite: Suite = suite({
       admitting((held, mode) => mode === "read" ? !held.includes("write") : !held.includes("read")),
     ),
     broken("sabotage-nobody-admitted", { ...base, writers: 0 }, "noDeadlock", 2, "server", admitting(() => false)),
+    // The server admits no client, so none finishes.
+    again("sabotage-nobody-admitted-unfinished", "sabotage-nobody-admitted", {}, "clientsEnd", 2),
+    // The server admits no client, so its queue never empties.
+    again("sabotage-nobody-admitted-queued", "sabotage-nobody-admitted", {}, "serverEnds", 2),
   ],
 })

@@ -33,7 +33,7 @@ import { fuzzed, holds, type Row, type Suite, violated } from "../../suite-defin
 import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
-import { afterEachStep, next, sabotaged, setTimer, without } from "../sabotage.ts"
+import { afterEachStep, mute, next, sabotaged, setTimer, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { redlockPage } from "./redlock.page.ts"
 
@@ -89,7 +89,9 @@ const allProperties = (system: ReturnType<typeof locks>, { clients, nodes, reque
   nodesEnd: endsIn(system, names("n", nodes), { owner: null, request: 0, silent: false }),
 })
 
-const { broken, modelWith, violating } = configurationRows(locks, [allProperties], {})
+const { again, broken, modelWith, violating } = configurationRows(locks, [allProperties, {
+  answersAreDue: waitersHaveMessageInFlight,
+}], {})
 
 /** No faults, but unbounded message delay. */
 const slow = modelWith({}, allProperties, { answersAreDue: waitersHaveMessageInFlight })
@@ -304,5 +306,16 @@ export const redlockSuite: Suite = suite({
         },
       },
     }),
+    // Keys do not expire, so that of a crashed client remains.
+    again("sabotage-no-expiry-remains", "sabotage-no-expiry", {}, "nodesEnd", 6),
+    // A client ignores rejections and its timeout.
+    broken("sabotage-waits-for-ever", oneNode, "noDeadlock", 12, "c", {
+      receive: { Nil: () => ignore },
+      timers: (usual, state) => state.phase === "holding" ? usual() : next(state),
+    }),
+    // A client ignores rejections and its timeout, and never finishes.
+    again("sabotage-waits-for-ever-unfinished", "sabotage-waits-for-ever", {}, "clientsEnd", 12),
+    // A node handles requests, but does not respond.
+    broken("sabotage-mute-node", oneNode, "answersAreDue", 2, "n", mute),
   ],
 })

@@ -50,7 +50,7 @@ const allProperties = (system: ReturnType<typeof locks>, { clients, requests }: 
   serversEnd: endsIn(system, ["primary", "replica"], { owner: null }),
 })
 
-const { broken, modelWith, violating } = configurationRows(locks, [allProperties], {})
+const { again, broken, modelWith, violating } = configurationRows(locks, [allProperties], {})
 
 /**
  * Some processes wrongly suspect the primary, which keeps serving the others. Once the replica rejects replication, a
@@ -163,5 +163,7 @@ export const replicatedLockSuite: Suite = suite({
     broken("sabotage-waits-for-ever", base, "noDeadlock", 6, "c", {
       timers: { primary: (usual) => without(usual(), () => true) },
     }),
+    // A client does not repeat its request after the failover, and never finishes.
+    again("sabotage-waits-for-ever-unfinished", "sabotage-waits-for-ever", {}, "clientsEnd", 6),
   ],
 })

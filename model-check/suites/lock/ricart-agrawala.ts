@@ -41,7 +41,7 @@ const allProperties = (system: ReturnType<typeof nodes>, constants: Constants) =
   nodesEnd: endsIn(system, names("p", constants.nodes), { phase: "idle", awaited: [], deferred: [], entries: 0 }),
 })
 
-const { broken, modelWith, violating } = configurationRows(nodes, [allProperties, { starvationFree }], {})
+const { again, broken, modelWith, violating } = configurationRows(nodes, [allProperties, { starvationFree }], {})
 
 const nothingFails = modelWith({}, allProperties, { starvationFree })
 
@@ -119,5 +119,7 @@ export const ricartAgrawalaSuite: Suite = suite({
     broken("sabotage-silent-release", base, "noDeadlock", 6, "p", {
       inputs: { release: (usual) => without(usual(), () => true) },
     }),
+    // Two nodes defer each other, and neither finishes.
+    again("sabotage-both-defer-unfinished", "sabotage-both-defer", {}, "nodesEnd", 4),
   ],
 })

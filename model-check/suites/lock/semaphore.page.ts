@@ -28,6 +28,7 @@ export const semaphorePage: ProtocolPage = {
   words: { ...sharedLockStyle.words, start: "All permits are free." },
   claims: { ...sharedLockStyle.claims, atMost: "there are no more holders than permits" },
   configurations: {
+    "one-of-three": { fails: "Three clients queue for one permit" },
     "all-faults-5": { fails: "Five clients; crashes, recoveries and drifting clocks" },
     "two-of-three": { fails: "No faults; two permits and three clients" },
     "ask-twice-2": { fails: "No faults; one permit and two clients" },

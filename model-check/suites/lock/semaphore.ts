@@ -11,11 +11,11 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { type AnyModel, type Clock, type Faults, fifo, names, system, unordered } from "../../../src/index.ts"
 import { minLeaseGranted, semaphore } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
-import { afterEachStep, changed, next, sabotaged, without } from "../sabotage.ts"
+import { afterEachStep, type Change, changed, next, sabotaged, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { semaphorePage } from "./semaphore.page.ts"
 import { everyRequestIsNew } from "./semaphore/sabotage.ts"
@@ -70,7 +70,7 @@ const allProperties = (system: ReturnType<typeof semaphores>, constants: Constan
   serverEnds: endsIn(system, ["server"], { held: [], queue: [] }),
 })
 
-const { broken, modelWith, violating } = configurationRows(semaphores, [allProperties], {})
+const { again, broken, modelWith, violating } = configurationRows(semaphores, [allProperties], {})
 
 const leased = modelWith({}, allProperties)
 
@@ -83,13 +83,13 @@ const recovers = (process: string): Scenario => ({ faults: { crashRecovery: { to
  * Clients request permits forever. Request numbers are reused to keep the state space finite, which is sound on FIFO
  * channels.
  */
-const unboundedRequests = (constants: Constants): AnyModel => {
+const unboundedRequests = (bug: Change = {}) => (constants: Constants): AnyModel => {
   const { definition } = semaphores(constants, {})
   const reusingNumbers = afterEachStep((state) => next(state.phase === "idle" ? { ...state, request: 0 } : state))
   const looping = sabotaged(
     { definition: { ...definition, network: fifo({ delay: DELAY }) } },
     "asked for again and again",
-    (process, name) => name === "server" ? changed(process, everyRequestIsNew) : reusingNumbers(process),
+    (process, name) => name === "server" ? changed(changed(process, everyRequestIsNew), bug) : reusingNumbers(process),
   )
   return looping.model({ starvationFree: starvationFree(looping) })
 }
@@ -122,10 +122,11 @@ export const semaphoreSuite: Suite = suite({
   },
   configurations: [
     holds("two-of-three", { ...base, permits: 2, clients: 3 }, leased),
+    holds("one-of-three", { ...base, clients: 3 }, leased),
     holds("uneven-clocks-2", base, modelWith({ clock: DRIFTING }, allProperties)),
     holds("ask-twice-2", { ...base, requests: 2 }, leased),
     holds("crashes-2", { ...base, requests: 2 }, crashing),
-    holds("nobody-starves-2", base, unboundedRequests),
+    holds("nobody-starves-2", base, unboundedRequests()),
     // The permits of crashed clients are returned.
     holds("stops-2", base, modelWith({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, allProperties)),
     fuzzed(
@@ -185,5 +186,19 @@ export const semaphoreSuite: Suite = suite({
     broken("sabotage-last-first", { ...base, clients: 3 }, "notOvertaken", 9, "server", {
       receive: { Release: (usual, state) => usual({ ...state, queue: state.queue.toReversed() }) },
     }),
+    // The server ignores the holders of its two permits.
+    again("sabotage-given-to-all-3", "sabotage-given-to-all", { permits: 2, clients: 3 }, "atMost", 9),
+    // The lease of a crashed client never ends, so its permit stays held.
+    again("sabotage-endless-lease-stays-held", "sabotage-endless-lease", {}, "serverEnds", 9),
+    // The lease of a crashed client never ends, so the other client never finishes.
+    again("sabotage-endless-lease-unfinished", "sabotage-endless-lease", {}, "clientsEnd", 9),
+    // A release empties the queue.
+    violated(
+      "sabotage-queue-dropped",
+      base,
+      unboundedRequests({ receive: { Release: (usual, state) => usual({ ...state, queue: [] }) } }),
+      "starvationFree",
+      7,
+    ),
   ],
 })

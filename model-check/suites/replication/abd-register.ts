@@ -25,6 +25,7 @@ import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import type { Change } from "../sabotage.ts"
+import { mute } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { abdRegisterPage } from "./abd-register.page.ts"
 import { completes, everyCrash, everyPair, serviceFeatures } from "./workload.ts"
@@ -100,7 +101,7 @@ const answered = (system: Register, constants: Constants, scenario: Scenario) =>
   answered: abdAnswers(system, definitionOf(constants, scenario)),
 })
 
-const { broken, modelWith, violating } = configurationRows(registerOf, [safe, answered], {})
+const { again, broken, modelWith, violating } = configurationRows(registerOf, [safe, answered], {})
 
 /** FIFO channels. */
 const inOrder: Scenario = { network: fifo() }
@@ -243,5 +244,9 @@ export const abdRegisterSuite: Suite = suite({
     broken("sabotage-number-forgotten", writerCrashes, "oneValue", 6, "c1", { forgets: ["written"] }),
     // A client loses its operation counter in a crash, and attributes late responses to its next operation.
     broken("sabotage-operation-forgotten", readerCrashes, "linearizable", 17, "c2", { forgets: ["operations"] }),
+    // Replicas handle requests, but do not respond.
+    broken("sabotage-mute-replicas", { ...base, readers: 0 }, "answered", 4, "r", mute),
+    // A replica overwrites a newer version with an older one, so its version decreases.
+    again("sabotage-older-version-taken-decreases", "sabotage-older-version-taken", {}, "forward", 8),
   ],
 })

@@ -47,7 +47,7 @@ import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suit
 import { configurationRows, omitting, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { restricted } from "../restriction.ts"
-import { without } from "../sabotage.ts"
+import { changed, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { withDeafServer } from "./deaf-server.ts"
 import { failoverPage } from "./failover.page.ts"
@@ -405,6 +405,17 @@ export const failoverSuite: Suite = suite({
     ),
     // A heartbeat comes just too late.
     violating("heartbeats-too-rare", base, "undisturbed", 11, { clock: {}, missing: 1 }),
+    // A replica that suspects the primary promotes itself, without asking the manager.
+    broken(
+      "sabotage-self-promoted",
+      base,
+      "onePrimary",
+      1,
+      "s",
+      (process, self) =>
+        changed(process, { timers: (_, state) => next({ ...state, view: { ...state.view, members: [self] } }) }),
+      slow(),
+    ),
   ],
   unreachable: {
     "s3 receives Chunk": "chunked transfers are explored with two servers",

@@ -49,7 +49,7 @@ const completeness: PropertySet = (system, { servers }) => detects(system, names
 const accuracy: PropertySet = (system, { servers }) => accurate(system, names("s", servers))
 
 const drifting: HeartbeatClock = { rate: { min: 1, max: 2 }, late: 1 }
-const { broken, modelWith, violating } = configurationRows(systemOf, [completeness, accuracy], {
+const { again, broken, modelWith, violating } = configurationRows(systemOf, [completeness, accuracy], {
   faults: { crashStop: { total: 1, of: ["s1"] } },
 })
 
@@ -107,5 +107,7 @@ export const heartbeatSuite: Suite = suite({
     broken("sabotage-waits-once", base, "complete", 11, "watcher", {
       receive: { Heartbeat: (usual) => without(usual(), () => true) },
     }),
+    // A server sends only one heartbeat, so it stays suspected.
+    again("sabotage-beats-once-distrusted", "sabotage-beats-once", {}, "trustsAgain", 10),
   ],
 })

@@ -363,5 +363,21 @@ export const primaryBackupSuite: Suite = suite({
     broken("sabotage-asks-once", base, "answers", 6, "c", {
       receive: { NewView: (usual) => without(usual(), () => true) },
     }, stops()),
+    // Every server takes itself for the primary of a new view.
+    broken(
+      "sabotage-everybody-leads",
+      base,
+      "onePrimary",
+      3,
+      "s",
+      (process, self) =>
+        changed(process, {
+          receive: {
+            NewView: (usual, state, message) =>
+              usual(state, { ...message, view: { ...message.view, members: [self] } }),
+          },
+        }),
+      slow(),
+    ),
   ],
 })

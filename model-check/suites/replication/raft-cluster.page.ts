@@ -155,6 +155,7 @@ export const raftClusterPage: ProtocolPage = {
     catchUp: "under a stable leader, every running member catches up",
   },
   configurations: {
+    "refines-after-crash": { fails: "The leader crashes and leads again, refining the abstract algorithm" },
     "one-leader": { fails: "Messages are delayed or duplicated" },
     "answered-in-the-end": { fails: "Messages are delayed or duplicated; one candidate" },
     "client-seeks": { fails: "The same, and clients find the leader themselves" },

@@ -229,6 +229,11 @@ export const raftClusterSuite: Suite = suite({
     ),
     holds("leader-change", changing, modelWith({ timers: simulated }, safe, makesProgress, simulates)),
     holds(
+      "refines-after-crash",
+      { ...base, terms: [2, 0], crashes: 1 },
+      modelWith(crashing({ of: ["s1"], timers: simulated }), safe, simulates),
+    ),
+    holds(
       "split-vote",
       { ...base, terms: [1, 1, 1] },
       modelWith({ timers: simulated }, safe, makesProgress, simulates),

@@ -12,6 +12,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { redundantWorkersPage } from "./redundant-workers.page.ts"
 
@@ -110,5 +111,9 @@ export const redundantWorkersSuite: Suite = suite({
       { timers: { restart: () => ignore } },
       lossy,
     ),
+    // A worker takes a timeout for a success.
+    broken("sabotage-timeout-is-done", { ...base, workers: 1, attempts: 2 }, "doneIsDone", 1, "w", {
+      timers: { restart: (_, state) => next({ ...state, isDone: true }) },
+    }),
   ],
 })

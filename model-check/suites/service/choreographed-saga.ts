@@ -44,7 +44,7 @@ const ends: PropertySet = (system, constants) => ({
   ends: sagaEnds(system, ordersOf(constants), (order) => [outcomeOf(constants)(order)]),
 })
 
-const { broken, modelWith, violating } = configurationRows(shop, [safety, ends], {})
+const { again, broken, modelWith, violating } = configurationRows(shop, [safety, ends], {})
 
 /** Services crash and recover without bound, one at a time. */
 const crashes: Scenario = { faults: { crashRecovery: { total: "unbounded", maxConcurrent: 1 } } }
@@ -107,6 +107,8 @@ export const choreographedSagaSuite: Suite = suite({
     }),
     // The payment service does not subscribe to the stock service's failure event.
     broken("sabotage-nobody-listens", rejectedEarly, "ends", 2, "payment", { receive: { StepUndone: () => ignore } }),
+    // A rejected step is reported as done, so the next one runs out of order.
+    again("sabotage-done-after-all-out-of-order", "sabotage-done-after-all", {}, "inOrder", 6),
   ],
   unreachable: {
     "shipping receives StepUndone": "shipping is the last step",

@@ -215,6 +215,10 @@ export const circuitBreakerSuite: Suite = suite({
           circuit === "half-open" ? without(usual(), ({ timer }) => timer === "rest") : usual(),
       },
     }),
+    // A caller reports a duplicated response as a second outcome.
+    broken("sabotage-reported-twice", { ...base, calls: 1 }, "oneAtATime", 5, "c", {
+      receive: (usual, state) => usual({ ...state, waits: true }),
+    }, { network: unordered({ duplication: 1 }) }),
   ],
   unreachable: { "breaker receives Refused": "only another proxy rejects calls" },
 })

@@ -18,7 +18,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
-import { next } from "../sabotage.ts"
+import { next, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { idempotencyKeyPage } from "./idempotency-key.page.ts"
 
@@ -93,7 +93,7 @@ const liveness = (system: Keyed, { clients }: Constants) => ({
 
 const perClient = (system: Keyed, { clients }: Constants) => effectPerClient(system, names("c", clients))
 
-const { broken, modelWith, violating } = configurationRows(keyed, [once, liveness, perClient], {})
+const { broken, modelWith, violating } = configurationRows(keyed, [once, timerProperties, liveness, perClient], {})
 
 const base = { clients: 2, attempts: 1, crashes: 0 }
 const singleClient = { ...base, clients: 1, attempts: 2 }
@@ -219,5 +219,11 @@ export const idempotencyKeySuite: Suite = suite({
       ({ durable, volatile }) => ({ durable: { ...durable, ...volatile }, volatile: {} }),
       lossy,
     ),
+    // A client retries only once, although it has attempts left.
+    broken("sabotage-retries-once", { ...singleClient, attempts: 3 }, "asksAgain", 1, "c", tryingOnce),
+    // The service accepts a request, but never starts the work.
+    broken("sabotage-work-not-started", singleClient, "worksAwake", 1, "service", {
+      receive: (usual) => without(usual(), ({ _tag }) => _tag === "SetTimer"),
+    }),
   ],
 })

@@ -59,7 +59,7 @@ const ends = (system: Chain, { callers }: Constants) => ({
   oneAtATime: oneCallAtATime(system, names("c", callers)),
 })
 
-const { broken, modelWith, violating } = configurationRows(chain, [load, addUp, ends], {})
+const { again, broken, modelWith, violating } = configurationRows(chain, [load, addUp, ends], {})
 
 /** A caller restarts, and makes a new call while the previous one is outstanding. */
 const restartingCaller = (constants: Constants, { breaker }: Scenario) => {
@@ -147,6 +147,12 @@ export const retryBudgetSuite: Suite = suite({
     broken("sabotage-gives-up-in-silence", { ...base, services: 1, attempts: 1 }, "callsEnd", 6, "s", {
       receive: { Failed: (usual) => without(usual(), ({ _tag }) => _tag === "Send") },
     }),
+    // Retries cost no credit, so they multiply.
+    again("sabotage-retries-for-free-multiply", "sabotage-retries-for-free", {}, "addUp", 22),
+    // A caller reports a duplicated response as a second outcome.
+    broken("sabotage-reported-twice", { ...base, services: 0 }, "oneAtATime", 4, "c", {
+      receive: (usual, state) => usual({ ...state, waits: true }),
+    }, { network: unordered({ duplication: 1 }) }),
   ],
   unreachable: { "breaker receives Refused": "only another proxy rejects calls" },
 })

@@ -115,6 +115,7 @@ export const sagaShopPage: ProtocolPage = {
     ends: "every committed order eventually gets an outcome",
   },
   configurations: {
+    "spare-money": { fails: "One crash, and the card would allow a second charge" },
     bought: { fails: "Messages are duplicated without limit" },
     "no-money": { fails: "The card has no funds" },
     crashes: { fails: "The card has no funds, and a process crashes" },

@@ -48,7 +48,7 @@ type Shop = ReturnType<typeof shopOf>
 const safe = (system: Shop, constants: Constants) => sagaShopProperties(system, servicesOf(constants))
 const liveness = (system: Shop) => ({ ends: sagaShopEnds(system) })
 
-const { broken, modelWith } = configurationRows(shopOf, [safe, liveness], {})
+const { again, broken, modelWith } = configurationRows(shopOf, [safe, liveness], {})
 
 const base = { books: 1, money: 1, crashes: 0 }
 
@@ -68,6 +68,7 @@ export const sagaShopSuite: Suite = suite({
     holds("bought", base, modelWith({}, safe, liveness)),
     holds("no-money", { ...base, money: 0 }, modelWith({}, safe, liveness)),
     holds("crashes", { ...base, money: 0, crashes: 1 }, modelWith({}, safe, liveness)),
+    holds("spare-money", { ...base, money: 2, crashes: 1 }, modelWith({}, safe, liveness)),
     fuzzed("all-faults", { ...base, money: 0, crashes: 2 }, modelWith({ loss: 2, duplication: 2 }, safe, liveness), {
       walks: 60,
       depth: 150,
@@ -78,6 +79,12 @@ export const sagaShopSuite: Suite = suite({
     }),
     broken("sabotage-step-forgotten", { ...base, money: 2, crashes: 1 }, "takenOnce", 9, "saga.payment", {
       forgets: ["steps"],
+    }),
+    // A service forgets its steps in a crash, so the reported outcome is false.
+    again("sabotage-step-forgotten-misreported", "sabotage-step-forgotten", {}, "toldTheTruth", 10),
+    // The order is not durable, although its event is.
+    broken("sabotage-order-forgotten", { ...base, crashes: 1 }, "onlyCommitted", 6, "outbox.service", {
+      forgets: ["committed"],
     }),
   ],
   unreachable: {

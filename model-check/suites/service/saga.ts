@@ -69,7 +69,7 @@ const ends: PropertySet = (system, constants, { deadline = false }) => ({
   ends: sagaEnds(system, ordersOf(constants), (order) => deadline ? ["done", "undone"] : [outcomeOf(constants)(order)]),
 })
 
-const { broken, modelWith, violating } = configurationRows(shop, [safety, ends], {})
+const { again, broken, modelWith, violating } = configurationRows(shop, [safety, ends], {})
 
 /** Any message may be lost, at any time. */
 const lossy: Scenario = { network: unordered({ duplication: "unbounded", loss: "unbounded" }) }
@@ -192,5 +192,7 @@ export const sagaSuite: Suite = suite({
     broken("sabotage-hanging", accepted, "whole", 5, "payment", {
       receive: { DoStep: (usual, log) => usual({ ...log, steps: {} }) },
     }, { deadline: true }),
+    // A participant forgets a rejection, so a step takes effect out of order.
+    again("sabotage-refusal-forgotten-out-of-order", "sabotage-refusal-forgotten", {}, "inOrder", 15),
   ],
 })

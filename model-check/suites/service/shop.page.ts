@@ -158,6 +158,7 @@ export const shopPage: ProtocolPage = {
     refusedIsGivenBack: "a rejected order holds no reservation",
   },
   configurations: {
+    "spare-money": { fails: "The stock and the card would allow a second charge" },
     "stop-and-restart": { fails: "An order service stops, and the other one or the balancer restarts" },
     "payment-throws": { fails: "The payment store throws on an empty card" },
     "payment-throws-on-retry": { fails: "The payment store votes yes to one service, and throws for the other" },

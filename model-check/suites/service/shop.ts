@@ -234,6 +234,7 @@ export const shopSuite: Suite = suite({
   },
   configurations: [
     holds("one-order", base, modelWith({}, safe, costs)),
+    holds("spare-money", { ...base, books: 2, money: 2 }, modelWith({}, safe)),
     holds("last-book", { ...base, orders: 2 }, modelWith({}, safe)),
     holds("no-money", { ...base, orders: 2, attempts: 1, money: 0 }, modelWith({}, safe, releasesReservations, costs)),
     holds("service-stops", { ...base, orders: 2, stops: 1 }, modelWith({}, safe)),

@@ -51,7 +51,7 @@ const liveness = (system: Ordering, constants: Constants) => outboxLiveness(syst
 const numbered = (system: Ordering) => ({ numberedOnce: numberedOnce(system) })
 const pollInterval = (system: Ordering) => lasts(system, "service", { relay: 1 })
 
-const { broken, modelWith } = configurationRows(ordering, [events, liveness], {})
+const { again, broken, modelWith } = configurationRows(ordering, [events, liveness], {})
 
 const base = { orders: 1, crashes: 0 }
 
@@ -118,6 +118,8 @@ export const transactionalOutboxSuite: Suite = suite({
     }),
     // The consumer does not persist the event's id atomically with its effect.
     broken("sabotage-mark-apart", { ...base, crashes: 1 }, "once", 6, "consumer", { forgets: ["done"] }),
+    // The relay skips an event, which is never marked as sent.
+    again("sabotage-above-the-last-unmarked", "sabotage-above-the-last", {}, "allMarked", 7),
   ],
   unreachable: {
     "consumer: timer work": "the consumer applies an event in the step in which it arrives",

@@ -28,6 +28,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { mute } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { tutorialConsensusPage } from "./paxos.page.ts"
 
@@ -130,5 +131,7 @@ export const tutorialConsensusSuite: Suite = suite({
     broken("votes-in-memory", two, "agreement", 12, "a", { forgets: ["vote"] }, {
       faults: { crashRecovery: { total: 2, of: ["a1", "a2"] } },
     }),
+    // Voters record their votes, but do not respond.
+    broken("sabotage-mute-voters", alone, "isDecided", 3, "a", mute),
   ],
 })

@@ -41,7 +41,7 @@ const counters = (
     network: unordered(),
     faults,
   })
-const { broken, modelWith, violating } = configurationRows(
+const { again, broken, modelWith, violating } = configurationRows(
   counters,
   [(system, { most }) => ({ small: system.always(({ count }) => (count["p1"] ?? 0) <= most) })],
   { faults: { crashRecovery: 1 } },
@@ -80,4 +80,15 @@ it("builds the row of a system that violates a property without a seeded bug", (
   expect(found(row.model(row.constants)).properties).toEqual({ small: { verdict: "violated", steps: 0 } })
   expect(() => violating("misspelt", row.constants, "smal", 0, {}).model(row.constants))
     .toThrow("there is no property smal")
+})
+
+it("repeats an earlier row's seeded bug with other constants", () => {
+  broken("sabotage-jumps", { counters: 1, most: 2 }, "small", 1, "p", { inputs: { add: () => next({ count: 7 }) } })
+  const row = again("sabotage-jumps-6", "sabotage-jumps", { most: 6 }, "small", 1)
+  expect(row).toMatchObject({ name: "sabotage-jumps-6", constants: { counters: 1, most: 6 } })
+  expect(found(row.model(row.constants)).properties).toEqual({ small: { verdict: "violated", steps: 1 } })
+  expect(() => again("other", "sabotage-jumps", {}, "smal", 1).model(row.constants)).toThrow(
+    "there is no property smal",
+  )
+  expect(() => again("other", "sabotage-jump", {}, "small", 1)).toThrow("no earlier row sabotage-jump violates")
 })

@@ -111,6 +111,33 @@ export const seededBugs = [
   broken("sabotage-lowest-vote-taken", { ...rivals, leaders: 3 }, "votes in slot 0", 14, {
     receive: { Promise: takingLowestVote },
   }),
+  // A candidate ignores the votes that the promises report.
+  broken("sabotage-reports-dropped", rivals, "votes in slot 0", 10, {
+    receive: { Promise: (usual, state, message) => usual(state, { ...message, votes: [] }) },
+  }),
+  // A leader ignores nacks, with two servers.
+  broken(
+    "sabotage-deaf-leader-2",
+    { ...withNacks, servers: 2, leaders: 2, crashes: 1, crashing: 2, losses: 1 },
+    "outbidGivesUp",
+    7,
+    {
+      receive: { Preempted: () => ignore },
+    },
+  ),
+  // A promise reports the votes of decided slots too, with a single request.
+  broken("sabotage-all-votes-reported-1", { ...withNacks, leaders: 2 }, "promisesNoMore", 10, {
+    receive: { Prepare: (usual, state, message) => usual(state, { ...message, slot: 0 }) },
+  }),
+  // A leader keeps no results, and responds to a repeated request without one.
+  broken("sabotage-result-dropped", clientCrashing, "toldAlike", 12, {
+    receive: {
+      Request: (usual, state, { sequence }, { from }) =>
+        state.role._tag === "Leader" && state.applied.answers[from]?.sequence === sequence
+          ? next(state, send(from, { _tag: "Response", sequence, result: null }))
+          : usual(),
+    },
+  }),
   // A leader replaces a client's operation with its opposite.
   broken("sabotage-operation-altered", { ...deployed, decrements: true }, "validity", 7, {
     receive: { Request: (usual, state, message) => usual(state, { ...message, operation: "decrement" }) },

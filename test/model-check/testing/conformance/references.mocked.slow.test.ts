@@ -103,6 +103,7 @@ describe("replication/primary-backup", () => {
     "no-deduplication": ["linearizability"],
     "numbers-reused": ["linearizability"],
     "expired-executed-again": ["linearizability", oneSession],
+    "everybody-leads": ["linearizability"],
     "asks-once": ["progress"],
     "join-dropped": ["progress"],
     "complete-lost": ["progress"],
