@@ -8,12 +8,13 @@ import { SequenceHash } from "./hash.ts"
 import type { Population } from "./world.ts"
 
 const ACTIONS = { run: 0, late: 1, lost: 2, drop: 3, pause: 4, crash: 5, advance: 6, choose: 7, prolong: 8 } as const
+const KINDS = { start: 0, timer: 1, task: 2, request: 3, reply: 4, resume: 5, connection: 6 } as const
 
 /** Adds a step to the history of an actor. */
 export const addStep = (history: SequenceHash, { action, actor, event }: Choice, now: number): void => {
-  history.add(actor?.id ?? 0).add(ACTIONS[action]).add(event?.serial ?? -1).add(event?.message?.ordinal ?? 0).addTime(
-    now,
-  )
+  history.add(actor?.id ?? 0).add(ACTIONS[action]).addTime(now)
+  // A request and its connection share a serial and an ordinal, and losing one differs from losing the other.
+  history.add(event === undefined ? -1 : KINDS[event.kind]).add(event?.serial ?? -1).add(event?.message?.ordinal ?? 0)
 }
 
 /**
