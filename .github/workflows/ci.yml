@@ -52,18 +52,14 @@ jobs:
       - run: npm test
       - run: npm run docs
 
-  node-versions:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ["22.19.0", "26"]
+  newest-node:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - run: npm ci
       # npm's scripts would use the Node 24 that is installed with the packages.
       - run: node node_modules/vitest/vitest.mjs run --project quick --project quick-vite
