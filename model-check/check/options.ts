@@ -53,7 +53,8 @@ export interface ThreadOptions {
    */
   readonly entry?: URL
   /**
-   * Whether `count` is the command's default. The report then does not explain why a search uses one thread.
+   * Whether `count` is the command's default. Threads then join only if they are predicted to shorten the search, and
+   * the report does not explain why a search uses one thread.
    *
    * @internal
    */

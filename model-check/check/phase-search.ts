@@ -58,10 +58,11 @@ export const searchOf = (phase: Phase, requested: CheckOptions, onAudited?: () =
   if (checkpoint !== undefined && hasLiveness(model)) {
     return new ResumableSearch(model, options, open(checkpoint, LIVENESS_FORMAT))
   }
-  const { available, count, entry, given, module } = on.has("threads") ? requested.threads! : SINGLE_THREAD
+  const { available, count, entry, given, isDefault, module } = on.has("threads") ? requested.threads! : SINGLE_THREAD
   return new ParallelSearch(model, options, {
     threads: new Threads(count - 1, undefined, entry),
     available,
+    onlyIfFaster: isDefault,
     source: { module: String(module), model: model.name, given, rules },
     ...(checkpoint && { folder: open(checkpoint) }),
   })

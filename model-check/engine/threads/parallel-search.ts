@@ -45,7 +45,9 @@ import {
   type SharedMemory,
   type Sizes,
   tableBytes,
+  Word,
 } from "./shared-memory.ts"
+import { type LevelSample, repaysLearning } from "./thread-payoff.ts"
 import type { ModelSource, Task, Threads } from "./threads.ts"
 
 /** The worker threads and the checkpoint folder of a search. */
@@ -54,6 +56,8 @@ export interface ParallelOptions {
   readonly threads: Threads
   /** How many threads may run now, including this one. Default: all. */
   readonly available?: (() => number) | undefined
+  /** Whether workers join only if they are predicted to shorten the search. */
+  readonly onlyIfFaster?: boolean | undefined
   readonly source: ModelSource
   readonly sizes?: Sizes
   readonly folder?: OpenFolder
@@ -69,6 +73,8 @@ export class ParallelSearch implements Search {
   /** The workers' task, created when the first one is recruited, and the number recruited so far. */
   #task: Task | undefined
   #recruited = 0
+  /** The progress at each level that the main thread has searched alone. */
+  readonly #levels: Array<LevelSample> = []
   /** The workers' results, by thread, once the search has ended. */
   readonly #partials = new Map<number, PartialReport | undefined>()
   /** Replaces the threads' counterexamples with deterministic ones. */
@@ -116,6 +122,7 @@ export class ParallelSearch implements Search {
     const { threads } = this.#parallel
     const { distinct } = search.progress()
     const { alone } = this.#shared.sizes
+    if (this.#recruited === 0 && this.#parallel.onlyIfFaster === true) this.#sampleLevel()
     if (this.#recruited < threads.count && this.#isDue) this.#recruit()
     this.#shared.room[0] = Memory.neighbours?.room() ?? Infinity
     if (alone === 0 && distinct === 0 && barrier.waiting < threads.count) return this.#wait()
@@ -156,11 +163,26 @@ export class ParallelSearch implements Search {
     throw new Fallback({ feature: "threads", text })
   }
 
+  #sampleLevel(): void {
+    const { words } = this.#shared
+    const level = words[Word.level]
+    if (level === this.#levels.at(-1)?.level) return
+    const { distinct, queue } = this.#main.search.progress()
+    this.#levels.push({ level, found: words[Word.before], expanded: distinct - queue, seconds: this.#seconds })
+  }
+
   /** Whether the search is likely to be large. Threads should have loaded the model by the time that they may join. */
   get #isDue(): boolean {
     const { distinct, queue } = this.#main.search.progress()
     const { alone, transferSize, page } = this.#shared.sizes
-    if (alone === 0 || (this.#options.expectedStates ?? 0) >= 4 * alone) return true
+    const { expectedStates } = this.#options
+    if (this.#parallel.onlyIfFaster === true) {
+      // The first levels say little about the rate of the later ones. Once one worker is worthwhile, so are the others.
+      return this.#recruited > 0 ||
+        (queue >= transferSize * page && this.#levels.at(-1)!.found >= alone &&
+          repaysLearning(this.#levels, expectedStates))
+    }
+    if (alone === 0 || (expectedStates ?? 0) >= 4 * alone) return true
     // While half of the states are still to be expanded, each level is at least twice as wide as the last.
     return queue >= transferSize * page && (distinct >= alone / 2 || 2 * queue >= distinct)
   }

@@ -1,4 +1,4 @@
-import { afterAll, expect, it, vi } from "vitest"
+import { afterAll, expect, it, onTestFinished, vi } from "vitest"
 import { FRESH } from "../../../../model-check/engine/abi.ts"
 import { KNOWN } from "../../../../model-check/engine/state/visited-set.ts"
 import { LevelBarrier } from "../../../../model-check/engine/threads/level-barrier.ts"
@@ -28,6 +28,31 @@ it("a worker declines if it loads a different model of the same name", async () 
   threads.help(task)
   const { reason } = await vi.waitUntil(() => threads.result(1), { timeout: 60_000 })
   expect(reason).toMatch(/^when the model is loaded again, the variable \S+ has changed$/)
+})
+
+it.each([
+  { onlyIfFaster: false, expectedStates: undefined, isRecruited: true },
+  { onlyIfFaster: true, expectedStates: undefined, isRecruited: false },
+  { onlyIfFaster: true, expectedStates: 1e12, isRecruited: true },
+])("recruits a worker unless that cannot pay: %o", ({ expectedStates, isRecruited, onlyIfFaster }) => {
+  const idle = new Threads(1)
+  vi.spyOn(idle, "start").mockReturnValue()
+  vi.spyOn(idle, "result").mockReturnValue(undefined)
+  // The decision must not depend on the speed of this machine.
+  let now = 0
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now += 0.001)
+  onTestFinished(() => clock.mockRestore())
+  const help = vi.spyOn(idle, "help").mockReturnValue()
+  const options = expectedStates === undefined ? {} : { expectedStates }
+  const small = { ...sizes, alone: 10, most: 16 }
+  const search = new ParallelSearch(TwoPhase({ rms: 5 }), options, {
+    threads: idle,
+    source,
+    sizes: small,
+    onlyIfFaster,
+  })
+  while (!search.run(0));
+  expect([search.report().distinct, help.mock.calls.length > 0]).toEqual([8_832, isRecruited])
 })
 
 it("repeats the search on one thread if a worker returns no results", () => {

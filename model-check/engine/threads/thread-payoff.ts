@@ -1,0 +1,76 @@
+/**
+ * Predicts whether more threads would shorten a search.
+ *
+ * A new thread loads the model, and memoises its calls anew. Meanwhile it is slow, and the others wait for it at the end
+ * of each level. So it helps only if the remaining work is well above this cost of learning.
+ *
+ * @module
+ */
+
+/** The progress of a single-threaded search, taken soon after a level has started. */
+export interface LevelSample {
+  readonly level: number
+  /** The number of states found before that level started. */
+  readonly found: number
+  /** The number of states expanded so far, in `seconds`. */
+  readonly expanded: number
+  readonly seconds: number
+}
+
+/** The time for a thread to load the engine and the model, and for V8 to optimise them. */
+const STARTUP_SECONDS = 1.5
+
+/** Two threads save about a third of the remaining time, and lose about the time for learning. */
+const BREAK_EVEN = 3
+
+/** Early forecasts can be far too high. A search that really is larger will justify a thread some levels later. */
+const MAX_GROWTH = 4
+
+/** After this multiple of the time for learning, a useless thread costs at most a tenth, so no forecast is needed. */
+const PATIENCE = 10
+
+/** The samples over which rates are averaged. */
+const WINDOW = 2
+
+/**
+ * Extrapolates the total number of states. The widths of the levels of a breadth-first search usually form a bell curve,
+ * so the logarithm of the width is taken as quadratic in the level. The forecast at most doubles the depth. With too
+ * few samples it is the number of states found.
+ */
+export const projectedStates = (samples: ReadonlyArray<LevelSample>): number => {
+  const { found, level } = samples.at(-1)!
+  if (samples.length < 2 * WINDOW + 2) return found
+  const [a, b, c] = [2 * WINDOW, WINDOW, 0].map((back) => {
+    const [from, to] = [samples.at(-back - 2)!, samples.at(-back - 1)!]
+    return { at: (from.level + to.level) / 2, log: Math.log((to.found - from.found) / (to.level - from.level)) }
+  })
+  const [earlier, recent] = [(b.log - a.log) / (b.at - a.at), (c.log - b.log) / (c.at - b.at)]
+  // Growth that accelerates is not expected to keep doing so.
+  const curvature = Math.min(0, (recent - earlier) / (c.at - a.at))
+  let total = found
+  for (let at = level + 0.5; at < 2 * level; at++) {
+    total += Math.exp(c.log + (at - c.at) * (recent + curvature * (at - b.at)))
+  }
+  return total
+}
+
+/**
+ * Whether the rest of a search is likely to repay another thread's learning.
+ *
+ * @param samples - of different levels, in order.
+ * @param expected - the total number of states, if it is known.
+ */
+export const repaysLearning = (samples: ReadonlyArray<LevelSample>, expected?: number): boolean => {
+  if (samples.length <= WINDOW) return false
+  const [first, last] = [samples[0], samples.at(-1)!]
+  const rates = samples.slice(WINDOW).map((to, at) =>
+    (to.seconds - samples[at].seconds) / (to.expanded - samples[at].expanded)
+  )
+  // A garbage collection or a resized table slows some windows, so the fastest recent one is nearest the future rate.
+  const perState = Math.min(...rates.slice(-1 - WINDOW))
+  // Whatever the earlier states took beyond the present rate was spent on learning.
+  const learning = STARTUP_SECONDS + Math.max(0, last.seconds - perState * (last.expanded - first.expanded))
+  if (last.seconds >= PATIENCE * learning) return true
+  const total = expected ?? Math.min(projectedStates(samples), MAX_GROWTH * last.found)
+  return perState * (total - last.expanded) >= BREAK_EVEN * learning
+}
