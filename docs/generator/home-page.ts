@@ -93,7 +93,7 @@ Here a lock server fails before it has replicated a grant, and <a href="${
   }">two clients hold the lock</a>.</p>
 <div class="shown">${traceMarkup(shownDiagram(subjects))}</div>
 <h2 id="test">Test your code</h2>
-<p id="install">Create a project from a checkout of Touchstone, and run the commands below in it: the npm package named
+<p id="install">After <code>npm ci</code> in a checkout of Touchstone, create a project, and run the commands below in it: the npm package named
 <code>touchstone</code> is unrelated. The ${link("installation", "installation guide")} covers existing projects.</p>
 ${quoted(readme, "sh project", 1)}
 <p>If the table names a ${link("conformance", "conformance kit")} for your problem, start with that. This lock's
@@ -106,7 +106,7 @@ that you recorded from a running system, ${link("linearizability", "<code>judge<
 <h2 id="check">Check a design</h2>
 <p>A model has variables, actions and properties, and the checker tries every order of the actions. Is a lease that expires
 still mutually exclusive?</p>
-${quoted(readme, "ts lease.ts", 2)}
+${quoted(readme, "ts design.ts", 2)}
 <p>The ${link("tutorial", "tutorial")} finds and fixes a subtler race. ${
     link("systems", "Systems")
   } add networks, crashes and clocks as options, and the
