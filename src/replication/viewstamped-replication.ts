@@ -4,7 +4,7 @@
  * State machine replication with 2 *f* + 1 replicas that tolerates *f* failures. Follows Liskov and Cowling,
  * *Viewstamped Replication Revisited* (MIT, 2012), which updates Oki and Liskov (PODC 1988). One replica is the
  * *primary* of each *view*. It appends each request to the log, and responds once *f* backups have logged it. A replica
- * that suspects the primary starts a change to the next view, whose primary is the next replica. The comments in
+ * that suspects the primary starts a change to the next view, whose primary is the next replica. The rules of
  * {@link viewstampedReplica} cite the paper's sections and steps.
  *
  * Unlike Paxos and Raft, the protocol needs no disk: a restarted replica asks the others for the state, and rejoins
@@ -81,11 +81,13 @@ import { type HeartbeatClock, type HeartbeatTiming, heartbeatTiming } from "./he
 import { REPLICA_RULE_KEYS, type ReplicaRules } from "./replica-rules.ts"
 import type { SessionLimit } from "./sessions.ts"
 import { validateReplicas, viewstampedView } from "./viewstamped-replication/configuration.ts"
-import { type ViewstampedRecovery, viewstampedReplica } from "./viewstamped-replication/replica.ts"
+import { viewstampedReplica } from "./viewstamped-replication/replica.ts"
+import type { ViewstampedRecovery } from "./viewstamped-replication/settings.ts"
 
 export { viewstampedView } from "./viewstamped-replication/configuration.ts"
 export { ViewstampedMessage, ViewstampedReplicationMessage } from "./viewstamped-replication/message.ts"
-export { type ViewstampedRecovery, viewstampedReplica } from "./viewstamped-replication/replica.ts"
+export { viewstampedReplica } from "./viewstamped-replication/replica.ts"
+export { type ViewstampedRecovery } from "./viewstamped-replication/settings.ts"
 
 /** The options that both variants share. */
 interface Service extends SessionLimit, ReplicaRules {

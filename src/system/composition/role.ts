@@ -88,7 +88,7 @@ const mergeHandlers = (all: ReadonlyArray<Handlers>): Handlers =>
  */
 export const roles = <S, M extends Tagged, T extends string, N extends string>(
   ...all: ReadonlyArray<Role<S, M, T, N>>
-): Role<S, M, T, N> & { readonly timers: Required<NonNullable<Role<S, M, T, N>["timers"]>> } => {
+): Role<S, M, T, N> & { readonly timers: { readonly [timer in T]: (state: S, context: Context) => Reaction<S> } } => {
   for (const role of all) knownOptions("roles", role, ["start", "receive", "timers", "inputs", "closed", "restart"])
   const inputs = all.flatMap((role) => Object.entries(role.inputs ?? {}))
   const duplicate = inputs.find(([name], index) => inputs.findIndex(([other]) => other === name) !== index)
