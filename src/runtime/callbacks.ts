@@ -16,7 +16,8 @@ const MAX_BACKLOG = 100_000
 
 type Call = Effect.Effect<unknown, unknown>
 
-interface Callbacks {
+/** The ways in which a node calls its application. */
+export interface Callbacks {
   readonly request: (call: Call) => Effect.Effect<unknown>
   readonly notify: (call: Call) => Effect.Effect<void>
   /**

@@ -6,11 +6,12 @@
  */
 export * from "./deprecated.ts"
 export { type Application, environment } from "./environment.ts"
+export { NodeStopped } from "./event-queue.ts"
 export type { RecordedEvent } from "./instances.ts"
 export { recordedTrace } from "./journal.ts"
 export { StoreMismatch } from "./log.ts"
 export { inMemoryNetwork, inMemoryStore } from "./memory.ts"
-export { NodeStopped, type ProcessNode, start } from "./node.ts"
+export { start } from "./node.ts"
 export type { Milliseconds, NodeOptions, RunnableSystem } from "./options.ts"
 export {
   type AnswerPeer,
@@ -23,6 +24,7 @@ export {
   StoreFailed,
   Transport,
 } from "./ports.ts"
+export { type ProcessNode } from "./process-node.ts"
 export { run, type RunningNode, type RunOptions } from "./run.ts"
 export { sqliteStore } from "./sqlite.ts"
 export { type TcpOptions, tcpTransport } from "./tcp.ts"

@@ -1,0 +1,54 @@
+/**
+ * The state that the parts of a running node share.
+ *
+ * @module
+ */
+import { Deferred, Effect } from "effect"
+import { Channels } from "./channels.ts"
+import { EventQueue } from "./event-queue.ts"
+import { Instances } from "./instances.ts"
+import type { Journal, Tolerance } from "./journal.ts"
+import { InputIgnored, type Waiter, Waiters } from "./waiters.ts"
+
+/** The default name of an instance. */
+export const MAIN = "main"
+
+/** What a node has before its instances, whose steps act on it. */
+export interface NodeParts {
+  readonly name: string
+  readonly isTraced: boolean
+  readonly maxInstances: number
+  readonly tolerance: Tolerance
+  readonly queue: EventQueue
+  readonly journal: Journal
+  readonly channels: Channels
+  readonly waiters: Waiters
+  /** The instances that the application has ended. They never start again. */
+  readonly ended: Set<string>
+  /** The instances that may have run with a lost log, and have not started since. */
+  readonly lost: Set<string>
+}
+
+/** A node with its instances. */
+export interface RunningNode extends NodeParts {
+  readonly instances: Instances
+}
+
+/** Wraps a call that throws errors of a known type. */
+export const attempt = <E>() => <A>(call: () => A): Effect.Effect<A, E> =>
+  Effect.try({ try: call, catch: (cause) => cause as E })
+
+/** Fails the matching waiters with {@link InputIgnored}. */
+export const failWaiters = (
+  { journal, name, waiters }: NodeParts,
+  instance: string,
+  concerns?: (waiter: Waiter) => boolean,
+): void => {
+  for (const { done, input } of waiters.take(instance, concerns)) {
+    journal.afterwards(Deferred.fail(done, new InputIgnored({ node: name, input, instance })))
+  }
+}
+
+/** Logs the error of a message's handler. */
+export const logDropped = ({ journal, name }: NodeParts, from: string, cause: unknown): void =>
+  journal.afterwards(Effect.logError(`${name} dropped a message from ${from}, because its handler threw`, cause))

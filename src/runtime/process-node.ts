@@ -1,0 +1,171 @@
+/**
+ * The interface through which an application calls a running node.
+ *
+ * @module
+ */
+import { Deferred, Effect } from "effect"
+import { InvalidDefinition } from "../model/errors.ts"
+import { deepCopy } from "../model/values/copy.ts"
+import { show, showThrown } from "../model/values/show.ts"
+import { NodeStopped } from "./event-queue.ts"
+import { invalidName } from "./frame.ts"
+import { Instances, MessageTooLarge, type RecordedEvent } from "./instances.ts"
+import { recordedTrace } from "./journal.ts"
+import { attempt, failWaiters, MAIN, type RunningNode } from "./node-parts.ts"
+import { Store, StoreFailed } from "./ports.ts"
+import { InputIgnored } from "./waiters.ts"
+
+type Values = { readonly [name: string]: unknown }
+
+/**
+ * A running process with the state `S` and the replies `R`. The `instance` of each method defaults to `main`.
+ *
+ * @category Nodes
+ */
+export interface ProcessNode<S = any, R = any> {
+  readonly name: string
+  /**
+   * Starts an instance, unless it exists or has ended. For a forgetful process this is the input `open`, and the name
+   * must never have been used before.
+   *
+   * Fails with InvalidDefinition if the name is invalid, or a forgetful process has reached its limit of instances.
+   */
+  readonly begin: (instance?: string) => Effect.Effect<void, NodeStopped | InvalidDefinition>
+  /**
+   * Supplies an input. Returns `false` if the process ignores it in its current state.
+   *
+   * Fails with InvalidDefinition if the process has no such input, the arguments are outside its domain, or it would
+   * send a message that exceeds `messageBytes`.
+   */
+  readonly choose: (
+    input: string,
+    args?: Values,
+    instance?: string,
+  ) => Effect.Effect<boolean, NodeStopped | InvalidDefinition>
+  /**
+   * Supplies an input as `choose` does, and waits for the next reply. If the process labels its replies, it waits for
+   * the one whose label is the argument `request`.
+   */
+  readonly request: (
+    input: string,
+    args?: Values,
+    instance?: string,
+  ) => Effect.Effect<R, NodeStopped | InvalidDefinition | InputIgnored>
+  /**
+   * A copy of the state of an instance after its last logged step, or `undefined` if there is no such instance. Its cost
+   * grows with the state; to follow a large one, use the callback `changed`.
+   */
+  readonly state: (instance?: string) => Effect.Effect<S | undefined>
+  /** The steps of an instance, across all restarts, for validation against the system's model. */
+  readonly trace: (instance?: string) => Effect.Effect<ReadonlyArray<RecordedEvent>, StoreFailed | InvalidDefinition>
+  /**
+   * Deletes an instance, except for its name. Late messages for it are dropped, so end it only when no peer needs a
+   * response. The model does not check that, and the names accumulate: `forgetful` is the checked alternative. For an
+   * instance that a forgetful process has forgotten, this only removes the trace.
+   */
+  readonly end: (instance?: string) => Effect.Effect<void, NodeStopped | StoreFailed>
+  /** Writes a consistent copy of the log to a new file, while the node runs. Only a SQLite store can. */
+  readonly backup: (file: string) => Effect.Effect<void, StoreFailed>
+  /** Fails when the node stops. */
+  readonly stopped: Effect.Effect<never, NodeStopped>
+}
+
+const validName = (instance: string): Effect.Effect<void, InvalidDefinition> => {
+  const reason = invalidName(instance)
+  return reason === undefined ? Effect.void : new InvalidDefinition({ reason })
+}
+
+const validateInput = ({ instances, name }: RunningNode, input: string, args: unknown, instance: string) =>
+  attempt<InvalidDefinition>()(() => {
+    if (!instances.isForgetful && !instances.has(instance)) {
+      throw new InvalidDefinition({
+        reason: `${name} has no instance ${instance}; call begin first, unless it has ended`,
+      })
+    }
+    const reason = invalidName(instance)
+    if (reason !== undefined) throw new InvalidDefinition({ reason })
+    return instances.argumentsOf(input, args)
+  })
+
+/** Applies an input. If the handler throws, no step is taken and the caller gets the error. */
+const applyInput = <E>(
+  { ended, instances, journal, maxInstances, name }: RunningNode,
+  done: Deferred.Deferred<any, E | InvalidDefinition>,
+  [instance, input, args]: Parameters<Instances["choose"]>,
+): boolean | undefined => {
+  try {
+    if (ended.has(instance)) return false
+    if (instances.isForgetful && input === "open" && !instances.has(instance) && instances.size >= maxInstances) {
+      const reason =
+        `${name} has ${maxInstances} open instances, and cannot start ${instance}; raise the option instances`
+      return void journal.afterwards(Deferred.fail(done, new InvalidDefinition({ reason })))
+    }
+    return instances.choose(instance, input, args)
+  } catch (cause) {
+    const reason = cause instanceof MessageTooLarge
+      ? `${name} rejects the input ${input}: ${cause.message}`
+      : `${name} threw on the input ${input} with ${show(args)}: ${showThrown(cause)}`
+    journal.afterwards(Deferred.fail(done, new InvalidDefinition({ reason })))
+    return undefined
+  }
+}
+
+/** The methods of a node. Those that change it run on its event queue. */
+export const processNode = (node: RunningNode, store: Store["Service"]): ProcessNode => {
+  const { ended, instances, isTraced, journal, name, queue, waiters } = node
+  const choose: ProcessNode["choose"] = (input, args = {}, instance = MAIN) =>
+    Effect.flatMap(
+      validateInput(node, input, args, instance),
+      (args) =>
+        queue.betweenSteps<boolean, InvalidDefinition>((done) => {
+          const isTaken = applyInput(node, done, [instance, input, args])
+          if (isTaken !== undefined) journal.afterwards(Deferred.succeed(done, isTaken))
+        }),
+    )
+  return {
+    name,
+    begin: (instance = MAIN) =>
+      instances.isForgetful ? Effect.asVoid(choose("open", {}, instance)) : Effect.andThen(
+        validName(instance),
+        queue.betweenSteps<void>((done) => {
+          if (!instances.has(instance) && !ended.has(instance)) instances.begin(instance)
+          journal.afterwards(Deferred.succeed(done, undefined))
+        }),
+      ),
+    choose,
+    request: (input, args = {}, instance = MAIN) =>
+      Effect.flatMap(
+        validateInput(node, input, args, instance),
+        (args) =>
+          queue.betweenSteps<any, InputIgnored | InvalidDefinition>((done) => {
+            waiters.add(instance, { input, request: args["request"], done })
+            if (applyInput(node, done, [instance, input, args]) !== true) {
+              failWaiters(node, instance, (waiter) => waiter.done === done)
+            }
+          }),
+      ),
+    state: (instance = MAIN) => Effect.sync(() => deepCopy(instances.stateOf(instance))),
+    trace: (instance = MAIN) =>
+      isTraced
+        ? Effect.provideService(recordedTrace(instance), Store, store)
+        : new InvalidDefinition({ reason: `${name} records no trace; run it with trace: true` }),
+    end: (instance = MAIN) =>
+      // A malformed name cannot be encoded as a key, and no instance has one.
+      !String(instance).isWellFormed() ? Effect.void : Effect.andThen(
+        queue.betweenSteps<void>((done) => {
+          if (!instances.isForgetful || instances.has(instance)) {
+            ended.add(instance)
+            journal.put("ended", instance, "")
+          }
+          instances.end(instance)
+          failWaiters(node, instance)
+          journal.afterwards(Deferred.succeed(done, undefined))
+        }),
+        // The instance records no further events, so its trace can be deleted.
+        journal.forget(instance),
+      ),
+    backup: (file) =>
+      store.backup?.(file) ?? new StoreFailed({ doing: "write", reason: "this store does not support backups" }),
+    stopped: Deferred.await(queue.stopped),
+  }
+}

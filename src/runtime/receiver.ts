@@ -1,0 +1,49 @@
+/**
+ * Turns the frames that arrive at a node into events.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import type { Tagged } from "../system/process/process.ts"
+import { readFrame } from "./frame.ts"
+import { logDropped, type RunningNode } from "./node-parts.ts"
+import { PeerRecovery } from "./peer-recovery.ts"
+import { MalformedMessage, type Receive } from "./ports.ts"
+
+/** Delivers a message, or returns false at the instance limit. A message for an ended instance is discarded. */
+const arrive = (node: RunningNode, from: string, instance: string, message: Tagged) => (id: string): boolean => {
+  const { ended, instances, journal, maxInstances, name } = node
+  if (ended.has(instance)) return true
+  if (!instances.isForgetful && !instances.has(instance) && instances.size >= maxInstances) {
+    journal.afterwards(
+      Effect.logWarning(
+        `${name} has reached its limit of ${maxInstances} instances, and does not start ${instance} for ${from}`,
+      ),
+    )
+    return false
+  }
+  try {
+    instances.receive(instance, { from, id, message })
+  } catch (cause) {
+    logDropped(node, from, cause)
+  }
+  return true
+}
+
+/** Validates a frame, and queues its event. */
+export const receiverOf = (node: RunningNode, recovery: PeerRecovery): Receive => (from, text) =>
+  Effect.suspend(() => {
+    const { channels, instances, journal, queue } = node
+    const frame = readFrame(text)
+    if (typeof frame === "string") return new MalformedMessage({ from, reason: frame })
+    if (frame._tag === "Taken") return queue.offer(() => channels.acknowledged(from, frame))
+    if (frame._tag === "Rejected") {
+      return queue.offer(() => {
+        if (frame.run === journal.stamp.run) recovery.rejection ??= [from, frame.objection]
+      })
+    }
+    const message = instances.read(from, frame.message)
+    return typeof message === "string"
+      ? new MalformedMessage({ from, reason: message })
+      : queue.offer(() => channels.receive(from, frame, arrive(node, from, frame.instance, message)))
+  })

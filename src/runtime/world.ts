@@ -1,0 +1,106 @@
+/**
+ * Performs the effects of a node's steps. All that leave the node wait until the journal has committed the step.
+ *
+ * @module
+ */
+import { Clock, Deferred, Effect, FiberMap } from "effect"
+import { deepCopy } from "../model/values/copy.ts"
+import type { SendReply } from "../system/process/process.ts"
+import type { Callbacks } from "./callbacks.ts"
+import { Instances, type World } from "./instances.ts"
+import { attempt, logDropped, type NodeParts } from "./node-parts.ts"
+import { Environment } from "./ports.ts"
+import type { Timing } from "./timing.ts"
+import { InputIgnored } from "./waiters.ts"
+
+/** The services with which a node performs effects. */
+interface Services {
+  readonly timing: Timing
+  readonly clock: Clock.Clock
+  readonly environment: Environment["Service"]
+  readonly callbacks: Callbacks
+  /** The fibers of the pending timers. */
+  readonly alarms: FiberMap.FiberMap<string>
+}
+
+const alarmOf = (instance: string, timer: string) => JSON.stringify([instance, timer])
+
+/**
+ * The world in which the instances of a node run.
+ *
+ * @param instances - returns them. They are created with this world.
+ */
+export const worldOf = (
+  node: NodeParts,
+  instances: () => Instances,
+  { alarms, callbacks, clock, environment, timing }: Services,
+): World => {
+  const { channels, isTraced, journal, lost, name, queue, tolerance, waiters } = node
+  const startedAt = clock.monotonicTimeNanosUnsafe()
+
+  /** A reply goes to the `request` that is waiting for it, or else to the environment. */
+  const routeReply = (instance: string, { request, value }: SendReply) =>
+    Effect.suspend(() => {
+      const waiter = waiters.answered(instance, request)
+      // The value may be part of the state.
+      const copy = deepCopy(value)
+      return waiter === undefined
+        ? callbacks.notify(environment.reply(instance, copy))
+        : Deferred.succeed(waiter.done, copy)
+    })
+
+  return {
+    now: () => timing.ticks(clock.currentTimeMillisUnsafe()),
+    replacedAt: journal.replacedAt,
+    wasLost: (instance) => {
+      if (lost.has(instance)) journal.put("lost", instance, null)
+      const uptime = timing.ticks(Number(clock.monotonicTimeNanosUnsafe() - startedAt) / 1e6)
+      return lost.delete(instance) || uptime < tolerance.recoveryTicks
+    },
+    persist: (instance, changes, isForced) => journal.putEntries(instance, changes, isForced),
+    record: (instance, event) => {
+      journal.count()
+      if (isTraced) journal.record(instance, { ...event(), time: clock.currentTimeMillisUnsafe() })
+    },
+    send: (instance, envelope) => channels.send(instance, envelope),
+    tooLarge: (instance, envelope) => channels.tooLarge(instance, envelope),
+    set: (instance, timer, alarm, ticks) => {
+      const fires = Effect.gen(function*() {
+        yield* Effect.sleep(yield* timing.wait(timer, ticks))
+        yield* queue.offer(() => instances().fire(instance, timer, alarm))
+      })
+      // Many steps of a batch may reset the same timer, and only the last needs a fiber.
+      journal.afterwards(
+        Effect.suspend(() =>
+          instances().isSet(instance, timer, alarm)
+            ? FiberMap.run(alarms, alarmOf(instance, timer), fires)
+            : Effect.void
+        ),
+      )
+    },
+    deadline: (timer) => {
+      const milliseconds = timing.deadlines.get(timer)
+      if (milliseconds === undefined) return undefined
+      const setAt = clock.monotonicTimeNanosUnsafe()
+      return () => clock.monotonicTimeNanosUnsafe() - setAt >= milliseconds * 1e6
+    },
+    cancel: (instance, timer) => journal.afterwards(FiberMap.remove(alarms, alarmOf(instance, timer))),
+    reply: (instance, reply) => journal.afterwards(routeReply(instance, reply)),
+    changed: (instance, state) => journal.afterwards(callbacks.notify(environment.changed(instance, state))),
+    requestInput: (instance, input, state) =>
+      journal.afterwards(callbacks.request(Effect.gen(function*() {
+        const chosen = yield* environment.choose(input, instance, deepCopy(state))
+        const args = yield* attempt()(() => instances().argumentsOf(input, chosen))
+        yield* queue.offer(() => instances().choose(instance, input, args))
+      }))),
+    // No reply can follow those of the current batch, so the remaining waiters fail.
+    forgotten: (instance) =>
+      journal.afterwards(
+        Effect.suspend(() =>
+          Effect.forEach(waiters.take(instance), ({ done, input }) =>
+            Deferred.fail(done, new InputIgnored({ node: name, input, instance })))
+        ),
+      ),
+    dropped: (from, cause) => logDropped(node, from, cause),
+  }
+}
