@@ -156,21 +156,42 @@ export class Agenda {
    * @param crashable - the actors that may crash.
    */
   choices(crashable: () => ReadonlyArray<Actor>): Array<Choice> {
-    const { budgets, last, now } = this
-    const choices: Array<Choice> = []
     const early: Array<Choice> = []
+    const choices = this.#dueSteps(early)
+    const due = choices.length
+    if (due === 0) return choices
+    choices.push(...early)
+    const steps = choices.length
+    // Replay tokens store indices into this list, so its order is fixed.
+    this.#addDelays(choices, due)
+    this.#addCalleePause(choices, due)
+    this.#addProlongations(choices, due)
+    this.#addLosses(choices, steps)
+    if (this.budgets.crash > 0) { for (const actor of crashable()) choices.push({ action: "crash", actor }) }
+    return choices
+  }
+
+  canBreak({ actor, isExposed }: Hazard): boolean {
+    return this.budgets.lost > 0 && actor.status !== "crashed" && isExposed()
+  }
+
+  /**
+   * The events that are due, or else the advance of the clock.
+   *
+   * @param early - receives the delayed events whose delay may end now, but need not.
+   */
+  #dueSteps(early: Array<Choice>): Array<Choice> {
+    const { last, now } = this
+    const choices: Array<Choice> = []
     let continuing = 0
     let next = Infinity
     for (const event of this.events) {
-      const { actor, held, lane, timer } = event
+      const { actor, held, timer } = event
       if (timer !== undefined && timer.due > now) {
         next = Math.min(next, timer.due)
         continue
       }
-      if (lane !== undefined && lane[0] !== event) continue
-      if (actor.isPaused && isPausable(event)) continue
-      if (awaitsPausedService(event)) continue
-      if (timer !== undefined && this.#followsAnotherTimer(event)) continue
+      if (this.#isBlocked(event)) continue
       const choice: Choice = { action: "run", event, actor }
       if (held !== undefined && held.until > now) {
         next = Math.min(next, held.until)
@@ -178,14 +199,20 @@ export class Agenda {
       } else if (actor === last || isPartOfCall(event)) choices.splice(continuing++, 0, choice)
       else choices.push(choice)
     }
-    if (choices.length === 0) {
-      if (next === Infinity) return choices
-      choices.push({ action: "advance", time: next })
-    }
-    const due = choices.length
-    choices.push(...early)
-    const steps = choices.length
+    if (choices.length === 0 && next < Infinity) choices.push({ action: "advance", time: next })
+    return choices
+  }
 
+  /** Whether an event waits for another one, or for the end of a pause. */
+  #isBlocked(event: PendingEvent): boolean {
+    const { actor, lane, timer } = event
+    return (lane !== undefined && lane[0] !== event) || (actor.isPaused && isPausable(event)) ||
+      awaitsPausedService(event) || (timer !== undefined && this.#followsAnotherTimer(event))
+  }
+
+  /** Adds the late messages and the pauses that hold back one of the first `due` choices. */
+  #addDelays(choices: Array<Choice>, due: number): void {
+    const { budgets } = this
     // A delay matters only once the clock advances. Before that, each enabled event that is not run becomes the plain
     // choice, so offering the delay there loses no behaviour, unless a pause disables the event first (`hidesDelay`).
     // A late request whose connection breaks is the exception: it can be overtaken within the same instant.
@@ -200,34 +227,38 @@ export class Agenda {
       }
       if (this.#canPause(actor) && isPausable(event)) choices.push({ action: "pause", actor })
     }
-    // A pause of a service also holds back the requests for it, so it must be possible before such a plain choice.
+  }
+
+  /** A pause of a service also holds back the requests for it, so it must be possible before such a plain choice. */
+  #addCalleePause(choices: Array<Choice>, due: number): void {
     const callee = choices[0].event?.kind === "request" ? choices[0].event.message!.remote : undefined
     if (
       !this.#delaysAnyEvent && callee?.service !== undefined && this.#canPause(callee) &&
       choices.slice(1, due).some(({ actor, event }) => actor === callee && isPausable(event!))
     ) choices.push({ action: "pause", actor: callee })
+  }
+
+  #addProlongations(choices: Array<Choice>, due: number): void {
     for (let index = 0; index < due; index++) {
       const { event } = choices[index]
-      if (event?.held?.extension !== undefined && event.held.until === now) {
+      if (event?.held?.extension !== undefined && event.held.until === this.now) {
         choices.push({ action: "prolong", event, actor: event.actor })
       }
     }
+  }
+
+  /** Adds the loss of each message among the first `steps` choices, and the break of each exposed connection. */
+  #addLosses(choices: Array<Choice>, steps: number): void {
     for (let index = 0; index < steps; index++) {
       const { event } = choices[index]
       if (event?.message?.lose === undefined) continue
       const { actor } = event
       if (mayBeUnsent(event)) choices.push({ action: "drop", event, actor })
-      else if (budgets.lost > 0 && !actor.isReliable) choices.push({ action: "lost", event, actor })
+      else if (this.budgets.lost > 0 && !actor.isReliable) choices.push({ action: "lost", event, actor })
     }
     for (const event of this.hazards) {
       if (this.canBreak(event)) choices.push({ action: "lost", event, actor: event.actor })
     }
-    if (budgets.crash > 0) { for (const actor of crashable()) choices.push({ action: "crash", actor }) }
-    return choices
-  }
-
-  canBreak({ actor, isExposed }: Hazard): boolean {
-    return this.budgets.lost > 0 && actor.status !== "crashed" && isExposed()
   }
 
   #canPause({ isReliable, kind, service }: Actor): boolean {

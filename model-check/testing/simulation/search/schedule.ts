@@ -6,6 +6,7 @@
 import type { Ending } from "../ending.ts"
 import { Execution, type Session, type Strategy } from "../execution.ts"
 import { COARSE, type Granularity } from "../granularity.ts"
+import { runExecution } from "../phases.ts"
 import type { Sample } from "../sample.ts"
 import { SimulationError } from "../simulation-error.ts"
 import { atPlace } from "../source-place.ts"
@@ -70,7 +71,7 @@ export const execute = async (
     granularity,
     sample,
   )
-  const ending = await execution.run()
+  const ending = await runExecution(execution)
   return {
     run: { schedule, ending, signatures, widths, sample, granularity, hasFibers: execution.hasFibers },
     execution,

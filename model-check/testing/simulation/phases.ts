@@ -1,0 +1,154 @@
+/**
+ * The phases of an execution: the setup, the scheduled steps, the final check and the teardown.
+ *
+ * @module
+ */
+import { expectStragglers } from "./control/stragglers.ts"
+import { thrown, waitingIn, whyCut, whyStale } from "./diagnosis.ts"
+import type { Ending } from "./ending.ts"
+import type { Execution } from "./execution.ts"
+import type { Idleness } from "./idleness.ts"
+import { shown } from "./remote/payload.ts"
+import { Scheduler, type Stop } from "./scheduler.ts"
+import { invalid } from "./simulation-error.ts"
+import { atPlace } from "./source-place.ts"
+import { performed } from "./world.ts"
+
+/** How long a deadlock is watched, in real milliseconds, for a process that something outside wakes. */
+const GRACE = 100
+
+const runCheck = async (execution: Execution, check: () => unknown): Promise<void> => {
+  const outcome = await execution.realTime.unscheduled(
+    "the final check",
+    execution.population.scenario,
+    async () => performed(execution, "the final check", await check()),
+  )
+  if (outcome === undefined) return
+  if ("error" in outcome) {
+    const { error } = outcome
+    execution.violation ??= { kind: "check", message: `the final check fails${thrown(execution, error)}`, error }
+  } else if (outcome.value === false) {
+    execution.violation ??= { kind: "check", message: "the final check returns false" }
+  } else if (outcome.value === null) execution.session.assumptions.checkReturnedNull()
+}
+
+/** @param idleness - present if unreferenced timers kept firing. */
+const reportDeadlock = async (execution: Execution, idleness: Idleness | undefined): Promise<void> => {
+  const waiting = waitingIn(execution)
+  expectStragglers()
+  // A real server may break a deadlock after a timeout, but it was one all the same.
+  if (execution.isTraced && ![...execution.openCalls].some(({ connection }) => connection.remote.isReal)) {
+    for (let waited = 0; waited < GRACE;) waited += await execution.session.loop.sleep(GRACE)
+    const woken = waiting.find(({ actor }) =>
+      actor.hasEnded || [...execution.agenda.events, ...execution.arrivals].some((event) =>
+        event.actor === actor && !event.isBackground
+      )
+    ) ?? (execution.hasFailed ? waiting[0] : undefined)
+    if (woken !== undefined) {
+      execution.watchdog.escaped(
+        woken.actor,
+        "waits for something outside the simulation",
+        "Await it in the setup, or put it behind world.remote.",
+        woken.stack ?? "",
+      )
+    }
+  }
+  const lines = waiting.map(({ stack, text }) => `\n  ${text}${atPlace(stack)}`)
+  if (idleness !== undefined) {
+    execution.trace?.steps.splice(idleness.lines)
+    lines.push(`\nOnly unreferenced timers are left, and they changed nothing by ${execution.now} ms (maxSteps).`)
+  }
+  execution.violation ??= { kind: "deadlock", message: `deadlock${lines.join("")}` }
+}
+
+/** Runs all phases before the teardown. */
+const runPhases = async (execution: Execution): Promise<Ending> => {
+  const { population } = execution
+  const { loop, scenario } = execution.session
+  const setup = await execution.realTime.unscheduled("the setup", population.scenario, () => scenario(population.world))
+  if (setup !== undefined && "error" in setup) throw execution.session.error ?? setup.error
+  if (execution.hasFailed) return { type: "abandoned" }
+  const check = setup?.value
+  if (check !== undefined && typeof check !== "function") {
+    throw invalid(`the scenario returns ${shown(check)}; return nothing, or a function that checks the outcome`)
+  }
+  population.start()
+  execution.session.assumptions.started(population)
+
+  if (execution.agenda.budgets.duplicate > 0 && population.cluster.hosts.size === 0) {
+    throw invalid("faults.duplicate applies only to calls of nodes, and the scenario has none")
+  }
+  execution.isScheduling = true
+  population.cluster.boot()
+  const scheduler = new Scheduler(execution)
+  let stop: Stop
+  while ((stop = await loop.repeat(() => scheduler.next())) === "server") {
+    await execution.realTime.servers(execution.openCalls)
+  }
+  const isStuck = stop === "deadlock" || stop === "idle"
+  const staleness = isStuck ? whyStale(execution) : undefined
+  if (isStuck && staleness === undefined) {
+    await reportDeadlock(execution, stop === "idle" ? scheduler.idleness : undefined)
+  }
+  if (stop === "abandoned") return { type: "abandoned" }
+  execution.session.assumptions.ended(population, execution.agenda, execution.faults)
+  execution.isScheduling = false
+
+  if (stop === "finished" && check !== undefined) await runCheck(execution, check as () => unknown)
+  // A prefix of a linearizable history is linearizable, so one that was cut off can be checked too.
+  for (const recording of execution.hasFailed ? [] : population.recordings) {
+    const problem = recording.problem()
+    if (problem?.isUndecided) return { type: "cut", reason: problem.explanation }
+    if (problem !== undefined) execution.violation ??= { kind: "history", message: problem.explanation }
+  }
+  const reason = stop === "cut" ? whyCut(execution) : staleness
+  return reason === undefined ? { type: "passed" } : { type: "cut", reason }
+}
+
+/** Runs all cleanups, and returns their errors. */
+const tearDown = async (execution: Execution): Promise<Array<unknown>> => {
+  const errors: Array<unknown> = []
+  execution.isScheduling = false
+  execution.isTearingDown = true
+  // A fake that outlives the execution must not be left in the middle of a call. If it spins instead, it is
+  // abandoned.
+  if (execution.deferTasks(({ kind }) => kind === "remote")) {
+    await execution.realTime.unscheduled("a remote", execution.scenario, () => {}).catch(() => {})
+  }
+  for (let next; (next = execution.teardowns.pop() ?? execution.population.teardowns.pop());) {
+    const cleanup = next
+    const outcome = await execution.realTime
+      .unscheduled("a teardown", execution.scenario, async () => performed(execution, "a teardown", await cleanup()))
+      .catch((error: unknown) => ({ error }))
+    if (outcome !== undefined && "error" in outcome) errors.push(outcome.error)
+  }
+  return errors
+}
+
+/**
+ * Runs a scenario once.
+ *
+ * @throws {@link SimulationError}, or any error of the setup or a teardown.
+ */
+export const runExecution = async (execution: Execution): Promise<Ending> => {
+  try {
+    const ending = await runPhases(execution).catch(async (error) => {
+      await tearDown(execution)
+      throw error
+    })
+    const violation = execution.violation
+    const errors = await tearDown(execution)
+    if (execution.session.error !== undefined) throw execution.session.error
+    // A teardown may fail because of the violation, and must not hide it.
+    if (violation === undefined && errors.length > 0) throw errors[0]
+    return execution.isAbandoned
+      ? { type: "abandoned" }
+      : violation === undefined
+      ? ending
+      : { type: "violated", violation }
+  } finally {
+    execution.isOver = true
+    execution.isScheduling = false
+    execution.trace?.stop()
+  }
+}

@@ -1,0 +1,133 @@
+/**
+ * The steps of an execution, one after another as its strategy chooses them.
+ *
+ * A step is one event, together with all the ticks and microtasks that follow from it.
+ *
+ * @module
+ */
+import { keepsAlive, type PendingEvent } from "./actor.ts"
+import type { Choice } from "./agenda.ts"
+import { thrown } from "./diagnosis.ts"
+import type { Execution } from "./execution.ts"
+import { NO_FAULTS } from "./fault-profile.ts"
+import { mix } from "./hash.ts"
+import { Idleness } from "./idleness.ts"
+
+/** Why there is no next step. `idle` is a deadlock with unreferenced timers; `server` lasts while a server works. */
+export type Stop = "finished" | "deadlock" | "idle" | "cut" | "abandoned" | "server"
+
+/** Takes the steps of one execution. */
+export class Scheduler {
+  readonly idleness = new Idleness()
+  readonly #execution: Execution
+
+  constructor(execution: Execution) {
+    this.#execution = execution
+  }
+
+  readonly #monitor = (): void => {
+    const execution = this.#execution
+    const breach = execution.monitors.evaluate()
+    if (breach === undefined) return
+    const message = `the invariant ${"error" in breach ? `fails${thrown(execution, breach.error)}` : "returns false"}`
+    execution.violation ??= { kind: "property", message, ...breach }
+  }
+
+  /**
+   * Takes the next step, or returns the reason to stop. It runs in a turn of its own, after the last step has drained.
+   */
+  next(): Stop | undefined {
+    const execution = this.#execution
+    const { agenda, population, realTime } = execution
+    if (execution.hasFailed) return "abandoned"
+    if (realTime.runDeferred()) return undefined
+    if (realTime.awaitsServer(execution.openCalls)) return "server"
+    if (execution.arrivals.length > 0) {
+      const order = (one: PendingEvent, other: PendingEvent): number =>
+        one.actor.order - other.actor.order || one.serial - other.serial
+      for (const reply of execution.arrivals.splice(0).toSorted(order)) execution.schedule(reply)
+    }
+    population.cluster.stepped()
+    if (!execution.monitors.isEmpty) execution.scenario.enter(this.#monitor)
+    if (execution.hasFailed) return "abandoned"
+    if (execution.isStopped) return "finished"
+    // Both may restart nodes, whose microtasks must drain before the next step.
+    if (population.startProbes()) return undefined
+    const haveEnded = population.processes.every(({ hasEnded, isDaemon }) => hasEnded || isDaemon)
+    // Under endless faults, some heartbeat would always be in flight.
+    if (haveEnded && execution.sample !== undefined && execution.sample.rates !== NO_FAULTS) {
+      return void execution.endFaults()
+    }
+    for (const { actor, content = 0, kind } of execution.fresh) {
+      execution.signature = mix(mix(execution.signature, actor.id + kind.length), content)
+    }
+
+    // As in Node, messages in flight and referenced timers keep an execution alive after its processes have returned.
+    if (haveEnded && !agenda.events.some(keepsAlive)) return "finished"
+    return this.#choose()
+  }
+
+  /** Lets the strategy choose a step, and takes it. */
+  #choose(): Stop | undefined {
+    const execution = this.#execution
+    const { agenda, population, realTime } = execution
+    let choices = agenda.choices(population.crashable)
+    // With latencies, the clock advances before most steps. A swarm has nothing to choose there, and saves the turn.
+    while (execution.sample !== undefined && choices[0]?.action === "advance") {
+      this.#take(choices[0])
+      choices = agenda.choices(population.crashable)
+    }
+    if (choices.length === 0) return "deadlock"
+    this.idleness.observe(execution.step, agenda, execution.trace)
+    if (execution.step >= execution.session.settings.maxSteps) {
+      return this.idleness.isDeadlock(execution.step, agenda)
+        ? "idle"
+        : "cut"
+    }
+    execution.signature = mix(execution.signature, choices.length)
+    const index = execution.strategy(choices, execution)
+    if (index === undefined) return "abandoned"
+    execution.step++
+    execution.fresh = []
+    execution.watchdog.stepped()
+    realTime.stepped()
+    this.#take(choices[index])
+    return undefined
+  }
+
+  #take(choice: Choice): void {
+    const execution = this.#execution
+    const { agenda } = execution
+    execution.current = choice
+    if (choice.action === "advance") {
+      execution.session.assumptions.delayEnded(agenda.advance(choice.time))
+      execution.watchdog.clockAdvanced()
+    }
+    if (choice.actor === undefined) return
+    execution.watchdog.took(choice)
+    const { action, actor, event } = choice
+    const receiver = event?.kind === "request" ? event.message!.remote : actor
+    execution.trace?.add(agenda.now, choice)
+    if (execution.isIsolated) execution.touch(receiver.history)
+    if (action !== "run" && action !== "drop" && action !== "prolong") {
+      agenda.budgets[action]--
+      execution.injected(action, actor.service ?? actor.name)
+    }
+
+    if (event === undefined) {
+      if (action === "pause") return execution.pause(actor, agenda.delay())
+      execution.crash(actor)
+      if (actor.service === undefined) execution.population.cluster.crashed(actor)
+    } else if (action === "late") event.held = agenda.delay()
+    else if (action === "prolong") agenda.prolong(event)
+    else if (action === "drop" && event.kind === "request") {
+      // On an ordered connection, the later requests of a crashed process were not sent either.
+      const lane = actor.status === "crashed" ? event.lane : undefined
+      for (const unsent of lane?.slice() ?? [event]) agenda.remove(unsent)
+    } else {
+      agenda.take(event)
+      execution.session.assumptions.ran(event, agenda.events)
+      receiver.dispatch(action === "run" ? event.run : event.message!.lose!)
+    }
+  }
+}
