@@ -97,4 +97,5 @@ export {
 export { react } from "./system/process/reaction.ts"
 export type { Ticks } from "./system/process/ticks.ts"
 export { type Unforced } from "./system/process/unforced.ts"
+export * from "./system/system-variables.ts"
 export * from "./system/system.ts"

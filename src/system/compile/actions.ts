@@ -13,7 +13,6 @@ import {
   type Parameters,
 } from "../../model/actions/action.ts"
 import { merged, type Update } from "../../model/actions/update.ts"
-import type { Language } from "../../model/language.ts"
 import { fair } from "../../model/properties/fairness.ts"
 import { equivariantGiven, premiseOf } from "../../model/reduction/equivariant.ts"
 import { distinctNames } from "../../model/validation/definition.ts"
@@ -28,6 +27,7 @@ import { type Channel, channelName } from "../environment/network.ts"
 import type { Fault } from "../faults/fault.ts"
 import { type AnyProcess, ignore } from "../process/process.ts"
 import type { CrashInStep, SystemSteps } from "./step.ts"
+import type { SystemLanguage } from "./system-language.ts"
 import { TimeActions } from "./time.ts"
 import { channelsOf } from "./variables.ts"
 
@@ -120,7 +120,7 @@ export class SystemActions {
     return this.#blueprint.clock !== undefined || this.#exhaustible.length > 0
   }
 
-  all(language: Language<any>): Actions<any> {
+  all(language: SystemLanguage): Actions<any> {
     const actions = [
       ...this.#inputActions(language),
       this.#networkActions(language),
@@ -145,7 +145,7 @@ export class SystemActions {
 
   /** The action in which one of `processes` handles an event, plus a variant for each kind of mid-step crash. */
   #reactions<const P extends Parameters>(
-    { action }: Language<any>,
+    { action }: SystemLanguage,
     name: string,
     parameters: P,
     react: (s: AnyState, args: Arguments<P>, crash?: CrashInStep) => Update | false,
@@ -163,16 +163,15 @@ export class SystemActions {
           (crash === "crashRecovery" || recording !== undefined || known.get(process)?.replies !== undefined)
         )
       )
-    const crashing = (crash: CrashInStep) =>
-      fault(action(parameters, (s, args) => react(s, args, crash) as {} | false), "in a step")
+    const crashing = (crash: CrashInStep) => fault(action(parameters, (s, args) => react(s, args, crash)), "in a step")
     return {
-      [name]: action(parameters, (s, args) => react(s, args) as {} | false),
+      [name]: action(parameters, (s, args) => react(s, args)),
       ...(mayCrash("crashRecovery") && { [`${name}AndCrash`]: crashing("crashRecovery") }),
       ...(mayCrash("crashStop") && { [`${name}AndStop`]: crashing("crashStop") }),
     }
   }
 
-  #inputActions(language: Language<any>): ReadonlyArray<Actions<any>> {
+  #inputActions(language: SystemLanguage): ReadonlyArray<Actions<any>> {
     return this.#blueprint.definition.processes.flatMap(({ name, process }) =>
       Object.entries(process.inputs).map(([input, { isDue = false, parameters }]) => {
         const chosen = this.#reactions(language, `${name}.${input}`, parameters, (s, args, crash) => {
@@ -196,7 +195,7 @@ export class SystemActions {
     )
   }
 
-  #networkActions(language: Language<any>): Actions<any> {
+  #networkActions(language: SystemLanguage): Actions<any> {
     const { network } = this.#blueprint.definition
     const { action, each } = language
     const unordered = network.order === "unordered"
@@ -233,13 +232,13 @@ export class SystemActions {
         lose: action(parameters, (s: AnyState, args: any) => {
           const envelope = envelopeAt(s, args)
           const spent = envelope !== undefined && this.#steps.spend(s, "loss")
-          return spent && merged(spent, this.#steps.without(s, envelope)) as never
+          return spent && merged(spent, this.#steps.without(s, envelope))
         }),
       }),
     }
   }
 
-  #timerActions(language: Language<any>): Actions<any> {
+  #timerActions(language: SystemLanguage): Actions<any> {
     if (
       this.#blueprint.definition.processes.every(({ process }) => Object.keys(process.timers).length === 0)
     ) {
@@ -259,24 +258,24 @@ export class SystemActions {
     })
   }
 
-  #faultActions({ action }: Language<any>): Actions<any> {
+  #faultActions({ action }: SystemLanguage): Actions<any> {
     const of = (kind: Fault) => this.#blueprint.faults.find((fault) => fault.kind === kind)?.of
     const [crashing, stopping, losing, pausing] = [of("crashRecovery"), of("crashStop"), of("replacement"), of("pause")]
     /** The action that injects a fault into a process that is up. */
     const hit = (kind: Fault, processes: ReadonlyArray<string>, then: (s: AnyState, process: string) => Update) =>
-      action({ process: processes }, (s: AnyState, { process }) => {
+      action({ process: processes }, (s, { process }) => {
         const spent = this.#steps.isUp(s, process) && this.#steps.spend(s, kind, process)
-        return spent && merged(spent, then(s, process)) as never
+        return spent && merged(spent, then(s, process))
       })
     return {
       ...(crashing !== undefined && {
         crash: hit("crashRecovery", crashing, (s, process) => this.#steps.down(s, process, s.state[process])),
-        restart: action({ process: crashing }, (s: AnyState, { process }) => {
+        restart: action({ process: crashing }, (s, { process }) => {
           if (s.status[process] !== "down") return false
           const up = this.#steps.up(s, process)
           const event = { _tag: "Restart" } as const
           const reaction = this.#steps.react(s, process, event)
-          return (reaction._tag !== "Next" ? up : this.#steps.step(s, process, event, reaction, [], up)) as never
+          return reaction._tag !== "Next" ? up : this.#steps.step(s, process, event, reaction, [], up)
         }),
       }),
       ...(stopping !== undefined && {
@@ -286,14 +285,14 @@ export class SystemActions {
         wipe: hit("replacement", losing, (s, process) => this.#steps.wiped(s, process)),
         replace: action(
           { process: losing },
-          (s: AnyState, { process }) => s.status[process] === "wiped" && this.#steps.starts(s, process) as {},
+          (s, { process }) => s.status[process] === "wiped" && this.#steps.starts(s, process),
         ),
       }),
       ...(pausing !== undefined && {
         pause: hit("pause", pausing, (_, process) => ({ status: { [process]: "paused" } })),
         resume: action(
           { process: pausing },
-          (s: AnyState, { process }) => s.status[process] === "paused" && { status: { [process]: "up" } },
+          (s, { process }) => s.status[process] === "paused" && { status: { [process]: "up" } },
         ),
       }),
     }
@@ -306,7 +305,7 @@ export class SystemActions {
    * duplication a crashed sender's messages need not be delivered. A broken connection already drops everything in
    * flight.
    */
-  #loseUnsentActions({ action, each }: Language<any>): Actions<any> {
+  #loseUnsentActions({ action, each }: SystemLanguage): Actions<any> {
     const { network } = this.#blueprint.definition
     const { loss, order } = network
     const unordered = order === "unordered"
@@ -319,12 +318,11 @@ export class SystemActions {
       loseUnsent: unordered
         ? action(
           { envelope: each("network") },
-          (s: AnyState, { envelope }: any) =>
-            this.#steps.isDown(s, envelope.from) && this.#steps.without(s, envelope) as {},
+          (s: AnyState, { envelope }: any) => this.#steps.isDown(s, envelope.from) && this.#steps.without(s, envelope),
         )
         : action(
           { channel: channelsOf(this.#blueprint.names).filter(({ from }) => crashing.includes(from)) },
-          (s: AnyState, { channel }) => {
+          (s, { channel }) => {
             const name = channelName(channel)
             const messages = s.channels[name] as ReadonlyArray<unknown>
             return this.#steps.isDown(s, channel.from) && messages.length > 0 &&
@@ -335,46 +333,46 @@ export class SystemActions {
   }
 
   /** Loses unforced writes of a crashed process that had not reached its disk. */
-  #loseUnforcedActions({ action, each }: Language<any>): Actions<any> {
+  #loseUnforcedActions({ action, each }: SystemLanguage): Actions<any> {
     if (!this.#steps.mayLoseWrites) return {}
     return {
       loseUnforced: action(
         { write: each("unforced") },
-        (s: AnyState, { write }: any) => s.status[write.process] === "down" && this.#steps.loseWrite(s, write) as {},
+        (s: AnyState, { write }: any) => s.status[write.process] === "down" && this.#steps.loseWrite(s, write),
       ),
     }
   }
 
-  #partitionActions({ action }: Language<any>): Actions<any> {
+  #partitionActions({ action }: SystemLanguage): Actions<any> {
     if (this.#blueprint.definition.network.partitions === 0) return {}
     return {
-      cut: action({ side: bipartitions(this.#blueprint.names) }, (s: AnyState, { side }) => {
+      cut: action({ side: bipartitions(this.#blueprint.names) }, (s, { side }) => {
         const spent = s.cut === null && this.#steps.spend(s, "partitions")
-        return spent && merged(spent, { cut: side }) as never
+        return spent && merged(spent, { cut: side })
       }),
-      heal: action((s: AnyState) => s.cut !== null && { cut: null }),
+      heal: action((s) => s.cut !== null && { cut: null }),
     }
   }
 
-  #linkActions({ action }: Language<any>): Actions<any> {
+  #linkActions({ action }: SystemLanguage): Actions<any> {
     const { definition: { network }, names } = this.#blueprint
     if (network.links === 0) return {}
     const link = channelsOf(names).filter(({ from, to }) => mayBreak(network, "links", from, to))
     distinctNames({ named: "links", remedy: "rename the processes" }, link.map(channelName))
     return {
-      cutLink: action({ link }, (s: AnyState, { link }) => {
+      cutLink: action({ link }, (s, { link }) => {
         const name = channelName(link)
         const spent = !s.cutLinks.includes(name) && this.#steps.spend(s, "links")
-        return spent && merged(spent, { cutLinks: [...s.cutLinks, name].toSorted() }) as never
+        return spent && merged(spent, { cutLinks: [...s.cutLinks, name].toSorted() })
       }),
-      healLink: action({ link }, (s: AnyState, { link }) => {
+      healLink: action({ link }, (s, { link }) => {
         const name = channelName(link)
         return s.cutLinks.includes(name) && { cutLinks: s.cutLinks.filter((other: string) => other !== name) }
       }),
     }
   }
 
-  #connectionActions(language: Language<any>): Actions<any> {
+  #connectionActions(language: SystemLanguage): Actions<any> {
     const { names, processes, definition: { network } } = this.#blueprint
     if (network.order !== "connections") return {}
     const pairs = names.flatMap((one, index) => names.slice(index + 1).map((other) => [one, other] as const))
@@ -391,10 +389,10 @@ export class SystemActions {
     }
     return {
       ...(network.disconnects !== 0 && {
-        disconnect: language.action({ ends: pairs }, (s: AnyState, { ends: [one, other] }) => {
+        disconnect: language.action({ ends: pairs }, (s, { ends: [one, other] }) => {
           const areBothAlive = !this.#steps.isDown(s, one) && !this.#steps.isDown(s, other)
           const spent = areBothAlive && this.#steps.spend(s, "disconnects")
-          return spent && merged(spent, disconnected(one, other)) as never
+          return spent && merged(spent, disconnected(one, other))
         }),
       }),
       ...this.#reactions(language, "closed", { end: language.each("broken") }, closed, withClosedHandler),

@@ -5,13 +5,13 @@
  */
 import type { Actions, AnyState } from "../../model/actions/action.ts"
 import { merged, type Update } from "../../model/actions/update.ts"
-import type { Language } from "../../model/language.ts"
 import { equivariantGiven } from "../../model/reduction/equivariant.ts"
 import { functions, range } from "../../model/variables/domain.ts"
 import type { Blueprint } from "../blueprint.ts"
 import type { PlannedClock, Timer } from "../environment/clock.ts"
 import { ageMessages, ageOf } from "../environment/in-flight.ts"
 import type { SystemSteps } from "./step.ts"
+import type { SystemLanguage } from "./system-language.ts"
 
 /** The number of local ticks that pass for each process. */
 type Elapsed = { readonly [process: string]: number }
@@ -26,7 +26,7 @@ export class TimeActions {
     this.#steps = steps
   }
 
-  all({ action }: Language<any>): Actions<any> {
+  all({ action }: SystemLanguage): Actions<any> {
     const { clock, names } = this.#blueprint
     if (clock === undefined) return {}
     const { jumps, rate: { max, min }, skew } = clock
@@ -36,21 +36,21 @@ export class TimeActions {
     const tick = equivariantGiven(
       (s) => this.#isAnyMessageOverdue(s),
       (s: AnyState, { by = evenly }: { readonly by?: Elapsed } = {}) =>
-        (this.#mayAdvance(s, clock) && this.#tickUpdate(s, clock, by)) as {},
+        this.#mayAdvance(s, clock) && this.#tickUpdate(s, clock, by),
     )
     const moved = (s: AnyState, process: string, by: number) => ({ offset: { [process]: s.offset[process] + by } })
     return {
       tick: min === max ? action(tick) : action({ by: functions(names, range(min, max)) }, tick),
       ...(skew > 0 && {
-        drift: action({ process: names, by: [-1, 1] }, (s: AnyState, { by, process }) => {
+        drift: action({ process: names, by: [-1, 1] }, (s, { by, process }) => {
           const isOverdue = by > 0 && this.#isAnyTimerOverdue(s.timers.where({ _tag: "Timer", process }), s)
           return Math.abs(s.offset[process] + by) <= skew && !isOverdue && moved(s, process, by)
         }),
       }),
       ...(jumps.total !== 0 && {
-        jump: action({ process: names, by: jumps.by }, (s: AnyState, { by, process }) => {
+        jump: action({ process: names, by: jumps.by }, (s, { by, process }) => {
           const spent = this.#steps.spend(s, "jumps")
-          return spent && merged(spent, moved(s, process, by)) as never
+          return spent && merged(spent, moved(s, process, by))
         }),
       }),
     }

@@ -1,0 +1,61 @@
+/**
+ * Compiles a blueprint into the variables, the initial state and the actions of a model.
+ *
+ * @module
+ */
+import type { AnyState } from "../../model/actions/action.ts"
+import { variables as languageOf } from "../../model/language.ts"
+import type { AnyModel } from "../../model/model.ts"
+import type { Blueprint } from "../blueprint.ts"
+import { absenceTest } from "../environment/absence-tests.ts"
+import { retainsDelivered } from "../environment/delivery-tracking.ts"
+import { Redirection } from "../rebuild/redirection.ts"
+import { earlierProcessesOf, rulesOf } from "../rebuild/system-rules.ts"
+import { SystemActions } from "./actions.ts"
+import { boundsOf } from "./bounds.ts"
+import { fairnessRules } from "./fairness.ts"
+import { messagingOf } from "./messaging.ts"
+import { obsolescenceOf } from "./obsolete.ts"
+import { SystemSteps } from "./step.ts"
+import type { SystemLanguage } from "./system-language.ts"
+import { initialOf, variablesOf } from "./variables.ts"
+
+/** The parts of a system's model that do not depend on its properties. */
+export const compile = (plan: Blueprint) => {
+  const variables = variablesOf(plan)
+  const steps = new SystemSteps(plan)
+  const system = new SystemActions(plan, steps)
+  const { processes } = plan.definition
+  const mayBeReduced = retainsDelivered(plan.definition.network) && rulesOf(processes).length > 0
+  const redirection = mayBeReduced || earlierProcessesOf(processes).length > 0 ? new Redirection() : undefined
+  const language = languageOf<any>(variables)
+  const own = system.all(language as SystemLanguage)
+  const actions = redirection?.actions(own) ?? own
+  const canDeliver = (s: AnyState) => !absenceTest("undeliverable", s, () => !steps.canDeliver(s))
+  const obsolete = obsolescenceOf(plan, actions)
+  const initial = initialOf(plan, variables)
+  return {
+    language,
+    initial,
+    actions,
+    redirection,
+    assumptions: boundsOf(plan),
+    parts: {
+      ...(obsolete !== undefined && { obsolete }),
+      messaging: (model: AnyModel) => messagingOf({ blueprint: plan, actions, initial }, model),
+      fairnessRules: (model: AnyModel) => fairnessRules(plan, steps, actions, model),
+      timing: {
+        timers: [...new Set([...plan.processes.values()].flatMap(({ timers }) => Object.keys(timers)))],
+        ...(plan.clock === undefined && !retainsDelivered(plan.definition.network) &&
+          { canDeliver: redirection?.canDeliver(canDeliver) ?? canDeliver }),
+      },
+    },
+    bounds: {
+      ...(plan.clock?.horizon !== undefined && { goesOn: (s: AnyState) => system.continuesPastHorizon(s) }),
+      ...(system.isBounded && { boundOf: (s: AnyState) => system.boundOf(s) }),
+    },
+  }
+}
+
+/** The result of {@link compile}. */
+export type Compiled = ReturnType<typeof compile>

@@ -1,0 +1,164 @@
+/**
+ * The models of one system: for any properties, with eventual synchrony, with logged clocks, and with other rules.
+ *
+ * @module
+ */
+import type { Language } from "../model/language.ts"
+import type { AnyModel, Properties } from "../model/model.ts"
+import { isLiveness } from "../model/properties/liveness.ts"
+import type { ShippedRules } from "../model/shipped-rules.ts"
+import { type Blueprint, blueprint, type Processes, type SystemDefinition } from "./blueprint.ts"
+import { compile, type Compiled } from "./compile/compile.ts"
+import { milestonesOf, remarksOf, shippedGoalsOf } from "./compile/coverage-goals.ts"
+import { handlersOf } from "./compile/handlers.ts"
+import { logged, withLoggedClocks } from "./compile/logged-clocks.ts"
+import { nameEncodingOf, symmetricSetsOf } from "./compile/symmetric-processes.ts"
+import { dependsOnProgress, retainsDelivered } from "./environment/delivery-tracking.ts"
+import { warnOfDiscarded } from "./process/discarded-commands.ts"
+import { withoutAliases } from "./process/input-alias.ts"
+import { RebuiltSystems } from "./rebuild/rebuilt-systems.ts"
+import { underRedelivery } from "./rebuild/redelivery.ts"
+import { correctionsOf, earlierProcessesOf, rulesOf, settingsIn } from "./rebuild/system-rules.ts"
+
+/** The fields that all models of a system have in common. */
+const sharedParts = (plan: Blueprint) => ({
+  milestones: milestonesOf(plan),
+  remarks: remarksOf(plan),
+  mayBeUnexercised: shippedGoalsOf(plan),
+  alike: symmetricSetsOf(plan),
+  processes: plan.names,
+  handlers: handlersOf(plan.definition),
+})
+
+/** Builds the models of a system. Those that need the same variables share their actions. */
+export class SystemModels {
+  readonly language: Language<any>
+  readonly #definition: SystemDefinition<Processes, any, any, any, any>
+  /** Present if the model lacks input aliases that a deployment has. */
+  readonly #omission: ReturnType<typeof withoutAliases>
+  /** Present if the model lacks rules that a deployment has, because of its network: the processes without them. */
+  readonly #reduced: Processes | undefined
+  readonly #plan: Blueprint
+  readonly #plain: Compiled
+  /** The variants for eventual synchrony and for delivery tracking, compiled on demand. */
+  readonly #variants = new Map<string, Compiled>()
+  readonly #rebuilt: RebuiltSystems
+  readonly #shared: ReturnType<typeof sharedParts>
+  #clocked: AnyModel | undefined
+
+  /** @param isDeployed - whether the models have all input aliases and all rules, as trace validation needs. */
+  constructor(definition: SystemDefinition<Processes, any, any, any, any>, isDeployed = false) {
+    const validated = blueprint(definition)
+    this.#definition = definition
+    this.#omission = isDeployed ? undefined : withoutAliases(definition.processes)
+    this.#reduced = !isDeployed && retainsDelivered(definition.network) ? underRedelivery(this.#unaliased) : undefined
+    // A deployment reads the original definition, which keeps all inputs and rules.
+    const modelled = this.#reduced ?? this.#omission?.processes
+    const plan = this.#plan = modelled === undefined ? validated : blueprint({ ...definition, processes: modelled })
+    this.#plain = compile(plan)
+    this.language = this.#plain.language
+    for (const [name, { discardedOnStart = [] }] of plan.processes) {
+      for (const command of discardedOnStart) plan.warnings.add(warnOfDiscarded(name, undefined, command))
+    }
+    this.#shared = sharedParts(plan)
+    this.#rebuilt = new RebuiltSystems((processes, asDeployed) =>
+      new SystemModels({ ...definition, processes }, isDeployed || asDeployed)
+    )
+  }
+
+  get #unaliased(): Processes {
+    return this.#omission?.processes ?? this.#definition.processes
+  }
+
+  /** @param isPatient - whether no timer fires while a message can be delivered. */
+  model(properties: Properties, constraint?: AnyModel["constraint"], isPatient = false): AnyModel {
+    const [definition, omission, plan] = [this.#definition, this.#omission, this.#plan]
+    const { alike, handlers, mayBeUnexercised, milestones, processes, remarks } = this.#shared
+    const compiled = this.#compiledFor(properties, isPatient)
+    const { actions, assumptions, bounds, initial, language, parts } = compiled
+    const shipped = this.#shippedRules(compiled, () => own, properties, isPatient)
+    const legacy = shipped.earlier.findLast(({ isExact, release }) => isExact && release === "0.5.0")
+    const own: AnyModel = {
+      ...language.model({
+        name: definition.name,
+        initial,
+        actions,
+        properties,
+        milestones,
+        remarks,
+        ...(constraint !== undefined && { constraint }),
+      }),
+      processes,
+      handlers,
+      ...(alike.length > 0 && { alike }),
+      ...bounds,
+      assumptions: omission === undefined ? assumptions : [omission.assumption, ...assumptions],
+      system: {
+        ...parts,
+        mayBeUnexercised,
+        warnings: () => [...plan.warnings],
+        ...(alike.length > 0 && { nameEncoding: nameEncodingOf(plan) }),
+        ...(definition.obligations?.length && { obligations: definition.obligations }),
+        ...(omission?.isRestricted === false && {
+          withAliases: (derived) =>
+            derived.actions === actions ? this.#rebuilt.deployed(definition.processes, derived, isPatient) : undefined,
+        }),
+        ...(settingsIn(definition.processes).length > 0 && { shipped }),
+        ...(definition.options !== undefined && { options: definition.options }),
+      },
+      legacy: (current) => current === actions ? legacy?.applyTo(own) : undefined,
+      withProperties: (properties) => this.model(properties, constraint, isPatient),
+      ...(plan.clock !== undefined && {
+        withLoggedClocks: (current) => current === actions ? this.#clocked ??= this.#withLoggedClocks() : undefined,
+      }),
+      ...(plan.clock === undefined && { patient: () => this.model(properties, constraint, true) }),
+    }
+    return own
+  }
+
+  #compiledFor(properties: Properties, isPatient: boolean): Compiled {
+    const remembersArrivals = retainsDelivered(this.#definition.network) && dependsOnProgress(properties)
+    if (!isPatient && !remembersArrivals) return this.#plain
+    const remembersIgnored = remembersArrivals && isPatient && Object.values(properties).some(isLiveness)
+    const needed = { isPatient, remembersArrivals, remembersIgnored }
+    const key = JSON.stringify(needed)
+    const compiled = this.#variants.get(key) ?? compile({ ...this.#plan, ...needed })
+    this.#variants.set(key, compiled)
+    return compiled
+  }
+
+  /** @param own - returns the model that these rules are part of. */
+  #shippedRules(
+    { redirection }: Compiled,
+    own: () => AnyModel,
+    properties: Properties,
+    isPatient: boolean,
+  ): ShippedRules<AnyModel> {
+    const { processes } = this.#definition
+    return {
+      rules: rulesOf(this.#reduced ?? processes),
+      corrections: correctionsOf(settingsIn(processes)),
+      earlier: earlierProcessesOf(processes).map((settings) => ({
+        ...settings,
+        applyTo: (derived) =>
+          redirection!.rebase(derived, own(), this.#rebuilt.earlier(settings, properties, isPatient), settings.release),
+      })),
+      ...(this.#reduced !== undefined && {
+        asDeployed: (derived) =>
+          redirection!.rebase(derived, own(), this.#rebuilt.deployed(this.#unaliased, own(), isPatient)),
+      }),
+    }
+  }
+
+  #withLoggedClocks(): AnyModel {
+    const { milestones, processes, remarks } = this.#shared
+    const loggedPlan = withLoggedClocks(this.#plan)
+    const compiled = compile(loggedPlan)
+    const { clocks, ...parts } = logged(this.#plan, loggedPlan, compiled.language, compiled)
+    return {
+      ...compiled.language.model({ name: this.#definition.name, ...parts, milestones, remarks }),
+      processes,
+      clocks,
+    }
+  }
+}
