@@ -10,31 +10,15 @@ import { suites } from "../../../../model-check/suites/index.ts"
 import { raftSabotage } from "../../../../model-check/suites/replication/raft-cluster/sabotage.ts"
 import { raftReadsSabotage } from "../../../../model-check/suites/replication/raft-reads/sabotage.ts"
 import type { Workload } from "../../../../model-check/suites/replication/workload.ts"
-import { type Change, changed, sabotage } from "../../../../model-check/suites/sabotage.ts"
 import type { BalancerSubject } from "../../../../model-check/testing/conformance/index.ts"
-import { loadBalancing } from "../../../../spec/balance/load-balancing.ts"
 import { all } from "../../../support/replay.ts"
 import { long } from "../../../support/slow.ts"
 import * as references from "./references.ts"
+import { balancerOf, bugOf, seeded, unchanged } from "./seeded-references.ts"
 
-// A configuration exposes only its model. The spies see the bug or the balancer from which it builds that.
 vi.hoisted(() => vi.resetModules())
 vi.mock("../../../../model-check/suites/sabotage.ts", { spy: true })
 vi.mock("../../../../spec/balance/load-balancing.ts", { spy: true })
-
-/** Builds the model of a seeded bug, or else of the suite's first configuration. */
-const build = (suite: string, bug?: string) => {
-  const { configurations } = suites.find(({ name }) => name === suite)!
-  const { constants, model } = configurations.find(({ name }) => bug === undefined || name === `sabotage-${bug}`)!
-  vi.clearAllMocks()
-  model(constants)
-}
-
-const unchanged: references.Seed = (_, process) => process
-const seeded = (who: string, change: Change | Function): references.Seed => (role, process) => {
-  if (role !== who && who !== "everybody") return process
-  return typeof change === "function" ? change(process, role) : changed(process, change)
-}
 
 const effort = all ? 1 : 0.03
 
@@ -79,9 +63,7 @@ describe.each<[string, references.Reference, Bugs]>([
   })
 
   it.each(rowsOf(bugs))("with the bug %s violates %s", async (bug, property) => {
-    build(suite, bug)
-    const { change, who } = vi.mocked(sabotage).mock.lastCall![1]
-    expect((await reference(seeded(who!, change as Change))).property).toBe(property)
+    expect((await reference(bugOf(suite, bug))).property).toBe(property)
   })
 })
 
@@ -136,9 +118,7 @@ describe("replication/primary-backup", () => {
   const missed = ["confirmations-kept"]
 
   const check = (bug: string, setup: Setup = []) => {
-    build("replication/primary-backup", bug)
-    const { change, who } = vi.mocked(sabotage).mock.lastCall![1]
-    return references.primaryBackup(seeded(who!, change as Change), {}, ...setup)
+    return references.primaryBackup(bugOf("replication/primary-backup", bug), {}, ...setup)
   }
 
   it("has no other seeded bug", () => {
@@ -227,18 +207,13 @@ describe.each<[string, BalancerSubject["policy"], Bugs]>([
   ["uniform-random", "random", { fairShare: nightly("remainder"), onlyHealthy: ["blind"], progress: ["refusing"] }],
   ["weighted-random", "weightedRandom", { fairShare: ["unweighted", "next-in-line"] }],
 ])("balance/%s", (suite, policy, bugs) => {
-  const balancerOf = (bug?: string) => {
-    build(`balance/${suite}`, bug)
-    return vi.mocked(loadBalancing).mock.lastCall![0].balancer
-  }
-
   it("passes its kit, apart from its documented limitation", async () => {
     // HAProxy is inexact for weights in the ratio 2:3:3 (`short-3-3-2`), which only the full effort draws.
     const expected = all && suite === "haproxy-round-robin" ? /fairShare is violated.*\[ 4, 6, 6 \]/s : /^\w+ passed/
-    expect((await references.balancer(balancerOf(), policy, { effort: all ? 1 : 0.3 })).report).toMatch(expected)
+    expect((await references.balancer(balancerOf(suite), policy, { effort: all ? 1 : 0.3 })).report).toMatch(expected)
   })
 
   it.each(rowsOf(bugs))("with the bug %s violates %s", async (bug, property) => {
-    expect((await references.balancer(balancerOf(bug), policy)).property).toBe(property)
+    expect((await references.balancer(balancerOf(suite, bug), policy)).property).toBe(property)
   })
 })

@@ -5,35 +5,16 @@
  * @module
  */
 import { describe, expect, it, vi } from "vitest"
-import { suites } from "../../../../model-check/suites/index.ts"
-import { type Change, changed, sabotage } from "../../../../model-check/suites/sabotage.ts"
 import type { BalancerSubject } from "../../../../model-check/testing/conformance/index.ts"
-import { loadBalancing } from "../../../../spec/balance/load-balancing.ts"
 import { all } from "../../../support/replay.ts"
-import type { Seed } from "./references.ts"
 import * as references from "./references.ts"
+import { balancerOf, bugOf, unchanged } from "./seeded-references.ts"
 import { outbox, saga } from "./service-references.ts"
 
-// A configuration exposes only its model. The spies see the bug or the balancer from which it builds that.
 vi.hoisted(() => vi.resetModules())
 vi.mock("../../../../model-check/suites/sabotage.ts", { spy: true })
 vi.mock("../../../../spec/balance/load-balancing.ts", { spy: true })
 
-/** Builds the model of a seeded bug, or else of the suite's first configuration. */
-const build = (suite: string, bug?: string) => {
-  const { configurations } = suites.find(({ name }) => name === suite)!
-  const { constants, model } = configurations.find(({ name }) => bug === undefined || name === `sabotage-${bug}`)!
-  vi.clearAllMocks()
-  model(constants)
-}
-
-const seeded = (suite: string, bug: string): Seed => {
-  build(suite, bug)
-  const { change, who } = vi.mocked(sabotage).mock.lastCall![1]
-  return (role, process) => role === who ? changed(process, change as Change) as typeof process : process
-}
-
-const unchanged: Seed = (_, process) => process
 const effort = all ? 1 : 0.1
 
 describe("service/saga", () => {
@@ -52,7 +33,7 @@ describe("service/saga", () => {
     ["hanging", "once"],
   ])("with the bug %s violates %s", async (bug, property) => {
     const first = bug === "refusal-forgotten" ? 2 : 1
-    expect((await saga(seeded("service/saga", bug), {}, first)).property).toBe(property)
+    expect((await saga(bugOf("service/saga", bug), {}, first)).property).toBe(property)
   })
 })
 
@@ -70,14 +51,9 @@ describe("service/transactional-outbox", () => {
     ["not-idempotent", "once"],
     ["mark-apart", "once"],
   ])("with the bug %s violates %s", async (bug, property) => {
-    expect((await outbox(seeded("service/transactional-outbox", bug))).property).toBe(property)
+    expect((await outbox(bugOf("service/transactional-outbox", bug))).property).toBe(property)
   })
 })
-
-const balancerOf = (suite: string, bug?: string) => {
-  build(`balance/${suite}`, bug)
-  return vi.mocked(loadBalancing).mock.lastCall![0].balancer
-}
 
 const balancer = (algorithm: ReturnType<typeof balancerOf>, policy: BalancerSubject["policy"], leaves = false) =>
   references.balancer(algorithm, policy, { effort: 0.3 }, { dynamicWeights: policy.startsWith("weighted"), leaves })

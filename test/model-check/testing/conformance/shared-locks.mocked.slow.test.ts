@@ -5,28 +5,14 @@
  * @module
  */
 import { describe, expect, it, vi } from "vitest"
-import { suites } from "../../../../model-check/suites/index.ts"
-import { type Change, changed, next, sabotage } from "../../../../model-check/suites/sabotage.ts"
+import { next } from "../../../../model-check/suites/sabotage.ts"
 import { all } from "../../../support/replay.ts"
-import type { Reference, Seed } from "./references.ts"
+import type { Reference } from "./references.ts"
+import { bugOf, seeded, unchanged } from "./seeded-references.ts"
 import { leaderElection, readerWriterLock, semaphore } from "./shared-lock-references.ts"
 
 vi.hoisted(() => vi.resetModules())
 vi.mock("../../../../model-check/suites/sabotage.ts", { spy: true })
-
-const unchanged: Seed = (_, process) => process
-const seeded = (who: string, change: Change): Seed => (role, process) =>
-  role === who ? changed(process, change) as typeof process : process
-
-/** A configuration exposes only its model. The spy sees the bug from which it builds that. */
-const bugOf = (suite: string, bug: string): Seed => {
-  const { configurations } = suites.find(({ name }) => name === suite)!
-  const { constants, model } = configurations.find(({ name }) => name === `sabotage-${bug}`)!
-  vi.clearAllMocks()
-  model(constants)
-  const { change, who } = vi.mocked(sabotage).mock.lastCall![1]
-  return seeded(who!, change as Change)
-}
 
 describe.each<[string, Reference, Record<string, string>]>([
   ["lock/semaphore", semaphore, {
