@@ -10,12 +10,8 @@
  * @module
  */
 import { Data, Schema } from "effect"
-import { type CaughtError, describeCaught, recordCaught } from "../../model/caught-error.ts"
 import { InvalidDefinition, InvalidReaction } from "../../model/errors.ts"
 import { knownOptions } from "../../model/validation/options.ts"
-import { warn } from "../../model/validation/warning.ts"
-import { encode } from "../../model/values/encoding.ts"
-import { show } from "../../model/values/show.ts"
 import { untyped } from "../process/machine.ts"
 import {
   type AnyProcess,
@@ -23,23 +19,19 @@ import {
   type Command,
   type Context,
   defer,
-  type Event,
   type Fields,
-  fieldsOf,
   type MessageContext,
   type MessageOf,
   type Next,
   type ObservedOf,
   type Process,
-  type Reaction,
   type ReplyOf,
   type StateOf,
   type TimerOf,
   type UnforcedOf,
 } from "../process/process.ts"
-import { react } from "../process/reaction.ts"
 import { derivedProcess } from "../process/with-settings.ts"
-import { chainHandlers as each } from "./role.ts"
+import { prefixed, type Wired, wiredInputs, type Wiring, wiring } from "./wiring.ts"
 
 /**
  * The roles of a {@link composedProcess}: one process per role name.
@@ -122,9 +114,6 @@ export class SharedMessage extends Data.TaggedError("SharedMessage")<{
   }
 }
 
-/** The maximum chain of wired inputs in one step. A longer one is reported as a cycle. */
-const MAX_CHAINED_INPUTS = 100
-
 const acceptsFrom = ({ peers }: AnyProcess, from: string): boolean => peers?.includes(from) !== false
 
 /** Whether a role declares a peer from which the other role accepts no messages. */
@@ -143,45 +132,6 @@ const listeners = (roles: ReadonlyArray<readonly [string, AnyProcess]>): Readonl
     }
   }
   return new Map(Array.from(byTag, ([tag, own]) => [tag, own.map(([role]) => role)]))
-}
-
-/** An input that has a wire. */
-interface Wired {
-  readonly role: string
-  readonly input: string
-  readonly wire: {
-    readonly [role: string]: (reply: any, state: any) => { readonly [name: string]: unknown } | undefined
-  }
-}
-
-const wiredInputs = (roles: ProcessRoles, wires: { readonly [input: string]: Wired["wire"] }): ReadonlyArray<Wired> =>
-  Object.entries(wires).map(([name, wire]) => {
-    const [role = "", ...rest] = name.split(".")
-    const input = rest.join(".")
-    const invalid = (what: string, known: object) =>
-      new InvalidDefinition({
-        reason: `a wire leads to ${name}, but there is no ${what}; expected one of: ${
-          Object.keys(known).join(", ") || "none"
-        }`,
-      })
-    const process = Object.hasOwn(roles, role) ? roles[role] : undefined
-    if (process === undefined) throw invalid(`role ${role}`, roles)
-    if (!Object.hasOwn(process.inputs, input)) throw invalid(`input ${input} of ${role}`, process.inputs)
-    const unknownRole = Object.keys(wire).find((from) => !Object.hasOwn(roles, from))
-    if (unknownRole !== undefined) throw invalid(`source role ${unknownRole}`, roles)
-    return { role, input, wire }
-  })
-
-/** Reports a lost reply in the result of a check, and on the console, since a deployment has no report. */
-const reportDropped = (from: string, input: string): void => {
-  const dropped: CaughtError = {
-    kind: "dropped-input",
-    callback: `the wire from ${from} to ${input}`,
-    error:
-      "lost a reply, because that input was ignored; defer the message that causes the reply, or list the input under mayIgnore",
-  }
-  recordCaught(dropped)
-  warn(describeCaught(dropped))
 }
 
 /**
@@ -248,6 +198,83 @@ export const composedProcess = <const R extends ProcessRoles>(
       compose(Object.fromEntries(Object.keys(roles).map((role, at) => [role, parts[at]])) as R, wires, options),
   )
 
+type RoleEntries = ReadonlyArray<readonly [role: string, process: AnyProcess]>
+
+/** The first step of all roles together. */
+const startOf = (all: RoleEntries, { triggeredInputs }: Wiring): Next<any> => {
+  const initial = Object.assign({}, ...all.map(([role, { start }]) => prefixed(role, start.state)))
+  const commands = all.flatMap(([role, { start }]) =>
+    start.commands.map((command): Command => {
+      if (command._tag === "Send") return command
+      if (command._tag !== "SendReply") return { ...command, timer: `${role}.${command.timer}` }
+      const [triggered] = triggeredInputs(role, command.value, initial)
+      if (triggered === undefined) return command
+      const reason = `the role ${role} replies on start, and a wire leads from that reply to ${triggered[0]}; let ${
+        triggered[0]
+      } act in its own start handler instead`
+      throw new InvalidDefinition({ reason })
+    })
+  )
+  return untyped.next(initial, commands)
+}
+
+/** What the roles declare about their timers. */
+const timerPartsOf = (all: RoleEntries): Pick<AnyProcess, "timerDefaults" | "timerRules" | "unwatched" | "awaits"> => ({
+  timerDefaults: Object.fromEntries(
+    all.flatMap(([role, { timerDefaults = {} }]) =>
+      Object.entries(timerDefaults).map(([timer, other]) => [`${role}.${timer}`, `${role}.${other}`])
+    ),
+  ),
+  timerRules: all.flatMap(([role, { timerRules = [] }]) =>
+    timerRules.map((rule) => ({ ...rule, shorter: `${role}.${rule.shorter}`, longer: `${role}.${rule.longer}` }))
+  ),
+  unwatched: all.flatMap(([role, { unwatched = [] }]) => unwatched.map((timer) => `${role}.${timer}`)),
+  awaits: Object.fromEntries(
+    all.flatMap(([role, process]) =>
+      Object.keys(process.timers).flatMap((timer) => {
+        const awaited = awaitedBy(process, timer)
+        return awaited === undefined ? [] : [[`${role}.${timer}`, awaited]]
+      })
+    ),
+  ),
+})
+
+/** The optional functions of a process. Each exists if a role has it, and calls that role's. */
+const hooksOf = (
+  roles: ProcessRoles,
+  rolesByTag: ReadonlyMap<string, ReadonlyArray<string>>,
+  { own, withRole }: Wiring,
+): Pick<AnyProcess, "exhausted" | "obsolete" | "afterDataLoss" | "whenTooLarge"> => {
+  const all = Object.entries(roles)
+  return {
+    exhausted: all.some(([, { exhausted }]) => exhausted !== undefined)
+      ? (state) => all.some(([role, { exhausted }]) => exhausted?.(own(role, state)) === true)
+      : undefined,
+    ...all.some(([, { obsolete }]) => obsolete !== undefined) && {
+      obsolete: (state, message, context) => {
+        const role = rolesByTag.get(message._tag)?.find((role) => acceptsFrom(roles[role], context.from))
+        const obsolete = role === undefined ? undefined : roles[role].obsolete
+        return obsolete !== undefined && obsolete(own(role as string, state), message, context)
+      },
+    },
+    ...all.some(([, { afterDataLoss }]) => afterDataLoss !== undefined) && {
+      afterDataLoss: (blank, time) =>
+        all.reduce(
+          (state, [role, { afterDataLoss }]) =>
+            afterDataLoss === undefined ? state : withRole(role, state, afterDataLoss(own(role, state), time)),
+          blank,
+        ),
+    },
+    ...all.some(([, { whenTooLarge }]) => whenTooLarge !== undefined) && {
+      whenTooLarge: (message, reason) =>
+        (rolesByTag.get(message._tag) ?? []).reduce(
+          (sent, role) => roles[role].whenTooLarge?.(sent, reason) ?? sent,
+          message,
+        ),
+    },
+  }
+}
+
 const compose = <R extends ProcessRoles>(
   ...[roles, wires = {}, options = {}]: Parameters<typeof composedProcess<R>>
 ): ComposedProcess<R> => {
@@ -266,109 +293,8 @@ const compose = <R extends ProcessRoles>(
     throw new InvalidDefinition({ reason: `mayIgnore lists ${unwired}, which has no wire; expected one of: ${known}` })
   }
   const rolesByTag = listeners(all)
-  const of = (role: string) => roles[role]
-  const prefixed = (role: string, things: object) =>
-    Object.fromEntries(Object.entries(things).map(([name, thing]) => [`${role}.${name}`, thing]))
-  const fields = new Map(all.map(([role, process]) => [role, Object.keys(fieldsOf(process))]))
-  /** The state of a role. */
-  const own = (role: string, state: any) =>
-    Object.fromEntries(
-      (fields.get(role) as ReadonlyArray<string>).flatMap((field) =>
-        Object.hasOwn(state, `${role}.${field}`) ? [[field, state[`${role}.${field}`]]] : []
-      ),
-    )
-  /** The whole state after a step of a role, which may have dropped an optional field. */
-  const withRole = (role: string, state: any, stepped: object) => {
-    const whole = { ...state, ...prefixed(role, stepped) }
-    for (const field of fields.get(role)!) if (!Object.hasOwn(stepped, field)) delete whole[`${role}.${field}`]
-    return whole
-  }
-  // `now` stays a getter, so that the clock enters the read set only if the role reads it.
-  const contextOf = (role: string, context: Context | MessageContext): Context => ({
-    ...("from" in context && { from: context.from }),
-    get now() {
-      return context.now
-    },
-    ...(context.isDue !== undefined && { isDue: (timer) => context.isDue?.(`${role}.${timer}`) === true }),
-  })
-
-  /** Runs one role's handler, and in the same step all inputs that its replies trigger through wires. */
-  const reaction = (role: string, state: any, event: Event, context: Context, inputs = 0): Reaction<any> => {
-    const step = react(role, of(role), own(role, state), event, contextOf(role, context))
-    if (step._tag !== "Next") return step
-    if (inputs > MAX_CHAINED_INPUTS) {
-      throw new InvalidReaction({
-        process: role,
-        event,
-        reason: "is in a cycle of wires: its replies trigger its own inputs forever",
-      })
-    }
-    return step.commands.reduce<Next<any>>(
-      (before, command) => applyCommand(role, before, command, context, inputs),
-      untyped.next(withRole(role, state, step.state)),
-    )
-  }
-  const applyCommand = (
-    role: string,
-    before: Next<any>,
-    command: Command,
-    context: Context,
-    inputs: number,
-  ): Next<any> => {
-    const and = (command: Command): Next<any> => ({ ...before, commands: [...before.commands, command] })
-    switch (command._tag) {
-      case "Send":
-        return and(command)
-      case "SetTimer":
-      case "CancelTimer":
-        return and({ ...command, timer: `${role}.${command.timer}` })
-      case "SendReply": {
-        const taken = triggeredInputs(role, command.value, before.state)
-        return taken.length === 0 ? and(command) : taken.reduce((before, [to, event]) => {
-          const then = reaction(to, before.state, event, context, inputs + 1)
-          if (then._tag === "Next") return { ...then, commands: [...before.commands, ...then.commands] }
-          const input = `${to}.${event.input}`
-          if (!mayIgnore.some((listed) => listed === input)) reportDropped(role, input)
-          return before
-        }, before)
-      }
-    }
-  }
-  /** The inputs that a reply triggers, with their roles. */
-  const triggeredInputs = (
-    from: string,
-    reply: unknown,
-    state: unknown,
-  ): ReadonlyArray<readonly [role: string, input: Extract<Event, { readonly _tag: "Input" }>]> =>
-    wired.flatMap(({ input, role, wire }) => {
-      const args = Object.hasOwn(wire, from) ? wire[from]?.(reply, state) : undefined
-      if (args === undefined) return []
-      const [given, known] = [args, of(role).inputs[input]?.parameters ?? {}].map((by) => Object.keys(by).toSorted())
-      if (encode(given) !== encode(known)) {
-        const arguments_ = (names: ReadonlyArray<string> = []) => names.join(", ") || "no arguments"
-        const reason = `replies ${show(reply)}, and its wire calls ${role}.${input} with ${
-          arguments_(given)
-        }, but that input takes ${arguments_(known)}`
-        throw new InvalidReaction({ process: from, reason })
-      }
-      return [[role, { _tag: "Input", input, args }]]
-    })
-  const reactInOrder = (playing: ReadonlyArray<string>, state: any, event: Event, context: Context) =>
-    each(playing.map((role) => (state) => reaction(role, state, event, context)))(state)
-
-  const initial = Object.assign({}, ...all.map(([role, { start }]) => prefixed(role, start.state)))
-  const commands = all.flatMap(([role, { start }]) =>
-    start.commands.map((command): Command => {
-      if (command._tag === "Send") return command
-      if (command._tag !== "SendReply") return { ...command, timer: `${role}.${command.timer}` }
-      const [triggered] = triggeredInputs(role, command.value, initial)
-      if (triggered === undefined) return command
-      const reason = `the role ${role} replies on start, and a wire leads from that reply to ${triggered[0]}; let ${
-        triggered[0]
-      } act in its own start handler instead`
-      throw new InvalidDefinition({ reason })
-    })
-  )
+  const wiredRoles = wiring(roles, wired, mayIgnore)
+  const { reactInOrder, reaction } = wiredRoles
   const named = (kind: "durable" | "unforced" | "volatile"): Fields =>
     Object.assign({}, ...all.map(([role, process]) => prefixed(role, process[kind])))
   const replies = all.flatMap(([, { replies }]) => replies === undefined ? [] : [replies as Schema.Top])
@@ -384,11 +310,11 @@ const compose = <R extends ProcessRoles>(
       ? [...new Set(all.flatMap(([, { peers = [] }]) => peers))]
       : undefined,
     replies: replies.length === 0 ? undefined : Schema.Union([...new Set(replies)]) as Schema.Schema<any>,
-    start: untyped.next(initial, commands),
+    start: startOf(all, wiredRoles),
     receive: Object.fromEntries(
       Array.from(rolesByTag, ([tag, listening]) => [tag, (state: any, message: any, context: MessageContext) => {
         if (defers?.(state, message)) return defer
-        const [role, other] = listening.filter((role) => acceptsFrom(of(role), context.from))
+        const [role, other] = listening.filter((role) => acceptsFrom(roles[role], context.from))
         if (role !== undefined && other !== undefined) throw new SharedMessage({ tag, roles: [role, other] })
         if (role !== undefined) return reaction(role, state, { _tag: "Message", message }, context)
         const reason = `sends ${tag} to a process in which only the role ${
@@ -397,18 +323,12 @@ const compose = <R extends ProcessRoles>(
         throw new InvalidReaction({ process: context.from, reason })
       }]),
     ),
-    timers: Object.assign(
-      {},
-      ...all.map(([role, { timers }]) =>
-        prefixed(
-          role,
-          Object.fromEntries(
-            Object.keys(timers).map((timer) => [
-              timer,
-              (state: any, context: Context) => reaction(role, state, { _tag: "Timer", timer }, context),
-            ]),
-          ),
-        )
+    timers: Object.fromEntries(
+      all.flatMap(([role, { timers }]) =>
+        Object.keys(timers).map((timer) => [
+          `${role}.${timer}`,
+          (state: any, context: Context) => reaction(role, state, { _tag: "Timer", timer }, context),
+        ])
       ),
     ),
     inputs: Object.fromEntries(
@@ -431,21 +351,14 @@ const compose = <R extends ProcessRoles>(
       ),
     restart,
     wrapped: { roles, wires, defers },
-    timerDefaults: Object.fromEntries(
-      all.flatMap(([role, { timerDefaults = {} }]) =>
-        Object.entries(timerDefaults).map(([timer, other]) => [`${role}.${timer}`, `${role}.${other}`])
-      ),
-    ),
-    timerRules: all.flatMap(([role, { timerRules = [] }]) =>
-      timerRules.map((rule) => ({ ...rule, shorter: `${role}.${rule.shorter}`, longer: `${role}.${rule.longer}` }))
-    ),
+    ...timerPartsOf(all),
     batchSize: all.flatMap(([, { batchSize }]) => batchSize ?? []).toSorted((one, other) => other.bytes - one.bytes)[0],
     aliases: all.flatMap(([, { aliases = [] }]) => aliases),
     discardedOnStart: all.flatMap(([, { discardedOnStart = [] }]) => discardedOnStart),
     ...all.some(([, { shipped }]) => shipped !== undefined) && {
       shipped: {
         receive: [...rolesByTag.keys()].filter((tag) =>
-          rolesByTag.get(tag)!.every((role) => of(role).shipped?.receive.includes(tag))
+          rolesByTag.get(tag)!.every((role) => roles[role].shipped?.receive.includes(tag))
         ),
         timers: all.flatMap(([role, { shipped }]) => shipped?.timers.map((timer) => `${role}.${timer}`) ?? []),
         inputs: all.flatMap(([role, { shipped }]) => shipped?.inputs.map((input) => `${role}.${input}`) ?? []),
@@ -456,40 +369,7 @@ const compose = <R extends ProcessRoles>(
       ? restart as (state: any) => Next<any>
       : undefined,
     observed: all.flatMap(([role, { observed }]) => observed.map((field) => `${role}.${String(field)}`)),
-    exhausted: all.some(([, { exhausted }]) => exhausted !== undefined)
-      ? (state) => all.some(([role, { exhausted }]) => exhausted?.(own(role, state)) === true)
-      : undefined,
-    ...all.some(([, { obsolete }]) => obsolete !== undefined) && {
-      obsolete: (state, message, context) => {
-        const role = rolesByTag.get(message._tag)?.find((role) => acceptsFrom(of(role), context.from))
-        const obsolete = role === undefined ? undefined : of(role).obsolete
-        return obsolete !== undefined && obsolete(own(role as string, state), message, context)
-      },
-    },
-    ...all.some(([, { afterDataLoss }]) => afterDataLoss !== undefined) && {
-      afterDataLoss: (blank, time) =>
-        all.reduce(
-          (state, [role, { afterDataLoss }]) =>
-            afterDataLoss === undefined ? state : withRole(role, state, afterDataLoss(own(role, state), time)),
-          blank,
-        ),
-    },
-    ...all.some(([, { whenTooLarge }]) => whenTooLarge !== undefined) && {
-      whenTooLarge: (message, reason) =>
-        (rolesByTag.get(message._tag) ?? []).reduce(
-          (sent, role) => of(role).whenTooLarge?.(sent, reason) ?? sent,
-          message,
-        ),
-    },
-    unwatched: all.flatMap(([role, { unwatched = [] }]) => unwatched.map((timer) => `${role}.${timer}`)),
-    awaits: Object.fromEntries(
-      all.flatMap(([role, process]) =>
-        Object.keys(process.timers).flatMap((timer) => {
-          const awaited = awaitedBy(process, timer)
-          return awaited === undefined ? [] : [[`${role}.${timer}`, awaited]]
-        })
-      ),
-    ),
+    ...hooksOf(roles, rolesByTag, wiredRoles),
   }
   return process as ComposedProcess<R>
 }
