@@ -106,14 +106,19 @@ export class TextValues {
   /** Whether the previous character was an escaping backslash. */
   #isEscaped = false
   #line = 1
-  /** The number of characters of the current line in earlier chunks. */
-  #lineOffset = 0
+  /** The offset in the chunk at which the current line starts. It is negative if that was in an earlier chunk. */
+  #lineStart = 0
+  /** The chunk that is being read, and the values that it has completed. */
+  #chunk = ""
+  #found: Array<WrittenValue> = []
+  /** The offset in the chunk at which the current value starts or continues. */
+  #from = 0
   /** A deferred syntax error. The values before it are returned first, because they may contain an earlier error. */
   #error: UnreadableHistory | undefined
 
   /** The last line that was read. */
   get line(): number {
-    return this.#lineOffset === 0 ? Math.max(1, this.#line - 1) : this.#line
+    return this.#lineStart === 0 ? Math.max(1, this.#line - 1) : this.#line
   }
 
   /** @param maxLength - the maximum number of characters in a value. */
@@ -129,123 +134,10 @@ export class TextValues {
    * @throws {@link UnreadableHistory}
    */
   read(chunk: string): ReadonlyArray<WrittenValue> {
-    const found: Array<WrittenValue> = []
-    if (this.#error === undefined) this.#find(chunk, found)
+    const found = this.#found = []
+    if (this.#error === undefined) this.#scan(chunk)
     if (this.#error !== undefined && found.length === 0) throw this.#error
     return found
-  }
-
-  #find(chunk: string, found: Array<WrittenValue>): void {
-    let lineStart = -this.#lineOffset
-    /** The offset in this chunk at which the current value starts or continues. */
-    let from = 0
-    const begin = (at: number): void => {
-      if (this.#partial !== undefined) return
-      this.#partial = { text: "", line: this.#line, column: at - lineStart + 1 }
-      from = at
-    }
-    const finish = (end: number): void => {
-      if (this.#partial === undefined) return
-      found.push({ ...this.#partial, text: this.#partial.text + chunk.slice(from, end) })
-      this.#partial = undefined
-      this.#depth = 0
-      this.#isTag = false
-    }
-    /** Ends a token. At the top level this also ends the value, unless the token is a tag. */
-    const finishWord = (end: number): void => {
-      this.#hasTokenEnded = true
-      if (this.#depth === 0 && !this.#isTag) finish(end)
-    }
-    const fail = (at: number, reason: string): void => {
-      this.#error = new UnreadableHistory({ line: this.#line, column: at - lineStart + 1, reason })
-    }
-    for (let at = 0; at < chunk.length && this.#error === undefined; at++) {
-      const character = chunk[at]
-      if (this.#isComment) this.#isComment = character !== "\n" && character !== "\r"
-      else if (this.#isEscaped) this.#isEscaped = false
-      else if (this.#isQuoted) {
-        if (character === "\\") this.#isEscaped = true
-        else if (character === "\"") {
-          this.#isQuoted = false
-          if (this.#depth === 0) finish(at + 1)
-        } else if (character === "\n" && !this.#isEdn) {
-          // This line is truncated, but the next one may be intact.
-          this.#isQuoted = false
-          finish(at)
-        }
-      } else {
-        switch (character) {
-          case "\n":
-          case "\r":
-          case "\t":
-          case " ":
-          case ",":
-          case "\uFEFF":
-          // The record separator of JSON text sequences (RFC 7464).
-          case "\x1E":
-            finishWord(at)
-            break
-          case "\"":
-            begin(at)
-            this.#isQuoted = true
-            break
-          case "[":
-          case "(":
-          case "{": {
-            if (this.#partial === undefined && this.#list === undefined && character !== "{") {
-              this.#list = { line: this.#line, column: at - lineStart + 1, end: character === "[" ? "]" : ")" }
-              break
-            }
-            const end = this.#partial === undefined ? endOnLine(chunk, at) : -1
-            if (end >= 0) {
-              found.push({ text: chunk.slice(at, end), line: this.#line, column: at - lineStart + 1 })
-              at = end - 1
-              break
-            }
-            begin(at)
-            if (++this.#depth > MAX_DEPTH) fail(at, `this value is nested more than ${MAX_DEPTH} levels deep`)
-            break
-          }
-          case "]":
-          case ")":
-          case "}":
-            if (this.#depth > 0) {
-              if (--this.#depth === 0) finish(at + 1)
-              break
-            }
-            finish(at)
-            if (this.#list?.end !== character) fail(at, `unmatched ${character}`)
-            this.#list = undefined
-            break
-          case this.#isEdn ? ";" : "/":
-            finishWord(at)
-            this.#isComment = true
-            break
-          default:
-            if (character === "#" && !this.#isEdn && this.#partial === undefined) {
-              this.#isComment = true
-              break
-            }
-            if (this.#depth === 0 && (this.#partial === undefined || this.#hasTokenEnded)) {
-              this.#isTag = this.#isEdn && character === "#"
-              this.#hasTokenEnded = false
-            }
-            begin(at)
-            this.#isEscaped = character === "\\"
-        }
-      }
-      if (character === "\n") {
-        this.#line++
-        lineStart = at + 1
-      }
-    }
-    this.#lineOffset = chunk.length - lineStart
-    if (this.#partial !== undefined) {
-      const { column, line } = this.#partial
-      const text = this.#partial.text + chunk.slice(from)
-      if (text.length > this.#maxLength) this.#error ??= tooLong({ line, column }, this.#maxLength)
-      this.#partial = { text, line, column }
-    }
   }
 
   /**
@@ -264,6 +156,137 @@ export class TextValues {
       column,
       reason: `the list that starts here is not closed; is the file truncated, or only missing its final ${end}?`,
     })
+  }
+
+  #scan(chunk: string): void {
+    this.#chunk = chunk
+    this.#from = 0
+    for (let at = 0; at < chunk.length && this.#error === undefined; at++) {
+      const character = chunk[at]
+      if (this.#isComment) this.#isComment = character !== "\n" && character !== "\r"
+      else if (this.#isEscaped) this.#isEscaped = false
+      else if (this.#isQuoted) this.#readQuoted(character, at)
+      else if (character === "{" || character === "[" || character === "(") at = this.#open(character, at)
+      else this.#readUnquoted(character, at)
+      if (character === "\n") {
+        this.#line++
+        this.#lineStart = at + 1
+      }
+    }
+    this.#lineStart -= chunk.length
+    if (this.#partial !== undefined) {
+      const { column, line } = this.#partial
+      const text = this.#partial.text + chunk.slice(this.#from)
+      if (text.length > this.#maxLength) this.#error ??= tooLong({ line, column }, this.#maxLength)
+      this.#partial = { text, line, column }
+    }
+  }
+
+  #readQuoted(character: string, at: number): void {
+    if (character === "\\") this.#isEscaped = true
+    else if (character === "\"") {
+      this.#isQuoted = false
+      if (this.#depth === 0) this.#finish(at + 1)
+    } else if (character === "\n" && !this.#isEdn) {
+      // This line is truncated, but the next one may be intact.
+      this.#isQuoted = false
+      this.#finish(at)
+    }
+  }
+
+  #readUnquoted(character: string, at: number): void {
+    switch (character) {
+      case "\n":
+      case "\r":
+      case "\t":
+      case " ":
+      case ",":
+      case "\uFEFF":
+      // The record separator of JSON text sequences (RFC 7464).
+      case "\x1E":
+        return this.#finishToken(at)
+      case "\"":
+        this.#isQuoted = true
+        return this.#begin(at)
+      case "]":
+      case ")":
+      case "}":
+        return this.#close(character, at)
+      case this.#isEdn ? ";" : "/":
+        this.#isComment = true
+        return this.#finishToken(at)
+      default:
+        return this.#readToken(character, at)
+    }
+  }
+
+  #readToken(character: string, at: number): void {
+    if (character === "#" && !this.#isEdn && this.#partial === undefined) {
+      this.#isComment = true
+      return
+    }
+    if (this.#depth === 0 && (this.#partial === undefined || this.#hasTokenEnded)) {
+      this.#isTag = this.#isEdn && character === "#"
+      this.#hasTokenEnded = false
+    }
+    this.#begin(at)
+    this.#isEscaped = character === "\\"
+  }
+
+  /** Reads an opening bracket, or the whole value that it starts. Returns the offset of the last character read. */
+  #open(bracket: string, at: number): number {
+    if (this.#partial === undefined && this.#list === undefined && bracket !== "{") {
+      this.#list = { line: this.#line, column: this.#column(at), end: bracket === "[" ? "]" : ")" }
+      return at
+    }
+    const end = this.#partial === undefined ? endOnLine(this.#chunk, at) : -1
+    if (end >= 0) {
+      this.#found.push({ text: this.#chunk.slice(at, end), line: this.#line, column: this.#column(at) })
+      return end - 1
+    }
+    this.#begin(at)
+    if (++this.#depth > MAX_DEPTH) this.#fail(at, `this value is nested more than ${MAX_DEPTH} levels deep`)
+    return at
+  }
+
+  #close(bracket: string, at: number): void {
+    if (this.#depth > 0) {
+      if (--this.#depth === 0) this.#finish(at + 1)
+      return
+    }
+    this.#finish(at)
+    if (this.#list?.end !== bracket) this.#fail(at, `unmatched ${bracket}`)
+    this.#list = undefined
+  }
+
+  #column(at: number): number {
+    return at - this.#lineStart + 1
+  }
+
+  /** Starts a value, unless one is in progress. */
+  #begin(at: number): void {
+    if (this.#partial !== undefined) return
+    this.#partial = { text: "", line: this.#line, column: this.#column(at) }
+    this.#from = at
+  }
+
+  /** Completes the current value, if there is one. */
+  #finish(end: number): void {
+    if (this.#partial === undefined) return
+    this.#found.push({ ...this.#partial, text: this.#partial.text + this.#chunk.slice(this.#from, end) })
+    this.#partial = undefined
+    this.#depth = 0
+    this.#isTag = false
+  }
+
+  /** Ends a token. At the top level this also ends the value, unless the token is a tag. */
+  #finishToken(end: number): void {
+    this.#hasTokenEnded = true
+    if (this.#depth === 0 && !this.#isTag) this.#finish(end)
+  }
+
+  #fail(at: number, reason: string): void {
+    this.#error = new UnreadableHistory({ line: this.#line, column: this.#column(at), reason })
   }
 }
 
