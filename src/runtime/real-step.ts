@@ -23,7 +23,10 @@ export interface RealStep {
   readonly isForced: boolean
 }
 
-/** Structural equality. Successive states share most of their parts, so it compares only those that differ. */
+/**
+ * Whether the log would restore two values identically. Unlike `isSameValue`, it tells `0` from `-0`, and objects by their
+ * prototypes. Successive states share most of their parts, so it compares only those that differ.
+ */
 const isSame = (one: unknown, other: unknown): boolean => {
   if (Object.is(one, other)) return true
   if (Array.isArray(one) && Array.isArray(other)) {

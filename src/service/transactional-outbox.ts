@@ -37,7 +37,7 @@ import { Schema } from "effect"
 import type { SequentialObject } from "../history/sequential-object.ts"
 import { tryCallback } from "../model/caught-error.ts"
 import { knownOptions } from "../model/validation/options.ts"
-import { encode } from "../model/values/encoding.ts"
+import { isSameValue } from "../model/values/encoding.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/environment/clock.ts"
 import type { AnyNetwork } from "../system/environment/network.ts"
@@ -115,7 +115,6 @@ export const outboxService = (
   wholeTicks("the period of a relay", period, 1)
   const { due, input, next, process, send, setTimer } = service
   const keyOf = (id: number) => `${self} ${id}`
-  const isSame = (one: Schema.Json, other: Schema.Json) => encode(one) === encode(other)
 
   return process({
     initial: { committed: [], outbox: [], lastId: 0, open: [] },
@@ -125,7 +124,7 @@ export const outboxService = (
       /** Unless the order is open or committed, open a transaction for it with the next id. */
       begin: input({ order: orders }, (state, { order }) => {
         const known = [...state.committed, ...state.open.map(({ order }) => order)]
-        if (known.some((one) => isSame(one, order))) return ignore
+        if (known.some((one) => isSameValue(one, order))) return ignore
         const id = state.lastId + 1
         return next({ ...state, lastId: id, open: [...state.open, { id, order }] })
       }),
@@ -134,7 +133,7 @@ export const outboxService = (
        * roll the transaction back.
        */
       commit: due(input({ order: orders }, (state, { order }) => {
-        const transaction = state.open.find((open) => isSame(open.order, order))
+        const transaction = state.open.find((open) => isSameValue(open.order, order))
         if (transaction === undefined) return ignore
         const open = state.open.filter((other) => other !== transaction)
         const row = tryCallback(

@@ -174,7 +174,7 @@ const keysOf = (value: object): ReadonlyArray<PropertyKey> =>
 
 /**
  * Deep equality by own properties, or by the class's `Equal` method. It avoids `Equal.equals`, which caches its results
- * although the user may mutate the objects.
+ * although the user may mutate the objects. It tests the conversion on which `isSameValue` relies, so it cannot use that.
  */
 const isSame = (one: unknown, other: unknown): boolean => {
   if (one === other || Object.is(one, other)) return true
