@@ -104,7 +104,7 @@ const saturateReplica = (
       const earlier = changed
       changed = new Set()
       // Ranks approximate the causal order, so one pass carries a change along a whole chain of writes.
-      for (let rank = 0, ranks = reached.reduce((most, count) => Math.max(most, count), 0); rank < ranks; rank++) {
+      for (let rank = 0, ranks = reached.reduce((max, count) => Math.max(max, count), 0); rank < ranks; rank++) {
         for (let process = 0; process < reached.length; process++) {
           if (rank >= reached[process]) continue
           const write = writes[process]?.[rank]

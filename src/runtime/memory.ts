@@ -69,7 +69,7 @@ export const inMemoryNetwork = (
 /**
  * An in-memory store.
  *
- * @param kept - the contents. Pass the same map to a restarted process to simulate a disk.
+ * @param contents - the stored entries. Pass the same map to a restarted process to simulate a disk.
  * @category Storage
  *
  * @example
@@ -77,23 +77,23 @@ export const inMemoryNetwork = (
  * import { inMemoryStore, Store } from "touchstone/runtime"
  * import { Effect } from "effect"
  *
- * const kept = new Map([["a/1", "x"]])
- * const layer = inMemoryStore(kept)
+ * const contents = new Map([["a/1", "x"]])
+ * const layer = inMemoryStore(contents)
  * Effect.runSync(Effect.provide(Store.use(({ write }) => write(new Map([["a/1", null], ["a/2", "y"]]), true)), layer))
- * kept // => new Map([["a/2", "y"]])
+ * contents // => new Map([["a/2", "y"]])
  * ```
  */
-export const inMemoryStore = (kept: Map<string, string> = new Map()): Layer.Layer<Store> =>
+export const inMemoryStore = (contents: Map<string, string> = new Map()): Layer.Layer<Store> =>
   Layer.succeed(Store)({
     read: (prefix) =>
       Effect.sync(() =>
-        [...kept].filter(([key]) => key.startsWith(prefix)).toSorted(([one], [other]) => one < other ? -1 : 1)
+        [...contents].filter(([key]) => key.startsWith(prefix)).toSorted(([one], [other]) => one < other ? -1 : 1)
       ),
     write: (changes) =>
       Effect.sync(() => {
         for (const [key, text] of changes) {
-          if (text === null) kept.delete(key)
-          else kept.set(key, text)
+          if (text === null) contents.delete(key)
+          else contents.set(key, text)
         }
       }),
   })

@@ -109,7 +109,7 @@ export const searchPartitions = <Operation, Result>(
 ): HistoryVerdict<Operation, Result> => {
   const partOf = ({ operation }: RecordedOperation<Operation, Result>): string | undefined => object.part?.(operation)
   const answers = new Set(lists.flatMap((own) => own.filter(isCompleted)))
-  const asked = lists.flatMap((operations) =>
+  const problems = lists.flatMap((operations) =>
     criterion.processes.map((process) => ({
       process,
       operations,
@@ -119,18 +119,18 @@ export const searchPartitions = <Operation, Result>(
   const named = (recorded: ReadonlyArray<RecordedOperation>, order: ReadonlyArray<number>) =>
     order.map((entry) => recorded[entry] as RecordedOperation<Operation, Result>)
   let listings: ReadonlyArray<Listing> | undefined
-  const searches = asked.map((asked) => {
-    const threads = criterion.threadsOf(asked.operations, answers, asked.process)
+  const searches = problems.map((problem) => {
+    const threads = criterion.threadsOf(problem.operations, answers, problem.process)
     const quick = quickVerdict(
       criterion,
-      asked.transitions,
+      problem.transitions,
       threads,
       hasTime,
       () => listings ??= listingsOf(operations),
     )
     const [order, wrong] = quick === undefined ? [] : "order" in quick ? [quick.order] : [undefined, quick.wrong]
     return {
-      asked,
+      problem,
       threads,
       order,
       wrong,
@@ -151,7 +151,7 @@ export const searchPartitions = <Operation, Result>(
   /** Starts the searches, dividing the memory equally. */
   const start = (parts: typeof searches): typeof searches => {
     for (const part of parts) {
-      part.search = criterion.search(part.asked.transitions, part.threads, bytes / parts.length)
+      part.search = criterion.search(part.problem.transitions, part.threads, bytes / parts.length)
     }
     return parts
   }
@@ -162,7 +162,7 @@ export const searchPartitions = <Operation, Result>(
   let open = start(unsolved)
   for (let slice = FIRST_SLICE; open.length > 0; slice = Math.min(2 * slice, LAST_SLICE)) {
     for (const part of scheduleRound(open)) {
-      const { asked, patience, search, threads: { recorded, threads }, wrong } = part
+      const { problem, patience, search, threads: { recorded, threads }, wrong } = part
       if (search === undefined) continue
       if (!hasTime()) return undecided("time")
       search.run(slice)
@@ -174,10 +174,10 @@ export const searchPartitions = <Operation, Result>(
       let suspects = wrong
       if (suspects === undefined && search.ending === undefined && search.steps >= patience) {
         // A result that no operation can produce refutes the history without trying all orders.
-        const impossible = asked.transitions.impossible(threads.flat(), search.steps)
+        const impossible = problem.transitions.impossible(threads.flat(), search.steps)
         if (impossible !== undefined) suspects = [impossible]
         else if (patience === FIRST_PROBE_STEPS) {
-          part.two = twoHolders(criterion, asked.operations, hasTime)
+          part.two = twoHolders(criterion, problem.operations, hasTime)
           suspects = part.two?.map((one) => recorded.indexOf(one as never))
         }
         part.patience = 2 * search.steps
@@ -190,19 +190,19 @@ export const searchPartitions = <Operation, Result>(
       let found: Core<Operation, Result> | undefined
       // Computed lazily: shrinking dominates the cost, and callers that check many histories rarely need it.
       const core = () => {
-        const two = asked.operations.length > MAX_LISTED
-          ? part.two ??= twoHolders(criterion, asked.operations)
+        const two = problem.operations.length > MAX_LISTED
+          ? part.two ??= twoHolders(criterion, problem.operations)
           : undefined
         return found ??= two !== undefined
           ? { operations: two as never, isMinimal: true }
-          : coreOf(criterion, asked, suspects === undefined ? asked.operations : named(recorded, suspects))
+          : coreOf(criterion, problem, suspects === undefined ? problem.operations : named(recorded, suspects))
       }
-      const parts = new Set(asked.operations.map(partOf))
+      const parts = new Set(problem.operations.map(partOf))
       const isWhole = !criterion.byPart && !criterion.isRealTime
       return {
         verdict: "inconsistent",
-        part: criterion.byPart ? partOf(asked.operations[0]) : undefined,
-        process: asked.process,
+        part: criterion.byPart ? partOf(problem.operations[0]) : undefined,
+        process: problem.process,
         operations: operations.filter((recorded) => isWhole || parts.has(partOf(recorded))),
         longest,
         stuck: (reportsOrder ? named(recorded, search.stuck) : []).map((recorded) => ({

@@ -31,7 +31,7 @@ import type { Path, Transition } from "./transition.ts"
 export const PATH = apply("path")
 
 /** The parameter of a cell that selects a process. */
-const WHO = apply("who")
+const OWNER = apply("who")
 
 export interface Step {
   /** The constants that the solver chooses. */
@@ -46,7 +46,7 @@ export interface Step {
 }
 
 export const parametersOf = (cell: Cell): ReadonlyArray<Variable> => [
-  ...cell.parameters.slice(0, cell.keyLength).map((sort) => ({ name: WHO.text, sort: sort.name })),
+  ...cell.parameters.slice(0, cell.keyLength).map((sort) => ({ name: OWNER.text, sort: sort.name })),
   ...tupleVariables(cell),
 ]
 
@@ -58,7 +58,7 @@ export const STUTTER: Step = { constants: [], given: [], next: () => undefined, 
 /** The step along one of `paths`. */
 export const stepAlong = ({ facts, guard, parameters }: Transition, paths: ReadonlyArray<Path>): Step => {
   const isTaken = (index: number): Formula => paths.length === 1 ? TRUE : equal(PATH, numeral(index))
-  const isOwn = ({ keyLength }: Cell): Formula => keyLength === 0 ? TRUE : equal(WHO, SELF)
+  const isOwn = ({ keyLength }: Cell): Formula => keyLength === 0 ? TRUE : equal(OWNER, SELF)
   const added = (cell: Cell): Formula =>
     and(isOwn(cell), or(...paths.map(({ sends }, index) => and(isTaken(index), sends.get(cell) ?? FALSE))))
   /** The guard of a delivery is the tuple of its message. */
@@ -92,7 +92,7 @@ export const stepAlong = ({ facts, guard, parameters }: Transition, paths: Reado
 export const initialStep = (starts: ReadonlyArray<Transition>): Step => {
   const pathsOf = (cell: Cell): ReadonlyArray<Path> => starts.find(({ role }) => role.name === cell.owner)!.paths
   const added = (cell: Cell): Formula =>
-    substitute(or(...pathsOf(cell).map(({ sends, when }) => and(when, sends.get(cell) ?? FALSE))), SELF.text, WHO)
+    substitute(or(...pathsOf(cell).map(({ sends, when }) => and(when, sends.get(cell) ?? FALSE))), SELF.text, OWNER)
   return {
     constants: [],
     given: starts.flatMap(({ facts, parameters, paths }) =>
@@ -109,7 +109,7 @@ export const initialStep = (starts: ReadonlyArray<Transition>): Step => {
         (rest, path) => ifThenElse(path.when, valueOn(path), rest),
         valueOn(paths.at(-1)!),
       )
-      const [written, gained] = [substitute(own, SELF.text, WHO), added(cell)]
+      const [written, gained] = [substitute(own, SELF.text, OWNER), added(cell)]
       return gained.text === FALSE.text ? written : or(written, gained)
     },
     isInitial: true,

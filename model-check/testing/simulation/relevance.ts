@@ -83,9 +83,9 @@ const raiseCauses = (steps: ReadonlyArray<TracedStep>, quotations: ReadonlyArray
       if (cause < 0 || quotes(steps[cause])) continue
       raise(cause, RANK.decisive)
       // If that message has completed a quorum, the one before it may be the one that should not count.
-      const isAlike = (other: TracedStep): boolean =>
+      const isSimilar = (other: TracedStep): boolean =>
         other.place === steps[cause].place && runnerOf(other) === runnerOf(steps[cause])
-      raise(steps.slice(0, cause).findLastIndex(isAlike), RANK.landmark)
+      raise(steps.slice(0, cause).findLastIndex(isSimilar), RANK.landmark)
     }
     const isResult = (step: TracedStep): boolean => step.choice.action === "result" && quotes(step)
     raise(steps.findIndex(isResult), RANK.decisive)

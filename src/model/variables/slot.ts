@@ -129,14 +129,14 @@ const indexDomain = (item: Domain): Domain => ({
 })
 
 /** The slots of a list: one for its length, and one per index. */
-const listSlots = ({ items, most }: ListOf<any>, path: Slot["path"], name: string): ReadonlyArray<Slot> => {
+const listSlots = ({ items, most: maxLength }: ListOf<any>, path: Slot["path"], name: string): ReadonlyArray<Slot> => {
   if (!Array.isArray(items)) {
     if (!Schema.isSchema(items)) {
       throw new InvalidDefinition({ reason: `the items of the list ${name} must be a Schema or an array of values` })
     }
     rejectForeignSchema(items, `the list ${name}`)
   }
-  const length = finiteDomain(range(0, most, { maxSize: most + 1 }))
+  const length = finiteDomain(range(0, maxLength, { maxSize: maxLength + 1 }))
   const item = indexDomain(domain(items, name))
   return [
     {
@@ -144,10 +144,10 @@ const listSlots = ({ items, most }: ListOf<any>, path: Slot["path"], name: strin
       name,
       kind: "value",
       ...length,
-      expected: () => `a list of at most ${most} items`,
+      expected: () => `a list of at most ${maxLength} items`,
       place: "length",
     },
-    ...range(0, most - 1).map((place): Slot => ({
+    ...range(0, maxLength - 1).map((place): Slot => ({
       path: [...path, place],
       name: `${name}[${place}]`,
       kind: "value",

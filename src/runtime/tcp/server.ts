@@ -31,7 +31,7 @@ const GREETING_TIMEOUT = 5_000
 /** The stamp on a frame does not count against `messageBytes`, so a message that fitted without one still fits. */
 const STAMP_BYTES = 200
 /** Peers retry ten times a second. So each warning is logged once in a period, and a period has few of them. */
-const WARNINGS = { period: 60_000, most: 100 }
+const WARNINGS = { period: 60_000, limit: 100 }
 
 /** Reads from a connection until it ends or is invalid. `latest` has the last connection on which each peer sent. */
 const handleConnection = Effect.fnUntraced(function*(
@@ -103,7 +103,7 @@ export const serve = Effect.fnUntraced(function*(
       warned.clear()
       periodEnd = performance.now() + WARNINGS.period
     }
-    if (warned.has(reason) || warned.size >= WARNINGS.most) return
+    if (warned.has(reason) || warned.size >= WARNINGS.limit) return
     warned.add(reason)
     run(Effect.logWarning(`${name} closes a connection: ${reason}`))
   }

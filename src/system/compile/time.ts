@@ -99,10 +99,10 @@ export class TimeActions {
   #clocks(s: AnyState, { horizon, late }: PlannedClock, elapsed: Elapsed): Update {
     if (horizon === undefined) {
       // `-late` would be -0 if `late` is 0.
-      const least = 0 - late
+      const earliest = 0 - late
       const sooner = (timer: Timer): Timer => ({
         ...timer,
-        at: Math.max(timer.at as number - elapsed[timer.process], least),
+        at: Math.max(timer.at as number - elapsed[timer.process], earliest),
       })
       return { timers: Array.from<Timer>(s.timers).map(sooner) }
     }

@@ -21,24 +21,26 @@ export interface Ticks {
  * Validates a number of ticks, and returns it.
  *
  * @param of - what it measures, for the error message.
- * @throws {@link InvalidDefinition} unless it is an integer of at least `least`.
+ * @throws {@link InvalidDefinition} unless it is an integer of at least `minimum`.
  */
-export const wholeTicks = (of: string, value: number, least: number): number => {
-  if (Number.isSafeInteger(value) && value >= least) return value
-  throw new InvalidDefinition({ reason: `${of} is ${show(value)}; expected a whole number of ticks, ${least} or more` })
+export const wholeTicks = (of: string, value: number, minimum: number): number => {
+  if (Number.isSafeInteger(value) && value >= minimum) return value
+  throw new InvalidDefinition({
+    reason: `${of} is ${show(value)}; expected a whole number of ticks, ${minimum} or more`,
+  })
 }
 
 /**
  * Validates a range of ticks, and returns it.
  *
  * @param of - what it measures, for the error message.
- * @param least - the minimum of each bound.
+ * @param minimum - the minimum of each bound.
  * @throws {@link InvalidDefinition} for an unknown key, a bound that is not an integer or is too small, or `min > max`.
  */
-export const ticks = (of: string, given: Ticks, least: Ticks): Ticks => {
+export const ticks = (of: string, given: Ticks, minimum: Ticks): Ticks => {
   const { max, min } = withKnownKeys(of, given, ["min", "max"])
-  wholeTicks(`the min of ${of}`, min, least.min)
-  wholeTicks(`the max of ${of}`, max, least.max)
+  wholeTicks(`the min of ${of}`, min, minimum.min)
+  wholeTicks(`the max of ${of}`, max, minimum.max)
   if (min <= max) return { min, max }
   throw new InvalidDefinition({
     reason: `the min of ${of} is ${min}, but its max is ${max}; the max must be at least ${min}`,

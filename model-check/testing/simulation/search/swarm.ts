@@ -100,8 +100,8 @@ const shrink = async (progress: Progress, generate: Generate, found: Run): Promi
    */
   const resampleFaults = async (): Promise<void> => {
     for (let salt = 0; hasBudget() && best.sample!.faults.length > FEW_FAULTS; salt++) {
-      const most = best.sample!.faults.length - 1
-      const admits: Admits = (fault, rate, earlier) => earlier < most && (rate === 1 || mix(salt, fault) % 4 !== 0)
+      const maxFaults = best.sample!.faults.length - 1
+      const admits: Admits = (fault, rate, earlier) => earlier < maxFaults && (rate === 1 || mix(salt, fault) % 4 !== 0)
       const run = await violating({ faults: undefined }, admits)
       if (run !== undefined && await improves({ faults: run.sample!.faults })) await dropLastFaults()
     }
