@@ -207,7 +207,8 @@ export const propertySection = (subject: Subject, links: Links): string => {
   const list = (names: ReadonlyArray<string>): string => `<dl class="properties">${names.map(entry).join("\n")}</dl>`
   return [
     `<h2 id="properties">Properties</h2>`,
-    `<p class="quiet">${NOTATION} ${CITING}</p>`,
+    `<p class="quiet">${NOTATION}</p>`,
+    `<details class="change"><summary>Which configurations are cited</summary><p class="quiet">${CITING}</p></details>`,
     holding.some((configuration) => scopeOf(suite, configuration).restrictions.length > 0)
       ? `<p class="quiet">${RESTRICTIONS}</p>`
       : "",

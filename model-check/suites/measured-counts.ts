@@ -1550,6 +1550,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-refusal-forgotten": [265, 1858, 17],
     "sabotage-hanging": [29, 57, 6],
     "sabotage-refusal-forgotten-out-of-order": [220, 1481, 16],
+    "sabotage-asks-once-untimed": [5, 5, 3],
   },
   "service/choreographed-saga": {
     "all-done": [4, 4, 4],

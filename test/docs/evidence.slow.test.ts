@@ -85,23 +85,20 @@ describe("the evidence for a property", () => {
     expect(lacking.map(({ name }) => name)).toEqual([])
   })
 
-  it("has a seeded bug or another violation for the properties that a reference protocol's page explains", () => {
+  it("has a seeded bug or another violation for the properties that the reference pages explain, except these", () => {
     const unseeded = properties.filter(({ property, suite }) =>
       /^(commit|consensus|lock|balance|service)\/|redundant-workers|failover/.test(suite.name) &&
       suite.page?.claims?.[property] !== undefined && violationsOf(suite, property).length === 0
     )
-    expect(unseeded.map(({ name }) => name)).toMatchInlineSnapshot(`
-      [
+    expect(unseeded.map(({ name }) => name)).toEqual([
         "commit/presumed-abort: nobodyElseVotes",
         "commit/three-phase-commit: nobodyElseVotes",
         "consensus/multi-paxos: askingTheirOwn",
         "lock/replicated-lock: nobodyWaits",
         "balance/consistent-hashing: everybodyHasKeys",
         "balance/consistent-hashing: firstClockwise",
-        "service/saga: orchestratorsWait",
         "service/shop: nothingIsLost",
-      ]
-    `)
+      ])
   })
 
   it("says how a configuration's schedules are restricted", () => {
@@ -126,5 +123,5 @@ describe("the evidence for a property", () => {
     )
     expect(verdicts.filter(({ verdict }) => verdict === "violated").length).toBeGreaterThan(200)
     expect(verdicts.filter(({ verdict }) => verdict === "holds")).toEqual([])
-  })
+  }, 900_000)
 })

@@ -114,8 +114,11 @@ describe("the page of a specification", () => {
         text !== "Fuzzed"
       )
     expect(entry("agreement")?.querySelector(".formula")?.textContent).toMatch(/^∀ .*decision\[/)
-    expect(badges("agreement")).toEqual(["Proved for any size", "Exhaustively checked"])
-    expect(badges("nonBlocking")).toEqual(["Exhaustively checked", "Violated in these cases"])
+    expect(badges("agreement")).toEqual(["Proved for any size", "Exhaustively checked", "Large enough"])
+    expect(badges("nonBlocking")).toEqual(["Exhaustively checked", "Large enough", "Violated in these cases"])
+    expect(badges("participantsWait")).toEqual(["Exhaustively checked", "No seeded bug"])
+    expect(entry("agreement")?.textContent).toContain("Large enough to find the seeded bug sabotage-unlogged-commit.")
+    expect(page.getElementById("restricted-schedules")?.parentElement?.textContent).toContain("explores only the runs")
     expect(entry("nonBlocking")?.textContent).toContain("Violated in these cases The coordinator crashes permanently.")
     for (
       const text of [

@@ -194,5 +194,7 @@ export const sagaSuite: Suite = suite({
     }, { deadline: true }),
     // A participant forgets a rejection, so a step takes effect out of order.
     again("sabotage-refusal-forgotten-out-of-order", "sabotage-refusal-forgotten", {}, "inOrder", 15),
+    // The orchestrator sends a request only once, and then waits without a timer.
+    again("sabotage-asks-once-untimed", "sabotage-asks-once", {}, "orchestratorsWait", 2),
   ],
 })
