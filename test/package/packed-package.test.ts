@@ -362,8 +362,8 @@ describe("installed into an empty folder", () => {
     const command = join(folder, "node_modules/.bin/touchstone")
     const created = await execute(command, ["init", "my-protocol"], folder)
     expect(created.output).toBe([
-      "Created an example model, my-protocol/lease.ts, and its test. It requires Node >=22.19.0 <23 || >=24.0.0",
-      "(see node --version). To check the model:",
+      "Created an example model, my-protocol/lease.ts, and example tests. They require Node >=22.19.0 <23 || >=24.0.0",
+      "(see node --version). To check the model and run the tests:",
       ...["cd my-protocol", "npm install", "npx touchstone check .", "npm test"].map((step) => `  ${step}`),
       "",
     ].join("\n"))
@@ -375,14 +375,21 @@ describe("installed into an empty folder", () => {
     for (const name of readdirSync(installed).filter((name) => !["touchstone", ".bin"].includes(name))) {
       symlinkSync(join(installed, name), join(modules, name))
     }
-    symlinkSync(join(root, "node_modules/vitest"), join(modules, "vitest"))
+    for (const name of ["vitest", "fast-check", "@types"].filter((name) => !existsSync(join(modules, name)))) {
+      symlinkSync(join(root, "node_modules", name), join(modules, name))
+    }
+    expect(readFileSync(join(project, ".gitignore"), "utf8")).toBe("node_modules\n")
     // The oldest supported compiler. The documentation tests cover others.
     symlinkSync(join(await install("typescript@5.9.3"), "node_modules/typescript"), join(modules, "typescript"))
 
     const checked = await execute(command, ["check", "--typecheck", "."], project)
     expect(checked).toMatchObject({ status: 0, output: expect.stringMatching(/holds +alone[^]*holds +turn/) })
     const tested = await execute(join(root, "node_modules/.bin/vitest"), ["run"], project)
-    expect(tested).toMatchObject({ status: 0, output: expect.stringContaining("1 passed") })
+    expect(tested).toMatchObject({ status: 0, output: expect.stringContaining("2 passed") })
+    const kitTest = readFileSync(join(project, "lock.test.ts"), "utf8")
+    writeFileSync(join(project, "lock.test.ts"), kitTest.replace("if (this.entry.owner === owner) ", ""))
+    const broken = await execute(join(root, "node_modules/.bin/vitest"), ["run", "lock"], project)
+    expect(broken).toMatchObject({ status: 1, output: expect.stringContaining("mutualExclusion is violated") })
     const model = readFileSync(join(project, "lease.ts"), "utf8")
     writeFileSync(join(project, "lease.ts"), model.replace("// expire:", "expire:"))
     const tried = await execute(command, ["check", "./lease.ts"], project)

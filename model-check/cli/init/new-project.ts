@@ -1,5 +1,6 @@
 /**
- * `touchstone init`: creates a project with an example model that is checked from the command line and by a test.
+ * `touchstone init`: creates a project with an example model, which is checked from the command line and by a test, and
+ * an example of a conformance kit.
  *
  * @module
  */
@@ -26,8 +27,10 @@ const TARBALL = `touchstone-${version}.tgz`
 
 const asJson = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`
 
-/** The files of a new project, by name. */
-export const projectFiles: { readonly [name: string]: string } = {
+type Files = { readonly [name: string]: string }
+
+/** The files that a new project needs, by name. */
+const projectFiles: Files = {
   "package.json": asJson({
     private: true,
     type: "module",
@@ -35,6 +38,8 @@ export const projectFiles: { readonly [name: string]: string } = {
     scripts: { check: "touchstone check --strict --typecheck .", test: "vitest run" },
     dependencies: { effect: peerDependencies["effect"], touchstone: `file:${TARBALL}` },
     devDependencies: {
+      "@types/node": `^${devDependencies["@types/node"]}`,
+      "fast-check": `^${devDependencies["fast-check"]}`,
       typescript: devDependencies["@typescript/native"]?.replace("npm:typescript@", "^"),
       vitest: peerDependencies["vitest"],
     },
@@ -43,7 +48,7 @@ export const projectFiles: { readonly [name: string]: string } = {
     compilerOptions: {
       module: "nodenext",
       target: "esnext",
-      types: [],
+      types: ["node"],
       noEmit: true,
       allowImportingTsExtensions: true,
       erasableSyntaxOnly: true,
@@ -94,6 +99,43 @@ test("the lease guarantees mutual exclusion", async () => {
 `,
 }
 
+/** Further files, which are left out if the folder has its own. */
+const optionalFiles: Files = {
+  ".gitignore": "node_modules\n",
+  "lock.test.ts": `import { test } from "vitest"
+import { assertLock } from "touchstone/conformance"
+
+/** Stands for Redis. The kit turns each call into a request and a reply, which may be late or lost. */
+class Store {
+  entry = { owner: "", expires: 0 }
+
+  async setIfAbsent(owner: string, milliseconds: number) {
+    if (this.entry.expires > Date.now()) return false
+    this.entry = { owner, expires: Date.now() + milliseconds }
+    return true
+  }
+
+  async deleteIfOwner(owner: string) {
+    // Remove this condition, and the kit shows a client that releases another client's lock.
+    if (this.entry.owner === owner) this.entry.expires = 0
+  }
+}
+
+/** Replace this lock with your own. */
+const lock = (store: Store) => ({
+  async tryAcquire() {
+    const owner = crypto.randomUUID()
+    return await store.setIfAbsent(owner, 1000) && owner
+  },
+  release: (owner: string) => store.deleteIfOwner(owner),
+})
+
+test("the lock is exclusive under delays, pauses and crashes", { timeout: 120_000 }, async () => {
+  await assertLock({ lease: 1000, store: () => new Store(), client: lock })
+})
+`,
+}
+
 /**
  * Packs the running package into a folder, which makes the project self-contained. In a source checkout, npm builds it
  * first.
@@ -132,10 +174,12 @@ export const createProject = Effect.fnUntraced(function*(folder: string) {
   }
   // If the folder cannot be created, the first write reports the error.
   yield* Effect.ignore(Effect.try({ try: () => mkdirSync(folder, { recursive: true }), catch: (error) => error }))
-  for (const [name, text] of Object.entries(projectFiles)) yield* write(join(folder, name), text)
+  const added = Object.entries(optionalFiles).filter(([name]) => !existsSync(join(folder, name)))
+  const files = [...Object.entries(projectFiles), ...added]
+  for (const [name, text] of files) yield* write(join(folder, name), text)
   // Remove the files on failure, so that `init` can be retried.
   const clean = Effect.sync(() => {
-    for (const name of Object.keys(projectFiles)) rmSync(join(folder, name), { force: true })
+    for (const [name] of files) rmSync(join(folder, name), { force: true })
   })
   yield* Effect.tapError(packInto(resolve(folder)), () => clean)
   const steps = [
@@ -145,8 +189,8 @@ export const createProject = Effect.fnUntraced(function*(folder: string) {
     "npm test",
   ]
   yield* Console.log([
-    `Created an example model, ${join(folder, "lease.ts")}, and its test. It requires Node ${engines.node}`,
-    "(see node --version). To check the model:",
+    `Created an example model, ${join(folder, "lease.ts")}, and example tests. They require Node ${engines.node}`,
+    "(see node --version). To check the model and run the tests:",
     ...steps.map((step) => `  ${step}`),
   ].join("\n"))
 })

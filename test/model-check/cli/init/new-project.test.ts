@@ -1,5 +1,5 @@
 import { Effect } from "effect"
-import { mkdtempSync, readdirSync, writeFileSync } from "node:fs"
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it, vi } from "vitest"
@@ -17,11 +17,13 @@ describe("touchstone init", () => {
     expect(readdirSync(folder)).toEqual(["tsconfig.json"])
   })
 
-  it("removes its files if npm is missing", async () => {
+  it("removes its files if npm is missing, and keeps the folder's own .gitignore", async () => {
     const folder = mkdtempSync(join(tmpdir(), "touchstone-"))
+    writeFileSync(join(folder, ".gitignore"), "mine")
     vi.stubEnv("PATH", "")
     expect(await errorOf(folder)).toBe("npm could not pack Touchstone for the new folder: spawn npm ENOENT")
     vi.unstubAllEnvs()
-    expect(readdirSync(folder)).toEqual([])
+    expect(readdirSync(folder)).toEqual([".gitignore"])
+    expect(readFileSync(join(folder, ".gitignore"), "utf8")).toBe("mine")
   })
 })
