@@ -22,17 +22,19 @@ export const FRESH = -1
 export const DISABLED = 0
 export const TRUE = 1
 export const ALLOWED = 0
-/** Stands in for the address of an `AbstractStep` if a step changes nothing that the refinement mapping reads. */
+/**
+ * A sentinel in place of the address of an `AbstractStep`: the step changes nothing that the refinement mapping reads.
+ */
 export const INVISIBLE_STEP = 1
 
 /** Kinds of steps, one bit each: a step that changes nothing, and one that changes something. */
 export const STUTTER = 1
 export const CHANGE = 2
-/** How far a kind is shifted left if the step is a fault. */
+/** The left shift that turns `STUTTER` or `CHANGE` into the corresponding bit for a fault. */
 export const FAULTY = 2
 /** The kind of a step that changes something, is not a fault, and belongs to a fair action. */
 export const FAIR_STEP = 16
-/** Stands in for the kinds of the steps of a state that is outside the constraint. */
+/** A sentinel in place of a state's step kinds: the state is outside the constraint, so it was not expanded. */
 export const UNEXPANDED = -1
 
 /** Offsets in a decision tree's node: the field that it reads, its number of inline children, and the first child. */
@@ -41,8 +43,8 @@ export const ARITY = 1
 export const CHILDREN = 2
 
 /**
- * Offsets in a joint tree's node: its numbers of known steps, of instances without a tree, and of branches. These three
- * lists follow from `JOINT_HEADER`.
+ * Offsets in the header of a joint tree's node, which holds the lengths of three lists: the known steps, the instances
+ * without a tree, and the branches. The lists start at `JOINT_HEADER`.
  */
 export const JOINT_STEPS = 0
 export const JOINT_DIRECT = 1
@@ -52,8 +54,8 @@ export const JOINT_HEADER = 3
 export const NOTHING = 1
 
 /**
- * Offsets in a transition table's successor list: how often it was looked up, how many instances are enabled, how many
- * change something, the kinds of their steps, and the first successor.
+ * Offsets in a transition table's successor list. `VISITS` counts its look-ups, `ENABLED` its enabled instances, and
+ * `CHANGING` those that change the state. `KINDS` is the union of their step kinds. The successors start at `FIRST`.
  */
 export const VISITS = 0
 export const ENABLED = 1
@@ -70,8 +72,13 @@ export const LISTED_HI = 3
 /** The words per listed successor. */
 export const LISTED = 4
 
-/** The words per stuttering step when states are relisted: the record, the instance and the outcome. */
+/** The size in words of a stuttering step that `relist` outputs. */
 export const RELISTED = 3
+
+/** Offsets in a relisted step: the record that it leaves, the instance and the outcome. */
+export const RELISTED_RECORD = 0
+export const RELISTED_INSTANCE = 1
+export const RELISTED_OUTCOME = 2
 
 /** Offsets in a run of adjacent bits: its word, shift and mask in the vector, and its position once gathered. */
 export const RUN_WORD = 0
@@ -82,14 +89,15 @@ export const RUN_POSITION = 3
 export const RUN = 4
 
 /**
- * Offsets in the footprint of an outcome: the process whose local state it writes, or -1; whether it is a fault; and the
- * footprint's end in the pool. The carriers that it writes follow from `FOOTPRINT_HEADER`.
+ * Offsets in the footprint of an outcome: the process whose local state it writes (or -1), whether it is a fault, and
+ * where the footprint ends in the pool. Its writes to *carriers*, the fields that hold messages, start at
+ * `FOOTPRINT_HEADER`.
  */
 export const FOOTPRINT_PROCESS = 0
 export const FOOTPRINT_FAULT = 1
 export const FOOTPRINT_END = 2
 export const FOOTPRINT_HEADER = 3
-/** Offsets in such a write: the field, the number written, the sender and the receiver. */
+/** Offsets in a footprint's write to a carrier: the field, the number written, the sender and the receiver. */
 export const CARRIED_FIELD = 0
 export const CARRIED_NUMBER = 1
 export const CARRIED_FROM = 2
@@ -110,7 +118,10 @@ export const STRUCTS = {
     /** The frontier records that are being expanded, and the words per record. */
     page: "Words",
     stride: "i32",
-    /** Per record, for liveness: the kinds of its steps (output), and its class in `step/recent.ts` (input). */
+    /**
+     * Per record, for liveness: the kinds of its steps (output), and the class by which `step/recent.ts` salts its
+     * successors (input).
+     */
     kinds: "Words",
     classes: "Words",
     /** The batch of `step/successors.ts`. */
@@ -123,7 +134,7 @@ export const STRUCTS = {
   },
   /** The results of a call, besides its return value. It lies at address 0. */
   Results: {
-    /** The outcome whose missing image ended the call; else 0. */
+    /** If the call stopped because an outcome has no image in the heap yet: that outcome. Otherwise 0. */
     wanted: "i32",
     /** The successors in the batch, or the states that were built. */
     count: "i32",
@@ -133,7 +144,7 @@ export const STRUCTS = {
     outside: "i32",
     /** When relisting: the number of words used for stuttering steps. */
     stutters: "i32",
-    /** When removing dead messages: the kinds of the processed steps from the state of the first unprocessed one. */
+    /** When removing dead messages: the step kinds found so far for the parent of the first unprocessed successor. */
     kinds: "i32",
   },
   /** `state/layout.ts`. */
@@ -179,14 +190,14 @@ export const STRUCTS = {
   Ends: {
     /** The root of the constraint's tree, if there is one. */
     constraint: "List<i32>",
-    /** Per predicate of terminal states: the kinds of steps that leave a state, then the root of its tree. */
+    /** Per predicate of terminal states: the step kinds that make a state non-terminal, then the root of its tree. */
     ends: "List<i32>",
   },
   /** `check/predicates.ts`: state predicates that are evaluated together. */
   PredicateGroup: {
     /** Per predicate: the root of its tree, then the result that decides its property. */
     predicates: "List<i32>",
-    /** The table that caches that none of them is decisive, if there is one. */
+    /** An optional look-up table, whose cell is 1 if none of the predicates decides its property. */
     runs: "List<i32>",
     cells: "usize",
   },
@@ -197,7 +208,9 @@ export const STRUCTS = {
    * table.
    */
   AbstractStep: { root: "i32", bit: "i32", runs: "List<i32>", cells: "i32" },
-  /** `reduce/dead-messages/message-removal.ts`. A *key* is the position of the fingerprint key of a field's number. */
+  /**
+   * `reduce/dead-messages/message-removal.ts`. A *key* identifies a field with its number: `keyBase[field] + number`.
+   */
   Removal: {
     /** Per process: the fields of its local state. */
     processes: "List<List<i32>>",
@@ -207,11 +220,14 @@ export const STRUCTS = {
     ids: "Children",
     /** From an outcome and a local state to the next local state, plus 1. */
     edges: "Children",
-    /** From a receiver's local state plus 1, and the key of a carrier, to `ALL_LIVE` or a node of the next table. */
+    /** Maps a receiver's local state (plus 1) and a carrier's key to `ALL_LIVE`, or else to a node of `cleaned`. */
     received: "Children",
-    /** From that node and the sender's local state to the carrier's number without its dead messages, plus 1. */
+    /**
+     * Maps a node from `received` and the sender's local state to the carrier's number without its dead messages, plus
+     * 1.
+     */
     cleaned: "Children",
-    /** From an outcome and the key of a write to the outcome with that write. */
+    /** Maps an outcome and the key of one more write to the outcome that includes that write. */
     extended: "Children",
     /** Scratch space for the local state of each process, and for the keys of the cleaned carriers. */
     locals: "Words",

@@ -1,13 +1,14 @@
 /**
  * The heap: WebAssembly memory that holds the tables shared by JavaScript and the kernel.
  *
- * An array moves there when the kernel first needs it, and its owner keeps using it as before. Other structures are
- * described by an *image*: numbers and addresses in the layout that `kernel/assembly` expects. Space is never reused,
- * so a stale address never points into another table. When a heap is full, live data moves to a new one.
+ * An array moves to the heap when the kernel first needs it, and its owner keeps using it as before. Other structures
+ * are described by an *image*: numbers and addresses in the layout that `kernel/assembly` expects. Space is never
+ * reused, so a stale address never points into another table. When a heap is full, live data moves to a new one.
  *
  * @module
  */
 import { type Struct, type StructName, STRUCTS } from "./abi.ts"
+import { assertInvariant } from "./assert-invariant.ts"
 
 /** The heap is full. Data already in it stays valid. */
 export class HeapFull extends Error {}
@@ -28,11 +29,13 @@ export type HeapArray = Int32Array<ArrayBuffer> | Uint16Array<ArrayBuffer> | Uin
 export class Heap {
   /** The whole heap. */
   readonly words: Int32Array<ArrayBuffer>
+  /** The bytes allocated so far. It only grows, and is a multiple of 4, so every address is word-aligned. */
   #used = RESERVED
   readonly #images = new WeakMap<object, Address>()
 
   /** @param bytes - how much of `memory` the heap may use. */
   constructor(memory: ArrayBuffer, bytes: number) {
+    assertInvariant(4 * Object.keys(STRUCTS.Results).length <= RESERVED, "the kernel's results fit the reserved bytes")
     this.words = new Int32Array(memory, 0, bytes / 4)
   }
 
@@ -42,6 +45,7 @@ export class Heap {
    * @throws {@link HeapFull}, as do all the methods below.
    */
   room(length: number): Address {
+    assertInvariant(Number.isInteger(length) && length >= 0, "an allocation is a whole number of words")
     const address = this.#used
     if (address + 4 * length > this.words.byteLength) throw new HeapFull()
     this.#used += 4 * length
@@ -67,6 +71,7 @@ export class Heap {
 
   /** Copies numbers into the heap, prefixed by their count. */
   list(numbers: ArrayLike<number>): Address {
+    // Allocation is sequential, so the numbers directly follow their count.
     const address = this.copy([numbers.length])
     this.copy(numbers)
     return address

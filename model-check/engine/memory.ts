@@ -43,7 +43,10 @@ export class Memory {
   peak = 0
   /** Whether a limit was reached. A user's function may have caught the error, so its result must be discarded. */
   exceeded = false
-  /** The number of kernel heap arrays freed so far. It serves as a version for cached addresses. */
+  /**
+   * The number of arrays in the kernel's heap that have been freed. An address that was cached before it last grew may
+   * be stale.
+   */
   released = 0
 
   /** The usage allowed before the pool must be checked again. */
@@ -73,7 +76,8 @@ export class Memory {
   ensure(bytes: number): void {
     if (!this.fits(bytes)) throw this.#exceed()
     if (this.held + bytes <= this.#granted || this.limit === Infinity) return
-    // `fits` ignores the pool, so that other threads can end a search, but never change its course.
+    // Only `ensure` consults the pool; `fits` does not. So other threads' memory use can stop this search, but never
+    // change its decisions.
     if (bytes + POOL_CHECK_BYTES > (Memory.neighbours?.room() ?? Infinity)) throw this.#exceed()
     this.#granted = this.held + bytes + POOL_CHECK_BYTES
   }
@@ -121,10 +125,12 @@ export class Memory {
   }
 
   /**
-   * Frees an array by detaching its buffer, without waiting for garbage collection. Kernel heap arrays stay attached.
+   * Frees an array by detaching its buffer, without waiting for garbage collection. An array in the kernel's heap
+   * shares its buffer, and so is not detached.
    */
   free(array: Int32Array<ArrayBuffer>): void {
     this.give(array.byteLength)
+    // Address 0 of the kernel's heap is reserved, so an array at offset 0 owns its buffer.
     if (array.byteOffset === 0) array.buffer.transfer(0)
     else this.released++
   }
@@ -133,6 +139,7 @@ export class Memory {
   grown(array: Int32Array<ArrayBuffer>, length: number): Int32Array<ArrayBuffer> {
     if (length <= array.length) return array
     const twice = Math.min(2 * array.length, this.#maxLength)
+    // Near the limit, grow by an eighth instead of doubling.
     const larger = this.words(Math.max(length, this.fits(4 * twice) ? twice : length + (length >> 3)))
     larger.set(array)
     this.free(array)

@@ -1,12 +1,14 @@
 /**
- * Writes the remarks of a report. Users read the sentences; code goes by their kinds, never by their wording.
+ * Builds the remarks of a report. Their sentences are for users; code must use their kinds instead.
  *
  * @module
  */
 import { type CaughtError, describeCaught } from "../../src/model/caught-error.ts"
 import type { AuditCost, Remark, Report, Unaudited } from "./report.ts"
 
-/** The number of caught errors that get a sentence. An error's text may contain values, so there can be thousands. */
+/**
+ * Only this many caught errors are described in remarks. An error's text may contain values, so there can be thousands.
+ */
 const DESCRIBED_ERRORS = 5
 
 /** The remark on an error that a step has caught. */
@@ -39,7 +41,7 @@ export const costRemark = (auditCost: AuditCost): Remark => ({
     "repeated in other orders; for a faster check, use a set(…) or record(…) variable, or insert in sorted order",
 })
 
-/** The fields of a report that hold these remarks, each once. */
+/** Builds the report fields that hold these remarks, without duplicates. */
 export const remarkFields = (
   remarks: ReadonlyArray<Remark>,
 ): Pick<Report, "auditCost" | "caught" | "remarks" | "typedRemarks" | "unaudited"> => {

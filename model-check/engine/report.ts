@@ -35,11 +35,17 @@ export interface FairnessWitness {
   readonly parameters: { readonly [name: string]: unknown }
   readonly strength: Fairness
   /**
-   * In the cycle, the action is `taken`; its timer is `reset`; a view has `renumbered` its arguments, which then name
-   * another instance; it is `disabled` somewhere, which satisfies weak fairness; or it is `never enabled`.
+   * How the cycle satisfies the assumption:
+   * - `taken`: the action is taken;
+   * - `reset`: its timer is reset;
+   * - `renumbered`: a view renumbers its arguments, so that they name another instance;
+   * - `disabled`: it is disabled in some state, which satisfies weak fairness;
+   * - `never enabled`: it is disabled in all states.
    */
   readonly kept: "taken" | "reset" | "renumbered" | "disabled" | "never enabled"
-  /** The index of the trace entry that the step leads to, or in whose state the action is disabled. */
+  /**
+   * The index of the trace entry that shows this: the target of the step, or a state in which the action is disabled.
+   */
   readonly step?: number
 }
 
@@ -92,9 +98,12 @@ export interface Vacuous {
   readonly kind: "property" | "action" | "milestone"
   readonly name: string
   readonly reason: string
-  /** The action or milestone that it depends on. If that is vacuous too, it is the cause. */
+  /** The action or milestone that this one depends on. If that one is vacuous too, it is the root cause. */
   readonly needs?: string
-  /** Your callback that rejects every request, such as a saga's step. It fails `--strict` despite `mayBe`. */
+  /**
+   * The name of your callback, such as a saga's step, if it rejects every request. This fails `--strict` even if
+   * `mayBe` is set.
+   */
   readonly callback?: string
   /**
    * Set if this may be intended, so that a suite need not explain it: no behaviour terminates, no process crashes in the
@@ -114,8 +123,8 @@ export interface Growing {
   /** Whether it gains elements, gets longer, or is a number that moves away from 0. */
   readonly how: "more" | "longer" | "higher" | "lower"
   /**
-   * Its average size or value at half the depth; `to` is the same at the deepest level. If only the extremes of a
-   * number grow, these are reported instead.
+   * Its average size or value at half the search depth (`from`) and at the deepest level (`to`). If only the extremes
+   * of a number grow, they are reported instead of the averages.
    */
   readonly from: number
   readonly to: number
@@ -213,7 +222,10 @@ export interface Progress {
 export type Unaudited =
   /** The search resumed from a checkpoint of `states` states, and compared only `audited` of them with the model. */
   | { readonly kind: "checkpoint"; readonly states: number; readonly audited: number }
-  /** The insertion order of these variables varies, and a limit ended the audit of the calls that came before that. */
+  /**
+   * The insertion order of these variables varies. A limit stopped the audit of the calls that were made before the
+   * variation was found.
+   */
   | { readonly kind: "order"; readonly variables: ReadonlyArray<string> }
 
 /**
@@ -238,7 +250,7 @@ export type Remark =
     readonly kind: "model" | "undecided" | "plan" | "reduction" | "search"
     readonly text: string
   }
-  /** On the obligation at this index of the model's `obligations`. */
+  /** A remark about the obligation at this index of the model's `obligations`. */
   | { readonly kind: "obligation"; readonly text: string; readonly index: number }
   | { readonly kind: "unaudited"; readonly text: string; readonly unaudited: Unaudited }
   | { readonly kind: "cost"; readonly text: string; readonly auditCost: AuditCost }
@@ -281,7 +293,7 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   /** Notes on the run, one sentence each; see {@link touchstone!Model.remarks}. Absent if there are none. */
   readonly remarks?: ReadonlyArray<string>
   /**
-   * The same with their kinds. `remarks.ts` writes both fields.
+   * The remarks together with their kinds. `remarks.ts` writes both this field and `remarks`.
    *
    * @internal
    */
@@ -299,8 +311,8 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   /** With the option `profile`: the functions that the search called, the costliest first. */
   readonly profile?: ReadonlyArray<FunctionProfile>
   /**
-   * Without `profile`, in a search of over 20 seconds: a function that took at least a third of a sampled second. Its
-   * figures refer to that second.
+   * Without the option `profile`, in a search of over 20 seconds: a function that took at least a third of one sampled
+   * second. Its figures refer to that second only.
    */
   readonly bottleneck?: FunctionProfile
   /** The reason for stopping early. Absent if the whole state space was explored, and searched for fair cycles. */

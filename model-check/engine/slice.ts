@@ -37,7 +37,7 @@ export class Slice {
   #streak = 0
   #unwatched = 0
 
-  /** Whether this is the current unit, which may have been restarted. */
+  /** Whether `unit` is the current unit of work. A restarted unit keeps its number. */
   isCurrent(unit: number): boolean {
     return unit === this.unit && unit >= 0
   }
@@ -49,7 +49,10 @@ export class Slice {
     if (this.unit < 0) this.unit = 0
   }
 
-  /** Ends a timed slice early, so that a finding is reported before another function is called. */
+  /**
+   * Ends the slice at the next opportunity, so that a finding is reported before another function is called. Has no
+   * effect without a deadline.
+   */
   cut(): void {
     if (this.#deadline < Infinity) this.#deadline = this.#unwatched = 0
   }

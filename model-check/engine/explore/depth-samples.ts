@@ -58,7 +58,7 @@ export class DepthSamples {
 
   /** Called before a page is expanded; samples it if due. */
   see({ count, words }: Page, stride: number): void {
-    const depth = words[3]
+    const depth = words[DEPTH]
     if (depth === this.#depth) {
       this.#pages++
       if ((this.#pages & (this.#pages - 1)) !== 0) return

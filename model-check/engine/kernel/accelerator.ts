@@ -11,7 +11,7 @@ import { HEAP_BYTES_PER_STATE, HEAP_SHARE, LARGEST_HEAP, SMALLEST_HEAP } from ".
 import { instantiate } from "./instance.ts"
 import { Kernel, type KernelContext } from "./kernel.ts"
 
-/** The kernels of one search. */
+/** Owns the kernel of one search, and its successive replacements. */
 export class Accelerator implements StepScanner {
   readonly #context: KernelContext
   #kernel: Kernel | undefined
@@ -34,10 +34,12 @@ export class Accelerator implements StepScanner {
   turn(): void {
     const { layout: { memory }, calls: { states } } = this.#context.transitions
     this.#kernel?.turn()
+    // Starting a kernel costs more than a small search does in all.
     if (this.#kernel !== undefined || states < this.#from) return
     const instance = this.#bytes <= LARGEST_HEAP && memory.fits(this.#bytes / HEAP_SHARE)
       ? instantiate(this.#bytes)
       : undefined
+    // If no kernel can start, because of the limits or because WebAssembly is unavailable, it is not tried again.
     this.#from = instance === undefined ? Infinity : states
     if (instance === undefined) return
     memory.take(this.#bytes)
@@ -52,7 +54,10 @@ export class Accelerator implements StepScanner {
       if (!(error instanceof HeapFull)) throw error
       const { layout: { memory }, calls: { states } } = this.#context.transitions
       memory.give(this.#bytes)
+      // A heap fills with stale images as well as live ones. A fresh heap of the same size suffices unless this one
+      // filled quickly.
       if (HEAP_BYTES_PER_STATE * (states - this.#from) < this.#bytes) this.#bytes *= 2
+      // The caller continues in JavaScript, and the next `turn` starts a new kernel.
       return this.#kernel = undefined
     }
   }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { assertInvariant } from "../assert-invariant.ts"
 import type { Address, Heap, OutcomeImageSource } from "../heap.ts"
 
 /** A heap image that is rebuilt whenever its version changes. */
@@ -15,9 +16,16 @@ export class Image {
     this.#make = make
   }
 
-  /** @param version - increases whenever the underlying data changes. */
+  /**
+   * Returns the image's address, and rebuilds the image first if the version has changed.
+   *
+   * @param version - increases whenever the underlying data changes.
+   */
   at(version: number): Address {
-    if (version !== this.#version) this.#address = this.#make()
+    if (version === this.#version) return this.#address
+    // Callers pass sums of counters. If one of them could decrease, two different states could have the same sum.
+    assertInvariant(version > this.#version, "the version of an image never decreases")
+    this.#address = this.#make()
     this.#version = version
     return this.#address
   }
@@ -49,6 +57,7 @@ export class OutcomeImages {
 
   /** Adds the image of an outcome, if it is missing. */
   add(outcome: number): void {
+    assertInvariant(outcome > 0, "only enabled outcomes have images, since entry 0 holds the table's length")
     if (outcome >= this.#table.length) this.#grow(outcome)
     this.#table[outcome] ||= this.#source.imageOf(this.#heap, outcome)
   }

@@ -44,6 +44,7 @@ export const instantiate = (bytes: number): { readonly functions: Functions; rea
     const memory = new WebAssembly.Memory({ initial: pages, maximum: pages })
     const { exports } = new WebAssembly.Instance(compiled, { env: { memory } })
     return { functions: exports, heap: new Heap(memory.buffer, bytes) }
+    // The kernel is only an optimisation, so the search continues without it.
   } catch {
     return undefined
   }

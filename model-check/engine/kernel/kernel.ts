@@ -1,13 +1,14 @@
 /**
  * The kernel: the inner loops of a search in WebAssembly, for everything that is already tabulated.
  *
- * It never calls the model and decides no property. Each loop stops before the first state or step that misses a table;
- * JavaScript handles that one and fills in the table. A search therefore gives the same results in the same order with
- * and without the kernel.
+ * The kernel never calls the model and decides no property. Each loop stops before the first state or step that misses
+ * a table; JavaScript handles that one and fills in the table. A search therefore gives the same results in the same
+ * order with and without the kernel.
  *
  * @module
  */
 import { FAIR_STEP, NUMBER, offsetsOf, RELISTED } from "../abi.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import type { Checks, StepScanner } from "../check/checks.ts"
 import type { Refinement } from "../check/refinement.ts"
 import type { StepTable } from "../check/step-table.ts"
@@ -43,15 +44,15 @@ export interface Listed {
   readonly kinds: Int32Array
 }
 
-/** Records that were listed again. */
+/** The result of {@link Kernel.relist}. */
 export interface Relisted {
   /** The first unprocessed record. */
   readonly end: number
-  /** Their stuttering steps: see `RELISTED`. */
+  /** The stuttering steps of the relisted records, at `RELISTED` words each. */
   readonly stutters: ArrayLike<number>
 }
 
-/** New states. */
+/** The result of {@link Kernel.build}: the records of new states. Its arrays are overwritten by the next call. */
 export interface Built {
   /** The batch index of the first unprocessed successor. */
   readonly end: number
@@ -67,9 +68,12 @@ export interface Built {
 export interface RemovalTask {
   readonly removal: MessageRemoval
   readonly recent: Recent
-  /** One in this many successors that are not novel is kept. */
+  /** The sampling rate: one in this many of the successors that are not novel is kept. */
   readonly sample: number
-  /** The kinds of steps that every state is assumed to have: `CHANGE`, unless terminal states are sought. */
+  /**
+   * The step kinds that every state is assumed to have. It is `CHANGE`, unless a property needs to find terminal
+   * states.
+   */
   readonly assumed: number
 }
 
@@ -77,9 +81,9 @@ export interface RemovalTask {
 export interface Reduced {
   /** The batch index of the first unprocessed successor. */
   readonly end: number
-  /** The number of successors that remain before it, at the start of the batch. */
+  /** The number of processed successors that remain. They have moved to the start of the batch. */
   readonly kept: number
-  /** The kinds of the processed steps from its state, and the assumed ones. */
+  /** The step kinds found so far for the parent of the first unprocessed successor, including the assumed kinds. */
   readonly kinds: number
 }
 
@@ -89,7 +93,7 @@ const RESULT_WORDS = Object.keys(RESULTS).length
 /** The kernel's largest integer. */
 const MAX_DEPTH = 2 ** 31 - 1
 
-/** The kernel of one search, bound to one heap. Every method throws `HeapFull`, without effect, if the heap is full. */
+/** The kernel of one search, bound to one heap. If the heap is full, a method throws `HeapFull` and has no effect. */
 export class Kernel implements StepScanner {
   readonly #functions: Functions
   readonly #heap: Heap
@@ -101,7 +105,10 @@ export class Kernel implements StepScanner {
   readonly #labels: ReadonlyArray<MemoizedCall>
   readonly #byOutcome = new Map<OutcomeImageSource, OutcomeImages>()
   readonly #images = new Map<StepTable | Refinement | MessageRemoval, Image>()
-  /** A copy of the current page, and the value of `layout.settled` when it was made; -1 after the page changes. */
+  /**
+   * A copy of the current frontier page in the heap, and the value of `layout.settled` when it was copied. `#copied` is
+   * -1 if the copy is of an earlier page.
+   */
   #page = new Int32Array(0)
   #copied = -1
   #records = new Int32Array(0)
@@ -156,16 +163,19 @@ export class Kernel implements StepScanner {
    */
   list(from: number, to: number, batchSize: number, depthLimit: number): Listed {
     const { checks, successors, transitions } = this.#context
+    this.#assertCanList(batchSize)
     const { joint, loose, version } = successors.table
     const results = this.#heap.words
     const search = this.#current()
+    // An image holds the addresses of arrays, so it is also stale once an array in the heap has been freed.
     const table = this.#table.at(version + transitions.layout.memory.released)
     const tables = [table, joint.root(loose), this.#ends.at(checks.predicates.version)]
     const outcomes = this.#imagesOf(transitions)
     const fair = this.#fair.at(transitions.instances.length)
     const deepest = Math.min(depthLimit, MAX_DEPTH)
     let end: number
-    // Images are added only before anything is listed, so that `HeapFull` cannot leave partial counts.
+    // Retry with the missing image only while no record has been listed. Adding an image can throw `HeapFull`, which
+    // would lose the counts of the listed records.
     do {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
       end = this.#functions.list(search, ...tables, outcomes.address, fair, from, to, batchSize, deepest)
@@ -184,12 +194,14 @@ export class Kernel implements StepScanner {
   /** Lists the successors of expanded records again, and counts nothing. The layout must have settled. */
   relist(from: number, batchSize: number, recordsStutters: boolean): Relisted {
     const { frontier, successors, transitions } = this.#context
+    this.#assertCanList(batchSize)
     const { joint, loose, version } = successors.table
     const results = this.#heap.words
     const search = this.#current()
     const tables = [this.#table.at(version + transitions.layout.memory.released), joint.root(loose)]
     const outcomes = this.#imagesOf(transitions)
     if (recordsStutters) {
+      // The kernel checks the fill level only between records, so one more record's steps must fit.
       this.#stutters = this.#atLeast(this.#stutters, RELISTED * (batchSize + transitions.instances.length))
     }
     const idle = recordsStutters ? this.#stutters.byteOffset : NONE
@@ -230,6 +242,7 @@ export class Kernel implements StepScanner {
     const { frontier: { current, stride }, labeller, successors } = this.#context
     const search = this.#current()
     const { count, parents } = successors
+    // The successors are in the order of their parents, so this range covers the parents of the whole batch.
     if (labeller !== undefined && count > 0) {
       for (let record = parents[0]; record <= parents[count - 1]; record++) {
         this.#classes[record] = labeller.classOf(current.words[record * stride + NUMBER])
@@ -250,6 +263,7 @@ export class Kernel implements StepScanner {
     const [outcomes, affected] = [this.#imagesOf(transitions), this.#imagesOf(checks.predicates)]
     const [records, steps, roots, labelResults] = [this.#records, this.#steps, this.#roots, this.#labelResults]
     roots[0] = this.#labels.length
+    // A direct call has no tree. Root 0 is a miss in every state, which leaves the state to JavaScript.
     this.#labels.forEach(({ direct, tree }, at) => roots[1 + at] = direct ? 0 : transitions.calls.trees.root(tree))
     let end = from
     do {
@@ -267,8 +281,19 @@ export class Kernel implements StepScanner {
         end,
         successors.count,
       )
+      // The kernel does not say which table lacks the outcome, so it is added to both.
     } while (this.#addMissingImage(outcomes) && this.#addMissingImage(affected))
     return { end, count: results[RESULTS.count], records, steps, labelResults }
+  }
+
+  /** The kernel checks no bounds, so a violation of these preconditions would silently corrupt the heap. */
+  #assertCanList(batchSize: number): void {
+    const { successors, transitions: { instances, layout } } = this.#context
+    assertInvariant(layout.isSettled, "every field has its position and width when the kernel lists successors")
+    assertInvariant(
+      batchSize + instances.length <= successors.instances.length,
+      "a nearly full batch has room for all successors of one more state",
+    )
   }
 
   #firstUnknown(run: Functions["firstUnknownStep"], source: StepTable | Refinement, from: number): number {
@@ -307,6 +332,7 @@ export class Kernel implements StepScanner {
   #current(): Address {
     const { frontier: { current, stride }, transitions: { layout: { memory, settled } } } = this.#context
     const search = this.#search.at(settled + memory.released)
+    // Settling may relocate the vectors of the page, which makes the copy stale.
     if (this.#copied !== settled) this.#page.set(current.words.subarray(0, current.count * stride))
     this.#copied = settled
     return search
@@ -316,6 +342,7 @@ export class Kernel implements StepScanner {
   #atLeast(room: Int32Array<ArrayBuffer>, length: number): Int32Array<ArrayBuffer> {
     return length <= room.length
       ? room
+      // Heap space is never reused, so buffers grow geometrically.
       : new Int32Array(this.#heap.words.buffer, this.#heap.room(2 * length), 2 * length)
   }
 }

@@ -2,8 +2,9 @@
  * Tracks the objects of the state that a function receives: which ones it reads, and whether it compares them with
  * `===`.
  *
- * Each access returns a new object, so `===` is false for any two, whatever their contents. A pure function that makes
- * no such comparison returns the same result if all the objects that it does not read are replaced by a single one.
+ * Each access returns a new object, so `===` is false for any two of them, whatever their contents. To detect such a
+ * comparison, the function is called again with one shared placeholder for all the objects that it did not read. If it
+ * is pure and compares none of them, its result stays the same.
  *
  * @module
  */
@@ -37,6 +38,7 @@ export class ArgumentTracker {
   /** Returns a tracked view of the named part of the state, or a placeholder. */
   give(part: View, name: string): object {
     const index = this.#count++
+    // A function may call `Array.isArray` without reading anything, so a list needs a placeholder that is an array.
     if (this.replaced.has(index)) return Array.isArray(part()) ? LIST : OTHER
     const unread = this.#unread.set(index, name)
     return part(() => unread.delete(index))

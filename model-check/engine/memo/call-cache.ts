@@ -30,6 +30,7 @@ import { Unowned, ViewMismatch } from "../../../src/model/reduction/counter-scop
 import { type HandlerMemo, lendHandlerMemo } from "../../../src/model/reduction/handler-memo.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { isMutationError, userLocationOf } from "../../../src/model/user-code.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import { LimitReached } from "../memory.ts"
 import { Slice } from "../slice.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
@@ -57,9 +58,15 @@ import { Undeclared } from "./views.ts"
 
 /** The number of initial calls per function that are repeated immediately, as a purity check. */
 const PURITY_CHECKS = 8
-/** A cheaper check, which compares only the results, repeats this many calls per function … */
+/**
+ * After the purity checks, a cheaper audit repeats calls and compares only their results. It repeats the first
+ * `DENSE_AUDIT` calls of each function.
+ */
 const DENSE_AUDIT = 2_000
-/** … and then one in this many. It is a prime, so that it does not keep meeting the same instance. */
+/**
+ * After that, the audit repeats one call in this many. The number is prime, so that the sample does not always hit the
+ * same instance.
+ */
 const AUDIT_INTERVAL = 61
 
 /** Errors that already carry their full context, and are rethrown unchanged. */
@@ -119,7 +126,7 @@ interface FunctionStats {
   /** The number of results that were computed, not looked up. */
   computed: number
   hasRead: boolean
-  /** The state objects that it received but did not read, from the first call that had any. */
+  /** The names of state objects that the function received but did not read, from the first call that had any. */
   unread: string | undefined
 }
 
@@ -133,13 +140,19 @@ export interface MemoizedCall {
   readonly compute: () => number
   /** Formats a result for error messages. */
   readonly show: (result: number) => string
-  /** Distinguishes calls that each compute one part of a whole. It is the suffix of the call's name. */
+  /**
+   * Set if several calls each compute one part of a result, such as one variable of a refinement mapping. It names the
+   * part, and is the suffix of the callee's name.
+   */
   readonly part?: string | undefined
   /** The result that makes a state an example, if the property looks for one. */
   readonly example?: number | undefined
   /** Decodes the results, if they stand for writes to a state. */
   readonly decoder?: ResultDecoder | undefined
-  /** Whether a result comes from a call that was cut short, and so does not count as a purity check. */
+  /**
+   * Whether a result comes from a call that was aborted before the function returned. Such a call does not count as a
+   * purity check.
+   */
   readonly isPartial?: ((result: number) => boolean) | undefined
   /** Whether it only repeats another memoised call, and so needs no order audit. */
   readonly isDerived?: boolean | undefined
@@ -147,11 +160,14 @@ export interface MemoizedCall {
   readonly stats: FunctionStats
   /** Whether its arguments hold an instance of a class. */
   readonly hasInstances: boolean
-  /** Set when the tree is abandoned in favour of direct evaluation. */
+  /** Set when the tree is abandoned in favour of direct evaluation. The tree then stays empty. */
   direct: boolean
   /** The number of learned paths that read the whole state, and so cannot be reused for another state. */
   fullPaths: number
-  /** The unit of work and the result of the last direct evaluation, so that a resumed unit does not repeat the call. */
+  /**
+   * The unit of work in which the call was last evaluated directly, and its result there. A unit that is restarted
+   * after a pause reuses that result.
+   */
   lastUnit: number
   lastResult: number
 }
@@ -190,7 +206,7 @@ export class CallCache {
   prover: Prover | undefined
   /** Receives the reads of every call, including direct ones. The soundness of `obsolete-readers.ts` depends on that. */
   onReads: ((callee: ModelCall, log: ReadonlyArray<number>) => void) | undefined
-  /** If set, it is lent to all calls except those that audit purity or insertion order. */
+  /** The memo of a system's handler results, if there is one. Audits of purity and of insertion order bypass it. */
   handlers: HandlerMemo | undefined
   /** Calls of the user's functions. */
   userCalls = 0
@@ -199,15 +215,15 @@ export class CallCache {
   /** The number of states evaluated so far; set by the search. */
   states = 0
   /**
-   * Set during a call that is the first to reach a milestone, which is then repeated as a purity check. One action runs
-   * all handlers of a system, so its first calls say nothing about most of them.
+   * Set during the first call that reaches a milestone, which makes the cache repeat that call as a purity check. One
+   * action runs all handlers of a system, so checking only the action's first calls would miss most handlers.
    */
   isNovel = false
 
   readonly #context: CallContext
   /** By the kind and name of the function. */
   readonly #stats = new Map<string, FunctionStats>()
-  /** The trees that have learned reads of trials. */
+  /** The trees that have learned reads which only a trial of the order audit has made. */
   readonly #extended = new Set<number>()
   #state = -1
   #instance = 0
@@ -221,7 +237,7 @@ export class CallCache {
     this.orderAudit = new OrderAudit(layout.orders)
   }
 
-  /** Whether the current call is a trial of the order audit, which must leave no mark on the report. */
+  /** Whether the current call is a trial of the order audit. Trials must not affect the report. */
   get isTrial(): boolean {
     return this.layout.orders.reordered !== undefined
   }
@@ -243,8 +259,11 @@ export class CallCache {
   }
 
   /**
-   * Sets the subject of subsequent calls: the state with this number or, unless `instance` is -1, that instance's step
-   * from it. A `state` of -1 means initial state `instance`.
+   * Sets the state or step that errors in subsequent calls refer to.
+   *
+   * @param state - the number of the state, or -1 for an initial state.
+   * @param instance - the instance that steps from the state, or -1 for the state itself. For an initial state, its
+   * index.
    */
   about(state: number, instance: number): void {
     this.#state = state
@@ -262,13 +281,13 @@ export class CallCache {
     return (this.isTrial ? undefined : this.#context.trace?.(this.#state, this.#instance)) ?? { steps: [] }
   }
 
-  /** The state objects that a property received, if it has never read them or anything else. */
+  /** If a property has never read any part of the state: the names of the state objects that it received. */
   blind(property: string): string | undefined {
     const stats = this.#stats.get(`property ${property}`)
     return stats?.hasRead === false ? stats.unread : undefined
   }
 
-  /** Creates a memoised call. `answer` must call the user's function through {@link run}. */
+  /** Creates a memoised call. Its `compute` must call the user's function through {@link run}. */
   add(
     definition: Omit<
       MemoizedCall,
@@ -315,7 +334,7 @@ export class CallCache {
     return this.#compute(memoized)
   }
 
-  /** Like {@link answer}, for a step. */
+  /** Like {@link evaluate}, for a call that reads the states before and after a step. */
   evaluateStep(
     memoized: MemoizedCall,
     before: Int32Array,
@@ -334,8 +353,8 @@ export class CallCache {
   }
 
   /**
-   * Re-evaluates a call on an earlier state, ignoring the time slice. If the function runs, its reads are logged. It is
-   * not counted in `userCalls`, which would otherwise depend on when reports are requested.
+   * Re-evaluates a call on an earlier state, ignoring the time slice. If the function runs, its reads are logged. The
+   * run is not counted in `userCalls`, which would otherwise depend on when reports are requested.
    */
   recall(memoized: MemoizedCall, words: Int32Array, base: number): number {
     const known = memoized.direct ? -1 : this.trees.walk(memoized.tree, words, base)
@@ -353,8 +372,10 @@ export class CallCache {
    * @throws {@link ImpureFunction} if the result differs.
    */
   crossCheck(memoized: MemoizedCall, words: Int32Array, base: number): void {
+    // A direct call has no stored result to compare with, and a call on a step would need a second state.
     if (memoized.direct || memoized.steps) return
     const known = this.trees.walk(memoized.tree, words, base)
+    // The tree has not learned this state's path, for example because it was emptied.
     if (known < 0) return
     this.recorder.load(0, words, base)
     const result = this.#unmemoized(() => this.#run(memoized))
@@ -364,6 +385,7 @@ export class CallCache {
   /** Calls a user's function, and converts any exception into a typed error that names the function. */
   run<A>(callee: ModelCall, call: () => A): A {
     this.running = callee
+    // A trial is invisible to counters and observers, and its caller handles its errors.
     if (this.isTrial) return call()
     this.userCalls++
     const onReturn: unknown = this.#context.onCall?.(callee, this)
@@ -380,12 +402,14 @@ export class CallCache {
 
   /** Converts an exception from a user's function into a typed error. */
   error(callee: ModelCall, cause: unknown): unknown {
+    // A memory limit is no fault of the function, and must reach the search unchanged.
     if (cause instanceof LimitReached || PASS_THROUGH_ERRORS.some((error) => cause instanceof error)) return cause
     if (cause instanceof BindingFailed) return cause.reason
     if (cause instanceof Unowned) return new InvalidDefinition({ reason: cause.message })
     if (cause instanceof ViewMismatch) {
       return new UnsoundView({ asked: callee, reason: cause.message, trace: this.trace() })
     }
+    // The invalid value was either looked up in a set or bag, or written. The message says which.
     const isSought = cause instanceof InvalidLookup
     const reason = isSought ? cause.reason : cause
     const place = userLocationOf(cause)
@@ -443,11 +467,13 @@ export class CallCache {
     return result
   }
 
+  /** Handles a miss: evaluates the call, and repeats a sample of the calls to detect an impure function. */
   #compute(memoized: MemoizedCall): number {
     this.isNovel = false
     const callbacks = callbackCalls()
     const { purityChecks } = memoized.stats
     const result = this.#evaluate(memoized)
+    // No repeat is needed if the purity check has just run, and an aborted call has no final result to compare.
     if (memoized.stats.purityChecks > purityChecks || memoized.isPartial?.(result) === true) return result
     if (!this.isNovel && !this.#isAuditDue(memoized, callbackCalls() > callbacks)) return result
     const again = this.#unmemoized(() => this.#run(memoized))
@@ -455,20 +481,27 @@ export class CallCache {
     return result
   }
 
-  /** The shipped configurations are exempt, as from the order audit: a test audits them instead. */
+  /**
+   * Whether to repeat this call. The shipped configurations, for which `orders.isOn` is false, are exempt because a
+   * test audits them instead.
+   */
   #isAuditDue({ stats }: MemoizedCall, hasRunCallback: boolean): boolean {
     return this.layout.orders.isOn &&
       (++stats.computed <= DENSE_AUDIT || hasRunCallback || stats.computed % AUDIT_INTERVAL === 0)
   }
 
+  /** Runs the function, has the tree learn the result, and abandons the tree if it has become too costly. */
   #evaluate(memoized: MemoizedCall): number {
     if (memoized.direct) {
       const result = this.prover?.evaluate(memoized) ?? this.call(memoized)
+      // Direct calls are in the hot loop, so they skip the order audit unless the state holds a collection or an order
+      // varies.
       return this.#cacheResult(memoized, this.layout.orders.isWatching ? this.#audited(memoized, result) : result)
     }
     const { stats } = memoized
     const checked = stats.purityChecks < PURITY_CHECKS ? this.#unmemoized(() => this.#checkPurity(memoized)) : undefined
     if (checked !== undefined && memoized.isPartial?.(checked) !== true) stats.purityChecks++
+    // A prover must evaluate the call even after a purity check, because the tree also has to learn the proof's reads.
     const result = this.#audited(memoized, this.prover?.evaluate(memoized) ?? checked ?? this.#run(memoized))
     if (this.recorder.log.length > 0) stats.hasRead = true
     try {
@@ -478,10 +511,12 @@ export class CallCache {
       throw cause
     }
     const { fieldCount, slots } = this.layout
+    // The log has two entries per read. A path that reads every field can match no other state.
     if (!memoized.steps && this.recorder.log.length >= 2 * Math.max(fieldCount, slots.length)) memoized.fullPaths++
     if (this.#shouldAbandon(memoized)) {
       memoized.direct = true
       this.trees.forget(memoized.tree)
+      // The tree has just lost this result, which a restarted unit of work would need again.
       this.#cacheResult(memoized, result)
     }
     return result
@@ -498,20 +533,25 @@ export class CallCache {
     const { callee, direct, isDerived, isPartial, steps, tree } = memoized
     let partial: number | undefined
     let further: ReadonlyArray<number> = []
+    // A derived call repeats one that is audited itself, and an aborted call has no result to compare.
     if (isDerived !== true && isPartial?.(result) !== true && this.orderAudit.isDue()) {
       const call = new ReorderedCall(layout, recorder, callee, result, () => {
         const again = this.call(memoized)
         if (isPartial?.(again) !== true) return again
+        // In this order the function reads an argument on which its group differs. That is no order dependence, but the
+        // group must be split, so the partial result replaces the original one.
         partial = again
         return result
       })
       this.orderAudit.check(call)
       further = call.finish()
     }
+    // A direct call has no tree that would have to learn the reads of the trials.
     if (direct) return partial ?? result
     if (further.length > 0) this.#extended.add(tree)
     if (this.#extended.has(tree)) {
-      // Trials differ from call to call, so the log must first follow what the tree has learned from earlier ones.
+      // Different calls get different trials, so they may add different reads. To stay consistent with the tree, the
+      // log starts with the reads that the tree already makes in this state.
       recorder.replay([...this.trees.path(tree, steps), ...recorder.log.filter((_, at) => at % 2 === 0), ...further])
     }
     return partial ?? result
@@ -524,6 +564,7 @@ export class CallCache {
    * differ.
    */
   #checkPurity(memoized: MemoizedCall): number {
+    assertInvariant(this.recorder.given === undefined, "purity checks are not nested")
     const tracker = this.recorder.given = new ArgumentTracker()
     const isLike = (one: Run, other: Run) => one.result === other.result && one.log.join() === other.log.join()
     try {
@@ -536,6 +577,7 @@ export class CallCache {
         replaced = tracker.replaced = tracker.unread
         const second = this.#runReplaced(memoized, tracker)
         if (second !== undefined && isLike(first, second)) return first.result
+        // The runs differ. A run without placeholders shows whether the placeholders or impurity are the cause.
         tracker.replaced = new Map()
         const third = second !== undefined && replaced.size === 0 ? second : this.#logged(memoized)
         if (!isLike(first, third)) throw this.#impure(memoized, first.result, third.result)
@@ -548,7 +590,7 @@ export class CallCache {
     }
   }
 
-  /** Runs an audit, in which every handler must really be called. */
+  /** Runs an audit with the handler memo disabled, so that every handler is really called. */
   #unmemoized(audit: () => number): number {
     const { handlers } = this
     this.handlers = undefined
@@ -564,6 +606,7 @@ export class CallCache {
     try {
       return this.#logged(memoized)
     } catch (cause) {
+      // Without placeholders, the error is the function's own.
       if (replaced.size === 0 || cause instanceof LimitReached) throw cause
       return undefined
     }
@@ -571,27 +614,33 @@ export class CallCache {
 
   /** Whether a tree costs more than it saves. The recorder's log must still hold the path that it has just learned. */
   #shouldAbandon({ tree, fullPaths }: MemoizedCall): boolean {
+    // Most states have added a path that reads the whole state, and such a path is never reused.
     if (fullPaths > FEW_FULL_PATHS && fullPaths > MAX_MISS_RATE * this.states) return true
     const bytes = this.trees.bytesOf(tree)
     if (bytes > MAX_TREE_BYTES) return true
     const paths = this.trees.paths(tree)
+    // The tree has served a good share of the states, so it pays for its memory.
     if (paths <= MAX_MISS_RATE * this.states) return false
+    // From here on, the tree misses in most states. It survives only while it is small, since its first paths are all
+    // misses even if they recur later.
     if (bytes > FEW_BYTES || (paths > LONG_PATHS && this.recorder.log.length > 2 * LONG_PATH)) return true
     if (paths <= YOUNG_PATHS && bytes <= TREE_ALLOWANCE) return false
     const allowed = Math.max(ALL_TREES_BYTES, TREE_ALLOWANCE * this.trees.count)
     const maxBytes = Math.min(allowed, ALL_TREES_SHARE * this.layout.memory.limit)
+    // All trees together exceed their budget, and this one takes more than an equal share of it.
     return this.trees.bytes > maxBytes && bytes * this.trees.count > maxBytes
   }
 
   /**
-   * Runs the function. If it searched a set and a new element was discovered during the same call, runs it again, so
-   * that the log covers all elements.
+   * Runs the function, and repeats the run if it both searched a set and discovered a new element. Otherwise the log
+   * would lack the read of that element, which the search did not examine.
    */
   #run(memoized: MemoizedCall): number {
     for (;;) {
       const fields = this.layout.fieldCount
       const result = this.call(memoized)
       const { log } = this.recorder
+      // A negative read is the mark of a search.
       if (fields === this.layout.fieldCount || !log.some((read, at) => at % 2 === 0 && read < 0)) return result
     }
   }
@@ -611,11 +660,12 @@ export class CallCache {
     // The function may have caught these errors and returned normally.
     if (this.layout.memory.exceeded) throw new LimitReached()
     if (this.recorder.compared !== undefined) throw this.error(memoized.callee, this.recorder.compared)
+    // Snapshots are frozen, except for class instances, so only those can have been mutated.
     if (this.layout.holdsInstances || memoized.hasInstances) this.#verify(memoized.callee)
     return result
   }
 
-  /** Checks that the function did not mutate the class instances that it received, which nothing prevents. */
+  /** Checks that the function did not mutate the class instances that it received. They cannot be frozen. */
   #verify(callee: ModelCall): void {
     const changed = this.recorder.changed()
     const parameter = Object.keys(callee.parameters).find((name) => !isUnchanged(callee.parameters[name]))

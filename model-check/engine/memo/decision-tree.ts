@@ -6,14 +6,16 @@
  * the chunks of an abandoned tree are reused.
  *
  * A node is `[field, n, child₀, … childₙ₋₁]`. A child is 0 (not learned yet), the index of a node, or `−1 − result`.
- * Children for larger values of the field, present or future, are stored in a hash table. A mark in the recorder's log
- * is also a node: it has its negative number in place of the field, and a single child until an element appears that
- * its search did not examine.
+ * The children for values from `n` on are stored in a hash table.
+ *
+ * A search of a set reads only the elements that have been discovered so far, and ends with a *mark*: a node with a
+ * negative field and a single child. When another matching element is discovered, a read of it is inserted there.
  *
  * @module
  */
 import { ChildTable } from "../../../src/model/values/child-table.ts"
 import { ARITY, CHILDREN, FIELD } from "../abi.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import type { Address, Heap } from "../heap.ts"
 import type { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
@@ -43,7 +45,9 @@ export interface Reader {
   readonly mark: (search: number) => void
 }
 
-/** A placeholder node for the elements that a search did not examine because they were not yet discovered. */
+/**
+ * The node at which a search ends, and at which the reads of matching elements are inserted once they are discovered.
+ */
 interface Mark {
   readonly tree: number
   readonly side: number
@@ -54,14 +58,14 @@ interface Mark {
 /** The decision trees of one model, identified by number. */
 export class DecisionTrees {
   /**
-   * A version number for structures derived from the trees. It changes whenever the read set of a tree changes, either
-   * overall or on the paths to result 0.
+   * A version number for structures derived from the trees. It increases when a tree gets its first path, when it is
+   * emptied, and when its {@link reads} or {@link readsOfZero} grow.
    */
   shape = 0
 
   /**
-   * Changes whenever copies of nodes and results become invalid: an element has appeared that a path did not read, or a
-   * tree was forgotten, so that its marks no longer watch for such elements.
+   * A version number for copies of nodes and results, such as joint trees. It increases when a read is inserted at a
+   * mark, and when a tree is emptied, because the marks of an emptied tree no longer report new elements.
    */
   changes = 0
 
@@ -71,6 +75,7 @@ export class DecisionTrees {
   readonly #layout: Layout
   readonly #memory: Memory
   readonly #recorder: Recorder
+  /** The nodes of all trees. Each chunk belongs to one tree, no node spans two chunks, and free chunks are zeroed. */
   #pool: Int32Array<ArrayBuffer>
   /** The number of chunks ever allocated. Chunk 0 is reserved, so that no node has index 0. */
   #chunks = 1
@@ -80,25 +85,34 @@ export class DecisionTrees {
   #free = 0
   /** The children that do not fit inline in their nodes. */
   readonly #overflow: ChildTable
+  /** Per tree: its root, encoded like a child. It is 0 exactly if the tree has no path. */
   readonly #roots: Array<number> = []
+  /** Per tree: the number of paths that it has learned. */
   readonly #paths: Array<number> = []
-  /** Per tree: the end of its last node. */
+  /** Per tree: the pool index just past its last node, or 0 if it has no chunk. */
   readonly #ends: Array<number> = []
+  /** Per tree: its share of {@link bytes}. */
   readonly #bytesOf: Array<number> = []
-  /** Per tree: the part of its bytes that is neither in the pool nor in the overflow table. */
+  /** Per tree: the bytes of its read sets and marks, which are given back to the memory account when it is emptied. */
   readonly #bytesOfObjects: Array<number> = []
   /** Per tree: its read set, as `2 · field + side`. */
   readonly #reads: Array<Set<number>> = []
-  /** Per tree: the read set of the paths to result 0. */
+  /**
+   * Per tree: the read set of its paths to result 0, a subset of `#reads`. For an action, these are the reads of its
+   * guard.
+   */
   readonly #readsOfZero: Array<Set<number>> = []
-  /** Per search: the nodes (with their trees) that wait for elements that match it. */
+  /** Per search: the marks at which newly discovered matching elements must be inserted. */
   readonly #marks: Array<Array<Mark>> = []
   /** Per tree: the number of its entries outside the pool, which are marks and overflow children. */
   readonly #entriesOf: Array<number> = []
-  /** The entries of all trees, and those among them that belong to forgotten trees. */
+  /** The number of entries of all trees, and how many of them belong to forgotten trees and await a sweep. */
   #entries = 0
   #deadEntries = 0
-  /** The chunks of forgotten trees to which entries may still refer. They are reused only after a sweep. */
+  /**
+   * The chunks of forgotten trees to which marks or overflow children may still refer. Reusing one before a sweep would
+   * attach those stale entries to the nodes of another tree.
+   */
   readonly #retired = new Set<number>()
   readonly #onReshape: Array<(tree: number) => void> = []
 
@@ -112,6 +126,7 @@ export class DecisionTrees {
     // The recorder's listener runs first, so its searches already include the element.
     layout.onElement((_slot, field) => {
       recorder.searches.forEach((search, number) => {
+        // A search lists its fields in order of discovery, so the new element is the last if it matches.
         if (search.fields.at(-1) === field) this.#splice(number, field)
       })
     })
@@ -181,6 +196,7 @@ export class DecisionTrees {
     let child = this.#roots[tree]
     while (child > 0) {
       const field = pool[child + FIELD]
+      // A mark reads nothing.
       if (field < 0) {
         child = pool[child + CHILDREN]
         continue
@@ -191,6 +207,7 @@ export class DecisionTrees {
         ? pool[child + CHILDREN + value]
         : this.#overflow.get(child, value)
     }
+    // A missing child is 0, which yields -1.
     return -1 - child
   }
 
@@ -243,11 +260,12 @@ export class DecisionTrees {
     return -1 - child
   }
 
-  /** The reads and marks, in the form of the log, that a tree already makes in the recorder's states. */
+  /** The reads and marks on the path that the recorder's loaded states take through a tree, encoded as in the log. */
   path(tree: number, steps: boolean): ReadonlyArray<number> {
     const reads: Array<number> = []
     for (let node = this.#roots[tree]; node > 0;) {
       const field = this.#pool[node + FIELD]
+      // Only a tree for steps stores the side in its nodes. The others always read side 0.
       const read = field < 0 || steps ? field : 2 * field
       reads.push(read)
       node = this.#child(tree, node, read < 0 ? 0 : this.#recorder.loaded((read & 1) as Side, read >> 1))
@@ -262,6 +280,7 @@ export class DecisionTrees {
    * @throws {@link Inconsistent} when the tree and the log differ at the same position.
    */
   learn(tree: number, result: number, steps: boolean): void {
+    assertInvariant(result >= 0, "a result is not negative, so that its leaf differs from a node")
     const { log } = this.#recorder
     // The current edge: a parent node and the value that selects its child. The child of node 0 is the root.
     let from = 0
@@ -279,7 +298,10 @@ export class DecisionTrees {
       const logged = log[at]
       return logged < 0 || steps ? logged : logged >> 1
     }
-    /** Skips nodes that were spliced in for a later search, if an earlier search has already read their element. */
+    /**
+     * Follows the current edge, and skips nodes that repeat an earlier read. A new element is inserted at the mark of
+     * every search that it matches, so the tree may read it twice, whereas the log has each read once.
+     */
     const skip = (at: number, wanted?: number): number => {
       for (;;) {
         const node = this.#child(tree, from, by)
@@ -297,17 +319,20 @@ export class DecisionTrees {
       const value = log[at + 1]
       const read = readAt(at)
       let node = skip(at, read)
+      // An earlier call returned after the same reads, but this one has read on.
       if (node < 0) throw new Inconsistent()
       if (node === 0) {
         node = logged < 0 ? this.#addMark(tree, logged, steps) : this.#addNode(tree, logged, steps)
         this.#setChild(tree, from, by, node)
       }
+      // After the same reads, an earlier call read a different field.
       if (this.#pool[node + FIELD] !== read) throw new Inconsistent()
       known?.set(read, value)
       from = node
       by = value
     }
     const last = skip(log.length)
+    // After the same reads, an earlier call read on, or returned another result.
     if (last !== 0 && last !== -1 - result) throw new Inconsistent()
     this.#setChild(tree, from, by, -1 - result)
     if (result === 0) {
@@ -316,6 +341,7 @@ export class DecisionTrees {
       }
     }
     this.#paths[tree] = this.#paths[tree] + 1
+    // The root has changed, even if this path reads nothing and so has not grown the read set.
     if (this.#paths[tree] === 1) this.#reshape(tree)
   }
 
@@ -324,11 +350,13 @@ export class DecisionTrees {
     const entries = this.#entriesOf[tree]
     for (let chunk = (this.#ends[tree] - 1) >> LOG2; chunk > 0;) {
       const before = this.#chunkLinks[chunk]
+      // Marks and overflow children refer to nodes by index, so these chunks cannot be reused before a sweep.
       if (entries > 0) this.#retired.add(chunk)
       else this.#release(chunk)
       chunk = before
     }
     this.#deadEntries += entries
+    // A sweep visits all entries, so it waits until a fixed share of them is dead.
     if (entries > 0 && this.#deadEntries >= SWEEP_AT * this.#entries) this.#sweep()
     this.#reset(tree)
   }
@@ -341,6 +369,7 @@ export class DecisionTrees {
     })
     for (const chunk of this.#retired) this.#release(chunk)
     this.#retired.clear()
+    assertInvariant(this.#deadEntries <= this.#entries, "the entries of forgotten trees are counted among all entries")
     this.#entries -= this.#deadEntries
     this.#deadEntries = 0
   }
@@ -350,6 +379,8 @@ export class DecisionTrees {
   }
 
   #release(chunk: number): void {
+    assertInvariant(chunk > 0 && chunk < this.#chunks, "only allocated chunks are released")
+    // A new node relies on its children being 0.
     this.#pool.fill(0, chunk << LOG2, (chunk + 1) << LOG2)
     this.#chunkLinks[chunk] = this.#free
     this.#free = chunk
@@ -403,6 +434,7 @@ export class DecisionTrees {
     else {
       const bytes = this.#overflow.set(node, value, child)
       this.#charge(tree, bytes)
+      // Overwriting an existing child takes no bytes, and adds no entry.
       if (bytes > 0) this.#addEntry(tree)
     }
   }
@@ -427,12 +459,13 @@ export class DecisionTrees {
     const field = read >> 1
     this.#recordRead(tree, read)
     const values = this.#layout.room(field)
+    // A dense field never widens, so all its children are inline. A sparse one may have any number of values.
     const node = this.#allocate(tree, this.#layout.sparse[field] === 0 ? values : Math.min(values, MAX_INLINE_CHILDREN))
     this.#pool[node + FIELD] = steps ? read : field
     return node
   }
 
-  /** A mark has room for two children, so that it can become the node of an element's bit. */
+  /** Adds a mark. It has room for two children, because `#splice` turns it into a node that reads the new element. */
   #addMark(tree: number, mark: number, steps: boolean): number {
     this.#chargeObject(tree, MARK_BYTES)
     const node = this.#allocate(tree, 2)
@@ -445,8 +478,10 @@ export class DecisionTrees {
 
   #allocate(tree: number, children: number): number {
     const length = CHILDREN + children
+    assertInvariant(length <= CHUNK, "a node fits in one chunk")
     const end = this.#ends[tree]
     const used = end & (CHUNK - 1)
+    // `used` is 0 if the tree has no chunk yet, or if its last chunk is exactly full.
     const node = used === 0 || used + length > CHUNK ? this.#chunk(tree) << LOG2 : end
     this.#ends[tree] = node + length
     this.#pool[node + ARITY] = children
@@ -468,19 +503,24 @@ export class DecisionTrees {
   }
 
   /**
-   * Inserts a read of a newly discovered element at each mark of a search. Learned paths become its "absent" branch.
+   * Inserts a read of a newly discovered element at each mark of a search. The element was absent from all earlier
+   * states, so the learned paths become the child for 0.
    */
   #splice(search: number, field: number): void {
     for (const mark of this.#marks[search] ?? []) {
+      // The marks of a forgotten tree stay listed until the next sweep.
       if (!this.#isLive(mark.node)) continue
+      assertInvariant(this.#pool[mark.node + FIELD] < 0, "a listed mark still refers to a mark node")
       this.changes++
+      // The parent points at the old node, so that node becomes the read, and the mark moves to a new node below it.
       const rest = this.#allocate(mark.tree, 2)
-      this.#pool[rest] = this.#pool[mark.node]
+      this.#pool[rest + FIELD] = this.#pool[mark.node + FIELD]
       this.#pool[rest + CHILDREN] = this.#pool[mark.node + CHILDREN]
-      this.#pool[mark.node] = mark.steps ? 2 * field + mark.side : field
+      this.#pool[mark.node + FIELD] = mark.steps ? 2 * field + mark.side : field
       this.#pool[mark.node + CHILDREN] = rest
       mark.node = rest
       this.#recordRead(mark.tree, 2 * field + mark.side)
+      // Some path below the mark may end in result 0. Assuming so is safe, and cheaper than finding out.
       this.#recordZeroRead(mark.tree, 2 * field + mark.side)
     }
   }
@@ -497,6 +537,7 @@ export class DecisionTrees {
   #addRead(sets: Array<Set<number>>, tree: number, read: number): boolean {
     let reads = sets[tree]
     if (reads.has(read)) return false
+    // Copy on write: trees share the empty set until their first read.
     if (reads === NO_READS) {
       this.#memory.take(READ_SET_BYTES)
       this.#bytesOfObjects[tree] += READ_SET_BYTES

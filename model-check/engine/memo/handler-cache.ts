@@ -38,6 +38,7 @@ export class HandlerCache implements HandlerMemo {
     const result = immutableCopy(returned)
     if (result === undefined) return
     if (this.#size >= Math.min(MEMOISED_HANDLERS, MEMOISED_SHARE * this.#memory.limit / ENTRY_BYTES)) this.#clear()
+    // The memo only saves time, so it must never be the cause of a memory limit.
     if (!this.#memory.fits(ENTRY_BYTES)) return
     this.#memory.take(ENTRY_BYTES)
     this.#size++
@@ -53,8 +54,8 @@ export class HandlerCache implements HandlerMemo {
 }
 
 /**
- * A copy, since a handler may reuse the objects that it has returned. There is none of a class instance, which cannot be
- * frozen, nor of a value that is not data: the copy would hide that error.
+ * Copies a handler's result, since the handler may later reuse the objects in it. Returns undefined if the result must
+ * not be memoised: a class instance cannot be frozen, and copying a value that is not data would hide that error.
  */
 const immutableCopy = (result: object): object | undefined => {
   try {

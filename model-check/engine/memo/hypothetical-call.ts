@@ -1,6 +1,6 @@
 /**
- * Hypothetical calls: a reduction asks what a user's function would do, outside any step. The reduction may then skip the
- * step, so the call needs the safeguards that the step would have had.
+ * Hypothetical calls: a reduction calls a user's function outside any step, to learn what a step would do. The
+ * reduction may then skip that step, so the call needs the same checks for purity, mutation and order dependence.
  *
  * @module
  */
@@ -31,7 +31,7 @@ export class HypotheticalCall {
   /**
    * Calls a function.
    *
-   * @throws a ModelError; InputMutated in place of any other if it has changed an interned class instance.
+   * @throws a ModelError. If the function has mutated an interned class instance, the error is always InputMutated.
    */
   run<A>(of: OfValues<A>): A {
     try {
@@ -82,7 +82,10 @@ export class HypotheticalCall {
     })
   }
 
-  /** Each slot can encode only the classes of its own Schema. A real step reports a value that none can encode. */
+  /**
+   * Encodes a result for comparison. Each slot's encoder knows only the classes of its own Schema, so all are tried. If
+   * none succeeds, the result is undefined here, and a real step reports the error.
+   */
   #keyOf(outcome: unknown): string | undefined {
     for (const slot of this.#slots) {
       try {

@@ -6,7 +6,7 @@
  * undeclared keys. The proxy hides this prototype; otherwise, code that compares prototypes would silently find the
  * view unequal to every plain object.
  *
- * A nested part of a copy keeps its identity while its state is current. Every other view is a new object on each
+ * A nested part of a copy keeps its identity until another state is loaded. All other views are new objects on each
  * access.
  *
  * @module
@@ -59,7 +59,10 @@ const copier = (getters: Getters, path: Path): () => View => {
  */
 export const numberedView = (getters: Getters, path: Path, untrackedState: () => number): View => {
   const copy = copier(getters, path)
-  /** Set once the reads in one state exceed half the number of keys. Copying a key costs less than a proxied read. */
+  /**
+   * Set once the function has read more than half as many times in one state as there are keys. From then on, copying
+   * all keys is cheaper than proxied reads.
+   */
   let shouldCopy = false
   let [counted, reads] = [-1, 0]
   const counting = (get: () => unknown) => () => {
@@ -73,6 +76,7 @@ export const numberedView = (getters: Getters, path: Path, untrackedState: () =>
   let [copied, copyView] = [-1, proxied]
   return (onAccess) => {
     const state = shouldCopy ? untrackedState() : -1
+    // While reads are tracked, each one must go through its getter.
     if (state < 0) return proxied(onAccess)
     if (state !== copied) copyView = copy()
     copied = state

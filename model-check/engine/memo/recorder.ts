@@ -3,14 +3,15 @@
  *
  * The function is pure, so the sequence of its reads and their values determines its result; a decision tree learns
  * that sequence. A view has the shape of the state, and each getter reads one field. A membership test on a set or bag
- * reads the element's field. A search reads the fields of all known matching elements, and leaves a *mark*, which
- * records that matching elements discovered later were not examined.
+ * reads the element's field. A search reads the fields of all known matching elements, and then logs a *mark*. The mark
+ * tells the decision tree where to insert the reads of matching elements that are discovered later.
  *
  * @module
  */
 import { UnencodableValue } from "../../../src/model/errors.ts"
 import { VIEW } from "../../../src/model/values/collection-view.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { isUnchanged, snapshot } from "../state/snapshot.ts"
 import type { ArgumentTracker } from "./argument-tracking.ts"
@@ -76,8 +77,8 @@ const holdsObject = (record: object): boolean => {
 const PATTERNS: ReadonlySet<unknown> = new Set([Object.prototype, Array.prototype, null])
 
 /**
- * A test of whether an element agrees with a pattern in every field that the pattern names. A pattern without fields (a
- * string, a date, an instance of a class) must be equal.
+ * Returns a test of whether an element agrees with a pattern in every field that the pattern names. For a pattern
+ * without fields (a string, a date, a class instance), the test is equality.
  */
 export const matcher = (
   pattern: unknown,
@@ -114,7 +115,10 @@ export interface StateOverride {
   readonly search: (side: Side, search: number) => void
 }
 
-/** Observes every access to a view. Unlike the log, it sees repeated reads, and none that the engine replays. */
+/**
+ * Observes every access to a view. Unlike the log, it includes repeated reads, and excludes the reads that the engine
+ * replays.
+ */
 export interface Watcher {
   read(field: number): void
   search(search: number): void
@@ -128,17 +132,26 @@ export class Recorder {
    * search + side)` for a mark (with value 0).
    */
   readonly log: Array<number> = []
-  /** The objects that the last run has written and then received back, in a sequence. The log does not have them. */
+  /**
+   * The objects that one update of a sequence has written and a later update has read back, in the last run. These
+   * reads are not in the log.
+   */
   readonly intermediates: Array<{ readonly key: string; readonly field: number; readonly value: object }> = []
   /** The searches that marks refer to. */
   readonly searches: Array<Search> = []
   /** Writes overlaid on side 0 in recorded runs, to show the state after a step. Reads of them are not recorded. */
   written: PendingWrites = NOTHING_WRITTEN
-  /** If set, replaces the loaded states. */
+  /** If set, supplies the field values in place of the loaded states. Every read must then go through it. */
   shown: StateOverride | undefined
-  /** Called before a recorded run first reads a field. It may load other states that agree with the earlier reads. */
+  /**
+   * Called before a recorded run first reads a field. The callback may load another state, provided that it agrees with
+   * all earlier reads.
+   */
   beforeRead: ((field: number) => void) | undefined
-  /** During a trial: the values and elements to show in place of the interned ones, by `Input`. */
+  /**
+   * During a trial of the order audit: the reordered values and elements to show in place of the interned ones, by
+   * `Input`.
+   */
   substitutes: ReadonlyMap<number | string, unknown> | undefined
   /** The comparison error thrown in this run, stored because the function may have caught it. */
   compared: ComparedWhole | undefined
@@ -146,14 +159,17 @@ export class Recorder {
   given: ArgumentTracker | undefined
   readonly #layout: Layout
   readonly #views: readonly [before: () => object, after: () => object]
+  /** Per side: a copy of the loaded state. */
   readonly #vectors: [Int32Array<ArrayBuffer>, Int32Array<ArrayBuffer>]
-  /** Per side: the run in which a field was last read, so that it is recorded once. */
+  /** Per side and field: the last run that has logged it. A run logs each field at most once. */
   readonly #read: readonly [Array<number>, Array<number>] = [[], []]
+  /** Per side and search: the last run that has logged its mark. A run logs each mark at most once. */
   readonly #marked: readonly [Array<number>, Array<number>] = [[], []]
   /** Per side and search: the last result, cached for unrecorded runs. */
   readonly #known: readonly [Array<Members | undefined>, Array<Members | undefined>] = [[], []]
-  /** Per side: how many states have been loaded. */
+  /** Per side: a sequence number that changes whenever a different state is loaded. It validates `#known`. */
   readonly #states: [number, number] = [0, 0]
+  /** The number of the current run. Incrementing it resets `#read` and `#marked` in constant time. */
   #run = 0
   #isRecorded = true
   /** While a run is observed: its reads through {@link shown}, which bypass the log. */
@@ -195,7 +211,7 @@ export class Recorder {
     }
     const vector = this.#vectors[side]
     // Bits are never reassigned to another field, and unused bits are 0. So equal words mean equal states, even after
-    // fields have moved.
+    // fields have moved, and reloading the same state can keep the cached searches.
     let index = 0
     while (index < vector.length && vector[index] === words[base + index]) index++
     if (index === vector.length) return
@@ -209,6 +225,7 @@ export class Recorder {
     this.compared = undefined
     this.given?.begin()
     this.#isRecorded = isRecorded
+    // Setting an array's length is slow in V8, even if it is 0 already.
     if (this.log.length > 0) this.log.length = 0
     if (this.intermediates.length > 0) this.intermediates.length = 0
   }
@@ -216,6 +233,7 @@ export class Recorder {
   /** The arguments to pass to a function: its own, or their substitutes during a trial. */
   argumentsOf<A extends object>(args: A): A {
     if (this.substitutes === undefined || !holdsObject(args)) return args
+    // An argument that ranges over a set must be the same reordered object as that element of the state.
     const elements = new Map<unknown, unknown>()
     for (const [read, substitute] of this.substitutes) {
       const element = typeof read === "number" && read % 2 === 0 ? this.#layout.elementOf(read >> 1) : undefined
@@ -251,6 +269,7 @@ export class Recorder {
       )
       this.#isRecorded = wasRecorded
       this.#shownReads = undefined
+      // The caller of an unrecorded run expects an empty log.
       if (!wasRecorded) this.log.length = from
       return {
         fields: new Set(reads.filter((read) => read >= 0)).size,
@@ -267,6 +286,7 @@ export class Recorder {
   /** The value of a field on side 0 after the given writes. It counts as a read unless the field is overwritten. */
   readAfter(field: number, written: PendingWrites): number {
     const number = written.get(field)
+    // An increment is negative. Its result depends on the old count, so it still reads the field.
     if (number !== undefined && number >= 0) return number
     return this.#readBefore(0, field) - (number ?? 0)
   }
@@ -282,6 +302,7 @@ export class Recorder {
       return this.shown.read(side, field)
     }
     if (this.#isRecorded && this.#read[side][field] !== this.#run) {
+      // The callback may load another state, so the value is read only afterwards.
       this.beforeRead?.(field)
       this.#read[side][field] = this.#run
       this.log.push(2 * field + side, this.loaded(side, field))
@@ -335,7 +356,9 @@ export class Recorder {
     return this.#layout.value(field, this.readAfter(field, written)) as number
   }
 
-  /** Translates a search to another slot by mapping its pattern, and returns the new search's number. */
+  /**
+   * Returns the number of a search like the given one, but in another slot and with its pattern mapped by `pattern`.
+   */
   searchLike(search: number, slot: number, pattern: (of: unknown) => unknown): number {
     const like = this.searches[search]
     return like.pattern === everything ? this.#searchAll(slot) : this.#search(slot, pattern(like.pattern))
@@ -352,8 +375,10 @@ export class Recorder {
     const name = `${slot} ${pattern === everything ? "all" : encode([pattern])}`
     const known = this.#searchNumbers.get(name)
     if (known !== undefined) return known
+    assertInvariant(this.#layout.valueField[slot] < 0, "only sets and bags are searched")
     const { name: variable, patternObjection } = this.#layout.slots[slot]
     const problem = patternObjection?.(pattern)
+    // A pattern that can never match is probably a typo, which would make a property hold vacuously.
     if (problem !== undefined) throw new OutsideDomain({ name: variable, expected: () => problem }, pattern)
     const matches = pattern === everything ? () => true : matcher(pattern, encode)
     const fields = this.#layout.elementFields[slot]
@@ -366,8 +391,12 @@ export class Recorder {
     return number
   }
 
-  /** The members that match, as fields, in the order of discovery. All that match are read. */
+  /**
+   * Runs a search: reads every known element that matches, and returns the fields of those that are present, in order
+   * of discovery.
+   */
   #found(side: Side, number: number, read?: (field: number) => number): Members {
+    // A recorded run must log its reads, and a custom reader shows pending writes. Neither can use a cached result.
     const isCached = read === undefined && !this.#isRecorded
     const state = this.#states[side]
     const known = isCached ? this.#known[side][number] : undefined
@@ -388,6 +417,7 @@ export class Recorder {
   /** Records that a search has examined all known matching elements. */
   mark(side: Side, number: number): void {
     this.#shownReads?.add(-1 - (2 * number + side))
+    // An override tracks its own searches.
     if (!this.#isRecorded || this.shown !== undefined || this.#marked[side][number] === this.#run) return
     this.#marked[side][number] = this.#run
     this.log.push(-1 - (2 * number + side), 0)
@@ -401,6 +431,7 @@ export class Recorder {
       const field = read >> 1
       const slot = this.#layout.slotOf[field]
       const { kind, name } = this.#layout.slots[slot]
+      // An element's field holds only a count; the element itself belongs to the field.
       const value = kind === "value" ?
         this.#layout.value(field, this.log[at + 1]) :
         this.#layout.elementOf(field)
@@ -501,7 +532,8 @@ export class Recorder {
       const field = checkedLookup(() => layout.knownElement(slot, element))
       if (field !== undefined) return readElement(field)
       if (this.substitutes === undefined) return readElement(checkedLookup(() => layout.element(slot, element)))
-      // A trial must intern nothing. The mark of a search notices if the element appears later.
+      // The element is unknown, and a trial must not intern it. Searching for it instead leaves a mark, at which the
+      // tree inserts a read if the element is discovered later.
       found(element)
       return 0
     }
@@ -513,6 +545,7 @@ export class Recorder {
         const number = search(pattern)
         this.shown?.search(side, number)
         const { fields } = this.searches[number]
+        // One present element decides the result, whatever is discovered later. Only a failed search needs a mark.
         if (fields.some((field) => read(field) > 0)) return true
         this.mark(side, number)
         return false
@@ -522,7 +555,7 @@ export class Recorder {
       },
       [Symbol.iterator]: () => values(all())[Symbol.iterator](),
       count,
-      // Otherwise, `JSON.stringify` would give only its size.
+      // Without this, `JSON.stringify` would show only the collection's size.
       toJSON: () => values(all()),
       [INSPECT](this: Iterable<unknown>) {
         return kind === "set" ? new Set(this) : [...this]

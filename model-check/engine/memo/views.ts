@@ -21,7 +21,8 @@ export type Path = ReadonlyArray<string | number>
 export type View<A extends object = object> = (onAccess?: () => void) => A
 
 /**
- * Uses a single proxy, even with `onAccess`: `console.log` bypasses only one, and its probes would make a second throw.
+ * Creates views with this target and handler. `onAccess` wraps the handler, not the view: `console.log` bypasses only
+ * the outermost proxy, and an inner one would throw on the keys that it probes.
  */
 export const viewOf = <A extends object>(target: A, handler: ProxyHandler<A>): View<A> => (onAccess) =>
   new Proxy(
@@ -73,7 +74,10 @@ export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Pa
     for (const [key, get] of getters) Object.defineProperty(record, key, { enumerable: true, get })
     return viewOf(record, handler)
   }
-  /** A proxy cannot hide the prototype of a frozen target, so the target is frozen on demand, and then replaced. */
+  /**
+   * A proxy cannot hide the prototype of a frozen target. So the target is frozen only when a function asks for that,
+   * and later views get a new target.
+   */
   const frozen = (record: object): object => {
     view = create()
     return Object.freeze(Object.setPrototypeOf(record, Object.prototype) as object)
@@ -90,9 +94,10 @@ export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Pa
 }
 
 /**
- * The traps that make an extensible target with a prototype of its own appear as a frozen plain object.
+ * The traps that make a target appear to be a frozen plain object, although it is extensible and has a custom
+ * prototype.
  *
- * @param frozen - turns the target into one.
+ * @param frozen - really freezes the target, for the operations that a proxy cannot fake.
  */
 export const freezingTraps = (frozen: (target: object) => object): ProxyHandler<object> => ({
   getPrototypeOf: () => Object.prototype,
@@ -113,7 +118,7 @@ export const collectionView = (methods: object, path: Path, compared: () => neve
   const handler: ProxyHandler<object> = {
     getPrototypeOf: compared,
     get: (_, key) => {
-      // Nearly every access is one of these, which need no test.
+      // A fast path: nearly every access is to one of these keys, which are always declared.
       if (key === "has") return own["has"]
       if (key === "size") return own["size"]
       return TYPE_KEYS.has(key) ? compared() : declared(methods, path, key)

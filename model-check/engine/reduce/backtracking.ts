@@ -6,9 +6,10 @@
 
 /** Traverses the tree of choices depth-first, one run per leaf, or samples runs at random. */
 export class Backtracking {
+  /** Per depth: the option that the current run takes, and the number of options there. */
   readonly #path: Array<number> = []
   readonly #widths: Array<number> = []
-  /** The number of choices in the path, and of those that the current run has made. */
+  /** The number of choices in `#path`, and the number that the current run has made so far. */
   #length = 0
   #depth = 0
   #shared = -1
@@ -38,7 +39,10 @@ export class Backtracking {
     return this.#shared
   }
 
-  /** Skips shared choices, up to a depth. The caller repeats their effects. */
+  /**
+   * Advances to a depth within the choices that this run shares with the previous one. The caller must replay their
+   * effects.
+   */
   skipTo(depth: number): void {
     this.#depth = depth
   }
@@ -55,6 +59,7 @@ export class Backtracking {
       return (this.#seed >>> 8) % count
     }
     const at = this.#depth++
+    // Beyond the replayed prefix, a run takes the first option of each choice.
     if (at === this.#length) this.#path[this.#length++] = 0
     this.#widths[at] = count
     return this.#path[at]
@@ -65,6 +70,7 @@ export class Backtracking {
     if (this.#samplesLeft > 0) return --this.#samplesLeft > 0
     const depth = this.#depth
     this.#depth = 0
+    // Take the next option of the deepest choice that has one, and drop the choices below it.
     for (this.#length = depth; this.#length > 0; this.#length--) {
       const at = this.#shared = this.#length - 1
       if (++this.#path[at] < this.#widths[at]) return true

@@ -13,7 +13,7 @@ import { Images } from "./images.ts"
 /** The size of a {@link Part} beyond its text, in bytes. */
 const PART = 200
 
-/** A name or an argument, with its encoding and those of its images. Many calls share it. */
+/** The name or one argument of a call, with its encoding and the encodings of its images. Many calls share one part. */
 interface Part {
   readonly value: unknown
   readonly listKey: string
@@ -56,7 +56,10 @@ export class CallKeys {
     return key
   }
 
-  /** The part of a name that is permuted: all of an action's, but not a property's, which must be symmetric on its own. */
+  /**
+   * The part of a call's name that permutations act on. An action's whole name is permuted. A property's name is not,
+   * because each property must be symmetric on its own.
+   */
   #name({ callee: { kind, name }, part = "" }: MemoizedCall): Part {
     return this.#part(kind === "action" ? name : part, "")
   }

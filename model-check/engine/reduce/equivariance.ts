@@ -19,12 +19,13 @@
  *   s`. Then (1) holds for both or for neither, provided that `τ f(a)(s) = f(a)(s)`. The read set grows during the
  *   check, which is repeated until it reaches a fixed point.
  * - *Memoisation by read set.* Everything read from `s` under any `π` is added to the log from which the decision tree
- *   learns, so the tree answers only for states in which (1) was proved. A run that itself reads all of that is proved
- *   in every state, and ends any later proof that reaches it.
+ *   learns, so the tree has results only for states in which (1) was proved. If one run reads that whole set by itself,
+ *   its result is proved in every state that leads to the same run. A later proof that reaches this run can stop there.
  * - *Memoisation of runs.* A function is called once per distinct run (`run-memo.ts`). So the proof makes about as many
  *   calls as a search without the reduction, and no proof for opaque functions can make fewer.
  *
- * An action of the library may be equivariant by construction, given a premise: then only its premise is proved.
+ * A library action may be equivariant by construction, provided that a *premise* is symmetric. Then only the premise is
+ * proved.
  *
  * A `reachable` predicate need not be symmetric. If it is true in `s`, there is nothing to prove; if it is true only in
  * some `π s`, that state is the witness.
@@ -34,6 +35,7 @@
 import type { Actions } from "../../../src/model/actions/action.ts"
 import { isModelError, NotSymmetric, OrderDependent } from "../../../src/model/errors.ts"
 import { premiseOf } from "../../../src/model/reduction/equivariant.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import type { CallCache, MemoizedCall, Parameterised, Prover } from "../memo/call-cache.ts"
 import type { Side } from "../memo/recorder.ts"
 import { OutsideDomain } from "../state/layout.ts"
@@ -63,10 +65,10 @@ export class TooManyPermutations extends NotSymmetric {
 /** A memoised call, with its proof data. */
 interface Subject {
   readonly call: MemoizedCall
-  /** Its node in the memo. */
+  /** The root of its runs in the memo. */
   readonly root: number
   readonly images: Images<Subject>
-  /** The call to prove in its place, if it is equivariant by construction. */
+  /** If the call is equivariant by construction: the premise to prove in its place. */
   readonly premise: Subject | undefined
 }
 
@@ -92,7 +94,10 @@ export class Equivariance implements Prover {
   #result = 0
   /** The transpositions that are known to fix the result. */
   readonly #fixing = new Set<number>()
-  /** The size of the read set, and the ends of the runs since it last grew: negated, unless the run read all of it. */
+  /**
+   * The size of the read set, and the memo nodes at which runs have ended since it last grew. A node is negated if its
+   * run read only part of the read set.
+   */
   #size = 0
   readonly #leaves: Array<number> = []
 
@@ -107,7 +112,8 @@ export class Equivariance implements Prover {
     this.#run = new PermutedRun(calls, this.#facts, this.#reads, this.#memo)
     this.#permutation = new LazyPermutation(names)
     this.#swap = new Int32Array(names.names.length)
-    // Permuting names reorders keys, so the model may be unambiguous without the reduction.
+    // Permuting names reorders keys. So an order dependence found here may not exist without the reduction, and is
+    // reported as an asymmetry.
     layout.orders.errorOf = (dependence) => {
       const { asked: callee, reason } = new OrderDependent(dependence)
       return new NotSymmetric({ asked: callee, names: [], reason: `it ${reason}`, trace: { steps: [] } })
@@ -123,17 +129,22 @@ export class Equivariance implements Prover {
   }
 
   evaluate(call: MemoizedCall): number {
+    assertInvariant(this.#calls.recorder.shown === undefined, "proofs of equivariance are not nested")
     const subject = this.#subjectOf(call)
     this.#reads.clear()
     let result = this.#proved(subject.premise ?? subject)
+    // Only the premise was proved, so the action itself has yet to run. Its reads join those of the premise.
     if (subject.premise !== undefined) result = this.#run.evaluate(call, UNRECORDED)
+    // A direct call has no tree, so only the order audit needs its log.
     if (!call.direct || this.#calls.layout.orders.isWatching) this.#reads.log()
     return result
   }
 
+  /** Evaluates a call on the loaded states, and proves equation (1) for its result. */
   #proved(subject: Subject): number {
     const { call, root } = subject
     const result = this.#run.evaluate(call, root)
+    // An example needs no proof: the state is a witness whether or not the predicate is symmetric.
     if (result === call.example || this.#memo.kind(this.#run.node) === PROVED) return result
     this.#call = call
     this.#result = result
@@ -145,11 +156,16 @@ export class Equivariance implements Prover {
     } catch (cause) {
       throw this.#asAsymmetry(cause)
     }
+    // A run that has read the whole read set by itself determines this proof, so any state that repeats it is proved
+    // too.
     for (const leaf of this.#leaves) if (leaf > 0) this.#memo.mark(leaf, PROVED)
     return result
   }
 
-  /** Checks every permutation that could change the result. Starts over whenever further reads split a class. */
+  /**
+   * Checks every permutation that could change the result. It starts over whenever new reads split a class of
+   * interchangeable names.
+   */
   #checkAll(subject: Subject): void {
     const permutation = this.#permutation
     let classifiedAt = 0
@@ -164,10 +180,12 @@ export class Equivariance implements Prover {
       // Equation (1) holds in a whole orbit if it holds in one of its states.
       if (this.#memo.kind(this.#run.node) === PROVED) return
       const { classes: known, isWide } = permutation
+      // Classes are first computed when a choice has many options, and again whenever the read set has grown.
       if (known === undefined ? isWide : this.#size > classifiedAt) {
         const classes = this.#classify(subject)
         this.#noteGrowth()
         classifiedAt = this.#size
+        // The permutations tried so far were pruned by the old classes.
         if (classes.some((first, name) => first !== known?.[name])) {
           permutation.start(classes)
           continue
@@ -175,12 +193,13 @@ export class Equivariance implements Prover {
       }
       if (!permutation.next()) break
     }
+    // Permutations within a class were skipped, which is sound only if they fix the result too.
     permutation.classes?.forEach((first, name) => {
       if (first !== name) this.#assertFixed(first, name)
     })
   }
 
-  /** Remembers the end of the last run. */
+  /** Remembers the memo node at which the last run ended. */
   #noteLeaf(): void {
     this.#noteGrowth()
     const { items, node } = this.#run
@@ -188,8 +207,8 @@ export class Equivariance implements Prover {
   }
 
   /**
-   * If the read set has grown, bars the earlier runs from ever ending a proof. The decision tree learns the longer log,
-   * and would reject a later one that stops short of it.
+   * If the read set has grown, marks the earlier runs as `DEPENDENT`, so that they never end a later proof early. The
+   * decision tree learns the longer log, and would treat a shorter log with the same prefix as impurity.
    */
   #noteGrowth(): void {
     if (this.#reads.items.length === this.#size) return
@@ -206,6 +225,7 @@ export class Equivariance implements Prover {
     const result = this.#run.evaluate(other, root, permutation)
     // The result must not depend on how the permutation is completed.
     permutation.complete(this.#assertFixed)
+    // The predicate is false in this state, but true in its image, which is reachable by symmetry.
     if (result === subject.call.example) throw new PermutedWitness([...permutation.images], other.callee.parameters)
     if (!this.#mapsTo(other, result, permutation.images)) {
       throw this.#asymmetry(`after permuting them, its result is different: ${other.show(result)}`)
@@ -216,6 +236,7 @@ export class Equivariance implements Prover {
   readonly #assertFixed = (one: number, other: number): void => {
     const call = this.#call as MemoizedCall
     const pair = this.names.names.length * one + other
+    // Without a decoder, the result is a plain number such as a truth value, which contains no names.
     if (call.decoder === undefined || this.#fixing.has(pair)) return
     if (!this.#mapsTo(call, this.#result, this.#transposition(one, other))) {
       throw this.#asymmetry("it singles out one of them", [one, other])
@@ -223,13 +244,15 @@ export class Equivariance implements Prover {
     this.#fixing.add(pair)
   }
 
-  /** The image of a call. An instance over a set's members exists only once its element has a field. */
+  /** The image of a call under a permutation. */
   #imageOf(subject: Subject, permutation: Permutation): Subject {
     const { images, call } = subject
     const known = images.names.length === 0 ? subject : images.get(permutation)
     if (known !== undefined) return known
     const { layout } = this.#facts
     const key = this.#keys.of(call, permutation)
+    // An instance over a set's members exists only once its element has a field. Permuting the element's field creates
+    // both.
     if (!this.#byKey.has(key)) {
       const given = new Set(Object.values(call.callee.parameters))
       for (const field of layout.elementFields.flat()) {
@@ -254,7 +277,10 @@ export class Equivariance implements Prover {
     return { call, root: this.#memo.add(), images: new Images(names), premise }
   }
 
-  /** The premise under which an action is equivariant by construction, provided that its instances are closed. */
+  /**
+   * If an action is equivariant by construction, returns its premise. This applies only if every permutation of its
+   * arguments is an instance too.
+   */
   #premiseOf(call: MemoizedCall): Subject | undefined {
     const { kind, name } = call.callee
     const holds = kind === "action" ? premiseOf(this.#actions[name]?.run) : undefined
@@ -281,17 +307,20 @@ export class Equivariance implements Prover {
     return swap
   }
 
-  /** Partitions the names into classes whose transpositions fix all reads. Names in the call are singletons. */
-  #classify({ images: { names: memoizedCalls } }: Subject): Int32Array {
+  /**
+   * Partitions the names into classes, such that swapping two names of a class fixes everything that was read. Each
+   * name that occurs in the call is a class of its own.
+   */
+  #classify({ images: { names: inCall } }: Subject): Int32Array {
     const { items } = this.#reads
     const classes = new Int32Array(this.names.names.length)
+    // Testing for an automorphism can add reads, which may separate names that were already merged.
     for (let before = -1; before < items.length;) {
       before = items.length
       this.names.group.forEach((group, name) => {
         const isPartner = (first: number) =>
-          first < name && classes[first] === first && !memoizedCalls.includes(first) &&
-          this.#isAutomorphism(first, name)
-        classes[name] = memoizedCalls.includes(name) ? name : group.find(isPartner) ?? name
+          first < name && classes[first] === first && !inCall.includes(first) && this.#isAutomorphism(first, name)
+        classes[name] = inCall.includes(name) ? name : group.find(isPartner) ?? name
       })
     }
     return classes
@@ -314,20 +343,23 @@ export class Equivariance implements Prover {
         continue
       }
       if (!reads.members(side, searchOf(read)).every((field) => isFixed(side, field))) return false
+      // The swapped search may find other members, so the result depends on it too.
       if (isMoved(this.#run.namesIn(searchOf(read)))) reads.members(side, this.#run.searchUnder(searchOf(read), swap))
     }
     return true
   }
 
   /** Whether a permutation maps the result being proved to the result of another call. */
-  #mapsTo(other: MemoizedCall, otherAnswer: number, permutation: Permutation): boolean {
+  #mapsTo(other: MemoizedCall, otherResult: number, permutation: Permutation): boolean {
     const { decoder } = this.#call as MemoizedCall
     const result = this.#result
-    if (decoder === undefined || other.decoder === undefined) return result === otherAnswer
-    if (decoder.kind(result) !== other.decoder.kind(otherAnswer)) return false
+    if (decoder === undefined || other.decoder === undefined) return result === otherResult
+    if (decoder.kind(result) !== other.decoder.kind(otherResult)) return false
     const written = decoder.writes(result)
-    const after = other.decoder.writes(otherAnswer)
+    const after = other.decoder.writes(otherResult)
+    // A refinement mapping writes to the layout of the abstract model.
     const facts = decoder.layout === this.#facts.layout ? this.#facts : FactPermutation.of(decoder.layout, this.names)
+    // An unsorted list among the other result's values must be noted before any list is permuted as a set.
     for (let at = 0; at < after.length; at += 2) {
       facts.noteOrder(after[at], Math.max(0, after[at + 1]))
     }
@@ -335,6 +367,7 @@ export class Equivariance implements Prover {
     for (let at = 0; at < written.length; at += 2) {
       const field = facts.field(written[at], permutation)
       const number = facts.number(written[at], written[at + 1], permutation)
+      // Permuting changes the order of the fields, so the image is searched for.
       let place = 0
       while (place < after.length && after[place] !== field) place += 2
       if (after[place + 1] !== number) return false
@@ -358,7 +391,10 @@ export class Equivariance implements Prover {
     }
   }
 
-  /** A function that throws or leaves its domain only in a permuted state is not symmetric. */
+  /**
+   * Converts an error from a permuted run. The function succeeded in the original state, so failing in its image is an
+   * asymmetry.
+   */
   #asAsymmetry(cause: unknown): unknown {
     if (cause instanceof NotSymmetric) return cause
     const isAsymmetry = cause instanceof OutsideDomain || cause instanceof OrderMatters || isModelError(cause)

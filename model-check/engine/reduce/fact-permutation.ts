@@ -33,12 +33,12 @@ export class FactPermutation {
   /** Per slot: its path as strings, and its images. */
   readonly #paths: ReadonlyArray<ReadonlyArray<string>>
   readonly #slotImages: Array<Images<number> | undefined> = []
-  /** Per field: its images, by the names in its path and, in a set or bag, its element. */
+  /** Per field: its images. They depend on the names in its path and, for a set or bag, in its element. */
   readonly #fields: Array<Images<number> | undefined> = []
   /** Per value field and number: the images of that value. */
   readonly #values: Array<Array<ValueImages | undefined>> = []
 
-  /** The instance that all users of a layout share, with its memoised images. */
+  /** Returns the instance for a layout. All callers share it, and so share its memoised images. */
   static of(layout: Layout, names: SymmetricNames): FactPermutation {
     if (shared.get(layout)?.names !== names) shared.set(layout, new FactPermutation(layout, names))
     return shared.get(layout) as FactPermutation
@@ -74,7 +74,7 @@ export class FactPermutation {
     return this.#isValue(field) ? this.#valueEntry(field, number).inValue : NONE
   }
 
-  /** All names that a fact is about. A bipartition lists one side only, but is about the names on both. */
+  /** All names that a fact depends on. A bipartition lists only one side, but depends on the names on both. */
   namesInFact(field: number, number: number): ReadonlyArray<number> {
     const [inField, inValue] = [this.namesInField(field), this.namesInValue(field, number)]
     if (inValue.length > 0 && this.#listKey(this.layout.slotOf[field]) === BIPARTITION) {
@@ -96,7 +96,7 @@ export class FactPermutation {
     return images.set(permutation, found, layout.memory)
   }
 
-  /** The number that the image of a fact has in the image of its field. */
+  /** The number that the permuted fact has: the number of the permuted value, or the unchanged count of an element. */
   number(field: number, number: number, permutation: Permutation): number {
     if (!this.#isValue(field)) return this.#copies(this.field(field, permutation), number)
     const images = this.#valueEntry(field, number)
@@ -112,12 +112,12 @@ export class FactPermutation {
   key(field: number, number: number, permutation: Permutation): Key {
     const { layout } = this
     const isValue = this.#isValue(field)
-    // The proof of equivariance has usually interned the image, and so hashed it.
+    // Reuse the stored key if the image is interned. The proof of equivariance has usually interned it already.
     const other = this.#fieldEntry(field).names.length === 0 ? field : this.#fieldEntry(field).get(permutation)
     const image = isValue ? this.#valueEntry(field, number).get(permutation) : number
     if (other !== undefined && image !== undefined && image < layout.room(other)) {
       const at = layout.keyBase[other] + image
-      // A count in a bag that has not occurred has no key yet.
+      // A bag count that has never occurred has no key yet.
       if (layout.keyLo[at] !== 0) return [layout.keyLo[at], layout.keyHi[at]]
     }
     const value = isValue ? layout.value(field, number) : layout.elementOf(field)
@@ -148,7 +148,10 @@ export class FactPermutation {
     else this.#fieldEntry(field)
   }
 
-  /** Makes room for a multiplicity in a bag. Increments, which are negative, pass through. */
+  /**
+   * Ensures that a bag element's field can hold a count, and returns the count. Negative numbers are increments, and
+   * need no room.
+   */
   #copies(field: number, number: number): number {
     const isBag = this.layout.slots[this.layout.slotOf[field]]?.kind === "bag"
     return isBag && number > 0 ? this.layout.count(field, number) : number

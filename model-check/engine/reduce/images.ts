@@ -36,6 +36,7 @@ export class Images<A> {
     const { names } = this
     let code = 0
     for (let at = 0; at < names.length; at++) {
+      // The digit is shifted by 1, so that `UNASSIGNED` is 0.
       code = code * (permutation.length + 1) + permutation[names[at]] + 1
     }
     return code <= Number.MAX_SAFE_INTEGER ? code : names.map((name) => permutation[name]).join()

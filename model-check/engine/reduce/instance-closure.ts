@@ -75,6 +75,7 @@ export class InstanceClosure {
       if (isOverSet) this.#checkIndependent(name)
       if (Object.keys(independent).length === Object.keys(parameters).length) continue
       bind(this.#layout, `${this.#kind} ${name}`, independent, (args) => {
+        // Instances that range over no set all exist from the start, so the proof of equivariance covers them.
         if (!isOverSet && !hasEach(this.#dependent({ name, args }))) return
         this.#checkIndependent(name)
         this.#checkOrbit({ name, args })

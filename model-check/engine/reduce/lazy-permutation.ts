@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { assertInvariant } from "../assert-invariant.ts"
 import { type Permutation, type SymmetricNames, UNASSIGNED } from "../state/symmetric-names.ts"
 import { FEW_NAMES } from "../thresholds.ts"
 import { Backtracking } from "./backtracking.ts"
@@ -14,8 +15,8 @@ export class LazyPermutation {
   readonly images: Permutation
   readonly preimages: Permutation
   /**
-   * Per name, the first name of its class. Of the permutations that differ only within classes, one is enumerated.
-   * Absent until it is worth computing.
+   * Per name, the first name of its class. Only one of the permutations that differ just within classes is enumerated.
+   * Absent until the classes are worth computing.
    */
   classes: Int32Array | undefined
   /** Whether a choice had enough options to make classes worth computing. */
@@ -35,8 +36,15 @@ export class LazyPermutation {
     this.#chosen = new Int32Array(2 * group.length)
   }
 
-  /** Starts an enumeration with the empty permutation. The classes must not change during it: they decide the options. */
+  /**
+   * Starts an enumeration with the empty permutation. The classes determine the options of each choice, so they must
+   * not change until the next start.
+   */
   start(classes?: Int32Array): void {
+    assertInvariant(
+      classes === undefined || classes.every((first, name) => this.#group[first] === this.#group[name]),
+      "a class lies within one group of names",
+    )
     this.classes = classes
     this.isWide = false
     this.#backtracking.start()
@@ -59,7 +67,7 @@ export class LazyPermutation {
     return this.#backtracking.shared
   }
 
-  /** Repeats the shared choices up to a depth. */
+  /** Replays the choices that this run shares with the previous one, up to a depth. */
   replayTo(depth: number): void {
     for (let at = this.depth; at < depth; at++) this.#assign(this.#chosen[2 * at], this.#chosen[2 * at + 1])
     this.#backtracking.skipTo(depth)
@@ -76,6 +84,7 @@ export class LazyPermutation {
       const group = this.#group[name]
       for (let other = group[0], end = other + group.length; other < end; other++) {
         if (images[other] !== UNASSIGNED) continue
+        // Offer this name only if no earlier option is in its class.
         let at = classes === undefined ? count : 0
         while (at < count && classes?.[options[at]] !== classes?.[other]) at++
         if (at === count) options[count++] = other
@@ -93,7 +102,10 @@ export class LazyPermutation {
     }
   }
 
-  /** Chooses the images of the names in a value that was read. The names of one class get increasing images only. */
+  /**
+   * Chooses the images of the names in a value that was read. Names of one class are interchangeable, so they are given
+   * increasing images only.
+   */
   chooseImagesOfRead(names: ReadonlyArray<number>): void {
     const { classes, images } = this
     let count = 0
@@ -105,7 +117,8 @@ export class LazyPermutation {
       const first = classes[names[at]]
       let left = 0
       for (let later = at; later < names.length; later++) if (this.#isOpen(names[later], first)) left++
-      // A class is assigned as a whole, so that no other class takes the images that it has left for itself.
+      // Assign all names of a class together. Otherwise another class could take the higher images that this one has
+      // reserved.
       for (let later = at, last = UNASSIGNED; left > 0; later++) {
         if (this.#isOpen(names[later], first)) last = this.#chooseImage(names[later], last, --left)
       }
@@ -127,11 +140,12 @@ export class LazyPermutation {
     }
   }
 
+  /** Whether a name is in the class of `first`, and has no image yet. */
   #isOpen(name: number, first: number | undefined): boolean {
     return this.images[name] === UNASSIGNED && this.classes?.[name] === first
   }
 
-  /** Chooses a free image above `last`, such that at least `left` free images lie above it. */
+  /** Chooses a free image above `last`, leaving at least `left` higher images free for the rest of the class. */
   #chooseImage(name: number, last: number, left: number): number {
     const options = this.#options
     let count = 0
@@ -145,7 +159,7 @@ export class LazyPermutation {
     return image
   }
 
-  /** Applies the latest choice. */
+  /** Assigns an image to a name, and records that as the latest choice, for replay. */
   #choose(name: number, image: number): void {
     const at = this.depth - 1
     this.#chosen[2 * at] = name

@@ -1,29 +1,42 @@
 /**
  * Occurrences of names in a state: the signature of each name, and the change of the fingerprint under a permutation.
  *
- * A word of a state vector takes few distinct contents, compared with the number of states. So both are computed word
- * by word, and memoised under a number for each content.
+ * One word of a state vector takes few distinct values, compared with the number of states. So signatures and
+ * fingerprint changes are computed word by word, and memoised. The cache key is a *content*: a word's id together with
+ * its value.
  *
  * @module
  */
+import { assertInvariant } from "../assert-invariant.ts"
 import { type Key, key } from "../state/fingerprint.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Permutation } from "../state/symmetric-names.ts"
 import { DELTA_CACHE, DENSE_IMAGES, MAX_PERMUTATION_CODE, SIGNATURE_CACHE } from "../thresholds.ts"
 import type { FactPermutation } from "./fact-permutation.ts"
 
-/** Marks a fact without names, and one that has not been examined. */
+/** Entries of `#numberOf`: `NEUTRAL` for a fact without names, and `UNKNOWN` for a fact that has not been examined. */
 const NEUTRAL = -1
 const UNKNOWN = 0
 /** The size of an occurrence without its `dense` array, in bytes. */
 const OCCURRENCE = 400
 /**
- * The header of a content's record: the word's id and the content. Three arrays indexed by name follow: both lanes of
- * the signatures, and the number of facts shared with other names.
+ * Offsets in a content's record: the word's id, and its value. From `HEAD` on, each {@link Sum} has an array indexed by
+ * name.
  */
-const HEAD = 2
-/** The length of an entry in the delta cache: content number, permutation code, and both lanes of the delta. */
-const DELTA = 4
+const [WORD_ID, WORD_VALUE, HEAD] = [0, 1, 2]
+
+/** The sums per name: the two lanes of its signatures, and the number of facts that it shares with other names. */
+export const [SUM_LO, SUM_HI, SUM_SHARED] = [0, 1, 2] as const
+type Sum = typeof SUM_LO | typeof SUM_HI | typeof SUM_SHARED
+const SUMS = 3
+/**
+ * Offsets in an entry of the delta cache: the content's number, the permutation's code, and both lanes of the delta.
+ * `DELTA` is the entry's length.
+ */
+const [DELTA_CONTENT, DELTA_CODE, DELTA_LO, DELTA_HI, DELTA] = [0, 1, 2, 3, 4]
+
+/** Offsets in an entry of `Occurrence.dense`: 1 if it is filled, and both lanes of the delta. `DENSE` is its length. */
+const [DENSE_FILLED, DENSE_LO, DENSE_HI, DENSE] = [0, 1, 2, 3]
 
 /** A fact in which names occur. */
 export interface Occurrence {
@@ -33,7 +46,10 @@ export interface Occurrence {
   /** Per name, the 64-bit signature of its role in the fact. */
   readonly lo: ReadonlyArray<number>
   readonly hi: ReadonlyArray<number>
-  /** The fingerprint deltas, by the images of the names: a presence flag and both lanes. */
+  /**
+   * The fingerprint deltas, keyed by the images of the names: in an array if there are few combinations, and otherwise
+   * in a map.
+   */
   readonly dense: Int32Array | undefined
   readonly sparse: Map<string, readonly [lo: number, hi: number]>
 }
@@ -56,7 +72,7 @@ export class NameOccurrences {
   /** Per name: the first index of its group, and the group's size. */
   readonly #firsts: Int32Array
   readonly #sizes: Int32Array
-  /** By the index of a fact's key: the index of its occurrence, {@link NEUTRAL} or {@link UNKNOWN}. */
+  /** Per fact, at `keyBase[field] + number`: the index of its occurrence, {@link NEUTRAL} or {@link UNKNOWN}. */
   #numberOf = new Int32Array(1_024)
   readonly #occurrences: Array<Occurrence | undefined> = [undefined]
   readonly #hashes = new Map<string, Key>()
@@ -67,14 +83,23 @@ export class NameOccurrences {
   #fieldAt = new Int32Array(0)
   #isElement = new Uint8Array(0)
   #settled = -1
-  /** Per word: an id that lasts while it holds the same value fields, so that cached contents stay valid. */
+  /**
+   * Per word: an id that changes whenever its value fields do, which invalidates its cached contents. New elements need
+   * no new id, because their bits are 0 in all cached contents.
+   */
   #wordIds = new Int32Array(0)
   #lastWordId = 0
 
-  /** The loaded state, and the numbers of its contents. A word of elements that are all absent has number 0. */
+  /**
+   * The loaded state, and the content number of each of its words. A word that holds only absent elements has the
+   * number 0.
+   */
   #words = new Int32Array(0)
   #numbers = new Int32Array(0)
-  /** A hash table from word id and content to the content's number. */
+  /**
+   * A hash table with linear probing, from a word's id and value to the content's number. It is never more than half
+   * full.
+   */
   #table = new Int32Array(0)
   /** The records of the contents, by number: see {@link HEAD}. */
   #contents: Int32Array<ArrayBuffer>
@@ -91,8 +116,9 @@ export class NameOccurrences {
     this.#count = facts.names.names.length
     this.#firsts = Int32Array.from(facts.names.group, ([first]) => first)
     this.#sizes = Int32Array.from(facts.names.group, ({ length }) => length)
-    this.#recordLength = HEAD + 3 * this.#count
+    this.#recordLength = HEAD + SUMS * this.#count
     this.#contents = memory.words(64 * this.#recordLength)
+    // A permutation's code has one digit per name, in the radix of its group's size.
     if (this.#groups.reduce((codes, { length }) => codes * length ** length, 1) < MAX_PERMUTATION_CODE) {
       this.#deltas = memory.words(DELTA_CACHE * DELTA)
     }
@@ -106,14 +132,18 @@ export class NameOccurrences {
     const numbers = this.#numbers
     for (let at = 0; at < words.length; at++) {
       const content = words[at]
+      // Consecutive states are mostly siblings, which differ in few words.
       if (before[at] === content) continue
       before[at] = content
       numbers[at] = this.#numberOfContent(at, content)
     }
   }
 
-  /** Sums, per name, the low lanes of its signatures (0), the high lanes (1), or its shared facts (2). */
-  sum(kind: 0 | 1 | 2, sums: Int32Array): void {
+  /**
+   * Computes one of the sums for each name, over all facts of the loaded state. Addition makes it independent of the
+   * facts' order.
+   */
+  sum(kind: Sum, sums: Int32Array): void {
     const contents = this.#contents
     const numbers = this.#numbers
     const count = sums.length
@@ -137,6 +167,7 @@ export class NameOccurrences {
       code = Math.imul(code, this.#sizes[name]) + image - this.#firsts[name]
       if (image !== name) isMoved = true
     }
+    // The identity changes nothing.
     if (!isMoved) return
     const deltas = this.#deltas
     const numbers = this.#numbers
@@ -147,16 +178,16 @@ export class NameOccurrences {
       const number = numbers[at]
       if (number === 0) continue
       const place = DELTA * (mix(code, number) & (DELTA_CACHE - 1))
-      if (deltas[place] !== number || deltas[place + 1] !== code) {
+      if (deltas[place + DELTA_CONTENT] !== number || deltas[place + DELTA_CODE] !== code) {
         this.lo = this.hi = 0
         this.#addDeltas(this.#collectWord(at, this.#words[at], []), permutation)
-        deltas[place] = number
-        deltas[place + 1] = code
-        deltas[place + 2] = this.lo
-        deltas[place + 3] = this.hi
+        deltas[place + DELTA_CONTENT] = number
+        deltas[place + DELTA_CODE] = code
+        deltas[place + DELTA_LO] = this.lo
+        deltas[place + DELTA_HI] = this.hi
       }
-      lo ^= deltas[place + 2]
-      hi ^= deltas[place + 3]
+      lo ^= deltas[place + DELTA_LO]
+      hi ^= deltas[place + DELTA_HI]
     }
     this.lo = lo
     this.hi = hi
@@ -171,6 +202,7 @@ export class NameOccurrences {
 
   /** Interns the content of a word. */
   #numberOfContent(word: number, content: number): number {
+    // In a value field, 0 is a value that may contain names. In an element's field, it means absence.
     if (content === 0 && this.#values[word].length === 0) return 0
     const length = this.#recordLength
     const wordId = this.#wordIds[word]
@@ -179,7 +211,7 @@ export class NameOccurrences {
     let place = mix(content, wordId) & mask
     for (; table[place] !== 0; place = (place + 1) & mask) {
       const at = length * table[place]
-      if (this.#contents[at + 1] === content && this.#contents[at] === wordId) return table[place]
+      if (this.#contents[at + WORD_VALUE] === content && this.#contents[at + WORD_ID] === wordId) return table[place]
     }
     return table[place] = this.#add(word, content)
   }
@@ -188,17 +220,18 @@ export class NameOccurrences {
   #add(word: number, content: number): number {
     const occurrences = this.#collectWord(word, content, [])
     const number = ++this.#lastContent
+    assertInvariant(2 * number <= this.#table.length, "the table of contents is at most half full")
     const at = this.#recordLength * number
     const contents = this.#contents = this.#layout.memory.grown(this.#contents, at + this.#recordLength)
     contents.fill(0, at, at + this.#recordLength)
-    contents[at] = this.#wordIds[word]
-    contents[at + 1] = content
+    contents[at + WORD_ID] = this.#wordIds[word]
+    contents[at + WORD_VALUE] = content
     for (const { hi, lo, names } of occurrences) {
       names.forEach((name, index) => {
         const of = at + HEAD + name
-        contents[of] += lo[index]
-        contents[of + this.#count] += hi[index]
-        if (names.length > 1) contents[of + 2 * this.#count]++
+        contents[of + SUM_LO * this.#count] += lo[index]
+        contents[of + SUM_HI * this.#count] += hi[index]
+        if (names.length > 1) contents[of + SUM_SHARED * this.#count]++
       })
     }
     return number
@@ -214,10 +247,12 @@ export class NameOccurrences {
       this.#table = memory.words(room)
     } else this.#table.fill(0)
     this.#lastContent = 0
+    // Content numbers will be reused, so deltas that are keyed by them would be wrong.
     this.#deltas?.fill(0)
     this.#clear()
   }
 
+  /** Loads the all-zero vector, so that `load` can compare the next state with it. */
   #clear(): void {
     this.#words = new Int32Array(this.#layout.stride)
     this.#numbers = this.#words.map((content, at) => this.#numberOfContent(at, content))
@@ -261,21 +296,21 @@ export class NameOccurrences {
     }
     const keys = names.map((name) => this.#hash(this.#facts.signature(name, field, number)))
     const codes = this.#count ** names.length
-    this.#layout.memory.take(OCCURRENCE + (codes > DENSE_IMAGES ? 0 : 12 * codes))
+    this.#layout.memory.take(OCCURRENCE + (codes > DENSE_IMAGES ? 0 : 4 * DENSE * codes))
     const occurrence: Occurrence = {
       field,
       number,
       names,
       lo: keys.map(([lo]) => lo),
       hi: keys.map(([, hi]) => hi),
-      dense: codes > DENSE_IMAGES ? undefined : new Int32Array(3 * codes),
+      dense: codes > DENSE_IMAGES ? undefined : new Int32Array(DENSE * codes),
       sparse: new Map(),
     }
     this.#numberOf[at] = this.#occurrences.push(occurrence) - 1
     return occurrence
   }
 
-  /** The key of a signature. All images of a fact have the same signatures, so they are hashed once. */
+  /** Hashes a signature. All images of a fact have the same signatures, so the hashes are cached. */
   #hash(signature: string): Key {
     const known = this.#hashes.get(signature)
     if (known !== undefined) return known
@@ -308,7 +343,7 @@ export class NameOccurrences {
       }
     }
     this.#values = values
-    // Constant fields matter only if some permutation changes them.
+    // A field with a single value has no bits. Such fields are left out unless a permutation changes them as a whole.
     const occurrences: Array<Occurrence> = []
     for (const field of constants) this.#collectField(field, 0, occurrences)
     if (!this.#isSymmetric(occurrences)) { for (const field of constants) values[word[field]]?.push(field) }
@@ -350,9 +385,9 @@ export class NameOccurrences {
       for (let index = 0; index < names.length; index++) {
         code = this.#count * code + permutation[names[index]]
       }
-      if (dense[3 * code] === 0) this.#deltaOf(occurrence, permutation, code)
-      this.lo ^= dense[3 * code + 1]
-      this.hi ^= dense[3 * code + 2]
+      if (dense[DENSE * code + DENSE_FILLED] === 0) this.#deltaOf(occurrence, permutation, code)
+      this.lo ^= dense[DENSE * code + DENSE_LO]
+      this.hi ^= dense[DENSE * code + DENSE_HI]
     }
   }
 
@@ -370,7 +405,7 @@ export class NameOccurrences {
     const [lo, hi] = this.#facts.key(field, number, permutation)
     const found = [lo ^ keyLo[at], hi ^ keyHi[at]] as const
     if (dense === undefined) sparse.set(images, found)
-    else dense.set([1, ...found], 3 * code)
+    else dense.set([1, ...found], DENSE * code)
     return found
   }
 }

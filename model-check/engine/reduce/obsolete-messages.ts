@@ -1,6 +1,6 @@
 /**
- * The key of a state under the reduction of obsolete messages: the state without them. States keep their messages, so
- * traces are real behaviours; only the visited set uses keys.
+ * Computes a state's key for the reduction of obsolete messages. The key is the state without those messages. Only the
+ * visited set uses keys; states keep all their messages, so traces are real behaviours.
  *
  * @module
  */
@@ -19,10 +19,16 @@ export class ObsoleteMessages {
   readonly tables: ReadonlyArray<ObsoleteTable>
 
   readonly #layout: Layout
-  /** Per field of a message whose receiver has a declaration: its table, and its column there. */
+  /**
+   * Per field of a message whose receiver declares obsolete messages: the receiver's table, and the message's column in
+   * it.
+   */
   readonly #tableOf: Array<ObsoleteTable | undefined> = []
   readonly #columnOf: Array<number> = []
-  /** Per word of a vector: the bits of these fields. Per bit: its field. Valid until the layout settles again. */
+  /**
+   * Per word of a vector: the bits of those message fields. Per bit: its field. Both are valid until the layout settles
+   * again.
+   */
   #masks = new Int32Array(0)
   #fields = new Int32Array(0)
   #settled = -1
@@ -48,13 +54,13 @@ export class ObsoleteMessages {
     layout.onElement((at, field) => at === slot && add(field))
   }
 
-  /** Whether a field is that of a message which may become obsolete. */
+  /** Whether a field holds a message that may become obsolete. */
   isMessage(field: number): boolean {
     return this.#tableOf[field] !== undefined
   }
 
   /**
-   * Whether a field is that of a message which is obsolete in the state at `words[base]`.
+   * Whether a field holds a message that is obsolete in the state at `words[base]`.
    *
    * @param locate - sets the current state and step, for the trace of an error.
    * @throws a ModelError.

@@ -1,8 +1,9 @@
 /**
  * Detects, from read sets, the functions of a model that can observe a dropped message.
  *
- * A function may have run before the message was dropped, or before it was first sent. So all reads of messages are
- * remembered, including the patterns of searches, and compared with the dropped messages in both directions.
+ * A function may have run before the message was dropped, or even before it was first sent. So all reads of messages
+ * are remembered, including the patterns of searches. Each new read is compared with the dropped messages, and each
+ * newly dropped message with the reads.
  *
  * @module
  */
@@ -65,7 +66,10 @@ export class ObsoleteReaders implements TableListener {
     this.obstacle ??= reason
   }
 
-  /** An instance that ranges over a message may never run, if only merged states contain that message. */
+  /**
+   * Watches parameters over messages. An instance that ranges over a message counts as reading it, because the instance
+   * never runs if only unexplored, merged states contain the message.
+   */
   #watch(parameters: DependentParameters, reader: string): void {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
     bind(this.#calls.layout, reader, parameters, (_, members) => {

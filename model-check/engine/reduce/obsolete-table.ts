@@ -1,9 +1,9 @@
 /**
  * The table of one receiver's obsolete messages, by local state, and the check of its declaration.
  *
- * A merged state is not explored, so the messages that only it contains are never seen again. The check therefore
- * cannot rely on the states at hand. It follows each dropped message through the receiver's *local state graph*, which
- * has an edge for every step of the search that changes the local state.
+ * A state that is merged with another is not explored, so the messages that only it contains are never seen again. The
+ * check therefore cannot rely on the explored states alone. It follows each dropped message through the receiver's
+ * *local state graph*, which has an edge for every step of the search that changes the local state.
  *
  * Invariant: the obsolete cells are closed under all known edges, and the receiver ignores the message in each of them.
  *
@@ -28,7 +28,7 @@ const NO_CELLS = new Uint8Array(0)
 
 /** Receives the table's findings. */
 export interface TableListener {
-  /** The message of this field is obsolete in some state. It may be called repeatedly. */
+  /** Reports that the message in this field is obsolete in some state. It may be called repeatedly for one field. */
   dropped(field: number): void
   /** The declaration cannot be checked. */
   obstruct(reason: string): void
@@ -112,7 +112,10 @@ export class ObsoleteTable {
     }
   }
 
-  /** Checks that a message stays obsolete along an edge. Returns false if that was known. */
+  /**
+   * Checks that a message stays obsolete along an edge. Returns false if it was already known to be obsolete at the
+   * edge's target.
+   */
   #carry(before: number, { after, instance, state }: Edge, column: number): boolean {
     const cell = this.cell(after, column)
     if (cell === OBSOLETE) return false
@@ -122,7 +125,7 @@ export class ObsoleteTable {
     return true
   }
 
-  /** Marks a message as obsolete, if its receiver ignores it. */
+  /** Marks a message as obsolete in a local state, after checking that the receiver ignores it there. */
   #accept(local: number, column: number): void {
     const { name, reception } = this.receiver
     const result = this.#call(local, column, reception)

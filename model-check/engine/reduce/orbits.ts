@@ -1,17 +1,20 @@
 /**
  * Orbits: one fingerprint for all states that are equal up to a permutation of the names.
  *
- * It is the fingerprint of the orbit's canonical form. Names are sorted by signatures that are invariant under
- * permutation (Ip and Dill, *Better verification through symmetry*, Formal Methods in System Design 9, 1996). Ties are
- * harmless if transposing the tied names is an automorphism of the state. Otherwise the partition is refined by the
- * ranks of the names that occur in the same facts. If ties remain, each name of a cell is individualised in turn, and
- * the least fingerprint wins, as in McKay, *Practical graph isomorphism* (Congressus Numerantium 30, 1981).
+ * That fingerprint is the one of the orbit's canonical form, which is found in three stages:
+ * 1. Names are sorted by signatures that are invariant under permutation (Ip and Dill, *Better verification through
+ *    symmetry*, Formal Methods in System Design 9, 1996). A tie is harmless if swapping the tied names is an
+ *    automorphism of the state.
+ * 2. Otherwise, the partition of the names into *cells* of tied names is refined by the ranks of the names that occur
+ *    in the same facts.
+ * 3. If ties remain, each name of a cell is individualised in turn, and the least fingerprint wins, as in McKay,
+ *    *Practical graph isomorphism* (Congressus Numerantium 30, 1981).
  *
  * @module
  */
 import type { Permutation } from "../state/symmetric-names.ts"
 import type { FactPermutation } from "./fact-permutation.ts"
-import { NameOccurrences, type Occurrence } from "./name-occurrences.ts"
+import { NameOccurrences, type Occurrence, SUM_HI, SUM_LO, SUM_SHARED } from "./name-occurrences.ts"
 
 const mix = (one: number, other: number): number => {
   const product = Math.imul(one ^ (other >>> 15) ^ 0x9e3779b1, other | 1)
@@ -38,10 +41,16 @@ export class Orbits {
   readonly #hi: Int32Array
   readonly #shared: Int32Array
   #hasAllSums = false
-  /** The ordered partition: per name, the number of names of its group in earlier cells. */
+  /**
+   * The ordered partition. The rank of a name is the number of names of its group in earlier cells, so tied names have
+   * equal ranks.
+   */
   #rank: Int32Array
+  /** Scratch space for the next ranks. */
   #next: Int32Array
+  /** The permutation that sorts the names by rank, and tied names by index. */
   readonly #labelling: Permutation
+  /** Scratch space for a transposition. It is the identity between calls. */
   readonly #transposition: Permutation
 
   constructor(facts: FactPermutation) {
@@ -68,11 +77,12 @@ export class Orbits {
     this.#rawHi = hi
     this.#isFound = false
     this.#occurrences.load(words)
-    this.#occurrences.sum(0, this.#lo)
+    this.#occurrences.sum(SUM_LO, this.#lo)
     this.#hasAllSums = false
     if (colours === undefined) this.#rank.fill(0)
     else this.#rank.set(colours)
     this.#refine()
+    // In most states, the signatures alone leave no tie that matters.
     if (this.#targetCell() === undefined) this.#visitLeaf()
     else this.#individualize(this.#occurrences.all())
   }
@@ -88,6 +98,7 @@ export class Orbits {
       const first = group[0]
       for (let name = first; name < first + group.length; name++) {
         labelling[name] = first
+        // Compare all pairs. A rank counts the smaller names; the labelling also counts the tied names before it.
         for (let other = first; other < name; other++) {
           const difference = this.#compare(other, name)
           if (difference > 0) {
@@ -107,12 +118,13 @@ export class Orbits {
   }
 
   #compare(one: number, other: number): number {
+    // Earlier ranks take precedence, so that cells are only ever split.
     const difference = this.#rank[one] - this.#rank[other]
     if (difference !== 0) return difference
     if (this.#lo[one] !== this.#lo[other]) return this.#lo[one] < this.#lo[other] ? -1 : 1
     if (!this.#hasAllSums) {
-      this.#occurrences.sum(1, this.#hi)
-      this.#occurrences.sum(2, this.#shared)
+      this.#occurrences.sum(SUM_HI, this.#hi)
+      this.#occurrences.sum(SUM_SHARED, this.#shared)
       this.#hasAllSums = true
     }
     if (this.#hi[one] === this.#hi[other]) return 0
@@ -126,11 +138,11 @@ export class Orbits {
     for (const group of this.#groups) {
       const start = group[0]
       for (let name = start; name < start + group.length; name++) {
-        // The first name of its cell.
+        // Skip the first name of each cell. The others are compared with it.
         if (labelling[name] === start + rank[name]) continue
         let first = start
         while (rank[first] !== rank[name]) first++
-        // Names with equal signatures that occur only alone are interchangeable.
+        // Tied names are interchangeable if neither shares a fact with another name.
         if (this.#shared[name] === 0 && this.#shared[first] === 0) continue
         if (!this.#isAutomorphism(first, name)) return this.#cellOf(group, name)
       }
@@ -149,10 +161,12 @@ export class Orbits {
     while (this.#refine())
     const cell = this.#targetCell()
     if (cell === undefined) return this.#visitLeaf()
+    // Names that an automorphism swaps lead to the same fingerprints, so only one of them is tried.
     const candidates = cell.filter((other, at) => !cell.slice(0, at).some((one) => this.#isAutomorphism(one, other)))
     const before = this.#rank.slice()
     for (const first of candidates) {
       this.#rank.set(before)
+      // Give `first` a cell of its own, ahead of the rest.
       for (const other of cell) if (other !== first) this.#rank[other]++
       this.#individualize(occurrences)
     }
@@ -166,6 +180,7 @@ export class Orbits {
       let allLo = 0
       let allHi = 0
       for (let index = 0; index < names.length; index++) {
+        // A fact about a single name has no neighbours to distinguish it by.
         const place = names.length === 1 ? 0 : rank[names[index]]
         allLo += mix(lo[index], place)
         allHi += mix(hi[index], place)
@@ -188,6 +203,7 @@ export class Orbits {
     occurrences.delta(transposition)
     transposition[one] = one
     transposition[other] = other
+    // The state is fixed if its fingerprint is, up to the usual probability of a collision.
     return occurrences.lo === 0 && occurrences.hi === 0
   }
 

@@ -13,10 +13,16 @@ import type { LazyPermutation } from "./lazy-permutation.ts"
 import { isCovered, markOf, type ReadSet, searchOf, sideOf } from "./read-set.ts"
 import { READS, RETURNS, type RunMemo, UNKNOWN } from "./run-memo.ts"
 
-/** The edge that ends the members of a search. Fields are not negative, and `n` copies are the edge `-n`. */
+/**
+ * The edge that ends a search's chain of members in the memo. It cannot collide with the other edges: a field is not
+ * negative, and a count `n` above 1 is the edge `-n`.
+ */
 const END = -1
 
-/** The numbers of a read in the trail: the read and its result, and the depth, node and items after it. */
+/**
+ * Offsets in an entry of the trail: a read and its result, followed by the choice depth, memo node and item count after
+ * it. `STEP` is the entry's length.
+ */
 const [READ, NUMBER, DEPTH, NODE, ITEMS, STEP] = [0, 1, 2, 3, 4, 5]
 
 const ascending = (one: number, other: number): number => one - other
@@ -25,7 +31,10 @@ const ascending = (one: number, other: number): number => one - other
 export class PermutedRun implements StateOverride {
   /** The node of the memo that the last run reached. */
   node = 0
-  /** How many items of the read set it read; -1 if it read a field that the read set has only as part of a search. */
+  /**
+   * The number of items of the read set that the last run has read; -1 if it read a field that the read set covers only
+   * as part of a search.
+   */
   items = 0
 
   readonly #calls: CallCache
@@ -37,12 +46,15 @@ export class PermutedRun implements StateOverride {
   readonly #searches: Array<Images<number> | undefined> = []
   /** Absent for the identity. */
   #permutation: LazyPermutation | undefined
-  /** Per read of a field: the run that it was last shown in, and the number shown. */
+  /** Two words per read of a field: the last run that has read it, and the number that this run saw. */
   #shown: Int32Array<ArrayBuffer>
   #run = 0
   /** The searches of this run, as marks. */
   readonly #marks: Array<number> = []
-  /** The reads of fields before this run's first search. The next permutation resumes after those that it shares. */
+  /**
+   * The *trail*: this run's reads of fields, up to its first search. The run for the next permutation skips the prefix
+   * that it shares.
+   */
   readonly #trail: Array<number> = []
   #trailLength = 0
   /** An error thrown by a permuted read. It is stored because the function may catch it. */
@@ -68,6 +80,7 @@ export class PermutedRun implements StateOverride {
    */
   evaluate(call: MemoizedCall, root: number, permutation?: LazyPermutation): number {
     const memo = this.#memo
+    // Run numbers are stored in 32-bit words, so they start over before they overflow.
     if (++this.#run === 2 ** 30) {
       this.#shown.fill(0)
       this.#run = 1
@@ -77,13 +90,15 @@ export class PermutedRun implements StateOverride {
     this.items = 0
     this.node = root
     this.#resume(permutation)
+    // Follow the memo as far as it knows this run, without calling the function.
     while (memo.kind(this.node) === READS) {
       const read = memo.datum(this.node)
       if (read >= 0) this.#read(read)
       else this.#search(read)
     }
     if (memo.kind(this.node) !== UNKNOWN) return memo.datum(this.node)
-    // The function repeats the reads so far, which are cached, and its further reads extend the memo.
+    // The memo ends here, so the function must run. It first repeats the reads made so far, from `#shown`; its further
+    // reads extend the memo.
     let result = 0
     this.#failure = undefined
     this.#logged = this.#layout.holdsInstances || this.#calls.onReads !== undefined ? new Set() : undefined
@@ -106,6 +121,7 @@ export class PermutedRun implements StateOverride {
     if (2 * read < this.#shown.length && this.#shown[2 * read] === this.#run) {
       number = this.#shown[2 * read + 1]
     } else if (!isCovered(this.#recorder, this.#layout, this.#marks, read)) {
+      // A field that an earlier search covers needs no read: the search has shown all members, so this one is absent.
       try {
         number = this.#read(read)
       } catch (cause) {
@@ -123,6 +139,7 @@ export class PermutedRun implements StateOverride {
   search(side: Side, search: number): void {
     try {
       if (!this.#marks.includes(markOf(side, search))) this.#search(markOf(side, search))
+      // The matching elements that the search did not show are absent.
       for (const field of this.#recorder.searches[search].fields) {
         if (this.#shown[2 * (2 * field + side)] !== this.#run) this.#show(2 * field + side, 0)
       }
@@ -154,7 +171,7 @@ export class PermutedRun implements StateOverride {
     )
   }
 
-  /** Skips the reads of the last run that depend only on choices which the permutation has not changed since. */
+  /** Skips the leading reads of the previous run that depend only on choices which this run shares. */
   #resume(permutation: LazyPermutation | undefined): void {
     const trail = this.#trail
     const shared = permutation?.shared ?? -1
@@ -169,6 +186,7 @@ export class PermutedRun implements StateOverride {
     this.items = trail[end - STEP + ITEMS]!
   }
 
+  /** Reads a field of the permuted state: it reads the field's preimage, and permutes the value found there. */
   #read(read: number): number {
     const facts = this.#facts
     const permutation = this.#permutation
@@ -187,6 +205,7 @@ export class PermutedRun implements StateOverride {
     this.#show(read, number)
     this.#memo.set(this.node, READS, read)
     this.node = this.#memo.next(this.node, number)
+    // A search cannot be replayed from the trail, so the trail ends at the first one.
     if (permutation !== undefined && this.#marks.length === 0) {
       const trail = this.#trail
       const at = this.#trailLength
@@ -208,7 +227,7 @@ export class PermutedRun implements StateOverride {
       search = this.searchUnder(search, permutation.preimages)
     }
     const found = this.#reads.members(side, search)
-    // All names at once, so that members of one class are not tried in every order.
+    // Choose images for the names of all members together, so that members of one class are not tried in every order.
     if (found.length > 0) permutation?.chooseImagesOfRead(this.#namesInAll(found))
     const members = found.map((field) => {
       const image = permutation === undefined ? field : facts.field(field, permutation.images)
@@ -219,6 +238,7 @@ export class PermutedRun implements StateOverride {
     this.#marks.push(mark)
     memo.set(this.node, READS, mark)
     let { node } = this
+    // Sorted, so that equal sets of members lead to the same node, whatever their preimages are.
     for (const field of members.length > 1 ? members.toSorted(ascending) : members) {
       const copies = this.#shown[2 * (2 * field + side) + 1]
       node = memo.next(node, field)

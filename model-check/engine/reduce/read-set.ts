@@ -1,21 +1,22 @@
 /**
  * The read set of one equivariance proof: the fields and searches of the loaded, unpermuted states that it depends on.
  *
- * A search is one item, however many elements match it. It is expanded only for the decision tree, at the end, so
- * elements that the proof itself discovers need no second proof.
+ * A search is one item, however many elements match it. It is expanded into reads of elements only at the end, for the
+ * decision tree. So an element that the proof itself discovers does not force a second proof.
  *
  * @module
  */
 import type { Recorder, Side } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 
-/** A search as a read in the recorder's format, which is negative. */
+/** Encodes a search as a mark: a negative read in the recorder's format. */
 export const markOf = (side: Side, search: number): number => -1 - (2 * search + side)
-/** The search of such a read, and its side. */
+/** The search that a mark encodes. */
 export const searchOf = (mark: number): number => (-1 - mark) >> 1
+/** The side of a read or a mark. */
 export const sideOf = (read: number): Side => ((read < 0 ? -1 - read : read) & 1) as Side
 
-/** Whether one of these marks is of a search that examines a field. */
+/** Whether the field of a read is among the elements that one of these searches examines. */
 export const isCovered = (recorder: Recorder, layout: Layout, marks: ReadonlyArray<number>, read: number): boolean => {
   const field = read >> 1
   for (const mark of marks) {
@@ -33,9 +34,12 @@ export class ReadSet {
   readonly #recorder: Recorder
   readonly #layout: Layout
   readonly #marks: Array<number> = []
-  /** Per read of a field: the proof that listed it, negated if a search had examined it. */
+  /**
+   * Per read of a field: the number of the last proof that made it. The number is negated if a search already covered
+   * the field, so that it is not an item.
+   */
   #listedIn: Int32Array<ArrayBuffer>
-  /** Per read of a field: the proof whose log has it. */
+  /** Per read of a field: the number of the last proof that has written it to the log. */
   #loggedIn: Int32Array<ArrayBuffer>
   /** Per search and side: the fields of its members. */
   readonly #members = new Map<number, ReadonlyArray<number>>()
@@ -50,6 +54,7 @@ export class ReadSet {
 
   /** Starts another proof. */
   clear(): void {
+    // Proof numbers are stored in 32-bit words, so they start over before they overflow.
     if (++this.#proof === 2 ** 30) {
       this.#listedIn.fill(0)
       this.#loggedIn.fill(0)
@@ -71,7 +76,7 @@ export class ReadSet {
     return this.#recorder.loaded(side, field)
   }
 
-  /** Whether a field that was read is an item of its own. */
+  /** Whether a field that was read is listed as an item, and not just covered by a search. */
   lists(side: Side, field: number): boolean {
     return this.#listedIn[2 * field + side] === this.#proof
   }
@@ -103,6 +108,7 @@ export class ReadSet {
     for (const read of this.items) {
       if (read >= 0) add(sideOf(read), read >> 1)
       else {
+        // This includes elements discovered during the proof. They are absent from the loaded states.
         for (const field of recorder.searches[searchOf(read)].fields) add(sideOf(read), field)
         log.push(read, 0)
       }

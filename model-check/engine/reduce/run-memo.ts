@@ -1,10 +1,10 @@
 /**
  * The memo of the equivariance proof: a trie of the runs of each function, proved or not.
  *
- * A decision tree holds only proved results, under everything that their proofs read. This trie holds each run under
- * its own reads, so a function is called once per distinct run, as in a search without symmetry reduction. An edge is
- * the number in a field. The result of a search is a chain of edges, one per member, so that the trie does not depend
- * on which elements have been discovered.
+ * A decision tree holds only proved results, keyed by everything that their proofs have read. This trie holds each run
+ * keyed by its own reads, so a function is called once per distinct run, as in a search without symmetry reduction. An
+ * edge is the number in a field. The result of a search is a chain of edges, one per member, so that the trie does not
+ * depend on which elements have been discovered.
  *
  * @module
  */
@@ -12,21 +12,24 @@ import { ChildTable } from "../../../src/model/values/child-table.ts"
 import type { Memory } from "../memory.ts"
 import { LISTED_CHILDREN, MEMOISED_RUNS, MEMOISED_SHARE } from "../thresholds.ts"
 
-/** The node of all runs that the memo has no room for. It stays {@link UNKNOWN}. */
+/** A dummy node for all runs that the memo has no room for. Its kind stays {@link UNKNOWN}. */
 export const UNRECORDED = 0
 
-/** No run has gone beyond this node. */
+/** The kind of a node beyond which no run is known. */
 export const UNKNOWN = 0
-/** The function reads here. The datum is the read, in the recorder's format. */
+/** The kind of a node at which the function reads. The datum is the read, in the recorder's format. */
 export const READS = 1
-/** The function returns here. The datum is its result, as in the next two kinds. */
+/** The kind of a node at which the function returns. The datum is its result, also for `PROVED` and `DEPENDENT`. */
 export const RETURNS = 2
-/** The result is equivariant in every state that leads here. */
+/** Like `RETURNS`, and the result is proved equivariant in every state that leads here. */
 export const PROVED = 3
-/** The proof of the result depends on more than the reads that lead here. */
+/** Like `RETURNS`, and the proof of the result depends on more than the reads that lead here. */
 export const DEPENDENT = 4
 
-/** The words of a node: its kind and datum, the edge that leads to it, its first child, and its next sibling. */
+/**
+ * Offsets in a node: its kind and datum, the edge that leads to it, its first child, and its next sibling. `NODE` is
+ * its length.
+ */
 const [KIND, DATUM, EDGE, CHILD, SIBLING, NODE] = [0, 1, 2, 3, 4, 5]
 
 /** The tries of all memoised calls of one model. */
@@ -35,7 +38,10 @@ export class RunMemo {
   readonly #children: ChildTable
   #nodes: Int32Array<ArrayBuffer>
   #count = 1
-  /** Never reset: a run that was left out once must not gain a node, which would lack its {@link DEPENDENT} mark. */
+  /**
+   * Once set, it is never reset. A run that was left out could not be marked {@link DEPENDENT}, so it must not get a
+   * node later and become `PROVED`.
+   */
   #isFull = false
 
   constructor(memory: Memory) {
@@ -61,11 +67,13 @@ export class RunMemo {
     for (let child; (child = nodes[link]) !== 0; link = NODE * child + SIBLING, listed++) {
       if (nodes[NODE * child + EDGE] === edge) return child
     }
+    // Only a node whose list is full can have hashed children.
     const known = listed < LISTED_CHILDREN ? 0 : this.#children.get(node, edge)
     if (known !== 0) return known
     const child = this.add()
     if (child === UNRECORDED) return child
     this.#nodes[NODE * child + EDGE] = edge
+    // `add` may have replaced the array, so `nodes` is stale.
     if (listed < LISTED_CHILDREN) this.#nodes[link] = child
     else this.#children.set(node, edge, child)
     return child
@@ -85,7 +93,7 @@ export class RunMemo {
     this.#nodes[NODE * node + DATUM] = datum
   }
 
-  /** Marks the end of a run, unless it has a mark. */
+  /** Marks the node at which a run ends. The first mark is final. */
   mark(node: number, kind: typeof PROVED | typeof DEPENDENT): void {
     if (this.kind(node) === RETURNS) this.#nodes[NODE * node + KIND] = kind
   }

@@ -1,7 +1,7 @@
 /**
- * A message reduction skips the steps that only consume a message without effect. To a step property, which does not
- * read that message, such a step changes nothing. So each step property gets an invariant: that a step which changes
- * nothing does not decide it.
+ * Stutter invariants. A message reduction skips the steps that only consume a message without effect. A step property
+ * does not read that message, so it would see such a step as a stutter. To cover the skipped steps, each step property
+ * gets an invariant: a stuttering step from this state does not decide the property.
  *
  * @module
  */
@@ -22,13 +22,14 @@ const onStutter = ({ holds, parameters, sought }: StepProperty): StateProperty =
     try {
       return holds(s, s, args) === (sought === "counterexample")
     } catch {
-      // The full search reports the error, if such a step exists.
+      // This fails the invariant, so the search without the reduction runs. It reports the error if such a step really
+      // exists.
       return false
     }
   },
 })
 
-/** Adds these invariants to a model. */
+/** Adds a stutter invariant for each step property of a model. */
 export const withStutterInvariants = (
   model: AnyModel,
 ): { readonly model: AnyModel; readonly stutters: Stutters } => {
@@ -44,7 +45,7 @@ export const withStutterInvariants = (
   return { model: { ...model, properties }, stutters }
 }
 
-/** Removes them from a report. */
+/** Removes the stutter invariants from a report. */
 export const withoutStutterInvariants = (report: Report, stutters: Stutters): Report => {
   const isOwn = ({ name }: { readonly name: string }) => !stutters.has(name)
   return {

@@ -5,6 +5,7 @@
  */
 import { NotSymmetric } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import type { Memory } from "../memory.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { OrderMatters, type PermutationBudget, SymmetricNames } from "../state/symmetric-names.ts"
@@ -47,6 +48,7 @@ export class SymmetricModel {
    * @param colours - per name, a number; only names of one colour are permuted.
    */
   orbit(state: CompiledState, colours: Int32Array): string {
+    assertInvariant(colours.length === this.names.names.length, "every name has a colour")
     const words = this.compiled.pack(state)
     this.compiled.layout.fingerprint(words, 0, this.#fingerprint)
     const [lo = 0, hi = 0] = this.#fingerprint

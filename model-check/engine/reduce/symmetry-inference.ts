@@ -48,6 +48,8 @@ export const inferSymmetry = (
   }))
   const mentioned = new Set(uses.flatMap(({ roles }) => textsIn(roles)).flatMap((text) => [text, ...wordsOf(text)]))
   const keys = new Set(paths.flatMap((path) => path.slice(1)).filter((key) => typeof key === "string"))
+  // A candidate is a record key that also occurs in an action's name or arguments. A key that contains another key,
+  // such as the name of a channel, is permuted through its parts.
   const candidates = [...keys].filter((key) =>
     mentioned.has(key) && !known.has(key) && !wordsOf(key).some((word) => word !== key && keys.has(word))
   )
@@ -57,6 +59,7 @@ export const inferSymmetry = (
   for (const value of [...paths, ...uses.filter(({ isStatic }) => isStatic).map(({ roles }) => roles)]) {
     for (const name of names.occurringIn(value)) roles[name]?.push(names.signature(name, value, ""))
   }
+  // Only names with the same roles can be symmetric. The check of steps below is far more costly.
   const similar = [...Map.groupBy(candidates.keys(), (name) => encode(roles[name]?.toSorted())).values()]
     .map((group) => group.map((name) => candidates[name]))
     .filter(({ length }) => length > 1)

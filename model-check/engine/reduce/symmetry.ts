@@ -15,7 +15,7 @@ import type { VisitedSet } from "../state/visited-set.ts"
 import type { FactPermutation } from "./fact-permutation.ts"
 import { Orbits } from "./orbits.ts"
 
-/** The groups of names that the `symmetry` option asks to permute. */
+/** The groups of names to permute, given the `symmetry` option. Groups in `alike` count only if the option is true. */
 export const symmetricGroups = (
   { alike = [], symmetric = [] }: AnyModel,
   symmetry: boolean | undefined,
@@ -35,6 +35,7 @@ export const byOrbit = (set: VisitedSet, facts: FactPermutation): VisitedSet => 
     get count() {
       return set.count
     },
+    // The batch's own fingerprints stay unchanged, since the successors of a state are derived from them.
     insert: ({ count, found, hi, lo }, vector) => {
       const [orbitLo, orbitHi] = [new Int32Array(count), new Int32Array(count)]
       for (let index = 0; index < count; index++) {
@@ -81,6 +82,7 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
       )
     }
   }
+  // All lists must be noted before any is permuted, because one unsorted list means that none with its key is a set.
   all.forEach((values, index) =>
     guarded(index, [], () => {
       for (const [field, number] of values) facts.noteOrder(field, number)
@@ -98,6 +100,7 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
           ),
       )
       if (known.has(text(image))) return
+      // Name a variable in which the image differs from the state.
       const [field] = image.find(([field, number]) =>
         !values.some(([known, same]) => known === field && same === number)
       ) as readonly [number, number]

@@ -24,7 +24,10 @@ import { CompiledModel, type CompiledState, type CompiledStep } from "../step/co
 import { VIEW_AUDIT_DEPTH, VIEW_AUDIT_MAX, VIEW_AUDIT_MIN, VIEW_AUDIT_SHARE } from "../thresholds.ts"
 import { Backtracking } from "./backtracking.ts"
 
-/** A transition costs this plus the number of slots of a state. So wide models get fewer, in about the same time. */
+/**
+ * The budget cost of a transition is this plus the number of slots in a state. So a wide model gets fewer transitions,
+ * in about the same time.
+ */
 const TRANSITION = 10
 
 type Holds = (...given: ReadonlyArray<any>) => unknown
@@ -32,7 +35,7 @@ type Holds = (...given: ReadonlyArray<any>) => unknown
 /** A function of a property, with its arguments bound. */
 interface Predicate {
   readonly callee: ModelCall
-  /** Identifies it in every state, whatever numbers its arguments have there. */
+  /** Identifies the predicate independently of the numbers in its arguments, which a view may change. */
   readonly label: string
   readonly members: ReadonlyArray<number>
   readonly isAboutSteps: boolean
@@ -41,7 +44,7 @@ interface Predicate {
 
 /** Everything that the checker can observe in a state, up to the view. */
 interface Behaviour {
-  /** Each observation, and the function that it comes from. */
+  /** Maps each observation to the function that produced it. */
   readonly observations: ReadonlyMap<string, ModelCall>
   readonly steps: ReadonlyArray<CompiledStep>
 }
@@ -66,7 +69,10 @@ const functionsOf = (property: Property): readonly [DependentParameters, Readonl
   }
 }
 
-/** The members of sets are renumbered in the representative, so their numbers cannot identify an instance. */
+/**
+ * A label for an instance. Arguments that range over sets are renumbered in the representative, so their numbers are
+ * left out.
+ */
 const labelOf = ({ kind, name, parameters }: ModelCall, members: ReadonlyArray<number>): string =>
   encode([kind, name, members.length === 0 ? parameters : withoutNumbers(parameters)])
 
@@ -75,7 +81,7 @@ class ViewAudit {
   readonly #model: AnyModel
   readonly #compiled: CompiledModel
   readonly #predicates: Array<Predicate> = []
-  /** A property for which it matters whether a step changes the state at all. */
+  /** The deadlock property, if there is one. It depends on whether a step changes the state at all. */
   readonly #deadlock: ModelCall | undefined
   /** By fingerprint: the steps from each state that was compared, and the behaviour of each representative. */
   readonly #steps = new Map<string, ReadonlyArray<CompiledStep>>()
@@ -85,7 +91,7 @@ class ViewAudit {
 
   constructor(model: AnyModel) {
     const { numbers = {}, ...plain } = this.#model = model
-    // The functions are the model's own, and `#represent` alone applies the view.
+    // Compile the model's own functions, without the view. Only `#represent` applies the view.
     this.#compiled = new CompiledModel({ ...plain, counters: new Scope(numbers) } as Viewed)
     for (const [name, property] of Object.entries(model.properties)) {
       if (property.about === "ends") this.#deadlock = { kind: "property", name, parameters: {} }
@@ -150,7 +156,8 @@ class ViewAudit {
       found = this.#behaviour(node.state)
     } catch (error) {
       if (!isModelError(error)) throw error
-      // The search itself reports errors in a representative. A domain only needs to contain the renumbered values.
+      // Two errors are no evidence against the view. The search itself reports errors in a representative, and a domain
+      // only needs to contain the renumbered values.
       if (expected === undefined || error instanceof ValueOutsideDomain || !("asked" in error)) return []
       throw this.#unsoundView(
         node,
@@ -254,7 +261,8 @@ class ViewAudit {
 /**
  * Audits the view of a model. The iterator yields after each state.
  *
- * @param transitions - how many the search under the view has generated; a larger search earns a longer audit.
+ * @param transitions - the number of transitions that the search under the view has generated. A larger search gets a
+ * longer audit.
  * @throws UnsoundView, with a trace of the model without its view.
  */
 export const auditView = (model: AnyModel, transitions: number): Iterator<undefined, void> =>

@@ -15,7 +15,7 @@ export type Key = readonly [lo: number, hi: number]
 
 const utf8 = new TextEncoder()
 
-// Each new value needs a key, and allocating these takes longer than hashing.
+// Reused for every key, because allocating a hash state and buffers takes longer than the hashing itself.
 const [EMPTY, reused] = [sha256.create(), sha256.create()]
 const input = new Uint8Array(1 << 14)
 const digest = new Uint8Array(sha256.outputLen)

@@ -47,8 +47,8 @@ export class PagedFrontier implements Frontier {
 
   /**
    * @param capacity - the states per page.
-   * @param twin - a frontier with the same page size that drains while this one fills, and vice versa. The two share
-   * their spare pages.
+   * @param twin - another frontier with the same page size, with which this one shares its spare pages. One of the two
+   * drains while the other fills.
    */
   constructor(layout: Layout, order: "bfs" | "dfs", capacity = FRONTIER_PAGE, twin?: PagedFrontier) {
     this.#spare = twin === undefined ? [] : twin.#spare

@@ -1,12 +1,15 @@
 /**
  * Decides whether it is sound that the identity of a state ignores insertion order.
  *
- * Functions receive the first copy of each value. That is wrong only if two things come together: a location *varies*
- * (the same keys are written there in two orders), and some result depends on the order at that location. The first is
- * observed on every write. The second is found by *trials*, calls on reordered values (`memo/order-audit.ts`), which
- * yield rules of two kinds: if these locations vary, then a result is ambiguous, or then another location varies too.
+ * Functions always receive the first interned copy of a value, in that copy's order. This is unsound only if two
+ * conditions both hold. First, a location *varies*: the same keys are written there in two orders. Second, some result
+ * depends on the order at that location.
  *
- * Orders and rules only accumulate, so it does not matter which comes first, or in which thread.
+ * Variation is observed on every write. Dependence is found by *trials*, which are calls on reordered values
+ * (`memo/order-audit.ts`). A trial yields a rule: if certain locations vary, then either a result is ambiguous or
+ * another location varies too.
+ *
+ * Orders and rules only accumulate, so the outcome does not depend on which is found first, or by which thread.
  *
  * @module
  */
@@ -22,7 +25,7 @@ import { VaryingLocations } from "./varying-locations.ts"
 /** A function whose result changes with the order of a container. */
 export type Dependence = Pick<OrderDependent, "asked" | "variable" | "orders">
 
-/** If all premises vary, then so does the target, or the dependence is an error. */
+/** Applies once all premises vary: then `target` varies too, or `dependence` is reported as an error. */
 interface Rule<L> {
   readonly premises: ReadonlyArray<L>
   readonly target?: L | undefined
@@ -39,7 +42,7 @@ export interface PortableOrders {
   readonly trials?: number
 }
 
-/** At most this many orders of a location are portable. */
+/** The maximum number of orders per location that are sent to other threads or stored in a checkpoint. */
 const MAX_PORTABLE = 1_024
 /** The size of a rule, in bytes. */
 const RULE = 300
@@ -58,12 +61,15 @@ const kindOf = (container: object, { keysChange }: Location): ContainerKind => {
   return "_tag" in container || types.size > 1 ? "struct" : keysChange ? "collection" : "table"
 }
 
-/** Arguments may hold class instances, which cannot be sent. */
+/** Drops a call's arguments, which may hold class instances and so cannot be sent to another thread. */
 const withoutArguments = ({ kind, name }: ModelCall): ModelCall => ({ kind, name, parameters: {} })
 
 /** The insertion orders of a model and of the models that it refines. */
 export class InsertionOrders {
-  /** During a trial: the locations to which it has written another order. A trial's orders are hypothetical. */
+  /**
+   * Set during a trial. It collects the locations to which the trial writes an unknown order. Such orders are
+   * hypothetical, and are not recorded.
+   */
   reordered: Set<Location> | undefined
   /** False for a model that is known not to depend on insertion order. */
   readonly isOn: boolean
@@ -73,7 +79,7 @@ export class InsertionOrders {
   trials = 0
   /** Makes the error for an ambiguous result. */
   errorOf: (dependence: Dependence) => Error = (dependence) => new OrderDependent(dependence)
-  /** The arguments that may stand for several orders, with their locations. */
+  /** The argument values that may stand for several insertion orders, each with its location. */
   readonly parameters = new Map<unknown, Location>()
 
   readonly #memory: Memory
@@ -103,7 +109,10 @@ export class InsertionOrders {
     return this.#varying.paths.length
   }
 
-  /** A prefix for the slot names of one more model. All but the first are abstract. */
+  /**
+   * Returns a unique prefix for the slot names of the next model. The first model is the one being checked; the others
+   * are abstract models.
+   */
   nextPrefix(): string {
     return this.#models++ === 0 ? "" : `abstract model ${this.#models - 1}'s `
   }
@@ -202,7 +211,8 @@ export class InsertionOrders {
   }
 
   /**
-   * Every later write calls it again, in case a user's function has caught the error.
+   * Throws if a result depends on a varying order. Every later write calls this again, in case a user's function has
+   * caught the error.
    *
    * @throws OrderDependent
    */
@@ -211,7 +221,7 @@ export class InsertionOrders {
   }
 
   #visit(location: Location, value: object): void {
-    // Most written values are new containers of old parts.
+    // Skip a part that was already visited at this location. Most written values are new containers of old parts.
     if (locationOf(value) === location.id) return
     if (Array.isArray(value)) this.#visitAll(location, value)
     else if (isPlain(value)) {
@@ -236,7 +246,10 @@ export class InsertionOrders {
     for (const item of items) if (isObject(item)) this.#visit(location.child(ITEM), item)
   }
 
-  /** Converting a new instance is slow. Its snapshot was visited earlier, which shows whether it can be skipped. */
+  /**
+   * Visits a class instance. Converting a new instance to plain data is slow, so it is skipped unless its snapshot,
+   * visited earlier, had containers that matter.
+   */
   #visitInstance(location: Location, instance: object): void {
     const isSnapshot = holdsInstance(instance)
     if (!isSnapshot && location.rank < RANKS.collection && !location.variant(instance).hasNested) return

@@ -109,7 +109,10 @@ export class LocalInterner implements Interner {
     return this.#known[slot].values[number]
   }
 
-  /** Snapshots and validates a new value. The snapshot has the same ID unless the value changes between reads. */
+  /**
+   * Snapshots and validates a new value. The snapshot must have the value's ID; it differs only if the value changes
+   * between reads.
+   */
   #snapshot(index: number, value: unknown, name: number): unknown {
     const slot = this.#slots[index]
     const encode = this.#encoders[index]

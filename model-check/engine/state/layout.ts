@@ -16,6 +16,7 @@ import type { PlainState } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { STRUCTS } from "../abi.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import type { Address, Heap } from "../heap.ts"
 import { Memory } from "../memory.ts"
 import { COUNT_BITS, DENSE_BITS, INTERNED_BITS, WORD_BITS } from "../thresholds.ts"
@@ -36,7 +37,10 @@ const FIELD_BYTES = 600
 /** The encoding of the pair of an already encoded element and its count. */
 const copiesOf = (element: string, copies: number): string => `a2:${element}${encode(copies)}`
 
-/** Ends a trial that writes a new value. Interning it would make a hypothetical order the one that functions receive. */
+/**
+ * Aborts a trial of the order audit that writes a new value. Interning the value would make its hypothetical order the
+ * one that all functions receive.
+ */
 const NEW_VALUE = new Error("a call on reordered values wrote a new value")
 
 /** An owner of stored vectors, which relocates them when the layout changes. */
@@ -59,8 +63,8 @@ export class Layout {
   /** The number of times the layout has settled. The format of vectors does not change in between. */
   settled = 0
   /**
-   * Per field: the word it is in, the position of its lowest bit, the mask of its width, whether it is sparse. A field
-   * that has no position yet has the mask 0, and so is 0 in every vector.
+   * Per field: the index of its word, the position of its lowest bit, the mask of its width, and whether it is sparse.
+   * A field that has no position yet has the mask 0, and so reads as 0 in every vector.
    */
   word: Int32Array<ArrayBuffer>
   shift: Int32Array<ArrayBuffer>
@@ -94,7 +98,9 @@ export class Layout {
    * @throws UnencodableValue that names the slot.
    */
   readonly encode: (slot: number, value: unknown) => string
-  /** Per value field: how many interned values have a key. Per bag element: the highest count that has a key. */
+  /**
+   * Per value field: how many of its values have a fingerprint key. Per bag element: the highest count that has one.
+   */
   readonly #known: Array<number> = []
   /** Per field of an element: that element. */
   readonly #elements: Array<unknown> = []
@@ -257,7 +263,8 @@ export class Layout {
   }
 
   /**
-   * The number that a slot holds when its variable is `value`. A list's slots hold its length or one of its items.
+   * Interns the part of a variable's `value` that belongs to one slot, and returns its number. For a list, that part is
+   * the length or one item.
    *
    * @throws {@link OutsideDomain}
    */
@@ -343,7 +350,7 @@ export class Layout {
     const at = base + this.word[field]
     const shift = this.shift[field]
     const mask = this.mask[field]
-    if ((number & ~mask) !== 0) throw new Error(`internal error: no room for ${number} in field ${field}`)
+    assertInvariant((number & ~mask) === 0, "a number fits its field")
     words[at] = (words[at] & ~(mask << shift)) | (number << shift)
   }
 
@@ -359,6 +366,8 @@ export class Layout {
 
   #settle(): void {
     this.settled++
+    // Fields are placed first-fit. The old bits of a widened field are never reused, so equal words always mean equal
+    // states.
     const used = [...this.#usedBits]
     const places = Array.from(this.#unsettled, (field) => {
       const bits = this.#bits[field]
@@ -386,6 +395,7 @@ export class Layout {
     }
     this.#unsettled.clear()
     if (moved.length > 0) this.moves++
+    // New fields in existing words need no relocation, because their bits are 0 in every stored vector.
     else if (this.stride === before) return
     const relocate: Relocate = (source, sourceBase, target, targetBase) => {
       for (let index = 0; index < before; index++) target[targetBase + index] = source[sourceBase + index]
@@ -498,7 +508,7 @@ export class Layout {
   #widen(field: number, number: number): void {
     const before = this.room(field)
     if (number < before) return
-    if (this.sparse[field] === 0) throw new Error(`internal error: the dense field ${field} widens`)
+    assertInvariant(this.sparse[field] !== 0, "a dense field never widens")
     const keys = this.keyBase[field]
     while (number >= this.room(field)) this.#bits[field] += INTERNED_BITS
     this.#makeKeys(field)

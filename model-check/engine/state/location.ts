@@ -19,7 +19,7 @@ import type { Memory } from "../memory.ts"
  */
 export type ContainerKind = "struct" | "table" | "collection"
 
-/** How urgently a location needs trials, by its kind. One that varies ranks as a collection. */
+/** The priority of a location for trials, by its kind. A location that varies has the rank of a collection. */
 export const RANKS: { readonly [kind in ContainerKind]: number } = { struct: 1, table: 2, collection: 3 }
 
 /** The path segment of the items of a container. */
@@ -27,7 +27,10 @@ export const ITEM = "[]"
 /** Starts the path segment of a variant. */
 const VARIANT = "#"
 
-/** Further keys and deeper levels share a location, so that large and recursive values have few. */
+/**
+ * Keys beyond `MAX_CHILDREN`, and levels beyond `MAX_DEPTH`, share one location. This bounds the number of locations in
+ * large and recursive values.
+ */
 const MAX_CHILDREN = 64
 const MAX_DEPTH = 12
 
@@ -63,12 +66,12 @@ export class Location {
   trials = 0
   /** The highest rank of this location and those below it. */
   rank = 0
-  /** Whether a location below has a kind. */
+  /** Whether a container with several keys has been seen at some location below this one. */
   hasNested = false
-  /** The keys that were seen last, and whether there were others before. */
+  /** The keys of the last container seen here, and whether the number of keys has ever changed. */
   lastKeys: ReadonlyArray<string> | undefined
   keysChange = false
-  /** Until it varies: the order of each set of keys. */
+  /** Maps each set of keys to the order in which it was seen. Cleared once the location varies. */
   readonly orders = new Map<string, string>()
   readonly children = new Map<string, Location>()
   #variants: Map<string, Location> | undefined

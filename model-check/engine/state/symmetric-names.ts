@@ -2,8 +2,11 @@
  * Symmetric names, and the action of their permutations on values.
  *
  * A permutation acts on strings, on keys, and on the words of longer strings, such as the name of an action (`p1.vote`)
- * or of a channel (`p1 → p2`). A sorted list of names may represent a set, and is then sorted again after permuting.
- * This must apply to all lists under one key or to none; otherwise it would not be a group action.
+ * or of a channel (`p1 → p2`).
+ *
+ * A sorted list of names may represent a set, and is then sorted again after permuting. Lists are grouped by their
+ * *list key*, the nearest property name above them. Either all lists with one key are treated as sets or none is;
+ * otherwise permuting would not be a group action.
  *
  * @module
  */
@@ -20,7 +23,10 @@ export type Permutation = Int32Array<ArrayBuffer>
 /** The image of a name that a partial permutation does not map yet. */
 export const UNASSIGNED = -1
 
-/** Placeholders in a signature for the name itself and for other names, followed by the first index of the group. */
+/**
+ * Prefixes of the placeholders in a signature: one for the name that is being described, and one for all other names.
+ * The first index of the name's group follows.
+ */
 const SELF = "\u0000self "
 const OTHER = "\u0000other "
 
@@ -49,7 +55,7 @@ type Substitution = (name: number) => string
 
 /** Limits the check that a result is equivariant. */
 export interface PermutationBudget {
-  /** The maximum number of permutations to try. A function that reads a whole list of n names can need n!. */
+  /** The maximum number of permutations to try. A function that reads a whole list of n names may need n factorial. */
   readonly most: number
   /** Whether exceeding the limit is an error. Otherwise the permutations tried are a sample, not a proof. */
   readonly isExhaustive: boolean
@@ -90,9 +96,15 @@ export class SymmetricNames {
   readonly #labels: ReadonlySet<string>
   /** Caches {@link SymmetricNames.#split}. */
   readonly #splits = new Map<string, ReadonlyArray<string | number>>()
-  /** Absent if permuting a side as an ordinary set already gives the representation of its image. */
+  /**
+   * Set if the model's bipartition needs special treatment. Absent if permuting one side as an ordinary set gives the
+   * right result.
+   */
   readonly #bipartition: Bipartition | undefined
-  /** Per key: whether its lists of names represent sets. Undecided until it makes a difference. */
+  /**
+   * Per list key: whether its lists of names represent sets. A key is decided when a list is first found unsorted, or
+   * first has to be re-sorted.
+   */
   areSets = new Map<string, boolean>()
 
   /** @param declared - lists of names, which may overlap. */
@@ -116,7 +128,8 @@ export class SymmetricNames {
       }]
     )
     this.#labels = new Set(labels)
-    // Where sides are ordinary sets they must remain so: checkpoints store the fingerprints of orbits.
+    // Keep treating sides as ordinary sets wherever that is correct, because existing checkpoints store orbit
+    // fingerprints that were computed this way.
     const sides = bipartition?.of.slice(1) ?? []
     const isRun = (list: ReadonlyArray<string>) =>
       !list.some((name) => bipartition?.of.includes(name)) ||
@@ -202,7 +215,8 @@ export class SymmetricNames {
   }
 
   /**
-   * The role of a name in a value, as a text that is invariant under permutation: other names show only their group.
+   * Describes the role of a name in a value, as a text that is invariant under permutation. Other names appear only as
+   * their group.
    */
   signature(name: number, value: unknown, listKey: string, instances: InstanceConverter = knownInstances): string {
     if (typeof value === "string") {
@@ -217,6 +231,7 @@ export class SymmetricNames {
     const sorted = (parts: ReadonlyArray<string>) => `{${parts.toSorted().join()}}`
     if (Array.isArray(value)) {
       if (listKey === BIPARTITION) return sorted(this.#sides(value).map((side) => sorted(all(side))))
+      // A list that may be a set is described without its order, which a permutation could change.
       return this.areSets.get(listKey) === false || !this.#isList(value) ? `[${all(value).join()}]` : sorted(all(value))
     }
     if (value instanceof Set) return sorted(all(value))
@@ -255,6 +270,7 @@ export class SymmetricNames {
       if (this.areSets.get(listKey) === false || !this.#isList(value)) return
       const isSet = new Set(value).size === value.length && this.#sorted(value).every((item, at) => item === value[at])
       if (isSet) return
+      // An earlier list with this key was re-sorted as a set, which this list shows to have been wrong.
       if (this.areSets.get(listKey) === true) throw new OrderMatters(value)
       this.areSets.set(listKey, false)
     } else if (value instanceof Map || value instanceof Set) {
@@ -284,6 +300,7 @@ export class SymmetricNames {
       if (listKey === BIPARTITION) return this.#sides(items)[1]
       if (listKey === undefined || this.areSets.get(listKey) === false || !this.#isList(value)) return items
       const sorted = this.#sorted(items as ReadonlyArray<string>)
+      // If sorting changes nothing, the image is the same either way, and the key can stay undecided.
       if (sorted.every((item, at) => item === items[at])) return items
       this.areSets.set(listKey, true)
       return sorted
@@ -303,7 +320,7 @@ export class SymmetricNames {
     return image
   }
 
-  /** Both sides of the bipartition of which one side is given; first the side that has the first name. */
+  /** Given one side of the bipartition, returns both sides. The side with the first name comes first. */
   #sides(side: ReadonlyArray<unknown>): readonly [ReadonlyArray<string>, ReadonlyArray<string>] {
     const { of } = this.#bipartition as Bipartition
     const isWithFirst = (name: string) => side.includes(name) === side.includes(of[0])

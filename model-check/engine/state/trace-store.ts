@@ -73,11 +73,11 @@ export class ChunkedTraceStore implements TraceStore {
   }
 
   /**
-   * If memory is short, frees the entries of the first `states` states, which `readSpilled` then supplies. They can no
-   * longer be {@link set}.
+   * If memory is short, frees the entries of the first `states` states. From then on, `readSpilled` supplies these
+   * entries, and {@link set} must not be called for them.
    */
   spill(states: number, readSpilled: (state: number) => Step): void {
-    // The visited set must still be able to double.
+    // Spill only if there is not enough memory left for the visited set to double.
     if (this.#spilled === 0 && this.#memory.fits(2 * this.#memory.held)) return
     this.#readSpilled = readSpilled
     for (; this.#spilled < states >> TRACE_CHUNK_LOG2; this.#spilled++) {

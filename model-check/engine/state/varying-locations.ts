@@ -6,7 +6,10 @@
  */
 import type { Location } from "./location.ts"
 
-/** The calls that were made without knowing of a variation: the `earlier` ones of this search, or possibly `all`. */
+/**
+ * The calls that were audited without knowing that a location varies: the `earlier` calls of this search, or possibly
+ * `all` calls.
+ */
 export type MissedCalls = "earlier" | "all"
 
 /** A growing set of locations, by their paths. */

@@ -17,7 +17,10 @@ export interface Batch {
   count: number
   readonly lo: Int32Array
   readonly hi: Int32Array
-  /** Out: the number of the state if it was known (and the set keeps numbers), -1 if it is new, -2 if there is no room. */
+  /**
+   * The output, per successor: `FRESH` if it is new, `FULL` if there is no room for it, and otherwise its state number,
+   * or `KNOWN` if the set stores no numbers.
+   */
   readonly found: Int32Array
 }
 
@@ -40,14 +43,17 @@ export interface VisitedSet {
 
 /** The tables have at most 2³⁰ slots in total, because state numbers are 32-bit integers. */
 const MAX_LOG2 = 30
-/** The table of an exact set doubles at this load … */
+/** The load factor at which the table of an exact set doubles. */
 const LOAD = 0.75
-/** … or, if there is no memory to double it, fills up to this load. */
+/** The load factor up to which a table fills if there is no memory to double it. */
 const MAX_LOAD = 0.95
 
 /** The log₂ of the number of segments in a fingerprint set. */
 const SEGMENTS_LOG2 = 6
-/** Segments double at staggered load factors, starting from this one, so that they do not all grow together. */
+/**
+ * The load factors at which segments double are spread over a range of `SPREAD` from this one, so that they do not all
+ * grow together.
+ */
 const MIN_GROWTH_LOAD = 0.65
 const SPREAD = 0.2
 

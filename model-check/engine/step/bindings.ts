@@ -18,7 +18,9 @@ import { matcher } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 import { holdsSnapshot, put, seal, snapshot } from "../state/snapshot.ts"
 
-/** Adds a value to a sampled parameter. Duplicates, and values that the samples do not represent, are ignored. */
+/**
+ * Adds a value to a sampled parameter. It ignores duplicates, and values outside the domain that the samples represent.
+ */
 export type Admit = (value: unknown) => void
 
 /** Arguments, by name. */
@@ -41,7 +43,7 @@ export interface Bindings {
   readonly areCopies: boolean
 }
 
-/** The members of a binding that ranges over no set. */
+/** The `members` of a binding that has no parameter over a set. */
 const NO_MEMBERS: ReadonlyArray<number> = []
 
 /** No action or property has more bindings than this. */
@@ -56,7 +58,7 @@ const observe = ({ orders }: Layout, parameter: string, values: ReadonlyArray<un
   for (const value of values.filter(isObject)) orders.observe(orders.at([parameter]), snapshot(value))
 }
 
-/** Makes arguments inputs of the order audit, if their parameter's orders are recorded. */
+/** Registers arguments as inputs of the order audit, if insertion orders have been recorded for their parameter. */
 const track = ({ orders }: Layout, parameter: string, values: Row): void => {
   if (!orders.has(parameter)) return
   for (const { value } of values) if (isObject(value)) orders.parameters.set(value, orders.at([parameter]))
@@ -78,7 +80,7 @@ const combinations = (
 ): boolean => {
   let areCopies = true
   const domains: Array<readonly [name: string, values: Array<Argument>]> = []
-  /** All combinations, or those in which the parameter `latest` has the value that it gained last. */
+  /** Enumerates all combinations. With `latest`, enumerates only those in which that parameter has its newest value. */
   const combine = (latest?: string): void => {
     const chosen = domains.map(([name, values]) => values.slice(name === latest ? -1 : 0))
     const row: Array<Argument> = []
@@ -138,6 +140,8 @@ const combinations = (
       try {
         combine(name)
       } catch (cause) {
+        // This listener runs inside the call that discovered the element. The wrapper keeps that function from being
+        // blamed.
         throw isModelError(cause) ? new BindingFailed(cause) : cause
       }
     })
@@ -188,6 +192,7 @@ const listedDomain = (
   others: Bound,
 ): Domain => {
   const label = `the parameter ${name} of ${of}`
+  // The function runs twice, as a purity check.
   const [once, again] = [0, 1].map(() => {
     const domain = evaluateDomain(label, dependent, others)
     if (!isParameter(domain)) {
@@ -327,6 +332,7 @@ export const bind = (
   )
   isFirst = false
   const [never] = empty
+  // A parameter over a set may still gain a value for which the domain is not empty.
   if (wasEvaluated && never !== undefined && !independent.some((name) => isEach(parameters[name]))) {
     const reason = `the parameter ${never} of ${of} has an empty domain for all values of the other parameters`
     throw new InvalidDefinition({ reason })

@@ -1,6 +1,6 @@
 /**
- * Finds the callbacks that reject every request. A saga's step does so if it lacks a `return`, and the saga then satisfies
- * its invariants without running the later steps.
+ * Finds the callbacks that reject every request. For example, a saga's step that lacks a `return` always fails. The
+ * saga then satisfies its invariants vacuously, because its later steps never run.
  *
  * @module
  */

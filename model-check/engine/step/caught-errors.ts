@@ -1,8 +1,8 @@
 /**
  * Handles the errors that steps have caught in users' callbacks: see `src/model/caught-error.ts`.
  *
- * An error that does not fail the check is serialised as a milestone. It thereby survives memoisation, and passes
- * between threads and machines and into checkpoints.
+ * An error that does not fail the check is serialised as a milestone. Milestones already survive memoisation, and
+ * travel between threads and machines and into checkpoints.
  *
  * @module
  */
@@ -33,7 +33,8 @@ export const admitCaught = (update: Update, expectsFailures: boolean, milestones
       continue
     }
     const { callback, cause, error, kind } = one
-    // Only the checker freezes states. A deployment would not have thrown, so this step is not one of its steps.
+    // A mutation throws only in the checker, which freezes states. The deployed protocol would not take this error
+    // path, so the error is reported instead of explored.
     if (isMutationError(cause)) throw cause
     if (kind === "programming-error" && !expectsFailures) {
       const at = userLocationOf(cause)

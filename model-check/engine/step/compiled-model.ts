@@ -70,6 +70,7 @@ export class CompiledModel {
   readonly transitions: Transitions
   /** The action instances, indexed by gate. */
   readonly #gates: Gates
+  /** The number of instances that have been added to `#gates` and `#instances`. */
   #bound = 0
   /** The number of locations that varied when the decision trees were last emptied. */
   #variations = 0
@@ -215,8 +216,9 @@ export class CompiledModel {
   }
 
   /**
-   * The number of locations whose insertion order has varied. A state that was explored before it last grew may recur in
-   * another order, and only a sample of its calls was audited. So the key of a visited state must include it.
+   * The number of locations whose insertion order has varied so far. Callers must include it in the key of a visited
+   * state. When it grows, earlier states must be explored again, because only a sample of their calls was audited for
+   * order dependence.
    *
    * @internal
    */
@@ -229,7 +231,8 @@ export class CompiledModel {
     // A safe point: no other packed vector is live.
     this.layout.settle()
     const { stride } = this.layout
-    // The order audit has seen only a sample of the calls that were memoised before an order varied.
+    // A new order has varied. Only a sample of the memoised calls was audited for a dependence on it, so they must all
+    // run again.
     if (this.#variations < this.variations) this.transitions.calls.trees.clear()
     this.#variations = this.variations
     if (this.#words.length === stride) this.#words.fill(0)

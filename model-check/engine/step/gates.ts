@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { assertInvariant } from "../assert-invariant.ts"
 import { type Address, type Heap, NONE } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 
@@ -14,7 +15,7 @@ import type { Layout } from "../state/layout.ts"
 export interface GateFilter {
   /**
    * The mask of the gates in a vector word that may have enabled instances. Clearing the lowest bit of a field closes
-   * its gate for exactly one copy of the element.
+   * the gate only in states with exactly one copy of the element.
    */
   open(word: number): number
 }
@@ -22,7 +23,7 @@ export interface GateFilter {
 /** Indexes the individually evaluated instances by gate. */
 export class Gates {
   readonly #layout: Layout
-  /** How many instances have no gate: they are always the first in {@link instances}. */
+  /** The number of instances without a gate. They are always the first entries of {@link instances}. */
   ungated = 0
   /** Per field: the instances behind its gate. */
   readonly #behind: Array<Array<number> | undefined> = []
@@ -32,7 +33,9 @@ export class Gates {
   #fields: Int32Array<ArrayBuffer>
   /** The gates not yet indexed in `#masks` and `#fields`. */
   #added: Array<number> = []
+  /** The value of `layout.moves` when the gates were last indexed; -1 forces a new index. */
   #moves = -1
+  /** The output of {@link scan}. The two arrays always have the same length. */
   #open: Int32Array<ArrayBuffer>
   #copies: Int32Array<ArrayBuffer>
 
@@ -85,6 +88,7 @@ export class Gates {
       while (bits !== 0) {
         const field = fields[(word << 5) + 31 - Math.clz32(bits)]
         const copies = (present >>> shift[field]) & mask[field]
+        // A bag count has several bits. Clear them all, so that the gate is visited once.
         bits &= ~(copies << shift[field])
         const behind = this.#behind[field] as Array<number>
         for (let index = 0; index < behind.length; index++) {
@@ -129,6 +133,7 @@ export class Gates {
 
   #index(): void {
     const { mask, memory, shift, stride, word } = this.#layout
+    // If fields have moved or vectors have grown, all gates are indexed anew. Otherwise only the new ones are.
     if (this.#moves !== this.#layout.moves || this.#masks.length !== stride) {
       memory.free(this.#masks)
       memory.free(this.#fields)
@@ -139,6 +144,7 @@ export class Gates {
     for (const field of this.#added) {
       const at = word[field]
       const bits = mask[field] << shift[field]
+      assertInvariant(bits !== 0, "a gate has a position before it is indexed")
       this.#masks[at] = this.#masks[at] | bits
       for (let bit = shift[field]; bit < 32 && (bits >>> bit & 1) === 1; bit++) {
         this.#fields[(at << 5) + bit] = field

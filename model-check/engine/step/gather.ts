@@ -4,6 +4,7 @@
  * @module
  */
 import { RUN, RUN_MASK, RUN_POSITION, RUN_SHIFT, RUN_WORD } from "../abi.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import type { Layout } from "../state/layout.ts"
 
 /**
@@ -22,19 +23,21 @@ export type Runs = Int32Array
 
 /** The runs of bits that these fields occupy. */
 export const runsOf = (layout: Layout, fields: Iterable<number>): Runs => {
-  const runs: Array<[word: number, shift: number, bits: number, position: number]> = []
+  const runs: Array<{ word: number; shift: number; bits: number; position: number }> = []
   let position = 0
   const place = (field: number) => 32 * layout.word[field] + layout.shift[field]
+  // In vector order, adjacent fields merge into one run, which is gathered with a single shift.
   for (const field of [...fields].toSorted((one, other) => place(one) - place(other))) {
     const bits = layout.bits(field)
     const word = layout.word[field]
     const shift = layout.shift[field]
     const last = runs.at(-1)
-    if (last !== undefined && last[0] === word && last[1] + last[2] === shift) last[2] += bits
-    else if (bits > 0) runs.push([word, shift, bits, position])
+    if (last !== undefined && last.word === word && last.shift + last.bits === shift) last.bits += bits
+    else if (bits > 0) runs.push({ word, shift, bits, position })
     position += bits
   }
-  return Int32Array.from(runs.flatMap(([word, shift, bits, at]) => [word, shift, (1 << bits) - 1, at]))
+  assertInvariant(position < 32, "gathered fields have positions, and fit in a non-negative 32-bit integer")
+  return Int32Array.from(runs.flatMap(({ bits, position, shift, word }) => [word, shift, (1 << bits) - 1, position]))
 }
 
 /** Gathers runs of bits from the state at `words[base]` into one number. */

@@ -11,6 +11,7 @@
  * @module
  */
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import { BindingFailed, type MemoizedCall } from "../memo/call-cache.ts"
 import { LimitReached } from "../memory.ts"
 import { holdsInstance } from "../state/snapshot.ts"
@@ -30,7 +31,7 @@ class CallFailed extends Error {}
 interface Family {
   readonly action: number
   readonly root: Part
-  /** How many more instances its splits may hold. */
+  /** The remaining budget for splits, counted in instances. */
   room: number
 }
 
@@ -44,7 +45,9 @@ export interface Group {
   readonly call: MemoizedCall
   /** Per split: the part of the arguments, and its members once they are needed. */
   readonly splits: Array<{ readonly part: Part; members?: ReadonlyArray<number> }>
-  /** Set when a call has failed. From then on, a tree miss evaluates the instances individually. */
+  /**
+   * Set once a call with shared arguments has failed. From then on, a tree miss evaluates the instances individually.
+   */
   hasFailed: boolean
 }
 
@@ -81,7 +84,10 @@ export class InstanceGroups {
     return this.#groups[-1 - member]
   }
 
-  /** The largest groups that are worth evaluating. A group that splits before it reads the state is not. */
+  /**
+   * The largest groups that are worth evaluating. A group that splits before it reads the state is replaced by its
+   * subgroups.
+   */
   useful(): ReadonlyArray<number> {
     const { trees } = this.#transitions.calls
     const below = (member: number): ReadonlyArray<number> => {
@@ -103,6 +109,7 @@ export class InstanceGroups {
   decide(group: Group, words: Int32Array, base: number): Decision {
     const { calls } = this.#transitions
     if (group.hasFailed) {
+      // The paths that the tree learned before the failure are still valid.
       const known = calls.trees.walk(group.call.tree, words, base)
       return known < 0 ? group.instances : this.decision(group, known)
     }
@@ -122,7 +129,10 @@ export class InstanceGroups {
     return split.members ??= this.#split(group, split.part)
   }
 
-  /** The call whose tree has decided an instance in the state at `words[base]`: a group's, or else its own. */
+  /**
+   * The call whose tree has decided an instance in the state at `words[base]`: that of a group, or else the instance's
+   * own.
+   */
   deciding(instance: number, words: Int32Array, base: number): MemoizedCall {
     const { instances, calls: { trees } } = this.#transitions
     const { action, call } = instances[instance]
@@ -138,6 +148,7 @@ export class InstanceGroups {
   }
 
   #split({ family, instances, shared }: Group, part: Part): ReadonlyArray<number> {
+    // The budget is spent, so the instances are evaluated individually.
     if (family.room < instances.length) return instances
     this.#transitions.layout.memory.take(MEMBER_BYTES * instances.length)
     family.room -= instances.length
@@ -147,7 +158,10 @@ export class InstanceGroups {
     })
   }
 
-  /** A shared call would neither check class instances for mutation, nor try other orders of an argument. */
+  /**
+   * Whether an instance must be evaluated on its own. A shared call would neither check its class instances for
+   * mutation, nor audit the insertion orders of its arguments.
+   */
   #needsOwnCall(instance: number): boolean {
     const args = this.#argumentsOf(instance)
     const { parameters } = this.#transitions.layout.orders
@@ -160,6 +174,7 @@ export class InstanceGroups {
 
   #add(family: Family, instances: ReadonlyArray<number>): number {
     const transitions = this.#transitions
+    assertInvariant(instances.length > 0, "a group has an instance")
     transitions.layout.memory.take(GROUP_BYTES)
     const all = instances.map((instance) => this.#argumentsOf(instance))
     const group: Group = {
@@ -180,6 +195,7 @@ export class InstanceGroups {
     return -this.#groups.push(group)
   }
 
+  /** Runs a group's action on shared arguments. The result is encoded as described at {@link Group.call}. */
   #evaluate({ family: { action }, call, shared, splits }: Group): number {
     const transitions = this.#transitions
     const use: ArgumentUse = {}
@@ -188,23 +204,28 @@ export class InstanceGroups {
       try {
         const returned = transitions.call(action, shared.standIn(use))
         if (use.differing === undefined) return transitions.outcomeOfUpdate(action, call.callee, returned)
+        // The function caught the abort and returned, so its return value is meaningless.
         abandonIfPromise(returned)
       } catch (cause) {
-        // These would not happen again in a second call.
+        // These errors are raised only once, so the fallback call with real arguments would miss them.
         if (cause instanceof LimitReached || cause instanceof BindingFailed) throw cause
         if (cause !== ABORT) return -1
       }
       return 0
     })
     if (outcome < 0 || countUnsupported() > unsupported) throw new CallFailed()
-    // An argument that was once written to the state is identical to the value read back; its stand-in is not.
+    // If an argument was written to the state earlier, the value read back is `===` to it, but not to its stand-in. So
+    // a call that had both a stand-in and an object from the state is split too.
     const part = use.differing ?? (use.replaced && this.#mayHaveReadObject(call) ? use.replaced : undefined)
     if (part === undefined) return 2 * outcome
     const split = splits.findIndex((known) => known.part === part)
     return 2 * (split < 0 ? splits.push({ part }) - 1 : split) + 1
   }
 
-  /** Whether the last call may have obtained an object from the state. A direct call may have no log. */
+  /**
+   * Whether the last call may have obtained an object from the state. A direct call may have no log, so it is assumed
+   * to have.
+   */
   #mayHaveReadObject({ direct }: MemoizedCall): boolean {
     const { layout, calls: { recorder: { log } } } = this.#transitions
     if (direct) return true

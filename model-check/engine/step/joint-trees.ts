@@ -9,13 +9,14 @@
  * instances that are enabled there, those that must always be evaluated directly, and *branches* of instances that read
  * the same field next.
  *
- * A group of instances (`instance-groups.ts`) is traversed like one instance, until its tree gives an outcome for all
- * of them, or splits it. Its subgroups then take its place. So instances of a disabled group are never visited.
+ * A group of instances (`instance-groups.ts`) is traversed like a single instance, until its tree either gives an
+ * outcome for all of them or splits the group into subgroups. So the instances of a disabled group are never visited.
  *
  * @module
  */
 import { ChildTable } from "../../../src/model/values/child-table.ts"
 import { DISABLED, JOINT_BRANCHES, JOINT_DIRECT, JOINT_HEADER, JOINT_STEPS, NOTHING } from "../abi.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import type { Address, Heap } from "../heap.ts"
 import type { MemoizedCall } from "../memo/call-cache.ts"
 import type { Layout } from "../state/layout.ts"
@@ -42,7 +43,10 @@ interface Joined {
   readonly branches: Map<number, Branch>
 }
 
-/** The value of a field on the path that leaves a branch by `value`, or -1 if the path has not read it. */
+/**
+ * The value of a field on the path that ends by leaving the branch `last` with `value`; -1 if that path does not read
+ * the field.
+ */
 const valueOnPath = (field: number, last: Branch, value: number): number => {
   let found = value
   for (let branch: Branch | undefined = last; branch !== undefined; branch = branch.parent) {
@@ -65,26 +69,33 @@ export class JointTrees {
   readonly #transitions: Transitions
   readonly #layout: Layout
   readonly #groups: InstanceGroups
-  /** Per tree: its members, the number of instances in them, and its root, or 0 if it has none yet. */
+  /** Per joint tree: its members, the number of instances in them, and its root node, or 0 if that is not built yet. */
   readonly #added: Array<Array<number>> = []
   readonly #sizes: Array<number> = []
   readonly #roots: Array<number> = []
   /** The value of `DecisionTrees.changes` for which the joint trees are valid. */
   #changes = -1
   /**
-   * The walks left that evaluate instances individually. While decision trees keep changing, rebuilding does not pay.
+   * The number of walks that still bypass the joint trees after a reset. Rebuilding does not pay while the decision
+   * trees keep changing.
    */
   #cooldown = 0
+  /** The nodes of all joint trees. Index 0 means "not built", and the empty node `NOTHING` is always present. */
   #pool: Int32Array<ArrayBuffer>
   #used = NOTHING + JOINT_HEADER
+  /** The branches by number. Number 0 is unused, because `#children` treats it as an empty entry. */
   readonly #branches: Array<Branch | undefined> = [undefined]
   /** Per branch: its field. */
   #fields: Int32Array<ArrayBuffer>
   /** The nodes to which branches lead, by the value of the field. */
   readonly #children: ChildTable
   #bytes = 0
+  /** The stack of nodes that the current walk has yet to visit. They hold disjoint instances, which bounds its size. */
   #waiting: Int32Array<ArrayBuffer>
-  /** The groups that the last walk must evaluate, in order; how many are done; and the instances found so far. */
+  /**
+   * The state of the last walk: the groups that must be evaluated, how many of them are done, and the number of
+   * instances found so far.
+   */
   readonly #undecided: Array<number> = []
   #decided = 0
   #found = 0
@@ -117,6 +128,7 @@ export class JointTrees {
   add(tree: number, member: number): void {
     this.#added[tree].push(member)
     const size = this.#sizes[tree] += member < 0 ? this.#groups.group(member).instances.length : 1
+    // The root lists all members, so it must be built again.
     this.#roots[tree] = 0
     const { memory } = this.#layout
     this.instances = memory.grown(this.instances, size)
@@ -138,6 +150,7 @@ export class JointTrees {
    * @returns their count. If it {@link isUndecided}, there may be more: call {@link decide}.
    */
   walk(tree: number, words: Int32Array, base: number): number {
+    // Discard the groups of an earlier walk that was paused and never completed.
     if (this.isUndecided) this.#undecided.length = this.#decided = 0
     const count = this.#found = this.#walk(tree, words, base)
     if (!this.isUndecided) this.#sort(count)
@@ -174,6 +187,7 @@ export class JointTrees {
   }
 
   #walk(tree: number, words: Int32Array, base: number): number {
+    // Joint nodes copy nodes and results of the decision trees, so a change to any of those invalidates them all.
     if (this.#changes !== this.#transitions.calls.trees.changes) this.#forget()
     if (this.#cooldown > 0) {
       this.#cooldown--
@@ -213,6 +227,8 @@ export class JointTrees {
         let child = this.#children.get(branch, value)
         if (child === 0) {
           child = this.#join(this.#branches[branch] as Branch, value)
+          // The child cannot be built yet. Evaluating the members teaches their trees this path, so a later walk can
+          // build it.
           if (child === 0) {
             count = this.#addUnevaluated((this.#branches[branch] as Branch).members, count)
             continue
@@ -246,6 +262,7 @@ export class JointTrees {
     const { instances, outcomes } = this
     // Insertion sort is fastest for the usual few, nearly sorted instances, but quadratic otherwise.
     for (let from = 1, moves = 0; from < count; from++) {
+      // The budget of moves is linear in the instances sorted so far.
       if (moves > SORT_MOVES * (from + SORT_MOVES)) return this.#sortMany(count)
       const instance = instances[from]
       const outcome = outcomes[from]
@@ -260,6 +277,7 @@ export class JointTrees {
     }
   }
 
+  /** Sorts a long output. The outcomes wait in `#sorting` while the instances are sorted. */
   #sortMany(count: number): void {
     const { instances, outcomes } = this
     const sorting = this.#sorting = this.#layout.memory.grown(this.#sorting, this.#transitions.instances.length)
@@ -270,6 +288,7 @@ export class JointTrees {
       min = Math.min(min, instance)
       max = Math.max(max, instance)
     }
+    // If the instances are dense in their range, scanning the range is faster than a comparison sort.
     if (max - min > DENSE_RANGE * count) instances.subarray(0, count).sort()
     else {
       for (let instance = min, at = 0; instance <= max; instance++) {
@@ -284,6 +303,7 @@ export class JointTrees {
 
   #buildRoot(tree: number): number {
     const members = this.#added[tree]
+    // The members' node 0 stands for the root of their decision trees.
     const start: Branch = { field: -1, members, nodes: members.map(() => 0), parent: undefined, value: 0 }
     return this.#roots[tree] = this.#join(start, 0)
   }
@@ -330,6 +350,7 @@ export class JointTrees {
       this.#fields[number] = branch.field
       this.#pool[at++] = number
     }
+    assertInvariant(at === this.#used, "a joint node fills exactly the words allocated for it")
     return node
   }
 
@@ -337,7 +358,10 @@ export class JointTrees {
     return (member < 0 ? this.#groups.group(member) : this.#transitions.instances[member]).call
   }
 
-  /** Adds a member whose tree continues with `next` after a branch and a value; false if that is not learned. */
+  /**
+   * Adds a member to a node that is being built. `next` is where the member's own tree continues. Returns false if that
+   * tree has not learned the path.
+   */
   #place(joined: Joined, member: number, next: number, parent: Branch, value: number): boolean {
     if (next > 0) {
       const field = this.#transitions.calls.trees.fieldAt(next)
@@ -348,10 +372,12 @@ export class JointTrees {
       return true
     }
     if (member >= 0) {
+      // A leaf is `−1 − outcome`. Disabled instances are dropped.
       if (next < -1 - DISABLED) joined.enabled.push(member, -1 - next)
       return next !== 0
     }
     const group = this.#groups.group(member)
+    // The tree of a failed group learns no more paths, so its instances take its place.
     if (next === 0 && !group.hasFailed) return false
     const decision = next === 0 ? group.instances : this.#groups.decision(group, -1 - next)
     if (typeof decision !== "number") return decision.every((below) => this.#enter(joined, below, parent, value))
@@ -359,7 +385,10 @@ export class JointTrees {
     return true
   }
 
-  /** Adds a member of a split. Its tree starts with the reads of its group, whose values are known from the path. */
+  /**
+   * Adds a member of a group that has just split. The member's tree starts with reads that the group has already made,
+   * so these are followed with the values on the current path.
+   */
   #enter(joined: Joined, member: number, parent: Branch, value: number): boolean {
     const { trees } = this.#transitions.calls
     const { direct, tree } = this.#callOf(member)
@@ -376,6 +405,7 @@ export class JointTrees {
     return this.#place(joined, member, next, parent, value)
   }
 
+  /** Discards the nodes of all joint trees, and keeps their members. */
   #forget(): void {
     this.#changes = this.#transitions.calls.trees.changes
     this.#roots.fill(0)
@@ -384,6 +414,7 @@ export class JointTrees {
     this.#layout.memory.give(this.#bytes)
     this.#bytes = 0
     this.#used = NOTHING + JOINT_HEADER
+    // The more there is to rebuild, the longer the decision trees must settle first.
     this.#cooldown = REST * (this.#branches.length - 1)
     this.#branches.length = 1
     this.#children.keep(() => false)

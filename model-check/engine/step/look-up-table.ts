@@ -2,10 +2,11 @@
  * Look-up tables, indexed by the combined values of several fields.
  *
  * The bits of these fields are gathered into one small integer, the index of a cell. The fields must be dense, because
- * dense fields never move in the vectors.
+ * only dense fields keep their position in the vector.
  *
  * @module
  */
+import { assertInvariant } from "../assert-invariant.ts"
 import type { Address, Heap, HeapArray } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 import { gathered, type Runs, runsOf } from "./gather.ts"
@@ -28,9 +29,7 @@ export class LookUpTable<Cells extends HeapArray = Int32Array<ArrayBuffer>> {
   /** @param make - allocates `size` cells. */
   constructor(layout: Layout, fields: ReadonlySet<number>, make: (size: number) => Cells) {
     const bits = denseBits(layout, fields)
-    if (bits === Infinity) {
-      throw new Error("internal error: a look-up table refers to fields that may move or are not placed yet")
-    }
+    assertInvariant(bits !== Infinity, "the fields of a look-up table are dense, and have positions")
     this.runs = runsOf(layout, fields)
     this.fields = fields
     this.cells = make(1 << bits)

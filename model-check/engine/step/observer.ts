@@ -5,7 +5,10 @@
  */
 import type { MemoizedCall } from "../memo/call-cache.ts"
 
-/** Evaluates predicates on every new state. It runs between states, where a call may be paused. */
+/**
+ * Evaluates predicates on every new state. Unlike an {@link Observer}, it runs at a point where calls of the model may
+ * be paused.
+ */
 export interface Labeller {
   /** The predicates to evaluate. */
   readonly memoizedCalls: ReadonlyArray<MemoizedCall>

@@ -1,16 +1,19 @@
 /**
  * Outcome tables: the results of many instances' decision trees, side by side.
  *
- * Instances that range over the messages to one process all read that process's state, and read no further if it does
- * not expect the message. Instances that read the same fields share a table, with a row per combination of those
- * fields' values and a column per instance. It holds the results that depend on no other field: that an instance is
- * disabled, and every outcome of an instance that reads nothing else. Once this is known for all instances that range
- * over an element, the element's gate is closed for that row, and is skipped.
+ * For example, all instances that deliver a message to one process read that process's state, and read nothing more if
+ * the process does not expect the message. Instances that read the same fields share a table, with a row per
+ * combination of those fields' values and a column per instance.
+ *
+ * A cell holds a result only if it depends on no other field. That is always true of "disabled", and it is true of
+ * other outcomes if the table covers all reads of the instance. Once all instances over one element are known to be
+ * disabled in a row, the element's gate is closed in that row, and scans skip it.
  *
  * @module
  */
 import { ChildTable } from "../../../src/model/values/child-table.ts"
 import { DISABLED } from "../abi.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import type { Address, Heap } from "../heap.ts"
 import { INSTANCES_PER_READER, MAX_OUTCOME_CELLS, MAX_OUTCOME_TABLES, OUTCOME_BITS } from "../thresholds.ts"
 import { bitsOf, type Gather, gatherer, runsOf } from "./gather.ts"
@@ -18,7 +21,10 @@ import type { Transitions } from "./transitions.ts"
 
 interface Table {
   readonly instances: ReadonlyArray<number>
-  /** Per vector word: the mask of these instances' gates. A new row starts with a copy, so all its gates are open. */
+  /**
+   * Per vector word: the mask of these instances' gates. Each new row starts with a copy of it, so that all its gates
+   * are open.
+   */
   readonly open: Int32Array
   readonly fields: ReadonlySet<number>
 }
@@ -36,8 +42,9 @@ export class OutcomeTables {
   #candidates: ReadonlyArray<number> = []
   #tables: ReadonlyArray<Table> = []
   /**
-   * The rows: a mask of open gates per vector word, then `outcome + 1` per instance, or 0 if unknown. The first row has
-   * all gates open and no outcomes. It is the fallback when the cells are full, and for instances without a table.
+   * The rows of all tables. A row has a mask of open gates per vector word, followed by `outcome + 1` per instance, or
+   * 0 if unknown. The row at offset 0 has all gates open, and never holds an outcome. It serves instances without a
+   * table, and all instances once the cells are full.
    */
   #cells: Int32Array<ArrayBuffer>
   #used = 1
@@ -57,6 +64,7 @@ export class OutcomeTables {
   #alwaysOpen: Int32Array<ArrayBuffer>
   /** Per instance: 1 if its table covers its whole read set, not only the reads on paths where it is disabled. */
   #isWhole = new Uint8Array(0)
+  /** The value of `Transitions.epoch` at the last check. The tables cover the read sets only while it is unchanged. */
   #epoch = -1
   /** The value of `layout.moves` when the tables were built. */
   #moves = -1
@@ -84,6 +92,7 @@ export class OutcomeTables {
     const byReadSet = new Map<string, { readonly fields: ReadonlySet<number>; readonly instances: Array<number> }>()
     for (const number of candidates) {
       const guardFields = this.#guardFields(number)
+      // A table must at least cover the guard. Covering the value fields too lets it store enabled outcomes as well.
       if (instances[number].call.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
       const all = guardFields.union(this.#values(number))
       const fields = bitsOf(layout, all) > OUTCOME_BITS ? guardFields : all
@@ -93,6 +102,7 @@ export class OutcomeTables {
       else same.instances.push(number)
     }
     const tables: Array<{ readonly fields: ReadonlySet<number>; readonly instances: Array<number> }> = []
+    // Instances join a wider table that covers their fields, because every state pays for each table.
     const wideFirst = [...byReadSet.values()].toSorted((one, other) => other.fields.size - one.fields.size)
     for (const { fields, instances } of wideFirst) {
       const wider = tables.find((table) => fields.isSubsetOf(table.fields))
@@ -116,16 +126,19 @@ export class OutcomeTables {
     this.#candidates = candidates
     this.#gather = gatherer([NO_TABLE, ...this.#tables.map(({ fields }) => runsOf(layout, fields))])
     this.#stride = layout.stride
+    // The fallback row at offset 0 is as long as the longest row, so that any column can be read in it.
     this.#used = this.#tables.reduce((max, table) => Math.max(max, lengthOf(table)), layout.stride + 1)
     this.#cells = memory.words(2 * this.#used).fill(-1, 0, layout.stride)
     this.#entered = new Int32Array(this.#tables.length + 1)
     this.#tableOf = new Int32Array(instances.length)
+    // Instances without a table read the first column of the fallback row, which is always 0.
     this.#columnOf = new Int32Array(instances.length).fill(layout.stride)
     this.#isWhole = new Uint8Array(instances.length)
     this.#gateColumns = []
     this.#byTree.clear()
     this.#changed.clear()
     this.#checked = 0
+    // Without tables, every gate is open. With tables, `#check` opens the gates of the instances that have none.
     this.#alwaysOpen.fill(this.#tables.length === 0 ? -1 : 0)
     this.#tables.forEach(({ instances: members }, table) => {
       const columns = new Map<number | undefined, Array<number>>()
@@ -147,6 +160,7 @@ export class OutcomeTables {
 
   /** Rebuilds the tables if fields have moved, and evicts the instances that now read other fields. */
   revalidate(): void {
+    // The gathered runs and the gate masks depend on field positions.
     if (this.#tables.length > 0 && this.#moves !== this.#transitions.layout.moves) this.build(this.#candidates)
     else this.#check()
   }
@@ -179,6 +193,8 @@ export class OutcomeTables {
    * @param copies - the number of copies of its element. Tables cover only a count of 1.
    */
   outcome(instance: number, copies: number): number {
+    // A row does not depend on the gate's own field, so it is valid for one count only. Instances that were added after
+    // the build have no column.
     if (copies !== 1 || instance >= this.#tableOf.length) return -1
     const row = this.#entered[this.#tableOf[instance]]
     return this.#cells[row + this.#columnOf[instance]] - 1
@@ -188,8 +204,9 @@ export class OutcomeTables {
   learn(instance: number, copies: number, outcome: number): void {
     if (copies !== 1 || instance >= this.#tableOf.length) return
     const row = this.#entered[this.#tableOf[instance]]
-    // The call may just have added fields to the tree's read set.
+    // The fallback row is shared, so it must stay empty. An enabled outcome may depend on fields that the table lacks.
     if (row === 0 || (outcome !== DISABLED && this.#isWhole[instance] === 0)) return
+    // The call may just have added fields to the tree's read set, which the table may not cover.
     if (this.#epoch !== this.#transitions.epoch) return
     this.#cells[row + this.#columnOf[instance]] = outcome + 1
     if (outcome === DISABLED) this.#close(instance, row)
@@ -220,6 +237,7 @@ export class OutcomeTables {
     const { instances, layout: { shift, word } } = this.#transitions
     const gate = instances[instance].members[0]
     const at = row + word[gate]
+    // Clear only the lowest bit of the count. With two or more copies, a higher bit is set, and keeps the gate open.
     this.#cells[at] = this.#cells[at] & ~(1 << shift[gate])
   }
 
@@ -232,11 +250,14 @@ export class OutcomeTables {
     if (this.#tables.length === 0) return
     for (const number of this.#changed) {
       const { members: [gate], call: { direct, tree } } = instances[number]
+      assertInvariant(this.#tableOf[number] > 0, "only instances with a table are watched for changes")
       const { fields } = this.#tables[this.#tableOf[number] - 1]
       const covers = (reads: ReadonlySet<number>): boolean => {
         for (const read of reads) if (read >> 1 !== gate && !fields.has(read >> 1)) return false
         return true
       }
+      // The guard now reads a field that the table lacks, so the instance leaves the table. Rows may have closed its
+      // gate, which is therefore opened for good.
       if (direct || !covers(trees.readsOfZero(tree))) {
         this.#tableOf[number] = 0
         this.#columnOf[number] = this.#stride
@@ -251,7 +272,7 @@ export class OutcomeTables {
     }
   }
 
-  /** Extends a table's fields, within the bit limit, by those that many of its instances read when enabled. */
+  /** Adds the fields that many of a table's instances read when they are enabled, as far as the bit limit allows. */
   #extended(fields: ReadonlySet<number>, instances: ReadonlyArray<number>): ReadonlySet<number> {
     const { layout, calls: { trees } } = this.#transitions
     const readers = new Map<number, number>()
@@ -293,7 +314,10 @@ export class OutcomeTables {
     open[at] = open[at] | (mask[gate] << shift[gate])
   }
 
-  /** Adds a row to a table for these values, or none if there is no room. */
+  /**
+   * Adds a row for these gathered values to a table, and returns its offset. Returns 0, the fallback row, if the cells
+   * are full.
+   */
   #add(number: number, values: number): number {
     const table = this.#tables[number - 1]
     const row = this.#used

@@ -4,6 +4,7 @@
  * @module
  */
 import { NumberLists } from "../../../src/model/values/number-lists.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import type { Memory } from "../memory.ts"
 
 /** Estimated sizes in bytes: an outcome, and each number in it. */
@@ -71,6 +72,12 @@ export class Writes {
   }
 }
 
+/** Whether the fields in the first `length` numbers of a list of writes are strictly increasing. */
+const isSorted = (list: Written, length: number): boolean => {
+  for (let at = 2; at < length; at += 2) if (list[at - 2] >= list[at]) return false
+  return true
+}
+
 /** A cache with one lazily computed value per outcome. */
 export class ByOutcome<A> {
   /** Padded to avoid holes, because JavaScript engines turn sparse arrays into hash tables. */
@@ -111,9 +118,14 @@ export class Outcomes {
     const bytes = OUTCOME_BYTES + NUMBER_BYTES * length
     // Reserve the memory first, so that every assigned number has an entry in the lists.
     this.#memory.take(bytes)
+    // The fault flag is appended to the writes, so that it is part of the key.
     list[length] = Number(isFault)
     const outcome = this.#numbers.number(list, length + 1, this.lists.length)
     if (outcome === this.lists.length) {
+      assertInvariant(
+        isSorted(list, length),
+        "the writes of an outcome are sorted by field, so that equal outcomes have one number",
+      )
       this.lists.push(list.slice(0, length))
       this.faults.push(isFault)
     } else this.#memory.give(bytes)

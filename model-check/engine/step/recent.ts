@@ -1,10 +1,11 @@
 /**
- * A cache of recent fingerprints. Most successors were generated shortly before, so they need no cache-missing look-up
- * in the visited set.
+ * A cache of recent fingerprints. Most successors duplicate one that was generated shortly before. This small cache
+ * finds them without a look-up in the visited set, which would miss the CPU cache.
  *
  * @module
  */
 import { DEPTH, NUMBER } from "../abi.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import type { Address, Heap } from "../heap.ts"
 import type { Memory } from "../memory.ts"
 import type { Frontier } from "../state/frontier.ts"
@@ -13,12 +14,16 @@ import type { Successors } from "./successors.ts"
 
 /** A direct-mapped cache of recently listed fingerprints. */
 export class Recent {
-  /** Their lanes, at `2 · (lo mod RECENT)`. */
+  /** The two lanes of each fingerprint, at `2 · (lo mod RECENT)`. */
   #lanes: Int32Array<ArrayBuffer>
   readonly #classOf: ((state: number) => number) | undefined
 
-  /** @param classOf - if given, a successor is a duplicate only if its parents also agree in class and depth. */
+  /**
+   * @param classOf - if given, a successor counts as a duplicate only if its parent has the same class and depth as the
+   * earlier one's. Liveness needs to see the other steps.
+   */
   constructor(memory: Memory, classOf?: (state: number) => number) {
+    assertInvariant((RECENT & (RECENT - 1)) === 0, "the size of the cache is a power of two")
     this.#lanes = memory.words(2 * RECENT)
     this.#classOf = classOf
     this.clear()
@@ -27,8 +32,8 @@ export class Recent {
   /** Forgets all fingerprints. */
   clear(): void {
     this.#lanes.fill(0)
-    // A zeroed slot matches no fingerprint that maps to it, except in slot 0: (0, 0) is the fingerprint of a state that
-    // consists only of empty sets and bags.
+    // A zeroed slot would match the fingerprint (0, 0), which maps to slot 0. That fingerprint is real: it belongs to a
+    // state that consists only of empty sets and bags.
     this.#lanes[0] = 1
   }
 
@@ -48,7 +53,7 @@ export class Recent {
   }
 
   /**
-   * Drops cached fingerprints from a batch of the current page's successors, and caches the rest. Returns their count.
+   * Drops the successors whose fingerprints are cached from the batch, and caches the others. Returns how many remain.
    */
   drop(batch: Successors, { current: { words }, stride }: Frontier): number {
     const { count, hi, instances, lo, outcomes, parents } = batch

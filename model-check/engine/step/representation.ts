@@ -18,11 +18,17 @@ const IMAGE = 40
 
 /** The counters in one value or element. */
 interface Counters {
-  /** The distinct pairs of a scale and a number on it. A scale is `2 · owner`, plus 1 for `order`. */
+  /**
+   * The distinct pairs of a scale and a counter value on that scale. A scale is `2 · owner`, plus 1 if its counters
+   * have the kind `order`.
+   */
   readonly numbers: ReadonlyArray<number>
-  /** Whether it has a number that the view erases, other than 0. */
+  /** Whether the value contains a non-zero number that the view erases. */
   readonly erases: boolean
-  /** The number or field of each image, keyed by the amounts subtracted from its counters. */
+  /**
+   * The renumbered versions of the value, keyed by the amounts subtracted from its counters. Each is a value number, or
+   * the field of an element.
+   */
   readonly images: Map<number | string, number>
 }
 
@@ -45,14 +51,17 @@ export class Representation {
   /** The fields that may hold a counter, among the first `#examined`. */
   readonly #fields: Array<number> = []
   #examined = 0
-  /** Per field and number; an element has its entry at 0. */
+  /** Per field and value number: its counters. The field of an element uses only index 0. */
   readonly #counters: Array<Array<Counters | undefined>> = []
 
   /** The fields of the loaded state that hold counters, and those counters. */
   readonly #held: Array<number> = []
   readonly #heldCounters: Array<Counters> = []
   #count = 0
-  /** Per owner: the amount by which its `difference` numbers are lowered, and its `order` numbers, ascending. */
+  /**
+   * Per owner: the amount by which its `difference` counters are lowered, and the values of its `order` counters,
+   * ascending.
+   */
   readonly #surplus: Float64Array
   readonly #ordered: ReadonlyArray<Array<number>>
 
@@ -86,7 +95,8 @@ export class Representation {
         added.push(image, number)
       }
     }
-    // An element may take the field of one that has moved, or merge with another.
+    // Add the renumbered elements only after all old ones are cleared: an element may take the field of one that has
+    // moved, or merge with another.
     for (let at = 0; at < added.length; at += 2) {
       const field = added[at]
       const copies = (writes.get(field) ?? layout.get(words, 0, field)) + added[at + 1]
@@ -138,6 +148,7 @@ export class Representation {
     for (let owner = 0; owner < surplus.length; owner++) {
       const lowest = surplus[owner]
       const all = ordered[owner]
+      // Subtract the largest multiple of `multiplesOf` that leaves all counters non-negative.
       surplus[owner] = lowest < this.#multiplesOf || lowest === Infinity ? 0 : lowest - lowest % this.#multiplesOf
       if (all.length > 1) all.sort((one, other) => one - other)
       changes ||= surplus[owner] !== 0 || all.some((number, at) => number !== at + 1)
@@ -158,8 +169,10 @@ export class Representation {
     for (let at = 0; at < numbers.length; at += 2) {
       const less = numbers[at + 1] - this.#lowered(numbers[at], numbers[at + 1])
       const isDigit = Number.isInteger(less) && less >= 0 && less < VIEW_RADIX
+      // Small amounts are packed into one number, which is a faster key than a string.
       key = typeof key === "number" && isDigit && key < 2 ** 40 ? key * VIEW_RADIX + less : `${key} ${at}:${less}`
     }
+    // Key 0 means that nothing is subtracted.
     if (key === 0 && !erases) return undefined
     const known = images.get(key)
     if (known !== undefined) return known

@@ -1,9 +1,9 @@
 /**
  * Shared arguments: stand-ins for the arguments of several action instances, which expose only what all agree on.
  *
- * A part of the arguments (a parameter, or an element or property within one) on which the instances agree is given as
- * it is. Arrays or plain objects of one shape are given as a proxy. Reading any other part aborts the
- * call. So a call that completes has the same result for every instance.
+ * A *part* of the arguments is a parameter, or an element or property within one. If all instances agree on a part, the
+ * function receives its real value. If they have arrays or plain objects of the same shape, it receives a proxy.
+ * Reading any other part aborts the call. So a call that completes has the same result for every instance.
  *
  * @module
  */
@@ -37,14 +37,16 @@ export class Part {
   }
 }
 
-/** The length of an array or the keys of a plain object: what a stand-in reveals without being read. */
+/**
+ * The shape of a value: an array's length, or a plain object's keys. A stand-in reveals it without counting as a read.
+ */
 const shapeOf = (value: unknown): number | string | undefined =>
   Array.isArray(value) ? value.length : isPlain(value) ? JSON.stringify(Object.keys(value)) : undefined
 
-/** Whether the instances have the identical value in a part, different objects of one shape, or neither. */
+/** How far the instances agree on a part: on its `value`, only on its `shape`, or not at all. */
 type Agreement = "value" | "shape" | "none"
 
-/** One call with shared arguments. */
+/** Records how one call has used its shared arguments. */
 export interface ArgumentUse {
   /** The first part read on which the instances differ. The function may have caught {@link ABORT}. */
   differing?: Part
@@ -54,7 +56,10 @@ export interface ArgumentUse {
 
 let unsupportedUses = 0
 
-/** Counts the operations that stand-ins could not imitate. A function may catch their errors, but its result is void. */
+/**
+ * The number of operations so far that a stand-in could not imitate. If it grows during a call, the result is invalid,
+ * even if the function caught the error.
+ */
 export const countUnsupported = (): number => unsupportedUses
 
 const unsupported = (): never => {
@@ -62,7 +67,10 @@ const unsupported = (): never => {
   throw new Error("this operation needs the real arguments")
 }
 
-/** `util.inspect` bypasses a proxy's traps, and would print its empty target. With any options, it first reads the tag. */
+/**
+ * Creates the target of a stand-in. `util.inspect` bypasses a proxy's traps, and would print the empty target. It
+ * always reads the target's tag first, so that getter reports the use as unsupported.
+ */
 const targetOf = (empty: object): Container =>
   Object.defineProperty(empty, Symbol.toStringTag, { configurable: true, get: unsupported }) as Container
 
@@ -75,20 +83,30 @@ export class SharedArguments {
   readonly #isDeep: boolean
   readonly #agreements = new Map<Part, Agreement>()
 
-  /** @param isDeep - whether objects in the arguments may have stand-ins, or are compared by identity. */
+  /**
+   * @param isDeep - whether objects within the arguments may have stand-ins. Otherwise instances agree on an object
+   * only if it is identical.
+   */
   constructor(all: ReadonlyArray<Bound>, root: Part, isDeep: boolean) {
     this.#all = all
     this.#root = root
     this.#isDeep = isDeep
   }
 
-  /** The arguments for one call. They are new objects, since `Equal` caches by identity and would skip its reads. */
+  /**
+   * Creates the arguments for one call. They are new objects each time, because `Equal` caches by identity and would
+   * otherwise skip its reads.
+   */
   standIn(use: ArgumentUse): Bound {
     return this.#standIn(this.#root, this.#all[0], use)
   }
 
-  /** Partitions the instances, given by position, so that each class agrees on more of the part than all do. */
+  /**
+   * Splits the instances into classes that agree on the value of a part, or at least on its shape. Instances are given
+   * by their position in the group.
+   */
   partition(part: Part): ReadonlyArray<ReadonlyArray<number>> {
+    // If the shapes already agree, only a split by value makes progress.
     const byShape = this.#isDeep && this.#agreement(part) === "none"
     const shapes = new Map<unknown, Array<number>>()
     const values = new Map<unknown, Array<number>>()
@@ -111,6 +129,7 @@ export class SharedArguments {
       if (agreement === "value") return first[key]
       if (agreement === "shape") {
         use.replaced ??= child
+        // Within one call, repeated reads of a part return the same object, as they would with real arguments.
         if (!inner.has(key)) inner.set(key, this.#standIn(child, first[key] as Container, use))
         return inner.get(key)
       }

@@ -33,7 +33,7 @@ import type { Transitions } from "./transitions.ts"
 
 /** The step selected from a state, in a search that takes only one. */
 export interface Chosen {
-  /** The instance that makes it, or -1 if none is taken. */
+  /** The instance that takes the step, or -1 if there is none. */
   readonly instance: number
   /** The kinds of the enabled steps, as far as needed to decide whether the state is terminal. */
   readonly kinds: number
@@ -86,17 +86,25 @@ export class Successors implements Batch {
   /** The index of the next successor. `count` advances only once a record is fully listed. */
   #next = 0
   /**
-   * Whether a record is partly listed, because a call paused it. Its progress depends on the current field positions.
+   * Whether a record is partly listed, because the time slice ended during a call. The layout must not settle until the
+   * record is finished.
    */
   isPaused = false
-  /** The progress within the record: whether the clusters are listed, and how many ungated and gated instances are. */
+  /**
+   * The progress within the current record: whether its clusters are listed, and the positions reached among the
+   * ungated and the gated candidates.
+   */
   #areClustersListed = false
   #ungated = 0
   #gated = 0
-  /** The numbers of ungated and gated candidates; -1 until the joint tree is walked or the gates are scanned. */
+  /**
+   * The number of ungated candidates, and of gated ones. Each is -1 until the joint tree has been walked, or the gates
+   * scanned.
+   */
   #walked = -1
   #open = -1
   #enabled = 0
+  /** The number of expanded states at which the instances are clustered again. */
   #rebuildAt = STABLE_MIN
 
   constructor(
@@ -116,7 +124,7 @@ export class Successors implements Batch {
     this.#ensureCapacity()
   }
 
-  /** The number of records that the kernel may list before the tables must be updated. */
+  /** The number of records that the kernel may list before the tables are due to be rebuilt; 0 if they are stale. */
   get steady(): number {
     return this.isPaused || this.table.stale ? 0 : this.#rebuildAt - this.#calls.states
   }
@@ -133,8 +141,8 @@ export class Successors implements Batch {
   }
 
   /**
-   * Lists the successors of a record of the current page. `weight` is 0 when it was expanded before, and so is not
-   * counted again.
+   * Lists the successors of a record of the current page. `weight` is 1 to count the steps, and 0 if the record has
+   * been expanded and counted before.
    *
    * @returns how many instances are enabled.
    * @throws `Paused`; the next call resumes the same record.
@@ -146,6 +154,7 @@ export class Successors implements Batch {
     if (!this.isPaused) this.#begin(words, at, weight)
     const { clusters, gates } = this.table
     if (clusters.length > 0 && !this.#areClustersListed) {
+      // Filling a cell may pause, so all cells are filled before any list is copied or counted.
       this.#findLists(record, words, at)
       this.#listClusters(record, words, at, weight)
     }
@@ -159,6 +168,7 @@ export class Successors implements Batch {
   #begin(words: Int32Array, at: number, weight: 0 | 1): void {
     if (this.table.stale) this.#revalidate()
     if (this.#calls.states >= this.#rebuildAt) {
+      // The next rebuild is only for the visit counters, unless a change to the trees schedules an earlier one.
       this.#rebuildAt = this.#calls.states + MAX_VISITS
       this.table.rebuild()
     }
@@ -169,6 +179,7 @@ export class Successors implements Batch {
     this.#areClustersListed = false
     this.#ungated = this.#enabled = this.kinds = 0
     this.#walked = this.#open = -1
+    // It is cleared when `list` completes, so it stays set exactly if a call throws.
     this.isPaused = true
   }
 
@@ -234,11 +245,12 @@ export class Successors implements Batch {
       if (outcome === DISABLED) continue
       const listed = this.#next
       this.#listLoose(instance, outcome, record, words, at, weight)
+      // The instances of a group share one outcome, so their successor's fingerprint is computed only once.
       if (this.#next > listed && joint.outcomes[this.#ungated + 1] === outcome) this.#listRepeats(weight)
     }
   }
 
-  /** Lists the following instances for as long as they make the same step as the one that was just listed. */
+  /** Lists the following instances as long as they have the same outcome as the one that was just listed. */
   #listRepeats(weight: 0 | 1): void {
     const { enabled, joint } = this.table
     const { areFair } = this.#transitions
@@ -249,6 +261,7 @@ export class Successors implements Batch {
     let next = this.#next
     for (let at = this.#ungated + 1; at < this.#walked && joint.outcomes[at] === outcome; at++, next++) {
       const instance = joint.instances[at]
+      // Fairness affects the step's kind, which only `#listLoose` computes.
       if (areFair[instance] !== isFair) break
       enabled[instance] += weight
       instances[next] = instance
@@ -266,6 +279,7 @@ export class Successors implements Batch {
   #listGated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     const { gates, outcomes } = this.table
     if (this.#open < 0) {
+      // The scan's output starts with the ungated instances, which are listed already.
       this.#gated = gates.ungated
       this.#open = gates.scan(words, at + HEADER, outcomes)
     }
@@ -282,7 +296,7 @@ export class Successors implements Batch {
     }
   }
 
-  /** Lists the chosen successor, even if it stutters: avoiding such steps is up to the chooser. */
+  /** Lists the chosen successor, even if it stutters. It is up to the `Choice` to avoid such steps. */
   #listOne(choice: Choice, record: number): number {
     if (this.table.stale) this.#revalidate()
     const { words } = this.#frontier.current
@@ -291,6 +305,7 @@ export class Successors implements Batch {
     const open = gates.scan(words, at)
     this.#calls.about(words[at - HEADER + NUMBER], -1)
     const { instance, kinds } = choice(gates.instances, open, words, at)
+    // The state is counted only after the choice, which may pause and be repeated.
     this.#calls.states++
     if (instance >= 0) {
       this.#next = this.count
@@ -298,6 +313,7 @@ export class Successors implements Batch {
       this.count = this.#next
     }
     this.kinds = kinds
+    // The caller only needs to know whether any instance is enabled.
     return instance < 0 && kinds === 0 ? 0 : 1
   }
 
@@ -380,6 +396,7 @@ export class Successors implements Batch {
   #revalidate(): void {
     const { states } = this.#calls
     this.table.revalidate()
+    // Read sets grow in bursts, so the rebuild is postponed until they have been stable for a while.
     const stable = Math.min(STABLE_MAX, Math.max(STABLE_MIN, states >> 2))
     this.#rebuildAt = states + Math.max(stable, this.table.ungated - FEW_UNGATED)
     this.#ensureCapacity()

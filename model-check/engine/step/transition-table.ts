@@ -3,13 +3,16 @@
  *
  * Instances that together read and write few fields form a *cluster*. The gathered bits of those fields index a table
  * whose entries list all the cluster's successors, each with its instance, outcome and fingerprint change. Entries are
- * filled lazily from the trees. Instances that depend on too many bits stay *loose*, and use their trees. Loose
- * instances that range over the members of a set are *gated*: they are evaluated only if their element is present.
- * Instances that are evaluated in groups (`instance-groups.ts`) always stay loose.
+ * filled lazily from the trees.
+ *
+ * Instances outside all clusters are *loose*, and use their trees. These are the instances that depend on too many
+ * bits, and those that are evaluated in groups (`instance-groups.ts`). A loose instance that ranges over the members of
+ * a set is *gated*: it is evaluated only if its element is present.
  *
  * @module
  */
 import { CHANGING, EMPTY, ENABLED, FIRST, LISTED, VISITS } from "../abi.ts"
+import { assertInvariant } from "../assert-invariant.ts"
 import { type Address, type Heap, NONE } from "../heap.ts"
 import { CLUSTER_BITS, FEW_GATED, SMALL_BITS } from "../thresholds.ts"
 import { Gates } from "./gates.ts"
@@ -32,7 +35,7 @@ export interface Cluster {
   readonly tree: number
   /** Per combination of values: the offset of its successor list, or 0 if unknown. */
   readonly table: LookUpTable
-  /** The pool of successor lists. */
+  /** The pool of successor lists. They are contiguous, from just after the list `EMPTY` up to `used`. */
   lists: Int32Array<ArrayBuffer>
   used: number
 }
@@ -45,6 +48,7 @@ interface Group {
 
 /** The clusters and loose instances of one model. */
 export class TransitionTable {
+  /** Every instance is in exactly one cluster, or else in {@link gates}. */
   clusters: ReadonlyArray<Cluster> = []
   /** Per cluster: the cell index from the last call of {@link TransitionTable.gather}. */
   places: Int32Array<ArrayBuffer>
@@ -69,9 +73,11 @@ export class TransitionTable {
   readonly #transitions: Transitions
   /** Per loose instance: how often the kernel has found it enabled. */
   #kernelCounts: Int32Array<ArrayBuffer>
+  /** The value of `Transitions.epoch` at the last revalidation; -1 forces another. */
   #epoch = -1
+  /** The number of instances that have been placed. Later ones wait for the next revalidation. */
   #instances = 0
-  /** Per instance: 1 if the loose joint tree has a group in its place. */
+  /** Per instance: 1 if the loose joint tree reaches it through a group, instead of directly. */
   #isGrouped = new Uint8Array(0)
   /** The clustered instances, by tree. */
   readonly #clustered = new Map<number, { readonly cluster: Cluster; readonly instance: number }>()
@@ -86,7 +92,7 @@ export class TransitionTable {
     this.places = transitions.layout.memory.words(16)
     this.#kernelCounts = transitions.layout.memory.words(0)
     this.gates = new Gates(transitions.layout)
-    // The proof of symmetry compares single instances.
+    // Groups are off under symmetry reduction, whose proof compares individual instances.
     this.groups = new InstanceGroups(transitions, listsAll && transitions.calls.prover === undefined)
     this.joint = new JointTrees(transitions, this.groups)
     this.loose = this.#createLooseTree()
@@ -102,8 +108,8 @@ export class TransitionTable {
   }
 
   /**
-   * Dissolves the clusters whose instances now depend on other fields, or whose fields have moved, and evicts such
-   * instances from outcome tables. New instances start loose. The layout must have settled.
+   * Brings the tables up to date. Clusters whose instances now depend on other fields are dissolved, and such instances
+   * are evicted from outcome tables. New instances start loose. The layout must have settled.
    */
   revalidate(): void {
     const { instances, layout } = this.#transitions
@@ -137,7 +143,10 @@ export class TransitionTable {
     this.revalidate()
     const { layout, calls } = this.#transitions
     for (const cluster of this.clusters) this.#dissolve(cluster)
-    /** Per field set: the group that its last instance joined, and the value of `changes` at that time. */
+    /**
+     * Per set of fields: the group that the last instance with these fields joined, and the value of `changes` at that
+     * time.
+     */
     const joined = new Map<string, readonly [group: Group, changes: number]>()
     let changes = 0
     const groups: Array<Group> = []
@@ -149,6 +158,8 @@ export class TransitionTable {
     this.loose = this.#createLooseTree()
     instances.forEach((instance, number) => {
       const { members: [gate], call: { direct, tree } } = instance
+      // A cluster needs the read set of a tree, so its instances must have been evaluated, and must still have their
+      // trees.
       const mayBeClustered = !direct && calls.trees.paths(tree) > 0 && (gate === undefined || isFew) &&
         this.#isGrouped[number] !== 1
       const fields = mayBeClustered ? this.#fields(instance) : undefined
@@ -160,7 +171,8 @@ export class TransitionTable {
       const name = [...fields].toSorted((one, other) => one - other).join()
       const [last, at] = joined.get(name) ?? []
       if (last !== undefined && at === changes) {
-        // A fast path, since thousands of instances may depend on the same fields.
+        // No group has changed since an instance with the same fields chose this one. Thousands of instances may have
+        // the same fields.
         last.instances.push(number)
         return
       }
@@ -169,6 +181,7 @@ export class TransitionTable {
       for (const group of groups) {
         const union = denseBits(layout, group.fields.union(fields))
         const shared = denseBits(layout, group.fields.intersection(fields))
+        // Merging unrelated instances multiplies the number of cells to fill, so it has the lower limit.
         if (union <= (shared > 0 ? CLUSTER_BITS : SMALL_BITS) && shared > maxShared) {
           best = group
           maxShared = shared
@@ -180,12 +193,17 @@ export class TransitionTable {
       joined.set(name, [best, ++changes])
     })
     this.#use(groups.map(({ fields, instances }) => this.#cluster(instances, fields)))
+    assertInvariant(
+      this.#clustered.size === groups.reduce((sum, { instances }) => sum + instances.length, 0),
+      "each clustered instance is in one cluster",
+    )
     this.outcomes.build(gated)
   }
 
   /**
-   * Fills a cell with the cluster's enabled instances and their outcomes in the state at `words[base]`. If they now
-   * depend on more fields, the entry is valid only for that state, and the cluster is dissolved before the next one.
+   * Fills a cell with the cluster's enabled instances and their outcomes in the state at `words[base]`. If an instance
+   * has started to depend on another field, the entry is valid for this state only. The table is then stale, and the
+   * cluster is dissolved before the next state.
    *
    * @returns the offset of the successor list.
    */
@@ -223,6 +241,7 @@ export class TransitionTable {
       )
     }
     const count = changing.length / LISTED
+    // The header is `VISITS`, `ENABLED`, `CHANGING` and `KINDS`, in this order.
     const list = [0, count + stuttering.length / STUTTER_WORDS, count, kinds, ...changing, ...stuttering]
     cluster.lists = layout.memory.grown(cluster.lists, cluster.used + list.length)
     const at = cluster.used
@@ -241,8 +260,10 @@ export class TransitionTable {
 
   /** The kernel's image of the table, which must not be stale. */
   image(heap: Heap): Address {
+    assertInvariant(!this.stale, "the kernel never reads a stale transition table")
     const { instances, calls: { trees } } = this.#transitions
     const { gates, joint, outcomes } = this
+    // One state needs up to two words per instance. The third leaves room for more instances.
     if (this.#steps.length < 2 * instances.length) this.#steps = new Int32Array(3 * instances.length)
     const clusters = this.clusters.map((cluster) => {
       cluster.lists = heap.house(cluster.lists)
@@ -277,12 +298,15 @@ export class TransitionTable {
     return tree
   }
 
-  /** Notes that a clustered instance has written a field that its table lacks. */
+  /** Marks the table stale, because a clustered instance has written a field that its cluster does not cover. */
   #outgrow(instance: number): void {
     this.#changed.add(this.#transitions.instances[instance].call.tree)
     this.#epoch = -1
   }
 
+  /**
+   * The fields that an instance reads or writes. Writes count because the fingerprint change depends on the old value.
+   */
   #fields({ call, writes }: Instance): Set<number> {
     const fields = new Set(writes)
     for (const read of this.#transitions.calls.trees.reads(call.tree)) fields.add(read >> 1)
@@ -321,6 +345,7 @@ export class TransitionTable {
   #dissolve(cluster: Cluster): void {
     const { memory } = this.#transitions.layout
     const { lists, table } = cluster
+    // The visit counts are stored in the lists, so they are collected before the lists are freed.
     this.#count(cluster, this.enabled)
     for (const instance of cluster.instances) {
       this.#clustered.delete(this.#transitions.instances[instance].call.tree)
@@ -329,18 +354,21 @@ export class TransitionTable {
     memory.free(lists)
   }
 
+  /** Adds the visits of each of a cluster's lists to the counts of the instances in that list. */
   #count({ lists, used }: Cluster, enabled: Array<number>): void {
-    for (let at = EMPTY + FIRST; at < used;) {
+    let at = EMPTY + FIRST
+    while (at < used) {
       const times = lists[at + VISITS]
       const changing = lists[at + CHANGING]
       const stuttering = lists[at + ENABLED] - changing
       const add = (instance: number) => {
         enabled[instance] = enabled[instance] + times
       }
-      for (let listed = 0; listed < changing; listed++) add(lists[at + FIRST + LISTED * listed])
+      for (let listed = 0; listed < changing; listed++) add(lists[at + FIRST + LISTED * listed + LISTED_INSTANCE])
       const rest = at + FIRST + LISTED * changing
       for (let listed = 0; listed < stuttering; listed++) add(lists[rest + STUTTER_WORDS * listed])
       at = rest + STUTTER_WORDS * stuttering
     }
+    assertInvariant(at === used, "the successor lists of a cluster are contiguous")
   }
 }

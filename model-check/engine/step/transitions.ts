@@ -39,7 +39,7 @@ export interface Instance {
   readonly call: MemoizedCall
   /** The fields of the elements that its parameters range over. It is disabled if any of them is absent. */
   readonly members: ReadonlyArray<number>
-  /** The fields that its outcomes write, until it is evaluated directly. */
+  /** The fields that its outcomes have written so far. It is not updated once the call is direct. */
   readonly writes: ReadonlySet<number>
   /** The index of its action in the model. */
   readonly action: number
@@ -100,7 +100,7 @@ export class Transitions implements OutcomeImageSource {
   readonly layout: Layout
   readonly actions: ReadonlyArray<string>
   readonly instances: Array<Instance> = []
-  /** Per instance: its `isFair`, which is faster to read here when thousands are enabled. */
+  /** Per instance: a copy of its `isFair`. A flat array is faster to read when thousands of instances are enabled. */
   readonly areFair: Array<boolean> = []
   /** Per outcome: its writes. */
   readonly outcomes: ReadonlyArray<Written>
@@ -108,7 +108,7 @@ export class Transitions implements OutcomeImageSource {
   readonly faults: ReadonlyArray<boolean>
   /** The milestones that steps have reached. Memoisation loses none, since each distinct path runs at least once. */
   readonly milestones = new Set<string>()
-  /** If a reduction changes the outcomes of steps: the same change, for rebuilding paths. */
+  /** Set by a reduction that changes the outcomes of steps. It applies the same change when a path is rebuilt. */
   reduced: ((outcome: number, words: Int32Array) => number) | undefined
 
   /** Per action: whether every object in its arguments is a copy that nothing else refers to. */
@@ -171,6 +171,7 @@ export class Transitions implements OutcomeImageSource {
 
   /** A version number for derived tables. It changes when an instance is added, a read set grows, or a field moves. */
   get epoch(): number {
+    // All three terms only grow, so the sum changes whenever one of them does.
     return this.instances.length + this.calls.trees.shape + this.layout.moves
   }
 
@@ -224,7 +225,10 @@ export class Transitions implements OutcomeImageSource {
     }
   }
 
-  /** Whether all writes of an outcome fit their fields. A new bag count may fit only once the layout has settled. */
+  /**
+   * Whether all writes of an outcome fit their fields. A new value or bag count may fit only once the layout has
+   * settled.
+   */
   #fits(outcome: number, words: Int32Array): boolean {
     return this.outcomes[outcome].every((field, at, writes) => {
       if (at % 2 === 1) return true
@@ -242,7 +246,8 @@ export class Transitions implements OutcomeImageSource {
       // An impure function may now write a new value that does not fit the vector, so the replay cannot continue.
       if (!this.#fits(outcome, words)) return
       const reduced = this.reduced?.(outcome, words) ?? outcome
-      // Only a last step that the search has not taken yet can write a new value here.
+      // The reduced outcome can write a new value only in a last step that the search has not taken yet. That step is
+      // then shown unreduced.
       this.apply(this.#fits(reduced, words) ? reduced : outcome, words, 0)
       const represented = this.represented(words)
       if (!this.#fits(represented, words)) return
@@ -258,7 +263,7 @@ export class Transitions implements OutcomeImageSource {
     return words
   }
 
-  /** The trace that takes these instances from `start`. See {@link wrong} for its faults. */
+  /** The trace that takes these instances from `start`. {@link wrong} lists its faults. */
   trace(start: Int32Array, taken: ReadonlyArray<number>): Trace {
     const words = start.slice()
     const steps: Array<TraceStep> = [{ action: null, parameters: {}, state: this.layout.plain(words, 0) }]
@@ -302,6 +307,7 @@ export class Transitions implements OutcomeImageSource {
   /** Runs an instance on the recorder's view, and numbers its outcome. */
   #evaluate(instance: BoundInstance): number {
     const { action, members, call: { callee } } = instance
+    // The reads are recorded, so the tree knows that the instance is disabled without its elements.
     for (const field of members) {
       if (this.calls.recorder.read(0, field) === 0) return DISABLED
     }
@@ -310,7 +316,7 @@ export class Transitions implements OutcomeImageSource {
       callee,
       () => this.outcomeOfUpdate(action, callee, this.call(action, this.calls.recorder.argumentsOf(callee.parameters))),
     )
-    // No table is built for a direct instance, so its writes are of no use.
+    // No table is built for a direct instance, so its writes are not needed. A trial's writes are hypothetical.
     if (instance.call.direct || this.calls.isTrial) return outcome
     const written = this.outcomes[outcome]
     if (written.length > 0 && instance.writes === NO_WRITES) instance.writes = new Set()
@@ -333,6 +339,7 @@ export class Transitions implements OutcomeImageSource {
     if (returned === false || returned === undefined) return DISABLED
     const writes = this.#writes.clear()
     this.updates.write(callee, returned, writes)
+    // A trial is hypothetical, so it reaches no milestone.
     if (!this.calls.isTrial) {
       const { size } = this.milestones
       for (const milestone of (returned as Update)[MILESTONES] ?? []) this.milestones.add(milestone)

@@ -19,7 +19,10 @@ import type { CallCache } from "../memo/call-cache.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import type { Writes } from "./outcomes.ts"
 
-/** A part of the state: a slot, the slots of a list, or a record of parts. All have the same fields, for V8's sake. */
+/**
+ * A part of the state: a slot, the slots of a list, or a record of parts. All kinds have the same fields, so that V8
+ * gives them one hidden class.
+ */
 interface Shape {
   readonly kind: "slot" | "list" | "record"
   /** The path to this part, and its last key with the declared type: a number or a string. */
@@ -103,6 +106,8 @@ export class Updates {
       if (typeof update === "function") {
         this.#updateSlot(callee, slot, update(this.#calls.recorder.current(slot, writes)), writes)
       } else {
+        // A plain value was computed from the state before the step, so it would discard an earlier update of the
+        // sequence.
         if (written?.has(slot) && !this.#isDelta(slot, update)) {
           throw new LostUpdate({
             asked: callee,
@@ -153,6 +158,7 @@ export class Updates {
     const [length, ...places] = list as [number, ...ReadonlyArray<number>]
     const { recorder } = this.#calls
     const end = recorder.lengthOf(length, writes)
+    // The items before `end` are not written, so placeholders can stand in for them.
     const before = end + items.length > places.length ? recorder.currentList(list, writes) : Array<unknown>(end)
     this.#writeList([length, ...places.slice(end)], [...before, ...items], writes)
   }
@@ -166,8 +172,8 @@ export class Updates {
     const { name } = this.#layout.slots[slot]
     if (isIterable(update)) {
       const after = this.copies(slot, update)
-      // Reading the whole set makes it enough to clear its current members: elements discovered later are absent in
-      // every state to which this outcome applies.
+      // Reading the whole set leaves a mark, so this outcome applies only to states that have none of the elements
+      // discovered later. It is therefore enough to clear the current members.
       for (const element of [...this.#calls.recorder.readAll(0, slot), ...writes.fields()]) {
         if (this.#layout.slotOf[element] === slot && !after.has(element)) writes.set(element, 0)
       }
@@ -188,8 +194,8 @@ export class Updates {
   }
 
   /**
-   * Writes a change of a set without counting copies. Returns false unless its lists are arrays: another iterable may be
-   * a view of this very set, which must not see the writes.
+   * A fast path for changing a set, which counts no copies. It applies only if `add` and `remove` are arrays, and
+   * returns false otherwise: another iterable may be a view of this same set, which must not see the writes.
    */
   #changeSet(slot: number, change: { readonly [key: string]: unknown }, writes: Writes): boolean {
     const removed = Object.hasOwn(change, "remove") ? change["remove"] : NO_ELEMENTS
@@ -207,6 +213,7 @@ export class Updates {
   /** The number to write for a bag element. The old count is read only if copies are removed. */
   #countAfter(element: number, less: number, more: number, writes: Writes): number {
     const written = writes.get(element)
+    // Adding copies is written as an increment, which is negative, unless an earlier update has set the count.
     if (less === 0) {
       return written === undefined
         ? -more
@@ -218,7 +225,7 @@ export class Updates {
   }
 
   /**
-   * The elements of a set or a bag as fields, with the number of times each is mentioned: in a set, once.
+   * Maps the field of each given element to the number of times that it occurs, which is at most 1 for a set.
    *
    * @throws OutsideDomain when they are not iterable, or one of them is outside the slot's domain.
    */

@@ -1,7 +1,8 @@
 /**
  * Arrays in the kernel's heap.
  *
- * This folder is AssemblyScript, which `npm run build:kernel` compiles into `../binary.ts`. Nothing here checks a bound.
+ * This folder is AssemblyScript, which `npm run build:kernel` compiles into `../binary.ts`. No access is
+ * bounds-checked.
  *
  * @module
  */
@@ -43,7 +44,10 @@ export class List<Item> {
   }
 }
 
-/** Per outcome: its image, once requested. Outcome 0 is never a step, so its entry holds the length. */
+/**
+ * Maps each outcome to its image, or to 0 if none has been requested yet. Outcome 0 is `DISABLED` and needs no image,
+ * so its entry holds the table's length.
+ */
 @unmanaged
 export class ByOutcome<Image> {
   length: i32

@@ -41,6 +41,7 @@ export function valueOf(layout: Layout, vector: Words, field: i32): i32 {
 
 /** The child of a node for a value, as in `src/model/values/child-table.ts`; 0 if there is none. */
 export function childOf(children: Children, node: i32, value: i32): i32 {
+  // The hash function must match the one in `child-table.ts`. An entry has three words: node, value and child.
   const mixed = (node ^ (value * 0x9e3779b1)) * 0x85ebca6b
   let slot = (mixed ^ (mixed >>> 15)) & children.mask
   let entry = children.entries.from(3 * slot)
@@ -57,6 +58,7 @@ export function walk(trees: Trees, root: i32, layout: Layout, vector: Words): i3
   while (child > 0) {
     const node = trees.pool.from(child)
     const field = node[FIELD]
+    // A negative field is a mark, which reads nothing and has one child.
     const value = field < 0 ? 0 : valueOf(layout, vector, field)
     child = value < node[ARITY] ? node[CHILDREN + value] : childOf(trees.others, child, value)
   }

@@ -50,7 +50,7 @@ function loadLocals(removal: Removal, layout: Layout, vector: Words): bool {
   return true
 }
 
-/** Notes the removal of a carrier's dead messages; false if they are unknown. */
+/** Records the removal of a carrier's dead messages. Returns false if the tables do not know which are dead. */
 function clean(removal: Removal, layout: Layout, field: i32, number: i32, from: i32, to: i32): bool {
   const keys = layout.keyBase[field]
   const entry = childOf(removal.received, removal.locals[to] + 1, keys + number)
@@ -65,7 +65,7 @@ function clean(removal: Removal, layout: Layout, field: i32, number: i32, from: 
   return true
 }
 
-/** Cleans the carriers from and to a process, except those that the step writes. */
+/** Removes dead messages from the carriers from and to a process, except for the carriers that the step writes. */
 function cleanOwn(removal: Removal, layout: Layout, vector: Words, stride: i32, footprint: i32, process: i32): bool {
   const pool = removal.footprints.pool
   const carriers = removal.carriers
@@ -89,7 +89,7 @@ function cleanOwn(removal: Removal, layout: Layout, vector: Words, stride: i32, 
   return true
 }
 
-/** Cleans the carriers that the step writes. */
+/** Removes dead messages from the carriers that the step writes. */
 function cleanWritten(removal: Removal, layout: Layout, vector: Words, footprint: i32): bool {
   const pool = removal.footprints.pool
   for (let at = footprint + FOOTPRINT_HEADER, end = pool[footprint + FOOTPRINT_END]; at < end; at += CARRIED) {
@@ -103,11 +103,13 @@ function cleanWritten(removal: Removal, layout: Layout, vector: Words, footprint
 }
 
 /**
- * Rewrites the successors from index `from` on, which must be the first of its state. Those that remain move to index
- * `results.count` and after. It stops at a table miss, and before the last step of a state that may be terminal.
+ * Removes dead messages from the successors, starting at index `from`, which must be the first successor of its state.
+ * The remaining successors are compacted to index `results.count` and after. The loop stops at a table miss, and before
+ * the last step of a state that may be terminal.
  *
  * @param recent - the cache of recent fingerprints, which has `slots` slots.
- * @param sample - one in this many successors is kept. All are known to the tables, so none is novel.
+ * @param sample - one in this many successors is kept. The tables know every step that is processed here, so none is
+ * novel.
  * @param assumed - the kinds of steps that every state is assumed to have.
  * @returns the index of the first unprocessed successor.
  */
@@ -139,7 +141,7 @@ export function removeDead(
     let outcome = search.outcomes[index]
     const footprint = outcome < footprints.count ? footprints.offsets[outcome] : 0
     if (footprint == 0) return index
-    // The edge of a duplicate may be new too.
+    // Look up the edge before dropping a duplicate: its local step may be new, and JavaScript must then record it.
     const process = footprints.pool[footprint + FOOTPRINT_PROCESS]
     const before = process < 0 ? 0 : locals[process]
     const next = process < 0 ? 0 : childOf(removal.edges, outcome, before) - 1
@@ -150,6 +152,7 @@ export function removeDead(
     const slot = recent.from((lo & (slots - 1)) << 1)
     const isDuplicate = slot[0] == lo && slot[1] == hi
     let kinds = results.kinds
+    // A duplicate matters only while it is unknown whether its state has a step that changes something.
     if (isDuplicate && (kinds & CHANGE) != 0) continue
 
     removed = removedLo = removedHi = 0
@@ -164,8 +167,10 @@ export function removeDead(
 
     const nextLo = lo ^ removedLo
     const nextHi = hi ^ removedHi
+    // A step that only sends dead messages changes nothing once they are removed.
     const isStutter = removed > 0 && nextLo == parent[LO] && nextHi == parent[HI]
     kinds |= (isStutter ? STUTTER : CHANGE) << (FAULTY * footprints.pool[footprint + FOOTPRINT_FAULT])
+    // No step of this state changes anything, so it may be terminal. JavaScript decides that.
     if ((kinds & CHANGE) == 0 && (index + 1 == count || parents[index + 1] != record)) return index
     const nextSlot = recent.from((nextLo & (slots - 1)) << 1)
     const isRecent = nextSlot != slot && nextSlot[0] == nextLo && nextSlot[1] == nextHi
@@ -175,7 +180,7 @@ export function removeDead(
       if (outcome == 0) return index
     }
 
-    // Nothing is changed before this point, so that JavaScript can repeat the step.
+    // No shared data is changed before this point, so that JavaScript can redo the step after an early return.
     results.kinds = kinds
     if (isDuplicate) continue
     slot[0] = lo

@@ -7,11 +7,14 @@ import { DEPTH, FRESH, HEADER, HI, LO, NUMBER, Outcome, PredicateGroup, Search }
 import { ByOutcome, List, NONE, Words } from "./arrays"
 import { gathered, recordOf, results, walk, writesOf } from "./images"
 
-/** Whether it is known that none of the predicates is decisive. */
+/**
+ * Whether the trees show that none of the predicates decides its property in this state. False if a result is unknown.
+ */
 function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool {
   for (let index = 0; index < groups.length; index++) {
     const group = groups[index]
     const cell = group.cells == NONE ? NONE : group.cells + gathered(group.runs, vector)
+    // The cell caches that no predicate of the group is decisive for these field values.
     if (cell != NONE && load<u8>(cell) == 1) continue
     for (let at = 0; at < group.predicates.length; at += 2) {
       const result = walk(search.trees, group.predicates[at], search.layout, vector)
@@ -41,6 +44,7 @@ function apply(search: Search, outcome: Outcome, vector: Words): bool {
     const shift = layout.shift[field]
     const mask = layout.mask[field]
     const written = writesOf(outcome)[at + 1]
+    // A negative number adds copies of a bag element.
     const number = written < 0 ? ((word[0] >>> shift) & mask) - written : written
     if ((number & ~mask) != 0) return false
     word[0] = (word[0] & ~(mask << shift)) | (number << shift)
@@ -74,7 +78,9 @@ export function build(
   const found = search.found
   const stride = search.stride
   for (let index = from; index < count; index++) {
+    // The state was visited before.
     if (found[index] >= 0) continue
+    // JavaScript handles a full visited set, and empties a full output buffer.
     if (found[index] != FRESH || results.count == capacity) return index
     const outcome = search.outcomes[index]
     if (!outcomes.has(outcome) || !affected.has(outcome)) {

@@ -8,8 +8,8 @@ import { ByOutcome, Words } from "./arrays"
 import { gathered, recordOf, results, walk } from "./images"
 
 /**
- * The first step at or after `from` that is not known to satisfy the step predicates. Each outcome has one table per
- * group.
+ * The index of the first step, from `from` on, that is not known to satisfy the step predicates. Each outcome has one
+ * table per group of predicates.
  */
 export function firstUnknownStep(
   search: Search,
@@ -28,6 +28,7 @@ export function firstUnknownStep(
       return index
     }
     if (search.parents[index] != record) {
+      // The successors of one state are contiguous, so its table indices are gathered only once.
       record = search.parents[index]
       const vector = recordOf(search, record).from(HEADER)
       for (let group = 0; group < groups.length; group++) places[group] = gathered(groups[group], vector)
@@ -60,6 +61,7 @@ export function firstUnknownRefined(
     const step = steps.get(outcome)
     if (changetype<usize>(step) == usize(INVISIBLE_STEP)) continue
     const vector = recordOf(search, search.parents[index]).from(HEADER)
+    // Steps that share a table each have one bit of its 16-bit cells. The bit caches that the step is allowed.
     if (step.bit != 0) {
       if (step.cells != cells || search.parents[index] != record) {
         cells = step.cells
@@ -77,7 +79,8 @@ export function firstUnknownRefined(
 /**
  * The counterpart of `step/recent.ts`. Returns how many successors are left.
  *
- * @param isSalted - whether a successor is a duplicate only if its parents also agree in class and depth.
+ * @param isSalted - whether a successor counts as a duplicate only if its parent has the same class and depth as the
+ * earlier one's.
  */
 export function dropRecent(search: Search, lanes: Words, slots: i32, count: i32, isSalted: bool): i32 {
   const instances = search.instances
@@ -99,6 +102,7 @@ export function dropRecent(search: Search, lanes: Words, slots: i32, count: i32,
     const differs = (slot[0] ^ saltedLo) | (slot[1] ^ saltedHi)
     slot[0] = saltedLo
     slot[1] = saltedHi
+    // Copy unconditionally, and advance only past a new successor. A branch here would be unpredictable.
     lo[kept] = nextLo
     hi[kept] = nextHi
     instances[kept] = instances[index]

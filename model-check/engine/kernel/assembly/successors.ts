@@ -31,6 +31,9 @@ import {
   NOTHING,
   Outcome,
   RELISTED,
+  RELISTED_INSTANCE,
+  RELISTED_OUTCOME,
+  RELISTED_RECORD,
   Search,
   STUTTER,
   TransitionTable,
@@ -49,6 +52,7 @@ const MAX_MOVES = 1 << 14
 
 /** Collects the steps of ungated instances in instance order, and returns the number of words written. */
 function noteUngated(search: Search, table: TransitionTable, root: i32, vector: Words): i32 {
+  // The joint tree is stale or not built yet. Only JavaScript builds it.
   if (root == 0) return UNKNOWN
   const joint = table.joint
   const steps = table.steps
@@ -62,6 +66,7 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
     if (node[JOINT_DIRECT] > 0) return UNKNOWN
     let at = JOINT_HEADER
     for (let left = node[JOINT_STEPS]; left > 0; left--, at += 2, count += 2) {
+      // Insertion sort by instance, so that steps are listed in the same order as in JavaScript.
       let to = count
       for (; to > 0 && steps[to - 2] > node[at]; to -= 2) {
         steps[to] = steps[to - 2]
@@ -81,13 +86,15 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
   return count
 }
 
-/** The outcome of a gated instance. It is also unknown if an outcome table has yet to learn it from the tree. */
+/** The outcome of a gated instance, or `UNKNOWN`. */
 function gatedOutcome(search: Search, table: TransitionTable, instance: i32, copies: i32, vector: Words): i32 {
   const tables = table.outcomes
+  // Outcome tables cover only one copy of an element. Row 0 holds no outcomes.
   const row = copies == 1 ? tables.entered[tables.tableOf[instance]] : 0
   const cell = row == 0 ? 0 : tables.cells[row + tables.columnOf[instance]]
   if (cell > 0) return cell - 1
   const outcome = walk(search.trees, table.roots[instance], search.layout, vector)
+  // If the outcome table could store this result, JavaScript must handle the state, so that the table learns it.
   return row != 0 && (outcome == DISABLED || tables.isWhole[instance] != 0) ? UNKNOWN : outcome
 }
 
@@ -105,6 +112,7 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
     const present = vector[word] & gates.masks[word]
     if (present == 0) continue
     let open = tables.alwaysOpen[word]
+    // Words that were added after the outcome tables were built have no mask in their rows.
     if (word < tables.stride) {
       for (let number = 1; number <= last; number++) open |= tables.cells[entered[number] + word]
     }
@@ -126,7 +134,10 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
   return count
 }
 
-/** For the current state: the batch index of its next successor, its enabled instances, and the kinds of its steps. */
+/**
+ * Accumulators for the current state: the batch index of its next successor, the number of its enabled instances, and
+ * the kinds of its steps.
+ */
 let next = 0
 let enabled = 0
 let kinds = 0
@@ -137,9 +148,9 @@ let stutters = changetype<Words>(NONE)
 let noted = 0
 
 function noteStutter(number: i32, instance: i32, outcome: i32): void {
-  stutters[noted] = number
-  stutters[noted + 1] = instance
-  stutters[noted + 2] = outcome
+  stutters[noted + RELISTED_RECORD] = number
+  stutters[noted + RELISTED_INSTANCE] = instance
+  stutters[noted + RELISTED_OUTCOME] = outcome
   noted += RELISTED
 }
 
@@ -178,7 +189,7 @@ function listClusters(search: Search, clusters: List<Cluster>, number: i32): boo
   return true
 }
 
-/** Lists the collected steps; false on a new outcome or copy count. */
+/** Lists the successors for the collected steps. Returns false if an outcome has no image, or a bag count is new. */
 function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome<Outcome>, number: i32): bool {
   const record = recordOf(search, number)
   const layout = search.layout
@@ -223,7 +234,10 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
   return true
 }
 
-/** Whether a state is known to satisfy every terminal-state predicate that regards it as terminal. */
+/**
+ * Whether the current state is known to be no deadlock: each predicate for which the state is terminal allows it to
+ * end.
+ */
 function mayEnd(search: Search, ends: List<i32>, vector: Words): bool {
   for (let at = 0; at < ends.length; at += 2) {
     if ((kinds & ends[at]) == 0 && walk(search.trees, ends[at + 1], search.layout, vector) != TRUE) return false
@@ -245,6 +259,7 @@ function listRecord(
     const within = walk(search.trees, ends.constraint[0], search.layout, vector)
     if (within == 0) results.outside++
     search.kinds[number] = UNEXPANDED
+    // A state outside the constraint is done without any successors. An unknown result (-1) is left to JavaScript.
     if (within != TRUE) return within == 0
   }
   if (!listClusters(search, table.clusters, number)) return false
@@ -253,6 +268,7 @@ function listRecord(
   if (count == UNKNOWN || (count > 0 && !listNoted(search, table.steps, count, outcomes, number))) return false
   if ((kinds & CHANGE) == 0 && !mayEnd(search, ends.ends, vector)) return false
 
+  // Nothing can fail from here on, so the counts can be committed.
   for (let index = 0; index < table.clusters.length; index++) {
     const cluster = table.clusters[index]
     cluster.lists[cluster.list + VISITS] += 1

@@ -29,7 +29,8 @@ export class CarrierMasks {
     this.masks = memory.words(0)
     this.fields = memory.words(0)
     this.ends = memory.words(0)
-    // No state has been packed yet, so the empty queue gets the number 0.
+    // Intern the empty queue first, so that it gets the number 0 and an empty carrier has no bits set. No state has
+    // been packed yet.
     for (const { field } of index.queues) layout.number(field, [])
   }
 

@@ -2,7 +2,7 @@
  * Turns a trace without dead messages into a behaviour of the unreduced model.
  *
  * A dead message can block a channel, the clock or a guard. So a depth-first search inserts steps that consume such
- * messages. It visits only states that equal a state of the given trace, except that they have more messages.
+ * messages. The search visits only states that match a state of the given trace, apart from additional messages.
  *
  * @module
  */
@@ -47,7 +47,8 @@ export class Concretization {
   /**
    * A behaviour that takes the steps of a reduced trace and meets the goal, if one is found.
    *
-   * @param endsInStep - whether the last step of the reduced trace must be its last.
+   * @param endsInStep - whether the behaviour must end with the last step of the reduced trace, with no steps inserted
+   * after it.
    * @throws a ModelError.
    */
   of(reduced: Trace, goal: Goal, endsInStep: boolean): Trace | undefined {
@@ -55,7 +56,10 @@ export class Concretization {
     return this.#search(reduced, goal, endsInStep, "late") ?? this.#search(reduced, goal, endsInStep, "early")
   }
 
-  /** The states of a reduced trace's last step as they were checked, which is before its removals; or its only state. */
+  /**
+   * The states before and after the last step of a reduced trace, as the properties saw them: before dead messages were
+   * removed. For a trace without steps, its only state.
+   */
   lastStep({ steps }: Trace): ReadonlyArray<PlainState> {
     const { action, parameters, state } = steps.at(-1)!
     if (action === null) return [state]
@@ -114,7 +118,7 @@ export class Concretization {
       .map((step) => ({ position: parent.position, state: step.state, via: { step, parent } }))
   }
 
-  /** Whether a state equals the target, except that it may have more messages. */
+  /** Whether a state equals the target, apart from additional messages and frozen variables. */
   #covers(state: CompiledState, target: CompiledState): boolean {
     for (let field = 0; field < this.#compiled.layout.fieldCount; field++) {
       const [actual, wanted] = [state[field] ?? 0, target[field] ?? 0]

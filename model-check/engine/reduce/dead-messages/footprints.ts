@@ -14,7 +14,7 @@ export class Footprints {
 
   readonly #transitions: Transitions
   readonly #index: MessageIndex
-  /** By the fields of the local states. */
+  /** Maps each field of a local state to its process. */
   readonly #processes: ReadonlyMap<number, number>
   /** Per outcome: the offset of its footprint in the pool, or 0. */
   #offsets: Int32Array<ArrayBuffer>

@@ -2,10 +2,12 @@
  * The local state graphs of a system's processes, as far as a search has taken their steps, and the messages that are
  * dead according to them.
  *
- * The *future* of a message in a local state is live, or else the set of replies that it can cause in any local state
- * reachable from there. Futures are the least fixed point of a backward data-flow analysis, computed on demand and
- * updated as edges appear. Under symmetry a future also includes those of its images, since the search explores only
- * one state per orbit.
+ * The *future* of a message in a local state summarises what delivering it can do, in that state or any reachable from
+ * it. The future is *live* if some such delivery has an effect other than replying. Otherwise it is the set of possible
+ * replies.
+ *
+ * Futures are the least fixed point of a backward data-flow analysis, computed on demand and updated as edges appear.
+ * Under symmetry, a future also includes the futures of its images, since the search explores only one state per orbit.
  *
  * @module
  */
@@ -20,11 +22,13 @@ import { FactPermutation } from "../fact-permutation.ts"
 import { slotAt } from "../obsolete-messages.ts"
 import type { Message, MessageIndex } from "./message-index.ts"
 
-/** The bytes of a local state or a future, and of an edge, a link or a verdict. */
+/** Estimated sizes in bytes: `NODE` for a local state or a future, and `LINK` for an edge, a link or a verdict. */
 const NODE = 300
 const LINK = 50
 
-/** The longest chain of replies that a dead message may cause. A cycle of replies is therefore live. */
+/**
+ * The longest chain of replies that a dead message may cause. A message that causes an endless chain is therefore live.
+ */
 const MAX_ECHOES = 2
 
 /** The number of local states in which the delivery of each message is repeated, as a purity check. */
@@ -36,7 +40,7 @@ interface LocalState {
   readonly process: number
   readonly numbers: ReadonlyArray<number>
   readonly successors: Set<LocalState>
-  /** By the column of the message; without gaps. */
+  /** Indexed by the message's column, and padded with `undefined` to avoid holes. */
   readonly futures: Array<Future | undefined>
 }
 
@@ -49,7 +53,7 @@ interface Future {
   readonly milestones: ReadonlyArray<string>
   /** The futures that include this one, possibly under a transposition. */
   readonly dependents: Array<readonly [Future, Permutation | undefined]>
-  /** The answers of `isDead` in this round, by the local state of the sender. */
+  /** The results of `isDead` in this round, by the local state of the sender. */
   verdicts: Map<LocalState, boolean> | undefined
 }
 
@@ -66,13 +70,19 @@ export class LocalGraphs {
   readonly #read: ReadonlySet<number>
   readonly #facts: FactPermutation | undefined
   readonly #ids: NumberLists
-  /** The futures that were not live at first, those not yet linked to their successors, and those with verdicts. */
+  /**
+   * Work lists: the futures that were not live when created, those not yet linked to their successors, and those that
+   * have verdicts in this round.
+   */
   readonly #inert: Array<Future> = []
   readonly #unlinked: Array<Future> = []
   #consulted: Array<Future> = []
   readonly #purityChecks = new Map<Message, number>()
 
-  /** @param read - the fields of the carriers whose messages must stay. It may grow. */
+  /**
+   * @param read - the fields of the carriers that some function reads, whose messages must not be removed. The set may
+   * grow.
+   */
   constructor(calls: CallCache, messaging: Messaging<unknown>, index: MessageIndex, read: ReadonlySet<number>) {
     const { layout, prover } = this.#calls = calls
     this.#messaging = messaging
@@ -84,7 +94,7 @@ export class LocalGraphs {
       .map((paths) => paths.map((path) => layout.valueField[slotAt(layout, path)]))
   }
 
-  /** The local state with these numbers in its fields. Later items of the array are overwritten. */
+  /** Interns the local state that has these numbers in its fields. The array is used as scratch space beyond them. */
   local(process: number, numbers: Array<number>): LocalState {
     const { length } = this.fields[process]
     numbers[length] = process
@@ -108,8 +118,8 @@ export class LocalGraphs {
   }
 
   /**
-   * Whether a message is dead. The answer stays the same throughout a round, even if it is refuted, so that paths can be
-   * rebuilt.
+   * Whether a message is dead. The result stays the same throughout a round, even after it is refuted, so that paths
+   * can be rebuilt.
    */
   isDead(message: Message, receiver: LocalState, sender: LocalState): boolean {
     const future = this.#future(receiver, message)
@@ -126,7 +136,7 @@ export class LocalGraphs {
     return verdict
   }
 
-  /** Whether `isDead` is false from now on, whatever the sender's state. */
+  /** Whether `isDead` will be false from now on, for every state of the sender. */
   isLive(message: Message, receiver: LocalState): boolean {
     const { replies, verdicts } = this.#future(receiver, message)
     return replies === undefined && verdicts === undefined
@@ -175,7 +185,7 @@ export class LocalGraphs {
       )
   }
 
-  /** A future, which covers only its own local state until `#solve` has run. */
+  /** The future of a message in a local state. A new future covers only that state until `#solve` has run. */
   #future(local: LocalState, message: Message): Future {
     return (message.column < local.futures.length ? local.futures[message.column] : undefined) ??
       this.#addFuture(local, message)
@@ -220,7 +230,10 @@ export class LocalGraphs {
     return delivery
   }
 
-  /** A delivery that only reorders entries is inert unless a function depends on their order, which the audit decides. */
+  /**
+   * Records the insertion orders that a delivery writes. A delivery that only reorders entries has no effect unless
+   * some function depends on their order, which the order audit decides.
+   */
   #observe(field: number, value: unknown): void {
     const { layout, layout: { orders } } = this.#calls
     if (orders.isOn && typeof value === "object" && value !== null) {
@@ -283,10 +296,16 @@ export class LocalGraphs {
   }
 }
 
-/** These errors are not confined to one delivery: they invalidate values and results that the search has stored. */
+/**
+ * These errors cannot be ignored like other errors of one delivery: they invalidate values and results that the search
+ * has stored.
+ */
 const FATAL_ERRORS = [LimitReached, ImpureFunction, InputMutated]
 
-/** A hypothetical delivery may be unreachable, so any other error in it only keeps the message. */
+/**
+ * Runs part of a hypothetical delivery. The delivery may be unreachable, so a non-fatal error is not reported: the
+ * result is undefined, and the message stays live.
+ */
 const attempt = <A>(run: () => A): A | undefined => {
   try {
     return run()

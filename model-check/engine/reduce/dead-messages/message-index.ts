@@ -1,5 +1,5 @@
 /**
- * Locates a system's messages in its layout, and gives both kinds of network one form.
+ * Locates a system's messages in its layout, and presents ordered and unordered networks through one interface.
  *
  * A *carrier* is a field that holds messages from one process to another: an element of an unordered network, or a
  * channel. A message is identified by the number that its carrier has when it holds only that message.
@@ -19,7 +19,7 @@ export interface Carrier {
   readonly from: number
   readonly to: number
   readonly isQueue: boolean
-  /** By the number in the field; without gaps. */
+  /** Indexed by the number in the field, and padded with `undefined` to avoid holes. */
   readonly contents: Array<Contents | undefined>
 }
 
@@ -47,7 +47,7 @@ export class MessageIndex {
 
   readonly #layout: Layout
   readonly #names: ReadonlyArray<string>
-  /** By field; without gaps. */
+  /** Indexed by field, and padded with `undefined` to avoid holes. */
   readonly #carriers: Array<Carrier | undefined> = []
   /** Per receiver: the number of its messages. */
   readonly #columns: Array<number>
@@ -82,7 +82,7 @@ export class MessageIndex {
     )
   }
 
-  /** The message that a field holds if it has this number. */
+  /** The message in a carrier whose number stands for a single message. */
   message(field: number, number: number): Message {
     return this.contents(this.carrier(field)!, number).messages[0]
   }

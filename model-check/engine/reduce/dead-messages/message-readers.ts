@@ -22,9 +22,9 @@ const matchesAll = (pattern: unknown): boolean => Object.keys(Object(pattern)).e
 export class MessageReaders implements Watcher {
   /** The fields of the carriers that have been read. */
   readonly fields = new Set<number>()
-  /** Their readers, for the report. */
+  /** The names of the functions that read them, for the report. */
   readonly names = new Set<string>()
-  /** The reads that no dead message may be removed under. */
+  /** The reads that rule out the removal of any dead message. */
   readonly dependences: Array<Dependence> = []
 
   readonly #calls: CallCache
@@ -78,10 +78,14 @@ export class MessageReaders implements Watcher {
     for (const field of fields) this.fields.add(field)
   }
 
-  /** An instance that ranges over a message reads it, although it never runs if that message is removed. */
+  /**
+   * Watches parameters over messages. An instance that ranges over a message counts as reading it, because removing the
+   * message would keep the instance from running.
+   */
   #watch(parameters: DependentParameters, reader: Reader): void {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
-    // The elements of a tainted set may never be interned. A function can return `each` of any variable.
+    // Binding cannot detect a parameter over a tainted set, whose elements may never be interned. So the declarations
+    // are inspected, and a dependent parameter is assumed to range over any variable.
     for (const slot of this.#tainted) {
       const { kind, path: [variable] } = this.#calls.layout.slots[slot]
       const mayRange = Object.values(parameters)

@@ -2,10 +2,10 @@
  * Extends the outcome of a step by the removal of the messages that are dead after it.
  *
  * A step changes the local state of at most one process. So only the messages from and to that process, and the
- * carriers that the step writes, are examined. Every answer is stored in a table, from which
+ * carriers that the step writes, are examined. Every result is stored in a table, from which
  * `kernel/assembly/removal.ts` repeats the same look-ups in the same order.
  *
- * The tables identify a field together with its number by the position of their fingerprint key, which is never reused.
+ * The tables identify a field together with its number by `keyBase[field] + number`. These positions are never reused.
  *
  * @module
  */
@@ -39,7 +39,9 @@ export class MessageRemoval {
   /** The change that the removals make to the successor's fingerprint. */
   lo = 0
   hi = 0
-  /** Grows whenever a step takes an edge, or has messages between two local states, that are new in this round. */
+  /**
+   * Counts the table entries added in this round: new local steps, and new combinations of a carrier with local states.
+   */
   novelty = 0
 
   readonly #transitions: Transitions
@@ -66,10 +68,10 @@ export class MessageRemoval {
   /** The step, and the new local state of its process, or -1 if there is none. */
   #outcome = 0
   #next = -1
-  /** The removals, as pairs of a field and a number; the first `#removed` items count. */
+  /** The removals, as pairs of a field and its new number. Only the first `#removed` items are valid. */
   readonly #removals: Array<number> = []
   #removed = 0
-  /** The kernel's scratch space for them. */
+  /** The kernel's scratch space for local states and removals. */
   #scratch: Int32Array<ArrayBuffer>
 
   constructor(transitions: Transitions, index: MessageIndex, graphs: LocalGraphs) {
@@ -94,7 +96,10 @@ export class MessageRemoval {
     this.#clear()
   }
 
-  /** Clears the tables of the round if they exceed their budget. The local graphs still have their answers. */
+  /**
+   * Clears the tables of the round if they exceed their budget. The local graphs keep their verdicts, so the tables
+   * refill with the same entries.
+   */
   trim(): void {
     if (this.novelty - this.#clearedAt > REMOVAL_BUDGET) this.#clear()
   }
@@ -128,7 +133,7 @@ export class MessageRemoval {
     return next !== before
   }
 
-  /** Finds the messages that are dead after that step, and returns whether there are any. */
+  /** Finds the messages that are dead after the recorded step, and returns whether there are any. */
   remove(): boolean {
     const footprint = this.#footprints.of(this.#outcome)
     const { pool } = this.#footprints
@@ -189,7 +194,10 @@ export class MessageRemoval {
     this.#clearedAt = this.novelty
   }
 
-  /** Cleans the carriers from and to a process, except those that the footprint writes between two offsets. */
+  /**
+   * Removes dead messages from the carriers from and to a process. It skips the carriers that the step writes, which
+   * the footprint lists from `first` to `end`.
+   */
   #cleanOwn(process: number, first: number, end: number): void {
     this.#carriers.update()
     const { ends, fields, masks } = this.#carriers
