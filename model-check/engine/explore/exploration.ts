@@ -240,6 +240,8 @@ export class Exploration {
   #expand(record: number, weight: 0 | 1): void {
     const { observers, checks, counts, frontier, isWalk, liveness, successors } = this.#components
     if (this.#enabled < 0) {
+      // The constraint may just have discovered an element, whose gate needs a position before the tables index it.
+      if (!successors.isPaused) this.transitions.layout.settle()
       const enabled = successors.list(record, weight)
       counts.generated += enabled * weight
       if (enabled > 0 && (successors.kinds & (CHANGE | faulty(CHANGE))) === 0) counts.stuttering += weight

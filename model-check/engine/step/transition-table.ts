@@ -113,6 +113,7 @@ export class TransitionTable {
    */
   revalidate(): void {
     const { instances, layout } = this.#transitions
+    assertInvariant(layout.isSettled, "every field has its position when the tables are revalidated")
     this.#epoch = this.#transitions.epoch
     this.version++
     const loosen = (number: number): void => this.#loosen(number)

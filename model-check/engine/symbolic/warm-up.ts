@@ -60,9 +60,10 @@ export class WarmUp {
   /** The outcomes of the steps that change a state. */
   *#changing(state: State, crossChecks: boolean): Task<ReadonlyArray<number>> {
     const { instances, outcomes, calls } = this.#transitions
-    const words = this.#sets.settled(state)
     const changing: Array<number> = []
-    if (!this.#predicates.isWithin(words, 0)) return changing
+    if (!this.#predicates.isWithin(this.#sets.settled(state), 0)) return changing
+    // The constraint may just have discovered an element, whose gate needs a position before it is indexed.
+    const words = this.#sets.settled(state)
     for (; this.#gated < instances.length; this.#gated++) {
       this.#gates.add(instances[this.#gated].members[0], this.#gated)
     }
