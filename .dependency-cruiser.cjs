@@ -25,9 +25,6 @@ const LAYERS = [
   ["threads", "cluster"],
 ]
 
-/** The one upward import: compiling a symmetric model attaches the equivariance check to its functions. */
-const UPWARD = { step: "reduce/equivariance" }
-
 /** The one module of the runtime that the cluster imports too. */
 const TLS = "^src/runtime/tls\\.ts$"
 
@@ -39,9 +36,7 @@ const layerRules = LAYERS.flatMap((folders, layer) =>
     from: { path: `^model-check/engine/${folder}/` },
     to: {
       path: "^model-check/engine/[^/]+/",
-      pathNot: `^model-check/engine/(${
-        [folder, ...LAYERS.slice(0, layer).flat(), ...UPWARD[folder] ? [UPWARD[folder]] : []].join("|")
-      })[/.]`,
+      pathNot: `^model-check/engine/(${[folder, ...LAYERS.slice(0, layer).flat()].join("|")})[/.]`,
     },
   }))
 )

@@ -327,8 +327,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "gathering: neighbours are merged across a gap",
     file: "step/gather.ts",
-    from: "last[0] === word && last[1] + last[2] === shift",
-    to: "last[0] === word",
+    from: "last.word === word && last.shift + last.bits === shift",
+    to: "last.word === word",
   },
   {
     name: "gathering: runs overlap",
@@ -431,7 +431,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "refinement: parts are mapped once for all states",
     file: "check/refinement.ts",
-    from: "      call.lastUnit = -1\n",
+    from: "      this.#calls.forgetLastResult(call)\n",
     to: "",
   },
   {

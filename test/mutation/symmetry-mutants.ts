@@ -158,8 +158,8 @@ export const symmetryMutants = [
   {
     name: "symmetry: the delta cache ignores the content's number",
     file: OCCURRENCES,
-    from: "if (deltas[place] !== number || deltas[place + 1] !== code) {",
-    to: "if (deltas[place + 1] !== code) {",
+    from: "if (deltas[place + DELTA_CONTENT] !== number || deltas[place + DELTA_CODE] !== code) {",
+    to: "if (deltas[place + DELTA_CODE] !== code) {",
   },
   {
     name: "symmetry: the delta cache survives renumbering",

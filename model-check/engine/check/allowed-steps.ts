@@ -1,8 +1,8 @@
 /**
  * A cache of the states in which the abstract model of a refinement is known to allow a step.
  *
- * Steps that depend on the same fields share a table, with one bit per step in each cell. All steps from one state are
- * therefore looked up at one memory location.
+ * Steps that depend on the same fields share a table, with one bit per step in each cell. So one memory access answers
+ * for all these steps from a state.
  *
  * @module
  */

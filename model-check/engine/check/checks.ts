@@ -7,7 +7,8 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import type { Sought } from "../../../src/model/properties/property.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { DEPTH, HEADER, HI, LO, NUMBER } from "../abi.ts"
-import type { CallCache, MemoizedCall } from "../memo/call-cache.ts"
+import type { CallCache } from "../memo/call-cache.ts"
+import type { MemoizedCall } from "../memo/memoized-call.ts"
 import { PermutedWitness } from "../reduce/permuted-witness.ts"
 import type { FairnessWitness } from "../report.ts"
 import type { Frontier } from "../state/frontier.ts"
@@ -24,22 +25,25 @@ export interface CheckOptions {
   readonly search?: "bfs" | "dfs"
   readonly keepGoing?: boolean
   readonly seed?: number
-  /** Whether to keep evaluating decided properties, for searches that {@link Checks.forget | reset} their verdicts. */
+  /**
+   * Whether to keep evaluating a property after it is decided. A search needs this if it {@link Checks.forget | resets}
+   * its verdicts.
+   */
   readonly repeats?: boolean
 }
 
 /**
- * An infinite behaviour: the path to a state that the search found, the instances of `stem`, then those of `cycle`
- * repeatedly.
+ * An infinite behaviour. It follows the search's path to `state`, then takes the instances of `stem`, and then repeats
+ * those of `cycle` for ever.
  */
 export interface Lasso {
   readonly state: number
   readonly stem: ReadonlyArray<number>
   /** Empty if the behaviour terminates. */
   readonly cycle: ReadonlyArray<number>
-  /** The steps from an initial state to the end of the first cycle; termination counts as one. */
+  /** The number of steps from an initial state to the end of the first cycle. Termination counts as one step. */
   readonly length: number
-  /** Why the behaviour is fair. Steps are counted from the start of the cycle. */
+  /** How the behaviour satisfies each fairness assumption. Step indices count from the start of the cycle. */
   readonly fairness: ReadonlyArray<FairnessWitness>
 }
 
@@ -76,8 +80,8 @@ export class Checks {
   /** States at this depth need not be expanded, because they cannot yield a shorter counterexample. */
   stopDepth = Infinity
   /**
-   * Once this is set, a violated property is checked until the search stops, and all states that violate it are listed
-   * here. A violating step counts for the state that it leaves.
+   * If set, a property is still checked after it is violated, and all states that violate it are collected here. A
+   * violating step is listed under its source state.
    */
   violators: Map<string, Array<number>> | undefined
   readonly predicates: Predicates
@@ -92,15 +96,18 @@ export class Checks {
   /** The checkers of graph and liveness properties, which label each state. */
   readonly #labellers: ReadonlyArray<Labeller>
   readonly #refinements: ReadonlyArray<Refinement>
-  /** Progress through the batch, for resuming. The predicates check all steps first, then each refinement does. */
+  /**
+   * The progress through the batch, from which a paused check resumes. The step predicates check all steps first, and
+   * then each refinement does.
+   */
   #predicatesDone = false
   #refinementsDone = 0
   #stepsDone = 0
   /** Whether a property has been decided and its predicates have yet to be removed. */
   #isDecided = false
   /**
-   * Witnesses found under a permutation. Trees do not cache these, so a retried unit of work needs them here to make
-   * progress.
+   * The witnesses that were found in a permuted state, with their unit of work. Trees do not cache these, so without
+   * this map a restarted unit would repeat the same proof and might never finish.
    */
   readonly #permutedWitnesses = new Map<MemoizedCall, { readonly unit: number; readonly deciding: WitnessBinding }>()
 
@@ -209,8 +216,8 @@ export class Checks {
   }
 
   /**
-   * Evaluates all predicates on a state that another search has found and checked. Its successors are checked
-   * incrementally, which requires the read sets of all predicates in this state.
+   * Evaluates all predicates on a state that another search has found and checked. This search will check the state's
+   * successors incrementally, so its trees must know what each predicate reads in this state.
    */
   see(words: Int32Array, base: number, number: number): void {
     this.#calls.about(number, -1)
@@ -218,7 +225,8 @@ export class Checks {
       const at = hold === undefined ? 0 : hold.at(words, base)
       if (hold?.cells[at] === 1) continue
       for (const predicate of predicates) this.#witnessBinding(predicate, words, base)
-      // Here a 1 only means that the results are cached. The search that found the state reports any violation.
+      // Here a 1 only means that the trees know the results. A violation is reported by the search that found the
+      // state.
       if (hold !== undefined) hold.cells[at] = 1
     }
     for (const refinement of this.#refinements) refinement.see(words, base)
@@ -243,7 +251,7 @@ export class Checks {
   }
 
   /**
-   * Checks a record of the current page for deadlock. The caller has found that only a fault can change its state.
+   * Checks a record of the current page for deadlock. Call it only if no step other than a fault changes the state.
    *
    * @param kinds - the kinds of the steps that are still enabled.
    * @returns whether the state decides a property.
@@ -264,7 +272,10 @@ export class Checks {
     return decides
   }
 
-  /** Like {@link end}, for a reduction in the middle of a batch: it is a unit of work of its own, and never pauses. */
+  /**
+   * Like {@link end}, for a reduction that is in the middle of a batch. The check is a unit of work of its own, and
+   * never pauses.
+   */
   endUninterrupted(record: number, kinds: number): void {
     const { slice } = this.#calls
     slice.whole(() => {
@@ -319,7 +330,7 @@ export class Checks {
     }
   }
 
-  /** Whether one of the few steps before it in the batch makes the same change to the same state, and so was checked. */
+  /** Whether this step repeats one of the last few steps from the same state, and so has been checked already. */
   #isRepeated(index: number): boolean {
     const { outcomes, parents } = this.#successors
     const first = Math.max(0, index - LOOK_BACK)
@@ -352,7 +363,10 @@ export class Checks {
     this.#stepTable.learn(this.predicates.steps, outcome, words, at + HEADER, state)
   }
 
-  /** Checks that the steps in the batch are steps of a more abstract model, until one is not. */
+  /**
+   * Checks that the steps in the batch are steps of the abstract model. It stops at the first that is not, unless all
+   * violators are collected.
+   */
   #checkRefinement(refinement: Refinement, scanner: StepScanner | undefined): void {
     const { current: { words }, stride } = this.#frontier
     for (;;) {
@@ -376,7 +390,7 @@ export class Checks {
 
   /**
    * Records the witness of a property. The first state or step wins, since no later path is shorter. Ties between
-   * arguments are broken by their encoding, because the order of evaluation depends on the cache.
+   * arguments are broken by their encoding, because the order of evaluation depends on the caches.
    */
   #decide(
     { property, sought = "counterexample" }: { readonly property: string; readonly sought?: Sought },

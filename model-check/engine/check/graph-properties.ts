@@ -7,12 +7,12 @@ import { InvalidDefinition, isModelError, type ModelCall } from "../../../src/mo
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { GraphObserver } from "../../../src/model/properties/property.ts"
 import { show } from "../../../src/model/values/show.ts"
-import type { MemoizedCall } from "../memo/call-cache.ts"
+import type { MemoizedCall } from "../memo/memoized-call.ts"
 import type { Labeller, Observer } from "../step/observer.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { memoizePredicate } from "./predicates.ts"
 
-/** A graph property, with its follower and the calls that compute its labels. */
+/** A graph property, with its `follower`, which observes the graph, and the calls that compute its labels. */
 interface TrackedProperty {
   readonly name: string
   readonly follower: GraphObserver

@@ -18,7 +18,8 @@ import {
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import { CHANGE, STUTTER, TRUE } from "../abi.ts"
 import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
-import type { CallCache, MemoizedCall } from "../memo/call-cache.ts"
+import type { CallCache } from "../memo/call-cache.ts"
+import type { MemoizedCall } from "../memo/memoized-call.ts"
 import { bind } from "../step/bindings.ts"
 import { denseBits, LookUpTable } from "../step/look-up-table.ts"
 import { ByOutcome, type Written } from "../step/outcomes.ts"
@@ -28,7 +29,7 @@ import { GROUP_BITS, GROUPING_COST, MANY_PREDICATES, MAX_FIELD_SETS } from "../t
 
 /** The size of a group without its table, in bytes. */
 const GROUP_BYTES = 500
-/** In place of a tree: the constraint, an end predicate or the set of predicates has changed. */
+/** A sentinel in place of a tree's number: the constraint, an end predicate or the set of predicates has changed. */
 const OTHER = -1
 const show = (result: number): string => (result === TRUE ? "true" : "false")
 
@@ -36,7 +37,7 @@ const show = (result: number): string => (result === TRUE ? "true" : "false")
 interface PredicateOptions {
   /** Whether the predicate takes a step instead of a state. */
   readonly steps?: boolean
-  /** The fields of set elements that must be present; otherwise the result is `vacuous`. */
+  /** The fields of the set elements that must be present. If one is absent, the result is `vacuous`. */
   readonly members?: ReadonlyArray<number>
   readonly vacuous?: number
   /** Whether the search looks for a state that satisfies the predicate. */
@@ -113,7 +114,7 @@ export class Predicates implements OutcomeImageSource {
   readonly #outcomes: ReadonlyArray<Written>
   #indexed = 0
   readonly #decided = new Set<string>()
-  /** The functions that restore the predicates of the decided properties. */
+  /** For each decided property: a function that restores its predicates. */
   readonly #suspended: Array<() => void> = []
   /** The undecided state predicates, by tree. */
   readonly #byTree = new Map<number, Predicate>()
@@ -125,11 +126,14 @@ export class Predicates implements OutcomeImageSource {
   readonly #affected = new ByOutcome<ReadonlyArray<PredicateGroup>>()
   #all: ReadonlyArray<PredicateGroup> | undefined
   #groups = new Map<string, ReadonlyArray<PredicateGroup>>()
-  /** All state predicates without tables, until {@link #groupAt} states have been expanded without a change. */
+  /**
+   * One group with all state predicates and no table. It is used while grouping is postponed, until {@link #groupAt}
+   * states have been expanded.
+   */
   #ungrouped: ReadonlyArray<PredicateGroup> | undefined
   #groupAt = Infinity
   #isStable = false
-  /** The same groups, by the written fields on which a predicate depends. */
+  /** The same groups, keyed by the fields that an outcome writes and that some predicate reads. */
   readonly #groupsByFields = new Map<string, ReadonlyArray<PredicateGroup>>()
   /** The total size of the groups. */
   #bytes = 0
@@ -176,8 +180,8 @@ export class Predicates implements OutcomeImageSource {
         case "cycles":
           break
         default:
-          // An unchecked property would be reported as holding. Models built with another version of Touchstone can
-          // have one.
+          // A model that was built with another version of Touchstone can have an unknown kind of property. If it were
+          // skipped, it would be reported as holding.
           throw new InvalidDefinition({
             reason:
               `this version of Touchstone cannot check the property ${name} of the model ${model.name}; build and check the model with the same version of Touchstone`,
@@ -192,7 +196,7 @@ export class Predicates implements OutcomeImageSource {
   }
 
   /**
-   * Whether a state is within the constraint, so that steps out of it are taken.
+   * Whether a state is within the constraint, and so is to be expanded.
    *
    * @throws `Paused`.
    */
@@ -300,7 +304,7 @@ export class Predicates implements OutcomeImageSource {
   }
 
   #find(outcome: number, writes: Written): ReadonlyArray<PredicateGroup> {
-    // There may be an outcome for each state, but few sets of fields that they write.
+    // There may be as many outcomes as states, but they write few distinct sets of fields.
     let written = ""
     for (let at = 0; at < writes.length; at += 2) if (this.#dependents[writes[at]]) written += `${writes[at]},`
     const known = this.#groupsByFields.get(written)
@@ -402,7 +406,7 @@ export class Predicates implements OutcomeImageSource {
         const second = about === "steps" ? recorder.view(1) : recorder.argumentsOf(parameters)
         if (!isTested) this.tested.add(name)
         isTested = true
-        // The property also evaluates its premise first, so this does not extend the read set.
+        // Evaluating the premise here does not extend the read set, because the property itself evaluates it first.
         if (premise !== undefined && this.premises.get(name) === false && apply(premise, state, second) === true) {
           this.premises.set(name, true)
         }

@@ -2,11 +2,15 @@
  * Refinement checking: under a mapping, every step of a model must be a step or a stutter of a more abstract model.
  *
  * Whether a step with given writes is allowed is a function of its source state, so it is memoised in a decision tree
- * like any other. The mapping is evaluated for one *part* of the abstract state at a time, and the abstract actions for
- * one instance at a time; their own trees give their read sets. A path in a step's tree consists of the reads that
- * showed the step to be allowed: the parts that its writes may change, before and after the step, and, if one does
- * change, the guards of the abstract instances that were tried until one made the same change. Only allowed steps are
- * learned, because the first other step refutes the property.
+ * like any other function. The mapping is evaluated for one *part* of the abstract state at a time, and the abstract
+ * actions for one instance at a time. Their own trees give their read sets.
+ *
+ * A path in a step's tree consists of the reads that showed the step to be allowed:
+ * - the reads of the parts that the step may change, both before and after it;
+ * - if a part does change, the reads of the abstract instances that were tried, up to the one that makes the same
+ *   change.
+ *
+ * Only allowed steps are learned, because the first forbidden step refutes the property.
  *
  * @module
  */
@@ -17,9 +21,11 @@ import { show } from "../../../src/model/values/show.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { ALLOWED, DISABLED, HEADER, INVISIBLE_STEP } from "../abi.ts"
 import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
-import type { CallCache, MemoizedCall } from "../memo/call-cache.ts"
+import type { CallCache } from "../memo/call-cache.ts"
 import { DecisionTrees, Inconsistent, type Reader } from "../memo/decision-tree.ts"
+import type { MemoizedCall } from "../memo/memoized-call.ts"
 import { NOTHING_WRITTEN } from "../memo/recorder.ts"
+import { equivarianceProver } from "../reduce/equivariance.ts"
 import { FactPermutation } from "../reduce/fact-permutation.ts"
 import { assertSymmetric } from "../reduce/symmetry.ts"
 import type { Frontier } from "../state/frontier.ts"
@@ -45,7 +51,7 @@ interface Part {
   readonly writes: Array<ReadonlyArray<readonly [field: number, number: number]>>
 }
 
-/** The class of steps that have the same writes to the mapping's read set. */
+/** A class of concrete steps: those that make the same writes to the fields that the mapping reads. */
 interface AbstractStep {
   readonly writes: ReadonlyMap<number, number>
   /** The parts that may change. */
@@ -53,8 +59,8 @@ interface AbstractStep {
   /** A decision tree whose only result is `ALLOWED`. */
   readonly tree: number
   /**
-   * The abstract instances that have matched such a step. They are tried in order of discovery, and each tree path ends
-   * at a match, so appending one leaves existing paths valid.
+   * The abstract instances that have matched a step of this class, in order of discovery. They are tried in this order,
+   * and each tree path ends at the first match, so appending an instance leaves existing paths valid.
    */
   readonly allowing: Array<number>
   /** A table that caches the tree, if the tree has many paths and reads few bits. */
@@ -65,11 +71,11 @@ interface AbstractStep {
   unlearned: number
 }
 
-/** A vector of this length: the given one if it fits. Its contents are undefined. */
+/** Returns `vector` if it has this length, and otherwise a new one. The contents are unspecified. */
 const sized = (vector: Int32Array, length: number): Int32Array =>
   vector.length === length ? vector : new Int32Array(length)
 
-/** Exceeds any field count. */
+/** Stands for the size of a direct call's read set. It exceeds any number of fields. */
 const ALL_FIELDS = 2 ** 32
 
 /** A concrete state and its image under the mapping, both as part numbers and as an abstract vector. */
@@ -117,16 +123,17 @@ export class Refinement implements OutcomeImageSource {
     this.#calls = calls
     this.#outcomes = outcomes
     const symmetric = calls.prover?.names
-    this.#abstract = compile(abstract, { ...calls.onBehalf(), memory: calls.layout.memory, seed, symmetric })
+    const prover = symmetric && equivarianceProver(symmetric)
+    this.#abstract = compile(abstract, { ...calls.onBehalf(), memory: calls.layout.memory, prover, seed })
     const { layout, calls: abstractCalls } = this.#abstract
-    // The abstract model is evaluated only when a step's tree misses, so its own miss rate is always high. Do not let
-    // that trigger direct evaluation.
+    // The abstract model is evaluated only when a step's tree misses, so its own miss rate is always high. An infinite
+    // state count keeps its trees from being abandoned for that.
     abstractCalls.states = Infinity
     this.#initial = new Set(
       Array.from(abstract.initial.keys(), (index) => encode(layout.plain(this.#abstract.initial(abstract, index), 0))),
     )
     if (symmetric !== undefined) {
-      // The values were interned above, so the layout stays fixed while these vectors are built.
+      // All values were interned above, so the layout does not change while these vectors are built.
       const initial = Array.from(abstract.initial.keys(), (index) => this.#abstract.initial(abstract, index))
       assertSymmetric(new FactPermutation(layout, symmetric), initial, abstract.name)
     }
@@ -137,7 +144,9 @@ export class Refinement implements OutcomeImageSource {
     this.#allowed = new AllowedSteps(calls.layout)
   }
 
-  /** Calls of the mapping are counted with the model's; these are the calls of the abstract model's actions. */
+  /**
+   * The number of calls of the abstract model's actions. Calls of the mapping are counted with the concrete model's.
+   */
   get userCalls(): number {
     return this.#abstract.calls.userCalls
   }
@@ -203,7 +212,7 @@ export class Refinement implements OutcomeImageSource {
     return count
   }
 
-  /** Whether the step's tree has it cached as allowed. A hit is copied to the step's table. */
+  /** Whether the step's tree knows that the step is allowed in this state. A hit is copied to the step's table. */
   #knows(step: AbstractStep, words: Int32Array, base: number): boolean {
     if (step.shape !== this.#trees.shape) this.#tabulate(step)
     if (this.#trees.walk(step.tree, words, base) !== ALLOWED) return false
@@ -275,7 +284,8 @@ export class Refinement implements OutcomeImageSource {
     const { trees } = this.#calls
     if (this.#shape !== trees.shape) {
       this.#shape = trees.shape
-      // Usually only the read set of an action has grown.
+      // Usually only an action's read set has grown. Read sets never shrink, so their total size shows whether the
+      // mapping's has.
       const reads = this.#parts.reduce(
         (sum, { call: { direct, tree } }) => sum + (direct ? ALL_FIELDS : trees.reads(tree).size),
         0,
@@ -353,7 +363,7 @@ export class Refinement implements OutcomeImageSource {
         if (!this.#isMapped(this.#after, part)) this.#after.parts[part] = number
       })
       this.#map(this.#after, step.parts)
-      // Repeat if the mapping has just read more of the written fields.
+      // Repeat if the mapping has just read more of the written fields, which puts the step in another class.
     } while (step !== this.#find(outcome))
     const { allowing, parts } = step
     let tried = 0
@@ -372,8 +382,8 @@ export class Refinement implements OutcomeImageSource {
   }
 
   /**
-   * Under symmetry reduction, a path must contain the reads of the symmetry proof, which only trees store. Without them
-   * it would also answer for states in which the mapping or an abstract action is not symmetric.
+   * Whether a path for this step would lack the reads of the symmetry proof, which only trees store. Such a path must
+   * not be learned: it would also match states in which the mapping or an abstract action is not symmetric.
    */
   #lacksProofReads({ allowing, parts }: AbstractStep): boolean {
     return this.#calls.prover !== undefined && (
@@ -426,7 +436,7 @@ export class Refinement implements OutcomeImageSource {
     this.#changes++
   }
 
-  /** Reads a part of the abstract state through the recorder. */
+  /** Records the reads of one part of the mapping in the recorder's log. */
   #read(part: number): void {
     const { recorder, trees } = this.#calls
     const { call } = this.#parts[part]
@@ -440,7 +450,7 @@ export class Refinement implements OutcomeImageSource {
   }
 
   /**
-   * Reads the parts that an abstract instance depends on, and those that its outcome writes, through the recorder.
+   * Records the reads of all parts that an abstract instance reads or writes in the recorder's log.
    *
    * @param seen - the parts that have been read already.
    */
@@ -501,16 +511,14 @@ export class Refinement implements OutcomeImageSource {
     for (const part of parts) {
       if (this.#isMapped(state, part)) continue
       const { call } = this.#parts[part]
-      // The saved result of a directly evaluated part may belong to another state.
-      call.lastUnit = -1
+      // One unit of work maps several states, so the result cached for this unit may be another state's.
+      this.#calls.forgetLastResult(call)
       state.parts[part] = this.#calls.evaluate(call, state.vector, 0)
       state.units[part] = this.#calls.slice.unit
     }
   }
 
-  /**
-   * Builds the abstract vectors of states. No other abstract vectors exist, so this is a safe point for that layout.
-   */
+  /** Builds the abstract vectors of states. No other abstract vectors exist, so the abstract layout may settle here. */
   #pack(states: ReadonlyArray<Mapped>): void {
     const { layout } = this.#abstract
     layout.settle()

@@ -1,9 +1,9 @@
 /**
  * Step tables: a cache of the steps that are known to satisfy all step predicates.
  *
- * The result of a predicate that reads some fields, before or after a step, is a function of their previous values and
- * of the step's writes to them. So each distinct set of writes to these fields has a table indexed by their previous
- * values. A step that writes none of them is looked up too, because a predicate may still be false for it.
+ * A step predicate's result depends only on the previous values of the fields that it reads, and on the step's writes
+ * to them. So each distinct set of writes to these fields has a table, indexed by their previous values. A step that
+ * writes none of them is looked up too, because a predicate may still be false for it.
  *
  * @module
  */
@@ -23,7 +23,7 @@ interface Table {
   cells: Uint8Array<ArrayBuffer>
 }
 
-/** Fields that some predicates read, few enough for tables. */
+/** The fields that some of the predicates read. They are few enough to index a table. */
 interface Group {
   readonly fields: Set<number>
   /** One table per distinct set of writes to these fields. */
@@ -49,7 +49,7 @@ export class StepTable implements OutcomeImageSource {
   /** The predicates for which the tables were built. */
   #predicates: ReadonlyArray<Predicate> = []
   #count = -1
-  /** Their trees, and whether one of these has changed shape since. */
+  /** The trees of those predicates, and whether one of them has changed shape since the tables were built. */
   #trees = new Set<number>()
   #isReshaped = false
   #moves = -1
@@ -134,7 +134,7 @@ export class StepTable implements OutcomeImageSource {
     return heap.copy(tables.map((table) => (table.cells = heap.house(table.cells)).byteOffset))
   }
 
-  /** Drops cached state numbers, because numbering restarts. */
+  /** Forgets the cached state numbers. Call it when the search starts numbering states anew. */
   forget(): void {
     this.#wideCheckedState = this.#gathered = -1
   }

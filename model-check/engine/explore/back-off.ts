@@ -1,12 +1,12 @@
 /**
- * Back-off from the kernel. Entering it costs as much as a few steps in JavaScript, and achieves nothing while each
+ * Back-off from the kernel. A kernel call costs as much as a few steps in JavaScript, and makes no progress while every
  * state needs a call of a model function.
  *
  * @module
  */
 import { BACK_OFF_AFTER, MAX_BACK_OFF } from "../thresholds.ts"
 
-/** Decides which attempts to make, from the success of earlier ones. */
+/** Decides whether to attempt a kernel call, from the success of earlier attempts. */
 export class BackOff {
   #futile = 0
   #skipped = 0

@@ -10,6 +10,7 @@ import { GraphProperties } from "../check/graph-properties.ts"
 import { Accelerator } from "../kernel/accelerator.ts"
 import { LivenessChecker } from "../liveness/liveness.ts"
 import { Memory } from "../memory.ts"
+import { equivarianceProver } from "../reduce/equivariance.ts"
 import { FactPermutation } from "../reduce/fact-permutation.ts"
 import { permutedTrace } from "../reduce/permuted-trace.ts"
 import { byOrbit, symmetricNamesOf } from "../reduce/symmetry.ts"
@@ -82,7 +83,7 @@ export const assemble = (model: AnyModel, options: SearchOptions, parts: Parts):
   const counts = new Counts()
   const store = stores.traces(memory)
   const transitions: Transitions = compile(model, {
-    symmetric: names,
+    prover: names && equivarianceProver(names),
     interner: stores.interner,
     memory,
     onCall: options.onCall,
@@ -97,7 +98,8 @@ export const assemble = (model: AnyModel, options: SearchOptions, parts: Parts):
   const covered = new Coverage(transitions)
 
   const graphProperties = new GraphProperties(model, transitions)
-  // A walk does not know the other steps of its states, so each would look like the fair end of a behaviour.
+  // A walk does not know the other steps of its states, so liveness would mistake each state for a fair end of a
+  // behaviour.
   const liveness = new LivenessChecker(isWalk ? withoutLiveness(model) : model, transitions, search, counts)
   const isLive = !liveness.isEmpty
   const labellers = [graphProperties, liveness].filter(({ isEmpty }) => !isEmpty)

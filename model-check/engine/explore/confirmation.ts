@@ -33,7 +33,7 @@ export class Confirmation {
     this.#concretization = new Concretization(model, messaging)
   }
 
-  /** A behaviour of the model that decides a property as the search has, if one is found. */
+  /** A behaviour of the unreduced model that confirms the search's finding for a property, if one is found. */
   trace(name: string): Trace | undefined {
     const found = this.#exploration.checks.found.get(name)!
     if (!this.#traces.has(found)) this.#traces.set(found, this.#replay(name, found))
@@ -56,7 +56,7 @@ export class Confirmation {
       )
       return real && renamed(real)
     } catch (error) {
-      // The unreduced search reports the error, with its trace.
+      // Leave the finding unconfirmed. The unreduced search then reports the error, with a real trace.
       if (isModelError(error)) return undefined
       throw error
     } finally {

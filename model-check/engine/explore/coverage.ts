@@ -7,7 +7,7 @@ import type { ActionCoverage } from "../report.ts"
 import type { Observer } from "../step/observer.ts"
 import type { Transitions } from "../step/transitions.ts"
 
-/** Counts the states that actions find. */
+/** Counts the states that each action is the first to reach. */
 export class Coverage implements Observer {
   readonly #transitions: Transitions
   /** Per instance. */

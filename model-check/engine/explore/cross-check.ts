@@ -10,7 +10,7 @@ import type { Components } from "./components.ts"
 /** The growth factor of the interval between cross-checks. */
 const FACTOR = 1.25
 
-/** Decides when to cross-check, and which function; functions take turns. */
+/** Decides when to cross-check, and goes through the functions round-robin. */
 export class CrossCheck {
   readonly #components: Components
   #at = 1

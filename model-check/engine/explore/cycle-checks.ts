@@ -2,8 +2,8 @@
  * Cycle checks: searches for fair cycles in a partial state graph, so that a lasso is reported even if the exploration
  * never ends. They run whenever the number of expanded states has doubled, and when a limit stops the search.
  *
- * A lasso of a partial graph is a real one, because its cycle uses only expanded states: all their steps are known, and
- * with them which actions are enabled. The absence of a lasso proves nothing.
+ * A lasso in a partial graph is a real counterexample, because its cycle uses only expanded states. All their steps are
+ * known, and so it is known which actions are enabled in them. The absence of a lasso proves nothing.
  *
  * A breadth-first search is checked between two levels. The graph that a check sees therefore depends neither on time
  * slices nor on the order within a level, which changes when a search resumes from a checkpoint.
@@ -21,7 +21,7 @@ import type { CycleSchedule } from "./parts.ts"
 /** The bytes that a check may take beyond the memory limit that stopped the search. */
 const ALLOWANCE = 2 ** 22
 
-/** The limits that leave time and memory for a check of the whole partial graph, and those that do not. */
+/** `COUNT_LIMITS` leave time and memory for a check of the whole partial graph; `RESOURCE_LIMITS` do not. */
 const COUNT_LIMITS: ReadonlySet<Stopped> = new Set(["max-states", "max-depth"])
 const RESOURCE_LIMITS: ReadonlySet<Stopped> = new Set(["max-seconds", "memory", "interrupted"])
 
@@ -71,12 +71,12 @@ export class CycleChecks {
   /**
    * Checks the states that are expanded so far. A lasso stops the search, like any other counterexample.
    *
-   * @param expanded - their number. None of their successors may still be in the batch.
+   * @param expanded - the number of expanded states. None of their successors may still be in the batch.
    */
   *periodic(expanded: number): CycleCheck {
     const { counts, findings, visited } = this.#components
     this.#schedule.before?.()
-    // Without room for the check, the memory is better spent on states.
+    // If there is no memory for the check, skip it: the memory is better spent on states.
     const { hasRoom } = this.#liveness
     this.#expanders.park()
     const isViolated = hasRoom && (yield* findings.findLassos(this.#expanders.partial(counts.distinct)))
@@ -93,7 +93,7 @@ export class CycleChecks {
   }
 
   /**
-   * The check that follows a stop, if any. It replaces the one in progress.
+   * The check to run after the search has stopped, if any. It replaces a check in progress.
    *
    * @param grace - the milliseconds that it may take, if the search is out of time.
    * @param isBetweenPages - whether the exploration stopped in its own loop, which leaves the batch empty.

@@ -1,6 +1,6 @@
 /**
  * The removal of dead messages within one exploration. It rewrites each batch of successors before the look-up, so the
- * visited set, the kernel and symmetry reduction see only states without them.
+ * visited set, the kernel and symmetry reduction see only states without dead messages.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import type { Reducible, Reduction } from "./parts.ts"
 interface Settings {
   /** Whether the network is a set. */
   readonly isSet: boolean
-  /** Whether states with equal fingerprints may differ. */
+  /** Whether the search compares whole states, and so must not drop a successor for its fingerprint alone. */
   readonly isExact: boolean
   readonly afterBatch: () => void
 }
@@ -62,7 +62,8 @@ export class DeadMessageReduction implements Reduction {
   steps(accelerator?: Accelerator): void {
     const { checks, successors, transitions } = this.#search
     const { afterBatch, isExact, isSet } = this.#settings
-    // A set may hold a removed message already, and then sending it again is no way out of a deadlock.
+    // In a set network, the real state may still hold a removed message. Sending it again is then no change, so it must
+    // not count as a way out of a deadlock.
     const assumed = isSet && checks.predicates.ends.length > 0 ? 0 : CHANGE
     const task = { assumed, recent: this.#recent, removal: this.#removal, sample: this.isSampling ? SCOUT_SAMPLE : 1 }
     let reduced: Reduced = { end: 0, kept: 0, kinds: assumed }
@@ -76,7 +77,7 @@ export class DeadMessageReduction implements Reduction {
     transitions.layout.settle()
   }
 
-  /** Lets the kernel continue up to its first table miss. */
+  /** Lets the kernel process successors up to its first table miss. */
   #reduceKnown(accelerator: Accelerator, task: RemovalTask, before: Reduced): Reduced {
     if (this.#backOff.skips()) return before
     const reduced = accelerator.run((kernel) => kernel.removeDead(task, before)) ?? before
@@ -84,7 +85,7 @@ export class DeadMessageReduction implements Reduction {
     return reduced
   }
 
-  /** Continues up to the last successor of a state. */
+  /** Processes the remaining successors of one state in JavaScript. */
   #reduceRecord({ assumed, recent, removal, sample }: RemovalTask, { end: index, kept, kinds }: Reduced): Reduced {
     const { checks, frontier: { current: { words }, stride }, successors, transitions } = this.#search
     const { count, hi, instances, lo, outcomes, parents } = successors

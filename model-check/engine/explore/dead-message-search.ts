@@ -2,8 +2,9 @@
  * A search that removes dead messages: those that can no longer change any process. The guide to the engine has the
  * argument for its soundness.
  *
- * It infers them from the steps taken so far, so a later step can refute a removal. It then searches again, in another
- * *round*, which keeps the local graphs and the decision trees. Only a round without a refutation proves anything.
+ * Dead messages are inferred from the steps taken so far, so a later step can refute a removal. The search then starts
+ * another *round*, which keeps the local graphs and the decision trees. Only a round without a refutation proves
+ * anything.
  *
  * @module
  */
@@ -34,13 +35,16 @@ import { inMemory, type Parts, type Reducible, type Reduction } from "./parts.ts
 import type { SearchOptions } from "./search-options.ts"
 import type { Search } from "./search.ts"
 
-/** Why the definition of a model rules out the removal of dead messages, if it does. */
+/** The reason why a model's definition rules out the removal of dead messages, if it does. */
 export const deadMessageObstacle = (model: AnyModel): string | undefined => {
   const messaging = systemPartsOf(model).messaging?.(model) ?? "the model is not a system of processes"
   return typeof messaging === "string" ? messaging : undefined
 }
 
-/** A check for refutations reads all verdicts of the round, so it waits until the round has grown by this factor. */
+/**
+ * Checking for a refutation reads all verdicts of the round, so the next check waits until the round has grown by this
+ * factor.
+ */
 const REVIEW_GROWTH = 1.125
 
 /** @throws Fallback if there is a dependence. */
@@ -65,11 +69,17 @@ export class DeadMessageSearch implements Search {
   #readers!: MessageReaders
   #graphs!: LocalGraphs
   #reduction!: DeadMessageReduction
-  /** The confirmed violations of refuted rounds, in case a limit stops the last round before it gets there. */
+  /**
+   * The confirmed violations from refuted rounds. They are reported if a limit stops the last round before it finds
+   * them again.
+   */
   readonly #violations = new Map<string, PropertyResult>()
-  /** The number of states at which the round is next checked for a refutation; after one, at which it ends. */
+  /**
+   * The number of states at which the round is next checked for a refutation. Once it is refuted: the number at which
+   * it ends.
+   */
   #reviewAt = 0
-  /** Set once the round is refuted. It can then only extend the local graphs. */
+  /** Set once the round is refuted. From then on it proves nothing, and continues only to extend the local graphs. */
   #isScouting = false
   /** The number of states of all earlier rounds. */
   #spent = 0
@@ -105,9 +115,11 @@ export class DeadMessageSearch implements Search {
     try {
       return this.#runRounds(milliseconds)
     } catch (error) {
-      // An impure function is one in any state, and it may behave well in a second search.
+      // Report impurity immediately: it is a bug in any state, and the function may happen to behave in a second
+      // search.
       if (!isModelError(error) || error instanceof ImpureFunction) throw error
-      // The state may be unreachable. If it is not, the unreduced search finds the error, with a real trace.
+      // Any other error may come from an unreachable state. If it is real, the unreduced search finds it, with a real
+      // trace.
       throw new Fallback({ feature: "reduce", text: `the reduced search failed with ${error._tag}` })
     }
   }
@@ -194,7 +206,8 @@ export class DeadMessageSearch implements Search {
   /** Runs after each batch. */
   #review(): void {
     const { counts } = this.#search.exploration
-    // A confirmed witness stands whatever its property reads, so that can wait until the end.
+    // A confirmed witness is valid whatever its property reads, so the dependences of `reachable` properties can wait
+    // until the end.
     assertNone(this.#dependences.filter(({ property }) => this.#model.properties[property!]?.sought !== "example"))
     if (counts.distinct >= this.#reviewAt) {
       if (this.#isScouting) counts.stopped ??= "max-states"
@@ -247,7 +260,10 @@ export class DeadMessageSearch implements Search {
     this.#search.restart(0)
   }
 
-  /** Counts the steps that dead messages could take as exercised, since the search has skipped them. */
+  /**
+   * Marks the actions and milestones that dead messages could trigger as exercised, since the search has skipped those
+   * steps.
+   */
   #exercised({ reached, vacuous }: Report): Pick<Report, "reached" | "vacuous"> {
     if (reached === undefined || vacuous === undefined || this.#graphs.removed === 0) return {}
     const { milestones } = this.#graphs

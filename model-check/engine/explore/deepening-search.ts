@@ -28,7 +28,10 @@ export class DeepeningSearch implements Search {
   /** Properties decided in earlier iterations, whose traces are therefore shortest. */
   readonly #decided = new Map<string, PropertyResult>()
   #previousTotals = { seconds: 0, userCalls: 0, peakMemoryBytes: 0 }
-  /** The total states of earlier iterations, and the total at which the next iteration ends with a cycle check. */
+  /**
+   * The total number of states in earlier iterations, and the total from which the next iteration ends with a cycle
+   * check.
+   */
   #states = 0
   #nextCheck: number
 

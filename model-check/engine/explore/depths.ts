@@ -1,15 +1,15 @@
 /**
- * The least known depth of each state. A depth-first search may reach a state again by a shorter path, and must then
- * expand it again, because its successors may now be within the depth limit.
+ * The minimum known depth of each state. A depth-first search may reach a state again by a shorter path. It must then
+ * expand the state again, because its successors may now be within the depth limit.
  *
  * @module
  */
 import type { Memory } from "../memory.ts"
 
-/** The least depth of each state. */
+/** The minimum depth of each state. */
 export class Depths {
   readonly #memory: Memory
-  /** Negated once the state is expanded. */
+  /** Per state: its minimum depth, negated once the state is expanded. */
   #least: Int32Array<ArrayBuffer>
   /** How many states there are at each depth. */
   readonly #states: Array<number> = []
@@ -31,7 +31,7 @@ export class Depths {
     this.#states[depth] = this.#states[depth] + states
   }
 
-  /** The maximum of the least depths. It can decrease as shorter paths are found. */
+  /** The greatest minimum depth of any state. It can decrease as shorter paths are found. */
   get greatest(): number {
     return this.#states.findLastIndex((states) => states > 0)
   }
@@ -46,7 +46,10 @@ export class Depths {
     return true
   }
 
-  /** The weight of an expansion in the counts: 1 for the first, 0 for a repeat, -1 if a shorter path supersedes it. */
+  /**
+   * How to count an expansion at this depth: 1 if it is the state's first, and 0 for a repeat. It is -1 if a shorter
+   * path has been found, so that the expansion can be skipped.
+   */
   weight(state: number, depth: number): -1 | 0 | 1 {
     const least = this.#least[state]
     if (depth > Math.abs(least)) return -1

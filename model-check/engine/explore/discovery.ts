@@ -23,7 +23,7 @@ export class Discovery {
   #end: number
   /** The next successor in the batch, or -1 if the batch has not been looked up. */
   #successor = -1
-  /** The depth of the latest state while its checks are unfinished; else 0. */
+  /** The depth of the most recent state if its checks were paused; otherwise 0. */
   #found = 0
   /** Scratch space for looking up one initial state. */
   readonly #single: { readonly batch: Batch; readonly fingerprint: Int32Array } = {
@@ -198,7 +198,7 @@ export class Discovery {
     this.#push(index, number)
   }
 
-  /** Puts a successor on the frontier, and returns the page of which it is the last record. */
+  /** Puts a successor on the frontier, and returns the page that has it as its last record. */
   #push(index: number, number: number): Page {
     const { counts, frontier, successors, transitions } = this.#components
     const page = frontier.push()

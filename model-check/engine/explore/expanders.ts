@@ -1,8 +1,8 @@
 /**
- * Lends the parts of an exploration to the expanders of its cycle checks.
+ * Provides cycle checks with expanders, which borrow the exploration's frontier, tables and kernel.
  *
- * The tables and the kernel list the successors of the frontier's current page. So an expander uses that page, even if
- * its states wait in a queue of their own because the frontier is not empty yet.
+ * The tables and the kernel can only list the successors of the frontier's current page. So an expander copies its
+ * states to that page, even if it keeps them in a queue of its own while the frontier is not empty.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import { representSuccessors } from "./representatives.ts"
 /** How an expander lists successors. */
 type Listing = Pick<ExpanderContext, "frontier" | "queue" | "relist" | "successors" | "take">
 
-/** The scopes of the cycle checks of one exploration. */
+/** Creates the scopes for the cycle checks of one exploration. */
 export class Expanders {
   readonly #components: Components
   /** These are created on first use, because most searches end before their first check of a partial graph. */
@@ -29,7 +29,7 @@ export class Expanders {
     this.#components = components
   }
 
-  /** The complete graph. The frontier is empty, and serves as the queue. */
+  /** The scope of the complete graph. The frontier is empty by then, and serves as the queue. */
   whole(states: number): Scope {
     const { accelerator, frontier } = this.#components
     const take = (): boolean => {
@@ -40,15 +40,15 @@ export class Expanders {
     return this.#scope(states, true, this.#borrowing(frontier, take))
   }
 
-  /** A partial graph. The batch must be empty, and the current page is overwritten. */
+  /** The scope of a partial graph. The batch must be empty, and the current page is overwritten. */
   partial(states: number): Scope {
     const queue = this.#queue ??= this.#spare()
     return this.#scope(states, false, this.#borrowing(queue, () => this.#takeFrom(queue)))
   }
 
   /**
-   * A partial graph with separate buffers, for an exploration that was interrupted with its batch and tables half
-   * updated.
+   * The scope of a partial graph, with buffers of its own. It is for an exploration that was interrupted while its
+   * batch and tables were half updated.
    */
   isolated(states: number): Scope {
     if (this.#isolated === undefined) {

@@ -23,7 +23,9 @@ import type { Parts } from "./parts.ts"
 import { type SearchOptions, validate } from "./search-options.ts"
 import type { LivenessSearch } from "./search.ts"
 
-/** The time for the last cycle check, in milliseconds: exact after an interrupt, a minimum after a time limit. */
+/**
+ * The milliseconds allowed for the last cycle check after an interrupt. After a time limit, it gets at least this long.
+ */
 const GRACE = 150
 /** After a time limit, the last cycle check gets this fraction of the elapsed time. */
 const GRACE_SHARE = 1 / 10
@@ -75,7 +77,7 @@ export class ExplicitSearch implements LivenessSearch {
    * Explores until the search ends or `milliseconds` have passed. A running model function is allowed to return first.
    * The result does not depend on the time slices.
    *
-   * @param states - also return after the page that reaches this state count, and after each cycle check.
+   * @param states - also return after the page at which this many states are reached, and after each cycle check.
    * @returns whether the search has ended.
    * @throws a ModelError; `report` then has the results so far.
    */
@@ -108,7 +110,8 @@ export class ExplicitSearch implements LivenessSearch {
     const { counts, cycles, findings, calls: { slice } } = exploration
     while (!this.#over) {
       if (this.#check !== undefined) {
-        // A cycle check pauses only where it yields. It starts a new unit, in which no direct result is cached.
+        // A cycle check pauses only where it yields, so the deadline is cleared. Starting a new unit of work discards
+        // the cached results of direct calls.
         slice.end()
         slice.done(0)
         const isDone = this.#check.next().done === true
@@ -158,7 +161,7 @@ export class ExplicitSearch implements LivenessSearch {
     return reason === "max-seconds" ? Math.max(GRACE, 1000 * GRACE_SHARE * this.#seconds) : GRACE
   }
 
-  /** The number of states after the last whole page. */
+  /** The number of states that had been found when the last page was completed. */
   get reached(): number {
     return this.#reached
   }

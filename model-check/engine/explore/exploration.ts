@@ -45,7 +45,7 @@ export class Exploration {
   readonly levels: DepthSamples
   readonly findings: Findings
   readonly initial: InitialStates
-  /** The gaps in the audit of a checkpoint that it has loaded. */
+  /** What the audit of a loaded checkpoint has left unchecked. */
   readonly unaudited: Array<Unaudited> = []
   /** Both are absent without liveness properties. */
   readonly liveness: LivenessChecker | undefined
@@ -59,7 +59,7 @@ export class Exploration {
   readonly #crossCheck: CrossCheck
   /** The next record of the current page, or -1 if the page is done. */
   #record = -1
-  /** How many instances are enabled in that record once its steps are listed; else -1. */
+  /** Once the steps of that record are listed: the number of its enabled instances. Otherwise -1. */
   #enabled = -1
   /** Whether no state is left to expand. From then on, the liveness check borrows the frontier. */
   #isExplored = false
@@ -122,9 +122,9 @@ export class Exploration {
   }
 
   /**
-   * Discovers the initial states, and then expands a page, or its part up to the next cycle check.
+   * Discovers any remaining initial states, and then expands one page. It stops early if a cycle check is due.
    *
-   * @returns false if there is none left.
+   * @returns false if no page is left.
    * @throws a ModelError; LimitReached; `Paused`, after which the next call continues.
    */
   next(): boolean {
@@ -177,7 +177,8 @@ export class Exploration {
       this.#record = 0
       return true
     }
-    // A state cut off on a long path may have been reached on a shorter one later.
+    // A state that was cut off on a long path may have been reached later on a shorter one, so the recorded depths
+    // decide.
     if (depths?.reaches(this.#maxDepth) ?? this.#hitDepthBound) counts.stopped = "max-depth"
     return false
   }
@@ -200,7 +201,7 @@ export class Exploration {
       const record = this.#record
       const at = record * frontier.stride
       const depth = current.words[at + DEPTH]
-      // Finish expanding the current record even if it revealed a violation.
+      // A record whose steps are already listed is finished, even if it has revealed a violation.
       if (depth >= checks.stopDepth && this.#enabled < 0) {
         counts.stopped = "violation"
         continue

@@ -1,6 +1,6 @@
 /**
- * Fallbacks. A search that cannot use one of its features does not choose a replacement: it throws, and the check plans
- * again.
+ * Fallbacks. A search that finds that it cannot use one of its features does not choose a replacement. It throws, and
+ * the check makes a new plan.
  *
  * @module
  */

@@ -25,7 +25,10 @@ const WARNING = "warning: "
 const withWarnings = (model: AnyModel, milestones: ReadonlySet<string>): ReadonlySet<string> =>
   milestones.union(new Set(systemPartsOf(model).warnings?.().map((text) => WARNING + text)))
 
-/** The search's `own` remarks, those of the model that it triggered, and the model's warnings and assumptions. */
+/**
+ * The remarks and assumptions of a report: the search's `own` remarks, the model's remarks that a step has triggered,
+ * and the model's warnings.
+ */
 export const remarksOn = (
   model: AnyModel,
   milestones: ReadonlySet<string>,
@@ -97,11 +100,14 @@ export const exercised = (
 /** Rebuilds traces. */
 export interface Tracer {
   readonly trace: (found: Found) => Trace
-  /** Makes sure that the path to a state can be rebuilt later. The layout settles. */
+  /** Ensures that the path to a state can be rebuilt later. It may settle the layout. */
   readonly prepare: (state: number) => void
 }
 
-/** How much of a search has finished: neither phase, the exploration, or the search for fair cycles too. */
+/**
+ * How much of a search has finished: `partial` if the exploration has not, `explored` if it has, and `complete` if the
+ * search for fair cycles has too.
+ */
 export type Extent = "partial" | "explored" | "complete"
 
 /** The results of a search. */
@@ -116,7 +122,10 @@ export class Findings {
   /** The lassos, by property. Checkpoints do not store them, because the last cycle check finds them again. */
   readonly #lassos = new Map<string, Found>()
   #isSafetyChecked = false
-  /** The liveness properties that a bound of the model leaves undecided, with the state at which it applies. */
+  /**
+   * The liveness properties that a bound of the model leaves undecided, each with the state at which the bound cuts a
+   * behaviour off.
+   */
   readonly #undecided = new Map<string, CutOff>()
   /** Rebuilt traces, cached by witness. */
   readonly #traces = new Map<Found, Trace>()
@@ -145,7 +154,7 @@ export class Findings {
   /**
    * The verdict on each property, and on the model.
    *
-   * @param outside - the number of states outside the constraint, beyond which an example may still exist.
+   * @param outside - the number of states outside the constraint. An example may exist beyond them.
    */
   verdicts(extent: Extent, outside: number): Pick<Report, "properties" | "verdict"> {
     const properties = Object.entries(this.#model.properties).map(([name, property]): PropertyResult => {
@@ -186,7 +195,7 @@ export class Findings {
     return remarksOn(this.#model, milestones, open.map((text) => ({ kind: "undecided", text })))
   }
 
-  /** Adds the model's warnings to the milestones, with which they pass between threads and into checkpoints. */
+  /** Adds the model's warnings to the milestones, so that they reach other threads and checkpoints the same way. */
   withWarnings(milestones: ReadonlySet<string>): ReadonlySet<string> {
     return withWarnings(this.#model, milestones)
   }
@@ -222,7 +231,8 @@ export class Findings {
     if (scope === undefined) return
     // The verdicts of the other properties can be reported from here on.
     yield
-    // A lasso of a partial graph is looked for again, because the whole graph may have a shorter one.
+    // Properties that have a lasso from a partial graph are checked again, because the whole graph may have a shorter
+    // one.
     const isWanted = (property: string) => !this.#checks.found.has(property)
     yield* this.#liveness.check(scope, isWanted, (violation) => this.#record(violation))
   }
@@ -230,7 +240,7 @@ export class Findings {
   /**
    * Searches a partial graph for lassos, yielding periodically.
    *
-   * @returns whether it has found one for a property that had none.
+   * @returns whether it has found a lasso for a property that had none.
    * @throws a ModelError.
    */
   *findLassos(scope: Scope): Generator<undefined, boolean> {

@@ -15,7 +15,7 @@ import type { Transitions } from "../step/transitions.ts"
 export class InitialStates {
   readonly #model: AnyModel
   readonly #transitions: Transitions
-  /** The vectors, back to back: an array for each would take many times their size. */
+  /** All vectors in one array. A separate typed array for each would take many times their size. */
   #words: Int32Array<ArrayBuffer>
   #stride: number
   #count = 0

@@ -92,7 +92,10 @@ export class KernelDriver {
     return end
   }
 
-  /** Reports the kernel's successors to the liveness checker in order, since back edges depend on the levels so far. */
+  /**
+   * Reports the kernel's successors to the liveness checker. The order matters, because whether a step is a back edge
+   * depends on the levels found so far.
+   */
   #label(liveness: LivenessChecker, from: number, { labelResults, count, end }: Built): void {
     const { counts, frontier: { current: { words }, stride }, successors: { found, parents } } = this.#components
     const first = counts.distinct - count

@@ -2,8 +2,8 @@
  * Fault minimisation: among the shortest counterexamples, the one with the fewest faults is the easiest to read.
  *
  * The search keeps the first path to each state. If that path contains faults, the property is checked again in
- * restricted models: with fewer faults, and then with none in the middle of a step. This adds no cost to the main
- * search.
+ * restricted models: first with fewer faults, and then without faults in the middle of a step. This adds no cost to the
+ * main search.
  *
  * @module
  */
@@ -64,8 +64,8 @@ const ignoringCounter = (property: Property, variables: Variables): Property => 
 }
 
 /**
- * Restricts a model to one property and a fault budget. When checking for deadlock, a fault over budget stays enabled
- * but leads outside the constraint, so the budget creates no new deadlocks.
+ * Restricts a model to one property and a fault budget. For a deadlock property, a fault over budget stays enabled but
+ * leads outside the constraint, so that the budget creates no new deadlocks.
  */
 export const withFaults = (model: AnyModel, property: string, { count, inSteps }: Faults): AnyModel => {
   const counter = counterName(model.variables)

@@ -1,14 +1,15 @@
 /**
- * The reduction of obsolete messages within one exploration: it sees every step before any is dropped as a duplicate.
+ * The reduction of obsolete messages within one exploration. It sees every step before duplicates are dropped.
  *
  * The *key* of a state is the state without its obsolete messages. The visited set stores keys
- * (`obsolete-messages.ts`), and the search explores the first real state of each. Removing the messages from the states
- * instead would make every step read all messages to its process, and would change traces.
+ * (`obsolete-messages.ts`), and the search explores the first real state with each key. Removing the messages from the
+ * states instead would make every step read all messages to its process, and would change traces.
  *
- * The reduction is sound if each reachable state has the key of an explored state that is no deeper. By induction, let
- * *s* have the key of the explored state *r*, and take a step from *s*:
+ * The reduction is sound if, for each reachable state, a state with the same key is explored at the same depth or
+ * earlier. By induction, let *s* have the key of the explored state *r*, and take a step from *s*:
  *
- * - If it delivers or loses an obsolete message, the key stays, because the receiver ignores the message (1).
+ * - If the step delivers or loses an obsolete message, the key does not change, because the receiver ignores the
+ *   message (1).
  * - Otherwise it reads no obsolete message (3), so *r* has the same step with the same writes. The obsolete messages of
  *   both states stay obsolete (2), so both successors have the same key.
  *
@@ -16,26 +17,29 @@
  *
  * The conditions are checked as follows:
  *
- * - **(1) ignored, (2) stays obsolete:** A message of *s* may be in no explored state. But it first became obsolete in
- *   a generated successor, and from there its receiver took only steps that the search takes too. So
+ * - **(1) ignored, (2) stays obsolete:** A message of *s* may occur in no explored state. But it first became obsolete
+ *   in a generated successor, and from then on its receiver took only steps that the search takes too. So
  *   `obsolete-table.ts` records every change of a local state as an edge, and checks each dropped message in all local
- *   states reachable from the drop, whichever of the two is found first.
+ *   states that are reachable from the one that dropped it. Edges and drops may be found in either order.
  * - **(3) not read:** `obsolete-readers.ts` compares the dropped messages with the reads, search patterns and `each`
  *   parameters of all functions. Only the system's own deliveries, losses and crash-stops are exempt
  *   (`src/system/compile/obsolete.ts`, which also lists the networks in which an ignored message has an effect).
  * - **Step properties:** The search takes no step that only removes an obsolete message. So each step property must
  *   accept a step that changes nothing, which is checked as an extra invariant (`obsolete-search.ts`).
- * - **Deadlock:** *s* can be a deadlock only if no step of *r* but a fault changes the key. Such an *r* is checked as a
- *   terminal state.
+ * - **Deadlock:** *s* can be a deadlock only if every step of *r* that changes the key is a fault. Such an *r* is
+ *   checked as a terminal state.
  *
  * If (1) or (2) fails, the declaration is wrong. If another check fails, the search starts over without the reduction.
- * That includes a real deadlock, since its shortest trace depends on how many obsolete messages must be delivered
- * first.
+ * It also does so for a real deadlock, since the shortest trace to it depends on how many obsolete messages must be
+ * delivered first.
  *
- * Steps that only remove an obsolete message are not counted as generated, so `distinct`, `generated` and the depth do
- * not depend on which state of a key is found first; action coverage and `stuttering` may. Threads, runners and resumed
- * searches would each know only a part of the edges and drops, and symmetry would need both closed under permutation.
- * Under fairness a pending delivery matters.
+ * Steps that only remove an obsolete message are not counted as generated. So `distinct`, `generated` and the depth do
+ * not depend on which state with a key is found first, although action coverage and `stuttering` may.
+ *
+ * The reduction cannot be combined with:
+ * - threads, clusters or checkpoints, since each part would know only some of the edges and drops;
+ * - symmetry, which would need edges and drops to be closed under permutation;
+ * - liveness, since a pending delivery matters to fairness.
  *
  * @module
  */
@@ -76,7 +80,7 @@ export class ObsoleteReduction implements Reduction {
   }
 
   visited(set: VisitedSet): VisitedSet {
-    // Any other batch holds an initial state, for which the error context is already set.
+    // A batch other than the search's own holds an initial state, whose error context is already set.
     return this.#messages.byKey(set, (batch, index) => batch === this.#search.successors && this.#locate(index))
   }
 
@@ -104,7 +108,7 @@ export class ObsoleteReduction implements Reduction {
       // A state whose only steps consume obsolete messages is equivalent to one without them, which may be a deadlock.
       if (seeksEnds && (kinds & CHANGE) === 0) checks.endUninterrupted(record, kinds)
     }
-    // Otherwise the count would depend on which state of a class is found first.
+    // Do not count the discarded steps. Their number depends on which state with a key is found first.
     counts.generated -= count - kept
     batch.count = kept
     this.#verify()
@@ -167,7 +171,7 @@ export class ObsoleteReduction implements Reduction {
       if (!this.#messages.isMessage(writes[at])) return true
       messages.push(writes[at])
     }
-    // No local state changes, so a message is obsolete after the step if it is before.
+    // No local state changes, so a message is obsolete after the step exactly if it was before.
     return messages.some((field) => !this.#messages.isObsolete(field, words, base, this.#here))
   }
 }

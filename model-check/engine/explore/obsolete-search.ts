@@ -1,5 +1,5 @@
 /**
- * A search with the reduction of obsolete messages. It falls back if the model turns out to observe one.
+ * A search with the reduction of obsolete messages. It throws a `Fallback` if the model turns out to observe one.
  *
  * @module
  */

@@ -63,7 +63,7 @@ export interface Reduction {
 
 /** When partial graphs are searched for fair cycles: see `cycle-checks.ts`. */
 export interface CycleSchedule {
-  /** The state after whose level the first check runs; at least 1. */
+  /** The first check runs after the level that contains the state with this number, which is at least 1. */
   readonly first?: number | undefined
   /** Whether the depth bound belongs to one round of iterative deepening rather than to the whole search. */
   readonly isDeepened?: boolean
@@ -74,7 +74,8 @@ export interface CycleSchedule {
 /** Overrides for the components of a search. */
 export interface Parts {
   /**
-   * The memory budget. Only JavaScript's limits apply until the initial states are discovered; then the option's does.
+   * The memory account. The `memory` option limits it only once the initial states are discovered; until then, only
+   * JavaScript's own limits apply.
    */
   readonly memory?: Memory
   readonly stores?: Stores
@@ -83,13 +84,16 @@ export interface Parts {
   /** The number of states expanded before the kernel starts. */
   readonly kernel?: number | undefined
   readonly cycles?: CycleSchedule
-  /** Builds the trace of a finding, if the paths of the search are not behaviours of the model. */
+  /** Builds the trace of a finding. It is needed if the search's own paths are not behaviours of the model. */
   readonly trace?: (found: Found) => Trace
   readonly reduction?: (search: Reducible) => Reduction
-  /** For a visited set that needs the step to each successor. No duplicate is dropped before it reaches that set. */
+  /**
+   * Gives a visited set access to the step that leads to each successor. With it, no duplicate is dropped before it
+   * reaches that set.
+   */
   readonly inspect?: (search: Reducible) => void
   /**
-   * Chooses a single step per state, for walks. Decided properties are then still evaluated: see
+   * Chooses a single step per state, for random walks. Properties are then evaluated even after they are decided: see
    * `ExplicitSearch.restart`.
    */
   readonly choice?: (transitions: Transitions) => Choice

@@ -28,7 +28,10 @@ export class Paths {
     return { initial, instances: instance < 0 ? instances : [...instances, instance] }
   }
 
-  /** The vector of a state, by its number. The layout settles: after a checkpoint, the path may have new values. */
+  /**
+   * Rebuilds the vector of a state from its path. This may settle the layout: after resuming from a checkpoint, the
+   * path can contain values that this process has not seen yet.
+   */
   vector(state: number): Int32Array {
     const { initial, instances } = this.#path(state)
     const { layout } = this.#transitions
@@ -46,7 +49,7 @@ export class Paths {
     return this.#initial.path(initial, instances)
   }
 
-  /** The trace of a lasso: its stem and one round of its cycle. */
+  /** The trace of a lasso: its stem, followed by one iteration of its cycle. */
   lasso({ cycle, state, stem }: Lasso): Trace {
     const { initial, instances } = this.#path(state)
     const { steps } = this.#initial.path(initial, [...instances, ...stem, ...cycle])

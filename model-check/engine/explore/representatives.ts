@@ -1,6 +1,6 @@
 /**
- * Representatives: under a model's view, one state stands for its whole equivalence class, and replaces any member that
- * a step reaches.
+ * Under a model's view, each equivalence class of states has one *representative*. It replaces any member of the class
+ * that a step reaches.
  *
  * @module
  */

@@ -23,6 +23,9 @@ const keeping = (model: AnyModel, isKept: (property: Property) => boolean): AnyM
 export const withoutLiveness = (model: AnyModel): AnyModel =>
   hasLiveness(model) ? keeping(model, ({ about }) => about !== "cycles") : model
 
-/** The model that the safety phase of a liveness check explores: it lacks the graph properties too. */
+/**
+ * The model that the safety phase of a liveness check explores. It has neither liveness properties nor graph
+ * properties.
+ */
 export const safetyModel = (model: AnyModel): AnyModel =>
   hasLiveness(model) ? keeping(model, ({ about }) => about !== "cycles" && about !== "graph") : model

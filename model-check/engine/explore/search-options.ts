@@ -35,8 +35,8 @@ export interface SearchOptions {
   /** Continues after a violation, to explore the whole state space. */
   readonly keepGoing?: boolean
   /**
-   * Called before each call of a model function, which identifies a function that never returns. If it returns a
-   * function, that is called after the model function has returned or thrown.
+   * Called before each call of a model function, so that a function that never returns can be identified. If the
+   * callback returns a function, that is called after the model function has returned or thrown.
    */
   readonly onCall?: (callee: ModelCall) => void
   /**

@@ -21,7 +21,7 @@ export interface Search {
   stop(why: Stopped): void
   /** Releases threads, files and connections. The caller must call it however the search ended. */
   end(): void
-  /** The seconds that it has spent on loading checkpoints. */
+  /** The seconds spent loading checkpoints. */
   readonly loading?: number
   /** The current counts. */
   progress(): Progress
@@ -30,8 +30,8 @@ export interface Search {
   /** States sampled at several depths, from which the report infers which variables grow without bound. */
   samples(): ReadonlyArray<Sample>
   /**
-   * The faults in a property's trace, for `check` to minimise among traces of the same length. A search that is not
-   * breadth-first reports none, so its traces stay as they are.
+   * The faults in a property's trace. `check` uses them to look for a trace of the same length with fewer faults. A
+   * search that is not breadth-first reports none, so its traces stay as they are.
    */
   faults(property: string): Faults
 }
@@ -39,13 +39,13 @@ export interface Search {
 /** The results of a safety phase. Checkpoints store them without the traces, so the field names are fixed. */
 export type SafetyResults = Pick<Report, "distinct" | "outside" | "properties" | "reached" | "symmetric" | "vacuous">
 
-/** A search with liveness properties, which can take turns with a safety phase. */
+/** A search with liveness properties, which can be interleaved with a safety phase. */
 export interface LivenessSearch extends Search {
-  /** @param states - also return after the page that reaches this state count, and after each cycle check. */
+  /** @param states - also return after the page at which this many states are reached, and after each cycle check. */
   run(milliseconds: number, states?: number): boolean
-  /** Why it ended early, if it did. */
+  /** Why the search ended early, if it did. */
   readonly stopped: Stopped | undefined
-  /** The number of states after the last whole page. */
+  /** The number of states that had been found when the last page was completed. */
   readonly reached: number
   /** The number of states at which the next cycle check is due. */
   readonly nextCheck: number

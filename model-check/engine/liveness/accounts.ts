@@ -1,7 +1,9 @@
 /**
- * Accounts: which fairness obligations a path within a fair component has incurred, and which it has met.
+ * The *account* of a path within a fair component records which fairness obligations the path has incurred, and which
+ * it has met.
  *
- * An account has two bits per obligation, chosen so that a step only sets bits. Its effect is thus one mask.
+ * An account has two bits per obligation. They are chosen so that a step only ever sets bits, so the effect of a step
+ * is a single mask.
  *
  * @module
  */
@@ -10,12 +12,18 @@ import type { FairComponents } from "./fair-components.ts"
 import type { Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
-/** Strong fairness requires a step only once its action has been enabled; weak fairness is pending from the start. */
+/**
+ * The states of an obligation. A weak one starts as `OUTSTANDING`. A strong one starts as `UNSEEN`, and becomes
+ * outstanding once its action is enabled.
+ */
 const [UNSEEN, OUTSTANDING, MET] = [0n, 1n, 3n]
 
 const bitAt = (position: number): bigint => OUTSTANDING << BigInt(2 * position)
 
-/** A step within the component: its place in the graph, its target, and the bits that it and its target set. */
+/**
+ * A step within the component: its index in the graph, its target, and the account bits that taking it and arriving
+ * there set.
+ */
 export interface Move {
   readonly step: number
   readonly to: number
@@ -31,7 +39,7 @@ export class Accounts {
   readonly #obligations: Obligations
   readonly #components: FairComponents
   readonly #visits: ReadonlyArray<(state: number) => boolean>
-  /** Per obligation: its lower bit. */
+  /** Per obligation: the mask of the lower of its two bits. */
   readonly #bits = new Map<number, bigint>()
   readonly #empty: bigint
   /** The lower bits of the weak obligations. */
@@ -40,7 +48,10 @@ export class Accounts {
   readonly #arrivals = new Map<number, bigint>()
   #cached = 0
 
-  /** @param visits - the kinds of states that a cycle must visit. Each is an obligation, in the lowest bits. */
+  /**
+   * @param visits - the kinds of states that a cycle must visit. Each is tracked like an obligation, in the lowest
+   * bits.
+   */
   constructor(
     graph: StepGraph,
     obligations: Obligations,
@@ -86,7 +97,7 @@ export class Accounts {
     const known = this.#moves.get(state)
     if (known !== undefined) return known
     const graph = this.#graph
-    // In a plain model, every action that leads from the one state to the other counts as taken.
+    // In a plain model, a step between two states counts as taking every action that connects them, as in TLA+.
     const edgeOf = (step: number): number => this.#obligations.areStepsShared ? graph.to[step] : step
     const taken = new Map<number, bigint>()
     for (let step = graph.begin(state); step < graph.end(state); step++) {
@@ -107,7 +118,10 @@ export class Accounts {
     return moves
   }
 
-  /** A state meets the weak obligations that are disabled in it, and incurs the strong ones that are enabled. */
+  /**
+   * The effect of arriving in a state. It meets the weak obligations that are disabled there, and incurs the strong
+   * ones that are enabled.
+   */
   #arrival(state: number): bigint {
     const known = this.#arrivals.get(state)
     if (known !== undefined) return known

@@ -1,12 +1,22 @@
 /**
  * The expander: recomputes the steps of states that a search has expanded.
  *
- * Computing a successor is faster than fetching it from memory, so the search stores no edges. Memoised results
- * answer most queries, except after the search has resumed from a checkpoint.
+ * Computing a successor is faster than fetching it from memory, so the search stores no edges. Most results are already
+ * memoised, except after the search has resumed from a checkpoint.
  *
  * @module
  */
-import { DEPTH, HEADER, HI, LO, NUMBER, RELISTED } from "../abi.ts"
+import {
+  DEPTH,
+  HEADER,
+  HI,
+  LO,
+  NUMBER,
+  RELISTED,
+  RELISTED_INSTANCE,
+  RELISTED_OUTCOME,
+  RELISTED_RECORD,
+} from "../abi.ts"
 import type { Frontier } from "../state/frontier.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
@@ -16,18 +26,18 @@ import { NO_ROLE, type Obligations } from "./obligations.ts"
 /** The parts of a search that an expander borrows. */
 export interface ExpanderContext {
   readonly transitions: Transitions
-  /** The states that wait to be expanded again. It is empty at first. */
+  /** The queue of states to expand again. It is empty at first. */
   readonly queue: Pick<Frontier, "push" | "stride">
   /** Makes the next page of the queue the current page of `frontier`; false if there is none. */
   readonly take: () => boolean
   readonly frontier: Pick<Frontier, "current" | "stride">
-  /** Lets the kernel list records of that page, starting at `from`; `undefined` if it lists none. */
+  /** Lets the kernel list the records of the current page, starting at `from`. Returns `undefined` if it lists none. */
   readonly relist: (
     from: number,
     notesStutters: boolean,
   ) => { readonly end: number; readonly stutters: ArrayLike<number> } | undefined
   readonly successors: Successors
-  /** Only states with lower numbers count as known. */
+  /** The number of known states. A successor with this number or a higher one is reported as unknown. */
   readonly states: number
   /** The vector of a state, by its number. */
   readonly vector: (state: number) => Int32Array
@@ -36,8 +46,8 @@ export interface ExpanderContext {
 }
 
 /**
- * Receives a step and its role. `to` is {@link UNKNOWN} where the search does not know the successor, and
- * {@link NOWHERE} for pending obligations. Where it returns true, the successor is expanded too.
+ * Receives a step and its role, and returns whether to expand the successor too. `to` is {@link UNKNOWN} if the search
+ * has not found the successor, and {@link NOWHERE} for pending obligations.
  */
 export type Follow = (from: number, role: number, to: number) => boolean
 
@@ -46,8 +56,11 @@ export const NOWHERE = -1
 /** A successor that is not among the known states. */
 export const UNKNOWN = -2
 
-/** The words per step without a successor: see `Expander`. */
-const INNER = 4
+/**
+ * Offsets in a step that has no successor in the batch: the batch index before which it is reported, its source, its
+ * role and its target. `INNER` is its length.
+ */
+const [INNER_INDEX, INNER_FROM, INNER_ROLE, INNER_TO, INNER] = [0, 1, 2, 3, 4]
 
 /** Expands states of a search again. */
 export class Expander {
@@ -56,7 +69,7 @@ export class Expander {
   /** Per successor in the batch: its role, and its outcome before the view is applied. */
   readonly #roles: Array<number> = []
   readonly #outcomes: Array<number> = []
-  /** Per stutter or pending obligation: the position in the batch before which it is reported, then the step. */
+  /** The stuttering steps and pending obligations, at {@link INNER} words each. */
   readonly #inner: Array<number> = []
 
   constructor(context: ExpanderContext, obligations: Obligations) {
@@ -109,12 +122,15 @@ export class Expander {
     return { end: record + 1, stutters }
   }
 
-  /** Finds the roles of the steps of some records, whose successors start at `first`, and their pending obligations. */
+  /**
+   * Computes the roles of the steps, and the pending obligations, of the records from `from` to `end`. Their successors
+   * start at batch index `first`.
+   */
   #assignRoles(from: number, end: number, first: number, stutters: ArrayLike<number>): void {
     const { frontier, successors, transitions: { instances, layout, calls: { slice } } } = this.#context
     const obligations = this.#obligations
     for (let record = from, index = first, at = 0; record < end; record++) {
-      // The rules may have read fields that are new.
+      // The fairness rules may have discovered new elements in the previous record.
       if (record > from) layout.settle()
       const { current: { words }, stride } = frontier
       const [state, base, before] = [words[record * stride + NUMBER], record * stride + HEADER, index]
@@ -123,8 +139,9 @@ export class Expander {
         this.#roles[index] = obligations.roleOf(successors.instances[index], outcome, true, words, base)
       }
       if (obligations.countsStutters) {
-        for (; at < stutters.length && stutters[at] === record; at += RELISTED) {
-          const role = obligations.roleOf(stutters[at + 1], stutters[at + 2], false, words, base)
+        for (; at < stutters.length && stutters[at + RELISTED_RECORD] === record; at += RELISTED) {
+          const instance = stutters[at + RELISTED_INSTANCE]
+          const role = obligations.roleOf(instance, stutters[at + RELISTED_OUTCOME], false, words, base)
           if (role !== NO_ROLE) this.#inner.push(before, state, role, state)
         }
         const pending = obligations.pendingIn(words, base)
@@ -134,7 +151,7 @@ export class Expander {
     }
   }
 
-  /** The role of a successor that has been looked up, and so replaced by its representative. */
+  /** The role of a step after the look-up, which has replaced its successor by the representative. */
   #roleOf(index: number): number {
     const { frontier: { current, stride }, successors, transitions } = this.#context
     const [role, own, represented] = [this.#roles[index], this.#outcomes[index], successors.outcomes[index]]
@@ -145,17 +162,17 @@ export class Expander {
     return this.#obligations.afterRenumbering(role, words)
   }
 
-  /** Looks the batch up, and reports the steps. */
+  /** Looks up the batch in the visited set, and reports its steps. */
   #flush(follow: Follow): void {
     const { frontier, lookUp, queue, states, successors, transitions } = this.#context
-    // The rules may have read fields that are new.
+    // The fairness rules may have discovered new elements.
     transitions.layout.settle()
     lookUp(successors)
     const { current, stride } = frontier
     const inner = this.#inner
     for (let index = 0, next = 0; index <= successors.count; index++) {
-      for (; next < inner.length && inner[next] === index; next += INNER) {
-        follow(inner[next + 1], inner[next + 2], inner[next + 3])
+      for (; next < inner.length && inner[next + INNER_INDEX] === index; next += INNER) {
+        follow(inner[next + INNER_FROM], inner[next + INNER_ROLE], inner[next + INNER_TO])
       }
       if (index === successors.count) break
       const parentAt = successors.parents[index] * stride

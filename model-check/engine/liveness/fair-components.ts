@@ -5,13 +5,15 @@
  * single state counts, because any behaviour may stutter forever.) A component is fair if it satisfies every
  * obligation:
  *
- * - a weak one, by an internal step or by a state in which the action is disabled;
- * - a strong one, by an internal step or because the action is disabled in all its states.
+ * - a weak obligation is satisfied if a step within the component takes the action, or if the action is disabled in
+ *   some state;
+ * - a strong obligation is satisfied if a step within the component takes the action, or if the action is disabled in
+ *   all states.
  *
  * If a strong obligation is unmet, a behaviour can still avoid the states in which the action is enabled, so the rest
  * of the component is decomposed again (Emerson and Lei, *Modalities for model checking*, Science of Computer
- * Programming 8(3), 1987). If a weak obligation is unmet, no part of the component meets it. A step that needs an unmet
- * obligation is removed in the same way.
+ * Programming 8(3), 1987). If a weak obligation is unmet, no subset of the component can meet it. A step that `needs`
+ * an unmet obligation is removed, and the rest is decomposed again too.
  *
  * Components are computed by an iterative version of Tarjan's algorithm (*Depth-first search and linear graph
  * algorithms*, SIAM J. Computing 1(2), 1972).
@@ -26,14 +28,20 @@ import type { StepGraph } from "./step-graph.ts"
 /** The part number shared by all single-state fair components, of which there may be many. */
 const SINGLETON = -1
 
-/** A weak pseudo-obligation for steps beyond a bound of the model. It is never fulfilled. */
+/**
+ * A weak pseudo-obligation that is enabled in states at a bound of the model, and never fulfilled. It keeps a behaviour
+ * from stopping there.
+ */
 const BEYOND = -2
 
 /** Finds the fair components of some states. */
 export class FairComponents {
   readonly #graph: StepGraph
   readonly #obligations: Obligations
-  /** Per state: its part in the current decomposition, or 0. */
+  /**
+   * Per state: the number of its *part*, the set of states in which it is currently being decomposed; 0 if it is in
+   * none.
+   */
   readonly #part: Int32Array<ArrayBuffer>
   /** Tarjan's discovery index (from 1) and low-link of each state. */
   readonly #index: Int32Array<ArrayBuffer>
@@ -79,7 +87,7 @@ export class FairComponents {
     return this.#part[one] === this.#part[other]
   }
 
-  /** Whether a behaviour that stays in the part of a state can take this step out of it infinitely often. */
+  /** Whether a step stays within the part of its source state, and may be taken infinitely often. */
   isInternal(state: number, step: number): boolean {
     return this.isTogether(state, this.#graph.to[step]) && this.#mayRecur(state, step)
   }
@@ -93,7 +101,7 @@ export class FairComponents {
   /**
    * Finds the fair components among the given states.
    *
-   * @param isVisited - a component counts only if it contains such a state.
+   * @param isVisited - a component counts only if one of its states satisfies this predicate.
    * @param isTruncated - whether a state has successors beyond the model's bounds, so that no behaviour stops there.
    * @param countsPending - whether pending obligations count as enabled.
    * @returns whether any fair component exists.
@@ -128,8 +136,8 @@ export class FairComponents {
   }
 
   /**
-   * Tarjan's algorithm: the components of a part that have a cycle and an `isVisited` state. A single state in which a
-   * behaviour may stop is marked `SINGLETON` instead.
+   * Runs Tarjan's algorithm on a part, and returns the components that have a cycle and an `isVisited` state. A single
+   * state in which a behaviour may stop is marked `SINGLETON` instead.
    */
   *#components(
     states: Int32Array,
@@ -156,7 +164,7 @@ export class FairComponents {
           const to = this.#graph.to[step]
           if (this.#part[to] !== part || !this.#mayRecur(state, step)) continue
           if (this.#index[to] === 0) enter(to)
-          // A state whose component is known has left the part.
+          // States whose component is known have left the part, so `to` is still on Tarjan's stack.
           else this.#low[state] = Math.min(this.#low[state], this.#index[to])
           continue
         }
@@ -210,7 +218,8 @@ export class FairComponents {
   }
 
   /**
-   * Removes the states that enable, and the steps that need, an obligation that the component does not fulfil.
+   * Prunes a component by the obligations that it does not fulfil. It removes the states that enable such an
+   * obligation, and the steps that need one.
    *
    * @returns the remaining states, or `undefined` if the component is already fair.
    */

@@ -15,7 +15,9 @@ import { Cycles } from "./lasso.ts"
 import type { Obligations, Role } from "./obligations.ts"
 import { StepGraph } from "./step-graph.ts"
 
-/** The state at which the constraint, or another bound of the model, cuts off a potential lasso. */
+/**
+ * A state at which the constraint, or another bound of the model, cuts off a behaviour that might be a counterexample.
+ */
 export interface CutOff {
   readonly state: number
   readonly isOutside: boolean
@@ -28,14 +30,14 @@ export const isLasso = (found: Lasso | CutOff): found is Lasso => "cycle" in fou
 export const lengthOf = (found: Lasso | CutOff): number => isLasso(found) ? found.length : Infinity
 
 /**
- * The shape of a liveness violation: from an `isEntry` state on, the behaviour stays in `isWithin` states forever, and
- * visits an `isVisited` state infinitely often. The predicates take the search's state numbers.
+ * The shape of a liveness violation. After reaching an `isEntry` state, the behaviour stays in `isWithin` states
+ * forever, and visits an `isVisited` state infinitely often. The predicates take the search's state numbers.
  */
 export interface ViolationPattern {
   readonly isWithin: (state: number) => boolean
   readonly isEntry: (state: number) => boolean
   readonly isVisited: (state: number) => boolean
-  /** A second kind of state to visit infinitely often. If set, only a lasso is a meaningful result. */
+  /** A second kind of state to visit infinitely often. If it is set, a cut-off is not a meaningful result. */
   readonly isAlsoVisited?: (state: number) => boolean
   /** Whether a step may be taken only finitely often. Default: no step is restricted. */
   readonly avoids?: (from: number, to: number) => boolean
@@ -55,7 +57,7 @@ const ENTERED = -1
 
 /** The breadth-first tree of the states in which a violating behaviour can stay. */
 interface StemTree {
-  /** The states by distance from an initial state, and the end index of each distance. */
+  /** The states in order of distance from an initial state, and for each distance the index at which its states end. */
   readonly states: Int32Array
   readonly ends: ReadonlyArray<number>
   /** Per state: its incoming step plus 1, and its predecessor. */
@@ -73,13 +75,13 @@ export interface Explored {
   readonly isExpanded: (state: number) => boolean
   /** Whether a state has unexplored successors, because it is outside the constraint or at another bound. */
   readonly isCutOff: (state: number) => boolean
-  /** Whether a bound hides some behaviours from a state, while a lasso through it remains valid. */
+  /** Whether a bound hides some of the behaviours from a state. A lasso through the state is still valid. */
   readonly isPartial: (state: number) => boolean
   /** Whether only an exhausted process budget or stopped time prevents further steps from a state. */
   readonly isSpent: (state: number) => boolean
   /** The number of the first state at a zero-based depth; the state count if there is no such level. */
   readonly level: (depth: number) => number
-  /** Whether a lasso is no longer worth shortening. */
+  /** Whether time is up, so that the first lasso is reported without shortening it. */
   readonly isOutOfTime: () => boolean
 }
 
@@ -137,7 +139,7 @@ export class FairCycleSearch {
     }
   }
 
-  /** Like {@link decide}, for a weak or strong fairness condition. */
+  /** Like {@link decide}, but looks for a behaviour that violates a weak or strong fairness condition. */
   *unfair(
     strength: Fairness,
     isEnabled: (state: number) => boolean,
@@ -147,7 +149,10 @@ export class FairCycleSearch {
     return (yield* this.#find({ isWithin, isEntry: always, isVisited, avoids: isTaken })) ?? this.cutOff()
   }
 
-  /** Finds any cut-off. A recurrence or persistence property could fail beyond it, and so is undecided. */
+  /**
+   * Finds any cut-off. A property of the form "infinitely often" or "eventually always" could fail beyond it, and so is
+   * undecided.
+   */
   cutOff(): CutOff | undefined {
     for (let state = 0; state < this.#explored.states; state++) {
       if (this.#isOpen(state)) return { state, isOutside: !this.#explored.isExpanded(state) }
@@ -184,9 +189,9 @@ export class FairCycleSearch {
     const lasso = isPossible ? yield* this.#shortest(graph, stems, components, cycles) : undefined
     let end = lasso === undefined ? stems.states.find((state) => this.#isOpen(graph.number(state))) : undefined
     if (lasso === undefined && end === undefined && stems.states.some(isSpent)) {
-      // A budget leaves a property undecided only if a behaviour violates it by staying where the budget is exhausted.
-      // Pending obligations are ignored: with time stopped they could never be fulfilled, and would hide that
-      // behaviour.
+      // An exhausted budget leaves a property undecided only if a behaviour violates it by staying in such states.
+      // Pending obligations are ignored here: with time stopped they can never be fulfilled, so they would rule out
+      // that behaviour.
       const spent = open.filter(isSpent)
       yield* components.find(spent, isVisited, () => false, false)
       end = spent.find((state) => components.of(state) !== undefined)
@@ -286,7 +291,10 @@ export class FairCycleSearch {
     return { states, ends, step, before }
   }
 
-  /** The shortest lasso into the fair components. It pauses only after it has reported some lasso. */
+  /**
+   * Finds the shortest lasso that ends in a fair component. It reports some lasso before it first pauses, so that no
+   * limit can lose the violation.
+   */
   *#shortest(
     graph: StepGraph,
     stems: StemTree,

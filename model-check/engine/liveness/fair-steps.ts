@@ -1,5 +1,5 @@
 /**
- * The steps out of single states with their roles for fairness, for callers that do not run a search.
+ * Lists the steps from a single state, with their roles in fairness, for callers that do not run a search.
  *
  * @module
  */

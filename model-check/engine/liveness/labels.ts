@@ -1,16 +1,16 @@
 /**
- * Labels: 16 bits per state, or more if needed, that hold the values of some predicates and the kinds of *back edges*
- * that enter the state.
+ * Labels: a few bits per state. For each of some predicates, they hold its value in the state, and whether a *back
+ * edge* enters the state with the predicate false at both ends.
  *
- * A step is a *back edge* if it does not lead further from the initial states, so every cycle contains one. If no back
- * edge connects two states in which a predicate is false, there is no cycle among such states, and the end of the
- * search establishes this without further work.
+ * A step is a back edge if it does not lead further from the initial states, so every cycle contains one. If no back
+ * edge connects two states in which a predicate is false, there is no cycle among such states. That is then known at
+ * the end of the search, without further work.
  *
  * @module
  */
 import type { Memory } from "../memory.ts"
 
-/** The number of labels per word. The upper half holds their back-edge bits. */
+/** The number of labels per word. They take the lower 16 bits; the upper 16 hold their back-edge bits. */
 const LABELS_PER_WORD = 16
 const LABEL_MASK = 2 ** LABELS_PER_WORD - 1
 
@@ -33,7 +33,7 @@ export class Labels {
   /** Class numbers for label combinations that span several words. */
   readonly #classes = new Map<string, number>()
 
-  /** @param answers - the number of labels per state. */
+  /** @param count - the number of labels per state. */
   constructor(memory: Memory, count: number) {
     this.#memory = memory
     this.#count = count
@@ -44,7 +44,7 @@ export class Labels {
   /**
    * Appends the labels of the next state.
    *
-   * @param answer - computes the label at a position. If it throws, the table is unchanged.
+   * @param compute - computes the label at a position. If it throws, the table is unchanged.
    */
   push(compute: (position: number) => boolean): void {
     const next = this.#next
@@ -60,7 +60,9 @@ export class Labels {
     this.states++
   }
 
-  /** The labels of all states, for a checkpoint. The size of a chunk and the places of the bits are part of its format. */
+  /**
+   * The labels of all states, for a checkpoint. The chunk size and the bit positions are part of the checkpoint format.
+   */
   get chunks(): ReadonlyArray<Int32Array> {
     return this.#chunks.map((chunk, at) => chunk.subarray(0, (this.states - (at << LOG2)) * this.#width))
   }

@@ -1,10 +1,10 @@
 /**
  * Lassos: a path to a fair cycle, followed by the cycle.
  *
- * A fair cycle could visit its whole component, but a counterexample should be short. The shortest is found by
+ * A fair cycle could visit its whole component, but a counterexample should be short. The shortest cycle is found by
  * breadth-first search over pairs of a state and the obligations met so far. That space grows with the number of
- * obligations, so the search can pause and has a budget. A greedy cycle, which repeatedly moves to the nearest state
- * that meets another obligation, stands in until it ends.
+ * obligations, so the search can pause and has a budget. Until it ends, a greedy cycle is reported, which repeatedly
+ * moves to the nearest state that meets another obligation.
  *
  * @module
  */
@@ -29,7 +29,7 @@ const stepsTo = (node: SearchNode): ReadonlyArray<number> => {
   return steps.toReversed()
 }
 
-/** A string, since V8 hashes only the lowest 64 bits of a bigint. */
+/** The key of a node. It is a string, because V8 hashes only the lowest 64 bits of a bigint. */
 const keyOf = ({ account, state }: SearchNode): string => `${state} ${account.toString(32)}`
 
 /** Extends a path to the nearest wanted node, by breadth-first search over states. */
@@ -61,7 +61,7 @@ export class Cycles {
 
   /**
    * @param isVisited - the cycle must visit such a state. Every fair component has one.
-   * @param isAlsoVisited - it must visit such a state too.
+   * @param isAlsoVisited - a second kind of state that the cycle must visit.
    */
   constructor(
     graph: StepGraph,
@@ -120,10 +120,13 @@ export class Cycles {
     return undefined
   }
 
-  /** The steps of some fair cycle through a state. It meets one obligation after another, the nearest first. */
+  /**
+   * The steps of a fair cycle through a state, not necessarily a shortest one. It repeatedly takes the shortest path
+   * that meets another obligation.
+   */
   greedy(state: number): ReadonlyArray<number> {
     const accounts = this.#accountsOf(state)
-    // A fair component can meet all obligations, including those that a cycle could avoid.
+    // Start with all obligations outstanding, even those that a cycle could avoid. A fair component can meet them all.
     let at: SearchNode = { state, account: accounts.at(state) | accounts.allOutstanding, step: -1, before: undefined }
     while (!accounts.isSettled(at.account)) {
       const { account } = at
@@ -158,8 +161,8 @@ export class Cycles {
   }
 
   /**
-   * The obligations that a step fulfils. In a plain model, every action that leads from the one state to the other
-   * counts as taken.
+   * The obligations that a step fulfils. In a plain model, a step between two states counts as taking every action that
+   * connects them.
    */
   #taken(from: number, step: number): ReadonlyMap<number, Fulfilment> {
     if (!this.#obligations.areStepsShared) return this.#obligations.fulfilledBy(this.#graph.role(step))

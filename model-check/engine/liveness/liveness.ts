@@ -5,8 +5,8 @@
  * cycles. The labels that the search records usually rule out both. Otherwise, these states are expanded again and
  * searched for fair components.
  *
- * The same works on a partial graph, in which a state that is not expanded yet is in no cycle. Only a lasso is a result
- * there.
+ * The same method works on a partial graph, where a state that is not expanded yet belongs to no cycle. There, only a
+ * lasso is conclusive.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import { FAIR_STEP, STUTTER } from "../abi.ts"
 import type { Lasso } from "../check/checks.ts"
 import { memoizePredicate } from "../check/predicates.ts"
-import type { MemoizedCall } from "../memo/call-cache.ts"
+import type { MemoizedCall } from "../memo/memoized-call.ts"
 import { bind } from "../step/bindings.ts"
 import type { Labeller, Observer } from "../step/observer.ts"
 import { faulty } from "../step/step-kind.ts"
@@ -51,14 +51,17 @@ export interface LivenessFinding {
 export interface Scope {
   /** The scope contains the states numbered below this. */
   readonly states: number
-  /** Whether they are all reachable states, and the exploration is over. */
+  /** Whether the scope is the complete graph: it has all reachable states, and the exploration is over. */
   readonly isWhole: boolean
-  /** Whether the time is up, so that any lasso will do. */
+  /** Whether time is up, so that the first lasso is reported without shortening it. */
   readonly isOutOfTime?: () => boolean
   readonly expander: (obligations: Obligations) => Expander
 }
 
-/** Reserved label positions: always false; expanded; fairness forces a step out of the state. Predicates follow. */
+/**
+ * Label positions. `NEVER` is always false, `EXPANDED` is set once the state is expanded, and `MUST_LEAVE` if fairness
+ * forces a step out of it. The predicates start at `FIRST`.
+ */
 const [NEVER, EXPANDED, MUST_LEAVE, FIRST] = [0, 1, 2, 3]
 
 /** The memory per state and refinement, in bytes. */
@@ -75,10 +78,10 @@ export class LivenessChecker implements Observer, Labeller {
   readonly #properties: Array<BoundProperty> = []
   readonly #labelCalls: Array<MemoizedCall> = []
   readonly #labels: Labels
-  /** Whether states are found level by level, and the first one of each level. */
+  /** Whether states are found level by level, and the number of the first state of each level. */
   readonly #isLevelled: boolean
   readonly #levels: Array<number> = [0]
-  /** The label position for states with successors that the model omits; `NEVER` if it omits none. */
+  /** The position of the label for states with successors that the model omits; `NEVER` if it omits none. */
   readonly #isTruncated: number
   /** The label position for states at any bound, including an exhausted process budget. */
   readonly #isBounded: number
@@ -89,7 +92,7 @@ export class LivenessChecker implements Observer, Labeller {
 
   readonly #obligations: Obligations
   readonly #counts: { readonly generated: number }
-  /** The refinements with liveness, and for each, the abstract state number of every state. */
+  /** The refinements that check liveness. For each, the number of the abstract state to which every state maps. */
   readonly #abstract: ReadonlyArray<RefinedLiveness>
   readonly #abstractStates: ReadonlyArray<Array<number>>
 
@@ -119,7 +122,7 @@ export class LivenessChecker implements Observer, Labeller {
     const { boundOf, goesOn } = model
     this.#isTruncated = this.#addBoundLabel(model, goesOn)
     this.#isBounded = this.#addBoundLabel(model, boundOf && ((state) => boundOf(state) !== undefined))
-    // Without a liveness property, the rules of the model are neither needed nor allowed to reject it.
+    // Without a liveness property, the model's fairness rules are not needed, and must not reject the model.
     const obligations = this.#obligations = new Obligations(this.isEmpty ? withoutRules(model) : model, transitions)
     const hiddenBy = obligations.rules?.hiddenBy
     this.#isPartial = this.#addBoundLabel(model, hiddenBy && ((state) => hiddenBy(state) !== undefined))
@@ -137,7 +140,10 @@ export class LivenessChecker implements Observer, Labeller {
     return this.#transitions.layout.memory.fits(bytesFor(this.states, this.#counts.generated))
   }
 
-  /** The depth of a state in a breadth-first search. Infinite in any other, and if the state is not found yet. */
+  /**
+   * The depth of a state in a breadth-first search. It is infinite in other searches, and for a state that is not found
+   * yet.
+   */
   depthOf(state: number): number {
     if (!this.#isLevelled || state >= this.states) return Infinity
     let [low, high] = [1, this.#levels.length]
@@ -197,14 +203,19 @@ export class LivenessChecker implements Observer, Labeller {
   /** Records that a state was expanded, and the kinds of its steps. */
   hasSteps(state: number, kinds: number): void {
     this.#labels.set(state, EXPANDED)
-    // A behaviour may fulfil its obligations without leaving: by a step that the view hides, or a stutter that counts.
+    // A behaviour may fulfil its obligations without leaving the state: by a step that the view hides, or by a stutter
+    // that the fairness rules count.
     const mayLoop = this.#transitions.hasView || (this.countsStutters && (kinds & (STUTTER | faulty(STUTTER))) !== 0)
     if ((kinds & FAIR_STEP) !== 0 && !mayLoop) this.#labels.set(state, MUST_LEAVE)
   }
 
-  /** Records a step to a known state. One call suffices for all sources with the same label class and depth. */
+  /**
+   * Records a step to a known state. Steps to one state from sources with the same label class and depth have the same
+   * effect, so one of them is enough.
+   */
   leads(from: number, to: number): void {
-    // At the state limit, the visited set has states that the search has dropped.
+    // After the state limit is reached, the visited set contains states that the search has dropped, and that have no
+    // labels.
     if (to >= this.#labels.states) return
     const last = this.#levels.at(-1) as number
     if (this.#isLevelled ? from >= last || to < last : to <= from) this.#labels.addBackEdge(from, to)
@@ -293,7 +304,8 @@ export class LivenessChecker implements Observer, Labeller {
   ): void {
     const labelled = this.states
     this.#labels.restore(states, () => chunks.next().value)
-    // If the rest fails, a last cycle check must not see states without levels or abstract states.
+    // Keep the old count until the end. If the rest fails, a last cycle check must not see states that lack levels or
+    // abstract states.
     this.#labels.states = labelled
     this.#levels.length = 0
     for (const first of levels) this.#levels.push(first)
@@ -333,7 +345,8 @@ export class LivenessChecker implements Observer, Labeller {
     const differs = (position: number): boolean =>
       numbers.some((state, there) => this.#labels.is(state, position) !== other.#labels.is(there, position))
     const predicate = this.#labelCalls.find((_, at) => differs(FIRST + at))
-    // `restore` has recomputed each abstract state from one state, so it remains to check that the others share it.
+    // `restore` has recomputed each abstract state from only one concrete state. Check that the other states with that
+    // abstract state still agree with it.
     const refinement = this.#abstract.find((_, at) => {
       const [own, others, images] = [this.#abstractStates[at], other.#abstractStates[at], new Array<number>()]
       return numbers.some((state, there) => (images[own[state]] ??= others[there]) !== others[there])
@@ -342,7 +355,10 @@ export class LivenessChecker implements Observer, Labeller {
       (differs(EXPANDED) || differs(MUST_LEAVE) ? "steps" : undefined)
   }
 
-  /** Whether the labels of a breadth-first search are consistent with a step: a back edge must have been recorded. */
+  /**
+   * Whether the labels of a breadth-first search are consistent with a step. If the step is a back edge, it must have
+   * been recorded.
+   */
   accountsFor(from: number, to: number): boolean {
     if (from === to || this.depthOf(to) > this.depthOf(from)) return true
     const labels = this.#labels
@@ -397,7 +413,10 @@ export class LivenessChecker implements Observer, Labeller {
     return FIRST + this.#labelCalls.push(call) - 1
   }
 
-  /** Adds a label for one of the model's bound predicates, if it is defined. */
+  /**
+   * Adds a label for a predicate that says whether a state is at one of the model's bounds. Returns `NEVER` if there is
+   * none.
+   */
   #addBoundLabel(model: AnyModel, is: ((state: AnyState) => boolean) | undefined): number {
     if (this.isEmpty || is === undefined) return NEVER
     const { calls } = this.#transitions
@@ -453,7 +472,7 @@ export class LivenessChecker implements Observer, Labeller {
     const labels = this.#labels
     for (let state = 0; state < states; state++) {
       if (labels.hasBackEdge(state, position)) return true
-      // In a partial graph only lassos count, and none stops in a state that is cut off.
+      // In a partial graph only lassos count, and a lasso cannot end in a state that is cut off.
       if (!isWhole && this.#isCutOff(state)) continue
       if (isVisited(state) && (!labels.is(state, MUST_LEAVE) || this.#isCutOff(state))) return true
       if (isWhole && labels.is(state, this.#isPartial)) return true

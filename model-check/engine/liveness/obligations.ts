@@ -4,11 +4,12 @@
  * This is the only place that interprets `fair`, fair groups, a model's fairness rules, `faultsEnd` and views. The
  * search for fair cycles, the refinement of liveness and the replay of lassos all work with the numbers assigned here.
  *
- * **Under a view** an obligation is named by the renumbered arguments of its action. A step that renumbers these
- * arguments hands the obligation over to another name, and so fulfils it under the old one. Numbers only decrease, so
- * every real obligation ends up with a fixed name, under which it is enforced. A strong obligation also has a *family*:
- * the same action with the same or lower numbers must be taken. That is how a request that is resent with ever higher
- * ballots gets through a lossy network.
+ * **Under a view**, an obligation is named by the renumbered arguments of its action. A step that renumbers these
+ * arguments transfers the obligation to another name, and so counts as fulfilling it under the old one. Numbers only
+ * decrease, so every real obligation eventually has a fixed name, under which it is enforced.
+ *
+ * A strong obligation also has a *family* obligation: the same action must be taken with the same or lower numbers.
+ * This is how a request that is resent with ever higher ballots eventually crosses a lossy network.
  *
  * @module
  */
@@ -19,7 +20,7 @@ import { groupsOf } from "../../../src/model/properties/fair-group.ts"
 import type { FairnessRules, Obligation, StepFairness } from "../../../src/model/properties/fairness-rules.ts"
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
-import type { MemoizedCall } from "../memo/call-cache.ts"
+import type { MemoizedCall } from "../memo/memoized-call.ts"
 import type { Renumbered } from "../step/representation.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { ViewedNumbers } from "./viewed-numbers.ts"
@@ -29,7 +30,7 @@ export type Fulfilment = "taken" | "reset" | "renumbered"
 
 /** The effect of a step on fairness obligations, which are identified by number. */
 export interface Role {
-  /** The instance that makes the step; -1 for the pending obligations of a state, which belong to no step. */
+  /** The instance that takes the step; -1 for the pending obligations of a state, which belong to no step. */
   readonly instance: number
   /** The obligations that this step enables in its source state. */
   readonly enables: ReadonlyArray<number>
@@ -42,10 +43,13 @@ export interface Role {
   readonly renumbered?: Renumbered
 }
 
-/** Why an obligation exists: for an action, for the family of one under a view, or for the `needs` of a step. */
+/**
+ * Why an obligation exists: for a fair `action`, for the `family` of an action under a view, or as the `supply` that
+ * another step `needs`.
+ */
 type Purpose = "action" | "family" | "supply"
 
-/** An obligation that has a number. */
+/** An obligation in {@link Obligations.all}, where its index is its number. */
 export type Numbered = Obligation & { readonly purpose: Purpose }
 
 /** The sentinel for a step without a role. */
@@ -67,7 +71,10 @@ export class Obligations {
   /** The distinct results of the fairness rules for steps. */
   readonly #ruleResults: Array<StepFairness> = [NO_RULE]
   readonly #resultNumbers = new Map([[encode(NO_RULE), 0]])
-  /** Per instance: the memoised call of the rules, and its roles by result and kind of step. */
+  /**
+   * Per instance: the memoised call of the fairness rules, and the instance's roles, keyed by the call's result and the
+   * kind of step.
+   */
   readonly #ruleCalls = new Map<number, MemoizedCall>()
   readonly #known: Array<Map<number, number> | undefined> = []
   #pending: MemoizedCall | undefined
@@ -75,7 +82,7 @@ export class Obligations {
   readonly #fulfilled = new Map<number, ReadonlyMap<number, Fulfilment>>()
   #cachedCount = 0
 
-  /** @throws a ModelError where the model's rules reject it. */
+  /** @throws a ModelError if the model's fairness rules reject the model. */
   constructor(model: AnyModel, transitions: Transitions) {
     this.#model = model
     this.#transitions = transitions
@@ -126,7 +133,10 @@ export class Obligations {
     return role
   }
 
-  /** The role of a step whose successor, given as a vector, the view has replaced by its representative. */
+  /**
+   * The role of a step after the view has replaced its successor by the representative. `successor` is the vector
+   * before that replacement.
+   */
   afterRenumbering(role: number, successor: Int32Array): number {
     if (this.#view?.renumbers !== true) return role
     const renumbered = this.#transitions.renumbered(successor)
@@ -192,7 +202,7 @@ export class Obligations {
     return [...this.all.keys()].filter((number) => {
       const { action, parameters, purpose } = this.all[number]
       if (purpose === "action") return view.isAffected(parameters, renumbered)
-      // A supply comes before the step that needs it, so its numbers may have been lowered in between.
+      // A supplying step precedes the step that needs it, so the view may have lowered its numbers in between.
       return taken.some((one) =>
         one.purpose === purpose && one.action === action &&
         (purpose === "family" ? view.becomes(parameters, one.parameters) : view.becomes(one.parameters, parameters))
@@ -224,8 +234,8 @@ export class Obligations {
   }
 
   /**
-   * Whether an outcome writes a counter that the view erases. Writing 0 there looks like a stutter in the
-   * representative, and changes the states that it stands for.
+   * Whether an outcome writes a counter that the view erases. Writing 0 to it looks like a stutter in the
+   * representative, but changes the real states that the representative stands for.
    */
   #writesCounter(outcome: number): boolean {
     const view = this.#view

@@ -1,60 +1,28 @@
 /**
- * Memoised calls: a user's function with its arguments bound, evaluated once per distinct sequence of reads.
+ * The call cache: runs a user's function, with its arguments bound, once per distinct sequence of reads.
  *
  * The result is looked up in the call's decision tree. On a miss, the function runs and the tree learns the new path. A
  * function that reads too much to benefit from its tree is evaluated *directly* from then on.
  *
  * @module
  */
-import type { DependentParameters } from "../../../src/model/actions/action.ts"
 import { callbackCalls } from "../../../src/model/caught-error.ts"
-import {
-  FunctionThrew,
-  ImpureFunction,
-  InputMutated,
-  InvalidDefinition,
-  LostUpdate,
-  MissingVariable,
-  type ModelCall,
-  NeverEqual,
-  NotSymmetric,
-  OrderDependent,
-  SpreadSequence,
-  UndeclaredRead,
-  UnencodableValue,
-  UnknownVariable,
-  UnsoundView,
-  ValueOutsideDomain,
-} from "../../../src/model/errors.ts"
-import { Unowned, ViewMismatch } from "../../../src/model/reduction/counter-scope.ts"
+import { InputMutated, type ModelCall } from "../../../src/model/errors.ts"
 import { type HandlerMemo, lendHandlerMemo } from "../../../src/model/reduction/handler-memo.ts"
 import type { Trace } from "../../../src/model/trace.ts"
-import { isMutationError, userLocationOf } from "../../../src/model/user-code.ts"
-import { assertInvariant } from "../assert-invariant.ts"
 import { LimitReached } from "../memory.ts"
 import { Slice } from "../slice.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
-import { type Layout, OutsideDomain } from "../state/layout.ts"
+import type { Layout } from "../state/layout.ts"
 import { holdsInstance, isUnchanged } from "../state/snapshot.ts"
-import type { SymmetricNames } from "../state/symmetric-names.ts"
-import {
-  ALL_TREES_BYTES,
-  ALL_TREES_SHARE,
-  FEW_BYTES,
-  FEW_FULL_PATHS,
-  LONG_PATH,
-  LONG_PATHS,
-  MAX_MISS_RATE,
-  MAX_TREE_BYTES,
-  TREE_ALLOWANCE,
-  YOUNG_PATHS,
-} from "../thresholds.ts"
-import { ArgumentTracker } from "./argument-tracking.ts"
+import { impurityError, modelErrorOf } from "./call-errors.ts"
 import { DecisionTrees, Inconsistent } from "./decision-tree.ts"
+import type { FunctionStats, MemoizedCall, Prover } from "./memoized-call.ts"
 import { OrderAudit } from "./order-audit.ts"
-import { ComparedWhole, InvalidLookup, Recorder } from "./recorder.ts"
+import { checkPurity } from "./purity-check.ts"
+import { Recorder } from "./recorder.ts"
 import { ReorderedCall } from "./reordered-call.ts"
-import { Undeclared } from "./views.ts"
+import { shouldAbandon } from "./tree-budget.ts"
 
 /** The number of initial calls per function that are repeated immediately, as a purity check. */
 const PURITY_CHECKS = 8
@@ -68,117 +36,6 @@ const DENSE_AUDIT = 2_000
  * same instance.
  */
 const AUDIT_INTERVAL = 61
-
-/** Errors that already carry their full context, and are rethrown unchanged. */
-const PASS_THROUGH_ERRORS = [
-  UnknownVariable,
-  MissingVariable,
-  LostUpdate,
-  SpreadSequence,
-  OrderDependent,
-  NotSymmetric,
-  ImpureFunction,
-]
-
-/** Binding a parameter to a newly discovered set element failed. The function being evaluated is not at fault. */
-export class BindingFailed extends Error {
-  readonly reason: unknown
-  constructor(reason: unknown) {
-    super()
-    this.reason = reason
-  }
-}
-
-/** Decodes a result into its writes to a state. The kind distinguishes results with the same writes. */
-export interface ResultDecoder {
-  readonly layout: Layout
-  readonly kind: (result: number) => number
-  readonly writes: (result: number) => ReadonlyArray<number>
-}
-
-/** Actions or properties, by name. */
-export type Parameterised = { readonly [name: string]: { readonly parameters: DependentParameters } }
-
-/** Verifies results before they are memoised. */
-export interface Prover {
-  readonly names: SymmetricNames
-  /** Registers a call before it is first evaluated. */
-  add(memoized: MemoizedCall): void
-  /**
-   * Checks the instances that may never be evaluated. Call it once the parameters are bound.
-   *
-   * @throws a ModelError.
-   */
-  assertClosed(kind: "action" | "property", definitions: Parameterised): void
-  /**
-   * Evaluates a call on the loaded states, and verifies the result. Unless the call is direct, the recorder's log then
-   * holds the reads of both the evaluation and the verification.
-   *
-   * @throws a ModelError, or `PermutedWitness` when searching for an example.
-   */
-  evaluate(call: MemoizedCall): number
-}
-
-/** Statistics of one function, across all its arguments. */
-interface FunctionStats {
-  /** The number of calls repeated as a purity check. */
-  purityChecks: number
-  /** The number of results that were computed, not looked up. */
-  computed: number
-  hasRead: boolean
-  /** The names of state objects that the function received but did not read, from the first call that had any. */
-  unread: string | undefined
-}
-
-/** One user's function with its arguments bound. */
-export interface MemoizedCall {
-  readonly callee: ModelCall
-  readonly tree: number
-  /** Whether it reads the states before and after a step. */
-  readonly steps: boolean
-  /** Runs the function on the recorder's views, and encodes its result as a non-negative integer. */
-  readonly compute: () => number
-  /** Formats a result for error messages. */
-  readonly show: (result: number) => string
-  /**
-   * Set if several calls each compute one part of a result, such as one variable of a refinement mapping. It names the
-   * part, and is the suffix of the callee's name.
-   */
-  readonly part?: string | undefined
-  /** The result that makes a state an example, if the property looks for one. */
-  readonly example?: number | undefined
-  /** Decodes the results, if they stand for writes to a state. */
-  readonly decoder?: ResultDecoder | undefined
-  /**
-   * Whether a result comes from a call that was aborted before the function returned. Such a call does not count as a
-   * purity check.
-   */
-  readonly isPartial?: ((result: number) => boolean) | undefined
-  /** Whether it only repeats another memoised call, and so needs no order audit. */
-  readonly isDerived?: boolean | undefined
-  /** Shared by all memoised calls of the same function. */
-  readonly stats: FunctionStats
-  /** Whether its arguments hold an instance of a class. */
-  readonly hasInstances: boolean
-  /** Set when the tree is abandoned in favour of direct evaluation. The tree then stays empty. */
-  direct: boolean
-  /** The number of learned paths that read the whole state, and so cannot be reused for another state. */
-  fullPaths: number
-  /**
-   * The unit of work in which the call was last evaluated directly, and its result there. A unit that is restarted
-   * after a pause reuses that result.
-   */
-  lastUnit: number
-  lastResult: number
-}
-
-/** The result and the read log of one call. */
-interface Run {
-  readonly result: number
-  readonly log: ReadonlyArray<number>
-}
-
-const partsOf = (names: ReadonlyMap<number, string>): string => [...new Set(names.values())].join(" or ")
 
 /** The context in which a model's functions are called. */
 export interface CallContext {
@@ -369,7 +226,7 @@ export class CallCache {
   /**
    * Runs the function again on a state whose result is memoised.
    *
-   * @throws {@link ImpureFunction} if the result differs.
+   * @throws ImpureFunction if the result differs.
    */
   crossCheck(memoized: MemoizedCall, words: Int32Array, base: number): void {
     // A direct call has no stored result to compare with, and a call on a step would need a second state.
@@ -379,7 +236,7 @@ export class CallCache {
     if (known < 0) return
     this.recorder.load(0, words, base)
     const result = this.#unmemoized(() => this.#run(memoized))
-    if (result !== known) throw this.#impure(memoized, known, result)
+    if (result !== known) throw impurityError(memoized, known, result, this.trace())
   }
 
   /** Calls a user's function, and converts any exception into a typed error that names the function. */
@@ -402,58 +259,12 @@ export class CallCache {
 
   /** Converts an exception from a user's function into a typed error. */
   error(callee: ModelCall, cause: unknown): unknown {
-    // A memory limit is no fault of the function, and must reach the search unchanged.
-    if (cause instanceof LimitReached || PASS_THROUGH_ERRORS.some((error) => cause instanceof error)) return cause
-    if (cause instanceof BindingFailed) return cause.reason
-    if (cause instanceof Unowned) return new InvalidDefinition({ reason: cause.message })
-    if (cause instanceof ViewMismatch) {
-      return new UnsoundView({ asked: callee, reason: cause.message, trace: this.trace() })
-    }
-    // The invalid value was either looked up in a set or bag, or written. The message says which.
-    const isSought = cause instanceof InvalidLookup
-    const reason = isSought ? cause.reason : cause
-    const place = userLocationOf(cause)
-    const at = place === undefined ? {} : { at: place }
-    if (reason instanceof OutsideDomain) {
-      const { slot, value } = reason
-      const expected = slot.expected(value)
-      return new ValueOutsideDomain({
-        asked: callee,
-        variable: slot.name,
-        value,
-        isSought,
-        expected,
-        ...at,
-        trace: this.trace(),
-      })
-    }
-    if (reason instanceof UnencodableValue) {
-      const { reason: why, value, variable } = reason
-      return new UnencodableValue({
-        value,
-        ...(why !== undefined && { reason: why }),
-        ...(variable !== undefined && { variable }),
-        asked: callee,
-        isSought,
-        ...at,
-        trace: this.trace(),
-      })
-    }
-    if (cause instanceof Undeclared) {
-      const { known, variable } = cause
-      return new UndeclaredRead({ asked: callee, variable, known, ...at, trace: this.trace() })
-    }
-    if (cause instanceof ComparedWhole) {
-      const { kind, variable } = cause
-      const members = kind === "set" ? `new Set(s.${variable})` : `[...s.${variable}]`
-      const reason =
-        `as a whole, but a ${kind} in the state never equals another value; compare its members: ${members}`
-      return new NeverEqual({ asked: callee, variable, reason, ...at, trace: this.trace() })
-    }
-    if (isMutationError(cause)) {
-      return new InputMutated({ asked: callee, reason: cause.message, ...at, trace: this.trace() })
-    }
-    return new FunctionThrew({ asked: callee, cause, ...at, trace: this.trace() })
+    return modelErrorOf(callee, cause, () => this.trace())
+  }
+
+  /** Makes a direct call run again in the current unit of work, so that it can be evaluated on another state. */
+  forgetLastResult(memoized: MemoizedCall): void {
+    memoized.lastUnit = -1
   }
 
   /** The result of a direct evaluation in the current unit of work, or -1. */
@@ -472,12 +283,12 @@ export class CallCache {
     this.isNovel = false
     const callbacks = callbackCalls()
     const { purityChecks } = memoized.stats
-    const result = this.#evaluate(memoized)
+    const result = this.#evaluateAndLearn(memoized)
     // No repeat is needed if the purity check has just run, and an aborted call has no final result to compare.
     if (memoized.stats.purityChecks > purityChecks || memoized.isPartial?.(result) === true) return result
     if (!this.isNovel && !this.#isAuditDue(memoized, callbackCalls() > callbacks)) return result
     const again = this.#unmemoized(() => this.#run(memoized))
-    if (again !== result) throw this.#impure(memoized, result, again)
+    if (again !== result) throw impurityError(memoized, result, again, this.trace())
     return result
   }
 
@@ -491,7 +302,7 @@ export class CallCache {
   }
 
   /** Runs the function, has the tree learn the result, and abandons the tree if it has become too costly. */
-  #evaluate(memoized: MemoizedCall): number {
+  #evaluateAndLearn(memoized: MemoizedCall): number {
     if (memoized.direct) {
       const result = this.prover?.evaluate(memoized) ?? this.call(memoized)
       // Direct calls are in the hot loop, so they skip the order audit unless the state holds a collection or an order
@@ -499,7 +310,7 @@ export class CallCache {
       return this.#cacheResult(memoized, this.layout.orders.isWatching ? this.#audited(memoized, result) : result)
     }
     const { stats } = memoized
-    const checked = stats.purityChecks < PURITY_CHECKS ? this.#unmemoized(() => this.#checkPurity(memoized)) : undefined
+    const checked = stats.purityChecks < PURITY_CHECKS ? this.#checkPurity(memoized) : undefined
     if (checked !== undefined && memoized.isPartial?.(checked) !== true) stats.purityChecks++
     // A prover must evaluate the call even after a purity check, because the tree also has to learn the proof's reads.
     const result = this.#audited(memoized, this.prover?.evaluate(memoized) ?? checked ?? this.#run(memoized))
@@ -507,13 +318,15 @@ export class CallCache {
     try {
       this.trees.learn(memoized.tree, result, memoized.steps)
     } catch (cause) {
-      if (cause instanceof Inconsistent) throw this.#impure(memoized, result, result)
+      if (cause instanceof Inconsistent) throw impurityError(memoized, result, result, this.trace())
       throw cause
     }
-    const { fieldCount, slots } = this.layout
-    // The log has two entries per read. A path that reads every field can match no other state.
-    if (!memoized.steps && this.recorder.log.length >= 2 * Math.max(fieldCount, slots.length)) memoized.fullPaths++
-    if (this.#shouldAbandon(memoized)) {
+    const { fieldCount, memory, slots } = this.layout
+    // The log has two entries per read.
+    const pathLength = this.recorder.log.length / 2
+    // A path that reads every field can match no other state.
+    if (!memoized.steps && pathLength >= Math.max(fieldCount, slots.length)) memoized.fullPaths++
+    if (shouldAbandon(memoized, this.trees, { states: this.states, pathLength, memoryLimit: memory.limit })) {
       memoized.direct = true
       this.trees.forget(memoized.tree)
       // The tree has just lost this result, which a restarted unit of work would need again.
@@ -557,37 +370,8 @@ export class CallCache {
     return partial ?? result
   }
 
-  /**
-   * Calls a function twice. The second call receives one placeholder for all state objects that the first did not read.
-   *
-   * @throws {@link ImpureFunction} if the results differ, or {@link NeverEqual} if only the placeholder makes them
-   * differ.
-   */
   #checkPurity(memoized: MemoizedCall): number {
-    assertInvariant(this.recorder.given === undefined, "purity checks are not nested")
-    const tracker = this.recorder.given = new ArgumentTracker()
-    const isLike = (one: Run, other: Run) => one.result === other.result && one.log.join() === other.log.join()
-    try {
-      const first = this.#logged(memoized)
-      if (tracker.unread.size > 0) memoized.stats.unread ??= partsOf(tracker.unread)
-      let replaced = tracker.unread
-      // The checker accesses a written object more often while its value is new, so the access indices of the first
-      // call may differ from those of later calls.
-      for (let tries = 0; tries < 2; tries++) {
-        replaced = tracker.replaced = tracker.unread
-        const second = this.#runReplaced(memoized, tracker)
-        if (second !== undefined && isLike(first, second)) return first.result
-        // The runs differ. A run without placeholders shows whether the placeholders or impurity are the cause.
-        tracker.replaced = new Map()
-        const third = second !== undefined && replaced.size === 0 ? second : this.#logged(memoized)
-        if (!isLike(first, third)) throw this.#impure(memoized, first.result, third.result)
-      }
-      const reason = "with ===, which is always false for two objects in the state; " +
-        "compare their contents, for example with isDeepStrictEqual from node:util"
-      throw new NeverEqual({ asked: memoized.callee, variable: partsOf(replaced), reason, trace: this.trace() })
-    } finally {
-      this.recorder.given = undefined
-    }
+    return this.#unmemoized(() => checkPurity(memoized, this.recorder, () => this.#run(memoized), () => this.trace()))
   }
 
   /** Runs an audit with the handler memo disabled, so that every handler is really called. */
@@ -599,36 +383,6 @@ export class CallCache {
     } finally {
       this.handlers = handlers
     }
-  }
-
-  /** Calls the function with placeholders. Returns undefined if they make it throw. */
-  #runReplaced(memoized: MemoizedCall, { replaced }: ArgumentTracker): Run | undefined {
-    try {
-      return this.#logged(memoized)
-    } catch (cause) {
-      // Without placeholders, the error is the function's own.
-      if (replaced.size === 0 || cause instanceof LimitReached) throw cause
-      return undefined
-    }
-  }
-
-  /** Whether a tree costs more than it saves. The recorder's log must still hold the path that it has just learned. */
-  #shouldAbandon({ tree, fullPaths }: MemoizedCall): boolean {
-    // Most states have added a path that reads the whole state, and such a path is never reused.
-    if (fullPaths > FEW_FULL_PATHS && fullPaths > MAX_MISS_RATE * this.states) return true
-    const bytes = this.trees.bytesOf(tree)
-    if (bytes > MAX_TREE_BYTES) return true
-    const paths = this.trees.paths(tree)
-    // The tree has served a good share of the states, so it pays for its memory.
-    if (paths <= MAX_MISS_RATE * this.states) return false
-    // From here on, the tree misses in most states. It survives only while it is small, since its first paths are all
-    // misses even if they recur later.
-    if (bytes > FEW_BYTES || (paths > LONG_PATHS && this.recorder.log.length > 2 * LONG_PATH)) return true
-    if (paths <= YOUNG_PATHS && bytes <= TREE_ALLOWANCE) return false
-    const allowed = Math.max(ALL_TREES_BYTES, TREE_ALLOWANCE * this.trees.count)
-    const maxBytes = Math.min(allowed, ALL_TREES_SHARE * this.layout.memory.limit)
-    // All trees together exceed their budget, and this one takes more than an equal share of it.
-    return this.trees.bytes > maxBytes && bytes * this.trees.count > maxBytes
   }
 
   /**
@@ -643,11 +397,6 @@ export class CallCache {
       // A negative read is the mark of a search.
       if (fields === this.layout.fieldCount || !log.some((read, at) => at % 2 === 0 && read < 0)) return result
     }
-  }
-
-  /** Like `#run`, but also returns a copy of the log. */
-  #logged(memoized: MemoizedCall): Run {
-    return { result: this.#run(memoized), log: [...this.recorder.log] }
   }
 
   /** Calls the function once, on the recorder's views. */
@@ -673,14 +422,5 @@ export class CallCache {
     if (name === undefined) return
     const reason = `a class instance in ${name} was modified`
     throw new InputMutated({ asked: callee, reason, trace: this.trace() })
-  }
-
-  #impure(memoized: MemoizedCall, first: number, second: number): ImpureFunction {
-    return new ImpureFunction({
-      asked: memoized.callee,
-      first: memoized.show(first),
-      second: first === second ? "the same after different reads" : memoized.show(second),
-      trace: this.trace(),
-    })
   }
 }

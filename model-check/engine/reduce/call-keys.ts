@@ -5,7 +5,7 @@
  * @module
  */
 import { encode } from "../../../src/model/values/encoding.ts"
-import type { MemoizedCall } from "../memo/call-cache.ts"
+import type { MemoizedCall } from "../memo/memoized-call.ts"
 import type { Memory } from "../memory.ts"
 import type { Permutation, SymmetricNames } from "../state/symmetric-names.ts"
 import { Images } from "./images.ts"

@@ -36,10 +36,12 @@ import type { Actions } from "../../../src/model/actions/action.ts"
 import { isModelError, NotSymmetric, OrderDependent } from "../../../src/model/errors.ts"
 import { premiseOf } from "../../../src/model/reduction/equivariant.ts"
 import { assertInvariant } from "../assert-invariant.ts"
-import type { CallCache, MemoizedCall, Parameterised, Prover } from "../memo/call-cache.ts"
+import type { CallCache } from "../memo/call-cache.ts"
+import type { MemoizedCall, Parameterised, Prover } from "../memo/memoized-call.ts"
 import type { Side } from "../memo/recorder.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { OrderMatters, type Permutation, type SymmetricNames, UNASSIGNED } from "../state/symmetric-names.ts"
+import type { ProverFactory } from "../step/transitions.ts"
 import { CallKeys } from "./call-keys.ts"
 import { FactPermutation } from "./fact-permutation.ts"
 import { Images } from "./images.ts"
@@ -73,7 +75,7 @@ interface Subject {
 }
 
 /** Proves each result equivariant before a decision tree learns it. */
-export class Equivariance implements Prover {
+class Equivariance implements Prover {
   readonly names: SymmetricNames
   readonly #calls: CallCache
   readonly #actions: Actions<any>
@@ -401,3 +403,7 @@ export class Equivariance implements Prover {
     return isAsymmetry ? this.#asymmetry(`after permuting them, ${cause.message}`) : cause
   }
 }
+
+/** Makes a compiled model prove each result equivariant under these names. A call that is not throws `NotSymmetric`. */
+export const equivarianceProver = (names: SymmetricNames): ProverFactory => (calls, actions) =>
+  new Equivariance(calls, names, actions)

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import type { CallCache, MemoizedCall } from "../memo/call-cache.ts"
+import type { CallCache } from "../memo/call-cache.ts"
+import type { MemoizedCall } from "../memo/memoized-call.ts"
 import type { Recorder, Side, StateOverride } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Permutation } from "../state/symmetric-names.ts"

@@ -10,6 +10,7 @@ import type { Memory } from "../memory.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { OrderMatters, type PermutationBudget, SymmetricNames } from "../state/symmetric-names.ts"
 import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
+import { equivarianceProver } from "./equivariance.ts"
 import { FactPermutation } from "./fact-permutation.ts"
 import { Orbits } from "./orbits.ts"
 
@@ -38,7 +39,7 @@ export class SymmetricModel {
     memory?: Memory,
   ) {
     this.names = new SymmetricNames(lists, budget)
-    this.compiled = new CompiledModel(model, memory, this.names)
+    this.compiled = new CompiledModel(model, memory, equivarianceProver(this.names))
     this.facts = FactPermutation.of(this.compiled.layout, this.names)
   }
 

@@ -394,8 +394,8 @@ export class Layout {
       this.mask[field] = mask
     }
     this.#unsettled.clear()
-    if (moved.length > 0) this.moves++
     // New fields in existing words need no relocation, because their bits are 0 in every stored vector.
+    if (moved.length > 0) this.moves++
     else if (this.stride === before) return
     const relocate: Relocate = (source, sourceBase, target, targetBase) => {
       for (let index = 0; index < before; index++) target[targetBase + index] = source[sourceBase + index]

@@ -14,10 +14,9 @@ import { encode } from "../../../src/model/values/encoding.ts"
 import { DISABLED } from "../abi.ts"
 import { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
-import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { Gates } from "./gates.ts"
 import { after, type Written } from "./outcomes.ts"
-import { compile, type Transitions } from "./transitions.ts"
+import { compile, type ProverFactory, type Transitions } from "./transitions.ts"
 
 /**
  * A state of a {@link CompiledModel}: one number per field, at a fixed index. Missing trailing fields are 0, so compare
@@ -81,14 +80,13 @@ export class CompiledModel {
 
   /**
    * @param memory - accounts for the memory of memoised results.
-   * @param symmetric - names that the model must treat symmetrically. Any call in which it does not throws
-   *   `NotSymmetric`.
+   * @param prover - verifies the result of each call. Trace validation uses it to check that a model is symmetric.
    * @throws a ModelError.
    */
-  constructor(model: AnyModel, memory = new Memory(), symmetric?: SymmetricNames) {
+  constructor(model: AnyModel, memory = new Memory(), prover?: ProverFactory) {
     if (model.initial.length === 0) throw new NoInitialState({ model: model.name })
     this.model = model
-    this.transitions = compile(underView(model), { memory, symmetric })
+    this.transitions = compile(underView(model), { memory, prover })
     this.layout = this.transitions.layout
     this.#gates = new Gates(this.layout)
   }

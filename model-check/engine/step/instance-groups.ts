@@ -12,7 +12,8 @@
  */
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import { assertInvariant } from "../assert-invariant.ts"
-import { BindingFailed, type MemoizedCall } from "../memo/call-cache.ts"
+import { BindingFailed } from "../memo/call-errors.ts"
+import type { MemoizedCall } from "../memo/memoized-call.ts"
 import { LimitReached } from "../memory.ts"
 import { holdsInstance } from "../state/snapshot.ts"
 import { GROUPED_INSTANCES, MAX_SPLITS, SMALLEST_GROUP } from "../thresholds.ts"

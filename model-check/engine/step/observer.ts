@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { MemoizedCall } from "../memo/call-cache.ts"
+import type { MemoizedCall } from "../memo/memoized-call.ts"
 
 /**
  * Evaluates predicates on every new state. Unlike an {@link Observer}, it runs at a point where calls of the model may

@@ -20,13 +20,12 @@ import { show } from "../../../src/model/values/show.ts"
 import { type Slot, slots } from "../../../src/model/variables/slot.ts"
 import { DISABLED } from "../abi.ts"
 import type { Address, Heap, OutcomeImageSource } from "../heap.ts"
-import { CallCache, type CallContext, type MemoizedCall, type ResultDecoder } from "../memo/call-cache.ts"
+import { CallCache, type CallContext } from "../memo/call-cache.ts"
+import type { MemoizedCall, Prover, ResultDecoder } from "../memo/memoized-call.ts"
 import { Memory } from "../memory.ts"
-import { Equivariance } from "../reduce/equivariance.ts"
 import { InsertionOrders } from "../state/insertion-orders.ts"
 import type { Interner } from "../state/interner.ts"
 import { Layout } from "../state/layout.ts"
-import type { SymmetricNames } from "../state/symmetric-names.ts"
 import type { VaryingLocations } from "../state/varying-locations.ts"
 import { type Admit, bind, type Bound } from "./bindings.ts"
 import { admitCaught } from "./caught-errors.ts"
@@ -57,6 +56,9 @@ const NO_WRITES = new Set<number>()
 /** The estimated size of an instance, in bytes. */
 const INSTANCE_BYTES = 1_200
 
+/** Creates a prover for the calls of a model with these actions. */
+export type ProverFactory = (calls: CallCache, actions: AnyModel["actions"]) => Prover
+
 /** How to compile a model. */
 export interface CompileOptions extends CallContext {
   /** The memory account for all caches and tables. */
@@ -65,8 +67,8 @@ export interface CompileOptions extends CallContext {
   readonly seed?: number
   /** Creates the interner. By default, the layout has its own. */
   readonly interner?: (slots: ReadonlyArray<Slot>, memory: Memory) => Interner
-  /** The names that the model must treat symmetrically. By default, symmetry is not checked. */
-  readonly symmetric?: SymmetricNames | undefined
+  /** Creates the prover that verifies each result, such as the proof of symmetry. By default, there is none. */
+  readonly prover?: ProverFactory | undefined
   /**
    * The locations whose insertion order is known to vary. The search adds those that it finds.
    *
@@ -82,13 +84,13 @@ export interface CompileOptions extends CallContext {
  */
 export const compile = (
   model: Viewed,
-  { interner, memory = new Memory(), seed = 0, symmetric, varying, ...context }: CompileOptions = {},
+  { interner, memory = new Memory(), prover, seed = 0, varying, ...context }: CompileOptions = {},
 ): Transitions => {
   requireSupportedRuntime()
   const all = slots(model.variables)
   const orders = context.refinedBy ?? new InsertionOrders(memory, !isOrderIndependent(model), varying)
   const calls = new CallCache(new Layout(all, seed, memory, interner?.(all, memory), orders), context)
-  if (symmetric !== undefined) calls.prover = new Equivariance(calls, symmetric, model.actions)
+  calls.prover = prover?.(calls, model.actions)
   return new Transitions(calls, model)
 }
 

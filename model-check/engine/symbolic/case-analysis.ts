@@ -10,8 +10,8 @@
  *
  * @module
  */
-import type { MemoizedCall } from "../memo/call-cache.ts"
 import type { DecisionTrees } from "../memo/decision-tree.ts"
+import type { MemoizedCall } from "../memo/memoized-call.ts"
 import { after, type Written } from "../step/outcomes.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { DIAGRAM_WORK, MAX_COMPLETIONS, PROJECTION_SHARE } from "../thresholds.ts"

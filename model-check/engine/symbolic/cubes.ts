@@ -6,7 +6,7 @@
  * @module
  */
 import { DISABLED } from "../abi.ts"
-import type { MemoizedCall } from "../memo/call-cache.ts"
+import type { MemoizedCall } from "../memo/memoized-call.ts"
 import { after } from "../step/outcomes.ts"
 import { kindOf } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"

@@ -6,8 +6,11 @@
 import type { Memory } from "../memory.ts"
 import { DIAGRAM_TABLE, LARGEST_CACHE } from "../thresholds.ts"
 
-/** An entry is three operands and the result. Its first operand is a non-empty set, so zeros mark a free entry. */
-const ENTRY = 4
+/**
+ * Offsets in an entry: three operands and the result. `ENTRY` is its length. The first operand is a non-empty set, so 0
+ * marks a free entry.
+ */
+const [FIRST, SECOND, THIRD, RESULT, ENTRY] = [0, 1, 2, 3, 4]
 
 /** One round of a multiplicative hash. */
 export const mix = (hash: number, word: number): number => {
@@ -32,7 +35,7 @@ export class OperationCache {
   get(first: number, second: number, third: number): number {
     const entries = this.#entries
     const at = this.#place(first, second, third)
-    return entries[at] === first && entries[at + 1] === second && entries[at + 2] === third ? entries[at + 3] : -1
+    return entries[at + FIRST] === first && entries[at + SECOND] === second && entries[at + THIRD] === third ? entries[at + RESULT] : -1
   }
 
   set(first: number, second: number, third: number, result: number): void {
@@ -49,7 +52,7 @@ export class OperationCache {
   retain(isValid: (first: number, second: number, result: number) => boolean): void {
     const entries = this.#entries
     for (let at = 0; at < entries.length; at += ENTRY) {
-      if (entries[at] !== 0 && !isValid(entries[at], entries[at + 1], entries[at + 3])) entries[at] = 0
+      if (entries[at + FIRST] !== 0 && !isValid(entries[at + FIRST], entries[at + SECOND], entries[at + RESULT])) entries[at + FIRST] = 0
     }
   }
 
@@ -60,10 +63,10 @@ export class OperationCache {
   #store(first: number, second: number, third: number, result: number): void {
     const entries = this.#entries
     const at = this.#place(first, second, third)
-    entries[at] = first
-    entries[at + 1] = second
-    entries[at + 2] = third
-    entries[at + 3] = result
+    entries[at + FIRST] = first
+    entries[at + SECOND] = second
+    entries[at + THIRD] = third
+    entries[at + RESULT] = result
   }
 
   #grow(): void {
@@ -74,7 +77,7 @@ export class OperationCache {
     this.#entries = this.#memory.words(2 * old.length)
     this.#mask = 2 * this.#mask + 1
     for (let at = 0; at < old.length; at += ENTRY) {
-      if (old[at] !== 0) this.#store(old[at], old[at + 1], old[at + 2], old[at + 3])
+      if (old[at + FIRST] !== 0) this.#store(old[at + FIRST], old[at + SECOND], old[at + THIRD], old[at + RESULT])
     }
     this.#memory.free(old)
   }

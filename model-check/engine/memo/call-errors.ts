@@ -1,0 +1,124 @@
+/**
+ * Converts what goes wrong in a call of a user's function into a typed error that names the function.
+ *
+ * @module
+ */
+import {
+  FunctionThrew,
+  ImpureFunction,
+  InputMutated,
+  InvalidDefinition,
+  LostUpdate,
+  MissingVariable,
+  type ModelCall,
+  NeverEqual,
+  NotSymmetric,
+  OrderDependent,
+  SpreadSequence,
+  UndeclaredRead,
+  UnencodableValue,
+  UnknownVariable,
+  UnsoundView,
+  ValueOutsideDomain,
+} from "../../../src/model/errors.ts"
+import { Unowned, ViewMismatch } from "../../../src/model/reduction/counter-scope.ts"
+import type { Trace } from "../../../src/model/trace.ts"
+import { isMutationError, userLocationOf } from "../../../src/model/user-code.ts"
+import { LimitReached } from "../memory.ts"
+import { OutsideDomain } from "../state/layout.ts"
+import type { MemoizedCall } from "./memoized-call.ts"
+import { ComparedWhole, InvalidLookup } from "./recorder.ts"
+import { Undeclared } from "./views.ts"
+
+/** Errors that already carry their full context, and are rethrown unchanged. */
+const PASS_THROUGH_ERRORS = [
+  UnknownVariable,
+  MissingVariable,
+  LostUpdate,
+  SpreadSequence,
+  OrderDependent,
+  NotSymmetric,
+  ImpureFunction,
+]
+
+/** Binding a parameter to a newly discovered set element failed. The function being evaluated is not at fault. */
+export class BindingFailed extends Error {
+  readonly reason: unknown
+  constructor(reason: unknown) {
+    super()
+    this.reason = reason
+  }
+}
+
+/**
+ * The error to report for an exception from a user's function.
+ *
+ * @param trace - builds the trace to the call's state. It is called only if needed, because it replays a whole path.
+ */
+export const modelErrorOf = (callee: ModelCall, cause: unknown, trace: () => Trace): unknown => {
+  // A memory limit is no fault of the function, and must reach the search unchanged.
+  if (cause instanceof LimitReached || PASS_THROUGH_ERRORS.some((error) => cause instanceof error)) return cause
+  if (cause instanceof BindingFailed) return cause.reason
+  if (cause instanceof Unowned) return new InvalidDefinition({ reason: cause.message })
+  if (cause instanceof ViewMismatch) {
+    return new UnsoundView({ asked: callee, reason: cause.message, trace: trace() })
+  }
+  // The invalid value was either looked up in a set or bag, or written. The message says which.
+  const isSought = cause instanceof InvalidLookup
+  const reason = isSought ? cause.reason : cause
+  const place = userLocationOf(cause)
+  const at = place === undefined ? {} : { at: place }
+  if (reason instanceof OutsideDomain) {
+    const { slot, value } = reason
+    const expected = slot.expected(value)
+    return new ValueOutsideDomain({
+      asked: callee,
+      variable: slot.name,
+      value,
+      isSought,
+      expected,
+      ...at,
+      trace: trace(),
+    })
+  }
+  if (reason instanceof UnencodableValue) {
+    const { reason: why, value, variable } = reason
+    return new UnencodableValue({
+      value,
+      ...(why !== undefined && { reason: why }),
+      ...(variable !== undefined && { variable }),
+      asked: callee,
+      isSought,
+      ...at,
+      trace: trace(),
+    })
+  }
+  if (cause instanceof Undeclared) {
+    const { known, variable } = cause
+    return new UndeclaredRead({ asked: callee, variable, known, ...at, trace: trace() })
+  }
+  if (cause instanceof ComparedWhole) {
+    const { kind, variable } = cause
+    const members = kind === "set" ? `new Set(s.${variable})` : `[...s.${variable}]`
+    const reason = `as a whole, but a ${kind} in the state never equals another value; compare its members: ${members}`
+    return new NeverEqual({ asked: callee, variable, reason, ...at, trace: trace() })
+  }
+  if (isMutationError(cause)) {
+    return new InputMutated({ asked: callee, reason: cause.message, ...at, trace: trace() })
+  }
+  return new FunctionThrew({ asked: callee, cause, ...at, trace: trace() })
+}
+
+/** The error for two runs of a call that differ. If their results are equal, their reads were different. */
+export const impurityError = (
+  { callee, show }: MemoizedCall,
+  first: number,
+  second: number,
+  trace: Trace,
+): ImpureFunction =>
+  new ImpureFunction({
+    asked: callee,
+    first: show(first),
+    second: first === second ? "the same after different reads" : show(second),
+    trace,
+  })

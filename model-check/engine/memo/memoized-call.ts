@@ -1,0 +1,95 @@
+/**
+ * The memoised call: a user's function with its arguments bound. `call-cache.ts` creates and evaluates these.
+ *
+ * @module
+ */
+import type { DependentParameters } from "../../../src/model/actions/action.ts"
+import type { ModelCall } from "../../../src/model/errors.ts"
+import type { Layout } from "../state/layout.ts"
+import type { SymmetricNames } from "../state/symmetric-names.ts"
+
+/** Decodes a result into its writes to a state. The kind distinguishes results with the same writes. */
+export interface ResultDecoder {
+  readonly layout: Layout
+  readonly kind: (result: number) => number
+  readonly writes: (result: number) => ReadonlyArray<number>
+}
+
+/** Actions or properties, by name. */
+export type Parameterised = { readonly [name: string]: { readonly parameters: DependentParameters } }
+
+/** Verifies results before they are memoised. */
+export interface Prover {
+  readonly names: SymmetricNames
+  /** Registers a call before it is first evaluated. */
+  add(call: MemoizedCall): void
+  /**
+   * Checks the instances that may never be evaluated. Call it once the parameters are bound.
+   *
+   * @throws a ModelError.
+   */
+  assertClosed(kind: "action" | "property", definitions: Parameterised): void
+  /**
+   * Evaluates a call on the loaded states, and verifies the result. Unless the call is direct, the recorder's log then
+   * holds the reads of both the evaluation and the verification.
+   *
+   * @throws a ModelError, or `PermutedWitness` when searching for an example.
+   */
+  evaluate(call: MemoizedCall): number
+}
+
+/** Statistics of one function, across all its arguments. */
+export interface FunctionStats {
+  /** The number of calls repeated as a purity check. */
+  purityChecks: number
+  /** The number of results that were computed, not looked up. */
+  computed: number
+  /** Whether any of its calls has read the state. */
+  hasRead: boolean
+  /** The names of state objects that the function received but did not read, from the first call that had any. */
+  unread: string | undefined
+}
+
+/** One user's function with its arguments bound. */
+export interface MemoizedCall {
+  /** The function and its arguments, as errors name them. */
+  readonly callee: ModelCall
+  /** The number of its decision tree. */
+  readonly tree: number
+  /** Whether it reads the states before and after a step. */
+  readonly steps: boolean
+  /** Runs the function on the recorder's views, and encodes its result as a non-negative integer. */
+  readonly compute: () => number
+  /** Formats a result for error messages. */
+  readonly show: (result: number) => string
+  /**
+   * Set if several calls each compute one part of a result, such as one variable of a refinement mapping. It names the
+   * part, and is the suffix of the callee's name.
+   */
+  readonly part?: string | undefined
+  /** The result that makes a state an example, if the property looks for one. */
+  readonly example?: number | undefined
+  /** Decodes the results, if they stand for writes to a state. */
+  readonly decoder?: ResultDecoder | undefined
+  /**
+   * Whether a result comes from a call that was aborted before the function returned. Such a call does not count as a
+   * purity check.
+   */
+  readonly isPartial?: ((result: number) => boolean) | undefined
+  /** Whether it only repeats another memoised call, and so needs no order audit. */
+  readonly isDerived?: boolean | undefined
+  /** Shared by all memoised calls of the same function. */
+  readonly stats: FunctionStats
+  /** Whether its arguments hold an instance of a class. */
+  readonly hasInstances: boolean
+  /** Set when the tree is abandoned in favour of direct evaluation. The tree then stays empty. */
+  direct: boolean
+  /** The number of learned paths that read the whole state, and so cannot be reused for another state. */
+  fullPaths: number
+  /**
+   * The unit of work in which the call was last evaluated directly, and its result there. A unit that is restarted
+   * after a pause reuses that result.
+   */
+  lastUnit: number
+  lastResult: number
+}

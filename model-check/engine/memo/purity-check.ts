@@ -1,0 +1,69 @@
+/**
+ * The purity check, which the first calls of each function get. Memoisation is sound only if a function's reads
+ * determine its result.
+ *
+ * @module
+ */
+import { NeverEqual } from "../../../src/model/errors.ts"
+import type { Trace } from "../../../src/model/trace.ts"
+import { assertInvariant } from "../assert-invariant.ts"
+import { LimitReached } from "../memory.ts"
+import { ArgumentTracker } from "./argument-tracking.ts"
+import { impurityError } from "./call-errors.ts"
+import type { MemoizedCall } from "./memoized-call.ts"
+import type { Recorder } from "./recorder.ts"
+
+/** The result and the read log of one call. */
+interface Run {
+  readonly result: number
+  readonly log: ReadonlyArray<number>
+}
+
+const partsOf = (names: ReadonlyMap<number, string>): string => [...new Set(names.values())].join(" or ")
+
+const isLike = (one: Run, other: Run): boolean => one.result === other.result && one.log.join() === other.log.join()
+
+/** Runs the function with the tracker's placeholders. Returns undefined if they make it throw. */
+const withPlaceholders = (run: () => Run, { replaced }: ArgumentTracker): Run | undefined => {
+  try {
+    return run()
+  } catch (cause) {
+    // Without placeholders, the error is the function's own.
+    if (replaced.size === 0 || cause instanceof LimitReached) throw cause
+    return undefined
+  }
+}
+
+/**
+ * Runs a call twice, and returns its result. The second run receives one placeholder for all state objects that the
+ * first did not read.
+ *
+ * @param run - runs the call on the recorder's loaded states.
+ * @throws ImpureFunction if the runs differ; {@link NeverEqual} if only the placeholder makes them differ.
+ */
+export const checkPurity = (call: MemoizedCall, recorder: Recorder, run: () => number, trace: () => Trace): number => {
+  assertInvariant(recorder.given === undefined, "purity checks are not nested")
+  const tracker = recorder.given = new ArgumentTracker()
+  const logged = (): Run => ({ result: run(), log: [...recorder.log] })
+  try {
+    const first = logged()
+    if (tracker.unread.size > 0) call.stats.unread ??= partsOf(tracker.unread)
+    let replaced = tracker.unread
+    // The checker accesses a written object more often while its value is new, so the access indices of the first
+    // call may differ from those of later calls.
+    for (let tries = 0; tries < 2; tries++) {
+      replaced = tracker.replaced = tracker.unread
+      const second = withPlaceholders(logged, tracker)
+      if (second !== undefined && isLike(first, second)) return first.result
+      // The runs differ. A run without placeholders shows whether the placeholders or impurity are the cause.
+      tracker.replaced = new Map()
+      const third = second !== undefined && replaced.size === 0 ? second : logged()
+      if (!isLike(first, third)) throw impurityError(call, first.result, third.result, trace())
+    }
+    const reason = "with ===, which is always false for two objects in the state; " +
+      "compare their contents, for example with isDeepStrictEqual from node:util"
+    throw new NeverEqual({ asked: call.callee, variable: partsOf(replaced), reason, trace: trace() })
+  } finally {
+    recorder.given = undefined
+  }
+}

@@ -1,0 +1,51 @@
+/**
+ * Decides when a decision tree costs more than it saves, so that its function is better evaluated directly.
+ *
+ * @module
+ */
+import {
+  ALL_TREES_BYTES,
+  ALL_TREES_SHARE,
+  FEW_BYTES,
+  FEW_FULL_PATHS,
+  LONG_PATH,
+  LONG_PATHS,
+  MAX_MISS_RATE,
+  MAX_TREE_BYTES,
+  TREE_ALLOWANCE,
+  YOUNG_PATHS,
+} from "../thresholds.ts"
+import type { DecisionTrees } from "./decision-tree.ts"
+import type { MemoizedCall } from "./memoized-call.ts"
+
+/** The circumstances in which a tree has learned a path. */
+interface Usage {
+  /** The number of states evaluated so far. */
+  readonly states: number
+  /** The number of reads on the new path. */
+  readonly pathLength: number
+  readonly memoryLimit: number
+}
+
+/** Whether to abandon the tree of a call, which has just learned a path. */
+export const shouldAbandon = (
+  { fullPaths, tree }: MemoizedCall,
+  trees: DecisionTrees,
+  { memoryLimit, pathLength, states }: Usage,
+): boolean => {
+  // Most states have added a path that reads the whole state, and such a path is never reused.
+  if (fullPaths > FEW_FULL_PATHS && fullPaths > MAX_MISS_RATE * states) return true
+  const bytes = trees.bytesOf(tree)
+  if (bytes > MAX_TREE_BYTES) return true
+  const paths = trees.paths(tree)
+  // The tree has served a good share of the states, so it pays for its memory.
+  if (paths <= MAX_MISS_RATE * states) return false
+  // From here on, the tree misses in most states. It survives only while it is small, since its first paths are all
+  // misses even if they recur later.
+  if (bytes > FEW_BYTES || (paths > LONG_PATHS && pathLength > LONG_PATH)) return true
+  if (paths <= YOUNG_PATHS && bytes <= TREE_ALLOWANCE) return false
+  const allowed = Math.max(ALL_TREES_BYTES, TREE_ALLOWANCE * trees.count)
+  const maxBytes = Math.min(allowed, ALL_TREES_SHARE * memoryLimit)
+  // All trees together exceed their budget, and this one takes more than an equal share of it.
+  return trees.bytes > maxBytes && bytes * trees.count > maxBytes
+}
