@@ -319,7 +319,7 @@ export const THREAD_SIZES = {
   page: 1_024,
   transferSize: 16,
   log2: 16,
-  most: 30,
+  maxLog2: 30,
   transfer: 2 ** 26,
   rest: 10,
 }

@@ -528,13 +528,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "depths: a state reached by fewer steps is not expanded again",
     file: "explore/depths.ts",
-    from: "if (depth >= Math.abs(least)) return false",
-    to: "if (depth >= Math.abs(least) || least < 0) return false",
+    from: "if (depth >= Math.abs(minDepth)) return false",
+    to: "if (depth >= Math.abs(minDepth) || minDepth < 0) return false",
   },
   {
     name: "depths: a re-expanded state counts twice",
     file: "explore/depths.ts",
-    from: "least < 0 ? -depth : depth",
+    from: "minDepth < 0 ? -depth : depth",
     to: "depth",
   },
   {

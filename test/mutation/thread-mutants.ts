@@ -24,8 +24,8 @@ export const threadMutants = [
   {
     name: "threads: the canonical path ends in any violating state",
     file: CANONICAL,
-    from: "least === undefined || precedes(ranked, least)",
-    to: "least === undefined",
+    from: "minimum === undefined || precedes(ranked, minimum)",
+    to: "minimum === undefined",
   },
   {
     name: "threads: the canonical path leaves the constraint",

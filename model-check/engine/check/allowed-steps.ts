@@ -1,7 +1,7 @@
 /**
  * A cache of the states in which the abstract model of a refinement is known to allow a step.
  *
- * Steps that depend on the same fields share a table, with one bit per step in each cell. So one memory access answers
+ * Steps that depend on the same fields share a table, with one bit per step in each cell. So one memory access suffices
  * for all these steps from a state.
  *
  * @module

@@ -126,14 +126,14 @@ const writeDescription = (folder: string, search: SearchIdentity, format: number
 /** Moves a search into a subfolder. `search.json` is copied, so that after a crash the next run completes the move. */
 const setAside = (folder: string): void => {
   const { fs, join } = node()
-  const kept = join(folder, SET_ASIDE)
-  fs.mkdirSync(kept, { mode: PRIVATE_FOLDER, recursive: true })
+  const setAside = join(folder, SET_ASIDE)
+  fs.mkdirSync(setAside, { mode: PRIVATE_FOLDER, recursive: true })
   const description = fs.readFileSync(join(folder, "search.json"))
-  replaceFile(join(kept, "search.json"), join(kept, UNFINISHED), (file) => file.write(description))
+  replaceFile(join(setAside, "search.json"), join(setAside, UNFINISHED), (file) => file.write(description))
   for (const name of [...runsIn(folder), SAFETY]) {
-    if (fs.existsSync(join(folder, name))) fs.renameSync(join(folder, name), join(kept, name))
+    if (fs.existsSync(join(folder, name))) fs.renameSync(join(folder, name), join(setAside, name))
   }
-  syncFolder(kept)
+  syncFolder(setAside)
   syncFolder(folder)
 }
 

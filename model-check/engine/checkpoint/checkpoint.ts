@@ -384,7 +384,7 @@ export const runsIn = (folder: string): ReadonlyArray<string> =>
     .toSorted((one, other) => Number(other.slice(4)) - Number(one.slice(4)))
 
 /** Deletes all `run-N` folders except `kept`. */
-export const removeOtherRuns = (folder: string, kept: string | undefined): void => {
+export const removeOtherRuns = (folder: string, current: string | undefined): void => {
   const { fs, join } = node()
-  for (const run of runsIn(folder)) if (run !== kept) fs.rmSync(join(folder, run), { recursive: true, force: true })
+  for (const run of runsIn(folder)) if (run !== current) fs.rmSync(join(folder, run), { recursive: true, force: true })
 }

@@ -24,7 +24,7 @@ export interface ClusterSizes {
   readonly page: number
   readonly batch: number
   /** The minimum and maximum number of states in one transfer between runners. */
-  readonly transferSize: readonly [fewest: number, most: number]
+  readonly transferSize: readonly [min: number, max: number]
   /** The interval between checkpoints is this factor times the sum of one second and the last checkpoint's duration. */
   readonly rest: number
   /** The number of states that a runner expands before it starts its kernel. Default: as in a single-process search. */

@@ -66,12 +66,12 @@ export class DeadMessageReduction implements Reduction {
     // not count as a way out of a deadlock.
     const assumed = isSet && checks.predicates.ends.length > 0 ? 0 : CHANGE
     const task = { assumed, recent: this.#recent, removal: this.#removal, sample: this.isSampling ? SCOUT_SAMPLE : 1 }
-    let reduced: Reduced = { end: 0, kept: 0, kinds: assumed }
+    let reduced: Reduced = { end: 0, remaining: 0, kinds: assumed }
     while (reduced.end < successors.count) {
       if (accelerator !== undefined && !isExact) reduced = this.#reduceKnown(accelerator, task, reduced)
       if (reduced.end < successors.count) reduced = this.#reduceRecord(task, reduced)
     }
-    successors.count = reduced.kept
+    successors.count = reduced.remaining
     this.#removal.trim()
     afterBatch()
     transitions.layout.settle()
@@ -86,7 +86,7 @@ export class DeadMessageReduction implements Reduction {
   }
 
   /** Processes the remaining successors of one state in JavaScript. */
-  #reduceRecord({ assumed, recent, removal, sample }: RemovalTask, { end: index, kept, kinds }: Reduced): Reduced {
+  #reduceRecord({ assumed, recent, removal, sample }: RemovalTask, { end: index, remaining, kinds }: Reduced): Reduced {
     const { checks, frontier: { current: { words }, stride }, successors, transitions } = this.#search
     const { count, hi, instances, lo, outcomes, parents } = successors
     const { isExact } = this.#settings
@@ -105,13 +105,13 @@ export class DeadMessageReduction implements Reduction {
       kinds |= kindOf(changes, transitions.faults[outcome])
       if (isDuplicate || (removes && !isExact && (!changes || recent.add(nextLo, nextHi)))) continue
       if (removal.novelty === novelty && nextHi % sample !== 0) continue
-      instances[kept] = instances[index]!
-      outcomes[kept] = removes ? removal.outcome() : outcome
-      lo[kept] = nextLo
-      hi[kept] = nextHi
-      parents[kept++] = record
+      instances[remaining] = instances[index]!
+      outcomes[remaining] = removes ? removal.outcome() : outcome
+      lo[remaining] = nextLo
+      hi[remaining] = nextHi
+      parents[remaining++] = record
     }
     if ((kinds & CHANGE) === 0) checks.endUninterrupted(record, kinds)
-    return { end: index, kept, kinds: assumed }
+    return { end: index, remaining, kinds: assumed }
   }
 }

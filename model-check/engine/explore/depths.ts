@@ -10,19 +10,19 @@ import type { Memory } from "../memory.ts"
 export class Depths {
   readonly #memory: Memory
   /** Per state: its minimum depth, negated once the state is expanded. */
-  #least: Int32Array<ArrayBuffer>
+  #minDepths: Int32Array<ArrayBuffer>
   /** How many states there are at each depth. */
   readonly #states: Array<number> = []
 
   constructor(memory: Memory) {
     this.#memory = memory
-    this.#least = memory.words(1_024)
+    this.#minDepths = memory.words(1_024)
   }
 
   /** Records a new state. */
   found(state: number, depth: number): void {
-    this.#least = this.#memory.grown(this.#least, state + 1)
-    this.#least[state] = depth
+    this.#minDepths = this.#memory.grown(this.#minDepths, state + 1)
+    this.#minDepths[state] = depth
     this.#count(depth, 1)
   }
 
@@ -38,10 +38,10 @@ export class Depths {
 
   /** Lowers the depth of a revisited state if this path is shorter, and returns whether it is. */
   relax(state: number, depth: number): boolean {
-    const least = this.#least[state]
-    if (depth >= Math.abs(least)) return false
-    this.#least[state] = least < 0 ? -depth : depth
-    this.#count(Math.abs(least), -1)
+    const minDepth = this.#minDepths[state]
+    if (depth >= Math.abs(minDepth)) return false
+    this.#minDepths[state] = minDepth < 0 ? -depth : depth
+    this.#count(Math.abs(minDepth), -1)
     this.#count(depth, 1)
     return true
   }
@@ -51,18 +51,18 @@ export class Depths {
    * path has been found, so that the expansion can be skipped.
    */
   weight(state: number, depth: number): -1 | 0 | 1 {
-    const least = this.#least[state]
-    if (depth > Math.abs(least)) return -1
-    return least > 0 ? 1 : 0
+    const minDepth = this.#minDepths[state]
+    if (depth > Math.abs(minDepth)) return -1
+    return minDepth > 0 ? 1 : 0
   }
 
   /** Marks a state as expanded. */
   expanded(state: number, depth: number): void {
-    this.#least[state] = -depth
+    this.#minDepths[state] = -depth
   }
 
   /** Whether this depth bound left a state unexpanded. */
   reaches(bound: number): boolean {
-    return this.#least.some((depth) => Math.abs(depth) >= bound)
+    return this.#minDepths.some((depth) => Math.abs(depth) >= bound)
   }
 }

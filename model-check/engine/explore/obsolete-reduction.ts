@@ -88,7 +88,7 @@ export class ObsoleteReduction implements Reduction {
     const { checks, counts, successors: batch, transitions: { faults } } = this.#search
     const { count, hi, instances, lo, outcomes, parents } = batch
     const seeksEnds = checks.predicates.ends.length > 0
-    let kept = 0
+    let remaining = 0
     for (let index = 0; index < count;) {
       const record = parents[index]
       let kinds = 0
@@ -99,18 +99,18 @@ export class ObsoleteReduction implements Reduction {
         if (seeksEnds && (kinds & CHANGE) === 0 && this.#changesKey(index)) {
           kinds |= faults[outcomes[index]] ? faulty(CHANGE) : CHANGE
         }
-        instances[kept] = instances[index]!
-        outcomes[kept] = outcomes[index]!
-        lo[kept] = lo[index]!
-        hi[kept] = hi[index]!
-        parents[kept++] = record
+        instances[remaining] = instances[index]!
+        outcomes[remaining] = outcomes[index]!
+        lo[remaining] = lo[index]!
+        hi[remaining] = hi[index]!
+        parents[remaining++] = record
       }
       // A state whose only steps consume obsolete messages is equivalent to one without them, which may be a deadlock.
       if (seeksEnds && (kinds & CHANGE) === 0) checks.endUninterrupted(record, kinds)
     }
     // Do not count the discarded steps. Their number depends on which state with a key is found first.
-    counts.generated -= count - kept
-    batch.count = kept
+    counts.generated -= count - remaining
+    batch.count = remaining
     this.#verify()
   }
 

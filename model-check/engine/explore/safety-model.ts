@@ -9,10 +9,10 @@ import { isLiveness } from "../../../src/model/properties/liveness.ts"
 /** Whether a model has a liveness property. */
 export const hasLiveness = ({ properties }: AnyModel): boolean => Object.values(properties).some(isLiveness)
 
-const keeping = (model: AnyModel, isKept: (property: Property) => boolean): AnyModel => ({
+const withProperties = (model: AnyModel, isIncluded: (property: Property) => boolean): AnyModel => ({
   ...model,
   properties: Object.fromEntries(
-    Object.entries(model.properties).filter(([, property]) => isKept(property)).map(([name, property]) => [
+    Object.entries(model.properties).filter(([, property]) => isIncluded(property)).map(([name, property]) => [
       name,
       property.about === "behaviours" ? { ...property, liveness: false } : property,
     ]),
@@ -21,11 +21,11 @@ const keeping = (model: AnyModel, isKept: (property: Property) => boolean): AnyM
 
 /** A model without its liveness properties. Refinements keep their safety part. */
 export const withoutLiveness = (model: AnyModel): AnyModel =>
-  hasLiveness(model) ? keeping(model, ({ about }) => about !== "cycles") : model
+  hasLiveness(model) ? withProperties(model, ({ about }) => about !== "cycles") : model
 
 /**
  * The model that the safety phase of a liveness check explores. It has neither liveness properties nor graph
  * properties.
  */
 export const safetyModel = (model: AnyModel): AnyModel =>
-  hasLiveness(model) ? keeping(model, ({ about }) => about !== "cycles" && about !== "graph") : model
+  hasLiveness(model) ? withProperties(model, ({ about }) => about !== "cycles" && about !== "graph") : model

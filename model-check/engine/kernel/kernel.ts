@@ -82,7 +82,7 @@ export interface Reduced {
   /** The batch index of the first unprocessed successor. */
   readonly end: number
   /** The number of processed successors that remain. They have moved to the start of the batch. */
-  readonly kept: number
+  readonly remaining: number
   /** The step kinds found so far for the parent of the first unprocessed successor, including the assumed kinds. */
   readonly kinds: number
 }
@@ -223,16 +223,16 @@ export class Kernel implements StepScanner {
   }
 
   /** Removes dead messages from the batch, as far as the tables know them. */
-  removeDead({ assumed, recent, removal, sample }: RemovalTask, { end, kept }: Reduced): Reduced {
+  removeDead({ assumed, recent, removal, sample }: RemovalTask, { end, remaining }: Reduced): Reduced {
     const { successors: { count }, transitions: { layout } } = this.#context
     const results = this.#heap.words
     const lanes = recent.address(this.#heap)
     const tables = this.#imageOf(removal).at(layout.settled + layout.memory.released)
     const search = this.#current()
-    results[RESULTS.count] = kept
+    results[RESULTS.count] = remaining
     return {
       end: this.#functions.removeDead(search, tables, lanes, RECENT, sample, assumed, end, count),
-      kept: results[RESULTS.count],
+      remaining: results[RESULTS.count],
       kinds: results[RESULTS.kinds],
     }
   }

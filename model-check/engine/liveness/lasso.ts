@@ -169,8 +169,8 @@ export class Cycles {
     const taken = new Map<number, Fulfilment>()
     for (let other = this.#graph.begin(from); other < this.#graph.end(from); other++) {
       if (this.#graph.to[other] !== this.#graph.to[step]) continue
-      for (const [obligation, kept] of this.#obligations.fulfilledBy(this.#graph.role(other))) {
-        taken.set(obligation, kept)
+      for (const [obligation, how] of this.#obligations.fulfilledBy(this.#graph.role(other))) {
+        taken.set(obligation, how)
       }
     }
     return taken

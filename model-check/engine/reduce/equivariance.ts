@@ -173,7 +173,7 @@ class Equivariance implements Prover {
     let classifiedAt = 0
     permutation.start()
     for (let tried = 1;; tried++) {
-      if (tried > this.names.budget.most) {
+      if (tried > this.names.budget.limit) {
         if (!this.names.budget.isExhaustive) return
         throw new TooManyPermutations(this.#details("it distinguishes too many permutations of them", []))
       }

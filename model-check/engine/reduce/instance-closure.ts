@@ -95,7 +95,7 @@ export class InstanceClosure {
 
   /** Visits the whole orbit of a binding, because the search may never see the permuted elements. */
   #checkOrbit(start: Binding): void {
-    const { isExhaustive, most } = this.#names.budget
+    const { isExhaustive, limit } = this.#names.budget
     const orbit: Array<Binding> = []
     const add = (binding: Binding): void => {
       const key = encode(binding)
@@ -106,9 +106,9 @@ export class InstanceClosure {
     }
     add(start)
     for (const [index, binding] of orbit.entries()) {
-      if (index === most) {
+      if (index === limit) {
         if (!isExhaustive) return
-        throw this.#asymmetry(start, this.#names.names, `its arguments have more than ${most} permutations to check`)
+        throw this.#asymmetry(start, this.#names.names, `its arguments have more than ${limit} permutations to check`)
       }
       const domains = this.#dependent(binding)
       this.#forTranspositions(binding, (transposition, image) => {

@@ -15,7 +15,7 @@ import { isAsymmetry, SymmetricModel } from "./symmetric-model.ts"
 type Names = ReadonlyArray<string>
 
 /** The budget for a guess: a sample of the permutations. */
-export const SAMPLED = { most: 100, isExhaustive: false }
+export const SAMPLED = { limit: 100, isExhaustive: false }
 
 /** All strings in a value, excluding object keys. */
 const textsIn = (value: unknown): Names =>

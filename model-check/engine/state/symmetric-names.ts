@@ -56,7 +56,7 @@ type Substitution = (name: number) => string
 /** Limits the check that a result is equivariant. */
 export interface PermutationBudget {
   /** The maximum number of permutations to try. A function that reads a whole list of n names may need n factorial. */
-  readonly most: number
+  readonly limit: number
   /** Whether exceeding the limit is an error. Otherwise the permutations tried are a sample, not a proof. */
   readonly isExhaustive: boolean
 }
@@ -110,7 +110,7 @@ export class SymmetricNames {
   /** @param declared - lists of names, which may overlap. */
   constructor(
     declared: ReadonlyArray<ReadonlyArray<string>>,
-    budget: PermutationBudget = { most: 1_000_000, isExhaustive: true },
+    budget: PermutationBudget = { limit: 1_000_000, isExhaustive: true },
     { bipartition, labels = [] }: NameEncoding = {},
   ) {
     const lists = this.lists = disjoint(declared)

@@ -59,7 +59,7 @@ export class Recent {
     const { count, hi, instances, lo, outcomes, parents } = batch
     const lanes = this.#lanes
     const classOf = this.#classOf
-    let kept = 0
+    let remaining = 0
     let record = -1
     let saltLo = 0
     let saltHi = 0
@@ -70,18 +70,18 @@ export class Recent {
         saltLo = classOf(words[record * stride + NUMBER])
         saltHi = words[record * stride + DEPTH]
       }
-      const nextLo = lo[kept] = lo[index]
-      const nextHi = hi[kept] = hi[index]
-      instances[kept] = instances[index]
-      outcomes[kept] = outcomes[index]
-      parents[kept] = parent
+      const nextLo = lo[remaining] = lo[index]
+      const nextHi = hi[remaining] = hi[index]
+      instances[remaining] = instances[index]
+      outcomes[remaining] = outcomes[index]
+      parents[remaining] = parent
       const slot = (nextLo & (RECENT - 1)) << 1
       const differs = (lanes[slot] ^ nextLo ^ saltLo) | (lanes[slot + 1] ^ nextHi ^ saltHi)
       lanes[slot] = nextLo ^ saltLo
       lanes[slot + 1] = nextHi ^ saltHi
       // Adds 1 if `differs` is non-zero, without a branch, which would be unpredictable.
-      kept += (differs | (0 - differs)) >>> 31
+      remaining += (differs | (0 - differs)) >>> 31
     }
-    return kept
+    return remaining
   }
 }

@@ -35,7 +35,9 @@ export class OperationCache {
   get(first: number, second: number, third: number): number {
     const entries = this.#entries
     const at = this.#place(first, second, third)
-    return entries[at + FIRST] === first && entries[at + SECOND] === second && entries[at + THIRD] === third ? entries[at + RESULT] : -1
+    return entries[at + FIRST] === first && entries[at + SECOND] === second && entries[at + THIRD] === third
+      ? entries[at + RESULT]
+      : -1
   }
 
   set(first: number, second: number, third: number, result: number): void {
@@ -52,7 +54,9 @@ export class OperationCache {
   retain(isValid: (first: number, second: number, result: number) => boolean): void {
     const entries = this.#entries
     for (let at = 0; at < entries.length; at += ENTRY) {
-      if (entries[at + FIRST] !== 0 && !isValid(entries[at + FIRST], entries[at + SECOND], entries[at + RESULT])) entries[at + FIRST] = 0
+      if (entries[at + FIRST] !== 0 && !isValid(entries[at + FIRST], entries[at + SECOND], entries[at + RESULT])) {
+        entries[at + FIRST] = 0
+      }
     }
   }
 

@@ -40,7 +40,7 @@ const edgesOf = ({ instances, calls: { trees } }: Transitions): ReadonlyArray<Ed
       const uses = new Map<number, number>()
       for (const fields of distinct.values()) for (const field of fields) uses.set(field, (uses.get(field) ?? 0) + 1)
       return Array.from(distinct.values(), (fields) => {
-        const overlap = fields.reduce((least, field) => Math.min(least, uses.get(field)!), Infinity)
+        const overlap = fields.reduce((min, field) => Math.min(min, uses.get(field)!), Infinity)
         return { fields, weight: 1 / (overlap * (fields.length - 1)) }
       })
     },
@@ -114,8 +114,8 @@ const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyAr
   /** Per position: the lowest and the highest position with which it interacts. */
   const [lowest, highest] = [[...order.keys()], [...order.keys()]]
   const connect = (some: ReadonlyArray<number>, others: ReadonlyArray<number>): void => {
-    const low = others.reduce((least, other) => Math.min(least, other), Infinity)
-    const high = others.reduce((most, other) => Math.max(most, other), 0)
+    const low = others.reduce((min, other) => Math.min(min, other), Infinity)
+    const high = others.reduce((max, other) => Math.max(max, other), 0)
     for (const one of some) [lowest[one], highest[one]] = [Math.min(lowest[one], low), Math.max(highest[one], high)]
   }
   for (const { call, writes } of instances) {
@@ -140,13 +140,13 @@ const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyAr
 /** The order with the least span that FORCE reaches from a start. */
 const force = (edges: ReadonlyArray<Edge>, start: ReadonlyArray<number>): ReadonlyArray<number> => {
   const degrees = degreesOf(edges, start.length)
-  let [order, best, least] = [start, start, measure(edges, start).span]
+  let [order, best, min] = [start, start, measure(edges, start).span]
   for (let iteration = 0; iteration < FORCE_ITERATIONS; iteration++) {
     const positions = inverse(order)
     const pulled = pulls(edges, degrees, positions).map((pull, field) => Number.isNaN(pull) ? positions[field] : pull)
     order = order.toSorted((one, other) => pulled[one] - pulled[other])
     const { span } = measure(edges, order)
-    if (span < least) [best, least] = [order, span]
+    if (span < min) [best, min] = [order, span]
   }
   return best
 }

@@ -132,7 +132,7 @@ export class CanonicalPaths {
         let depth = 0
         for (let at: StateId | undefined = violators[0]; at !== undefined; at = parentOf(this.#trees, at)) depth++
         while (this.#ends.length < depth) yield* this.#rebuildLevel()
-        for (let at = yield* this.#least(violators); at !== undefined; at = yield* this.#predecessor(at, --depth)) {
+        for (let at = yield* this.#minimum(violators); at !== undefined; at = yield* this.#predecessor(at, --depth)) {
           keys.add(keyOf(at.lo, at.hi))
         }
       }
@@ -225,15 +225,15 @@ export class CanonicalPaths {
   }
 
   /** The state with the least fingerprint. Only the parents of the states need to have been rebuilt. */
-  *#least(states: ReadonlyArray<StateId>): Task<Ranked | undefined> {
-    let least: Ranked | undefined
+  *#minimum(states: ReadonlyArray<StateId>): Task<Ranked | undefined> {
+    let minimum: Ranked | undefined
     for (const [index, id] of states.entries()) {
       this.#rebuild(id.thread, id.state, parentOf(this.#trees, id), this.#scratch, TRIAL)
       const ranked = this.#ranked(id, 0, this.#scratch, TRIAL)
-      if (least === undefined || precedes(ranked, least)) least = ranked
+      if (minimum === undefined || precedes(ranked, minimum)) minimum = ranked
       if (index % REBUILD_WORK === 0) yield
     }
-    return least
+    return minimum
   }
 
   /** The canonical predecessor of a state among those at a depth, unless it is an initial state. */

@@ -115,7 +115,7 @@ export interface Sizes {
   readonly transferSize: number
   /** The base-2 logarithms of the table's initial and maximum capacity. */
   readonly log2: number
-  readonly most: number
+  readonly maxLog2: number
   /** The size of each thread's transfer buffer, in bytes. It uses no physical memory until it is written. */
   readonly transfer: number
   /** The interval between checkpoints is this factor times the sum of one second and the last checkpoint's duration. */
@@ -143,7 +143,7 @@ export const createSharedMemory = (
   memory = Infinity,
   place: RunFolder | undefined = undefined,
 ): SharedMemory => {
-  const { log2, most, transfer } = sizes
+  const { log2, maxLog2, transfer } = sizes
   const words = new Int32Array(new SharedArrayBuffer(4 * (Word.threads + threads)))
   words[Word.level] = words[Word.members] = 1
   words[Word.log2] = log2
@@ -154,7 +154,7 @@ export const createSharedMemory = (
     room: new Float64Array(new SharedArrayBuffer(8)).fill(Infinity),
     decisions: new Int32Array(new SharedArrayBuffer(4 * MAX_DECISIONS)),
     transfers: Array.from({ length: threads }, () => new Uint8Array(new SharedArrayBuffer(transfer))),
-    table: reserve(Math.max(log2, Math.min(most, Math.floor(Math.log2(memory / 8))))),
+    table: reserve(Math.max(log2, Math.min(maxLog2, Math.floor(Math.log2(memory / 8))))),
     sizes,
     maxStates,
     memory,

@@ -36,15 +36,15 @@ class Hash {
 /** Probes a model. An error of the model ends the probe, and is part of its digest. */
 export const probe = (model: AnyModel, { onCall }: SearchOptions, states = PROBE_STATES): SearchIdentity => {
   const [initial, behaviour] = [new Hash(), new Hash()]
-  const kept = new Set<string>()
+  const visited = new Set<string>()
   let [lookUps, calls] = [0, 0]
   const visited: VisitedSet = {
     get count() {
-      return kept.size
+      return visited.size
     },
     insert: ({ count, found, hi, lo }) => {
-      const room = calls > PROBE_CALLS ? 0 : Math.max(PROBE_BEAM, states / 8 - kept.size)
-      const limit = Math.min(states, kept.size + room)
+      const room = calls > PROBE_CALLS ? 0 : Math.max(PROBE_BEAM, states / 8 - visited.size)
+      const limit = Math.min(states, visited.size + room)
       // In the order of their fingerprints, so that the beam does not favour the first actions.
       const order = Array.from({ length: count }, (_, index) => index)
         .toSorted((one, other) => lo[one] - lo[other])
@@ -52,9 +52,9 @@ export const probe = (model: AnyModel, { onCall }: SearchOptions, states = PROBE
         const hash = lookUps++ < model.initial.length ? initial : behaviour
         hash.add(lo[index])
         hash.add(hi[index])
-        const { size } = kept
-        if (size < limit) kept.add(`${lo[index]} ${hi[index]}`)
-        found[index] = kept.size > size ? FRESH : KNOWN
+        const { size } = visited
+        if (size < limit) visited.add(`${lo[index]} ${hi[index]}`)
+        found[index] = visited.size > size ? FRESH : KNOWN
       }
     },
   }

@@ -142,7 +142,7 @@ const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): T
       const path = [word, to, rotation].join()
       moves.set(path, [word, (moves.get(path)?.[1] ?? 0) | (mask << shift), to, rotation])
     } else {
-      const bits = new Int32Array(numbers.reduce((most, [there]) => Math.max(most, there), 0) + 1)
+      const bits = new Int32Array(numbers.reduce((max, [there]) => Math.max(max, there), 0) + 1)
       for (const [there, here] of numbers) bits[there] = here << ownShift
       others.push({ word, shift, mask, to, bits })
     }

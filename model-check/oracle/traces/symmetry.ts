@@ -75,12 +75,12 @@ export class Symmetry {
     })
     const owned = names.map((_, name) =>
       owners.flatMap((owner, log) =>
-        owner === name ? [{ log, said: model.names.signature(name, whole[log], "", logged) }] : []
-      ).toSorted((one, other) => one.said < other.said ? -1 : one.said > other.said ? 1 : 0)
+        owner === name ? [{ log, signature: model.names.signature(name, whole[log], "", logged) }] : []
+      ).toSorted((one, other) => one.signature < other.signature ? -1 : one.signature > other.signature ? 1 : 0)
     )
     // A name owns its logs only if a symmetric name has equivalent logs. Otherwise they distinguish the name, like logs
     // that mention several names.
-    const texts = names.map((_, name) => encode(owned[name]?.map(({ said }) => said)))
+    const texts = names.map((_, name) => encode(owned[name]?.map(({ signature }) => signature)))
     const isOwner = names.map((_, name) =>
       owned[name]?.length !== 0 && group[name]?.some((other) => other !== name && texts[other] === texts[name]) === true
     )
@@ -117,16 +117,16 @@ export class Symmetry {
     const { length } = this.#first
     // The colour of each name. A name that a remaining event mentions gets a colour of its own, above all class
     // colours.
-    const apart = Int32Array.from(
+    const colours = Int32Array.from(
       this.#first,
       (first, name) => this.#until[name]?.some(([log, count]) => done[log] < count) === true ? length + name : first,
     )
     // Equal logs are interchangeable, so only the multiset of their positions matters.
     const others = this.#others.map((logs) => logs.map((log) => done[log]).toSorted((a, b) => a - b))
-    if (this.#own.every(({ length }) => length === 0)) return `${this.#model.orbit(state, apart)}|${others.join(";")}`
+    if (this.#own.every(({ length }) => length === 0)) return `${this.#model.orbit(state, colours)}|${others.join(";")}`
     // Permuting names also permutes the logs that they own. So the positions in those logs become part of the colour,
     // and the key lists the colours in sorted order.
-    const own = this.#own.map((logs, name) => `${apart[name]}:${logs.map((log) => done[log]).join()}`)
+    const own = this.#own.map((logs, name) => `${colours[name]}:${logs.map((log) => done[log]).join()}`)
     const sorted = own.toSorted()
     return `${this.#model.orbit(state, Int32Array.from(own, (one) => sorted.indexOf(one)))}|${others.join(";")}|${
       sorted.join(";")

@@ -13,7 +13,7 @@ import type { PermutationBudget } from "../../engine/state/symmetric-names.ts"
 import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/step/compiled-model.ts"
 
 /** The budget for verifying symmetry exhaustively. A larger one would delay the verdict too long. */
-const EXHAUSTIVE = { most: 10_000, isExhaustive: true }
+const EXHAUSTIVE = { limit: 10_000, isExhaustive: true }
 
 type Lists = ReadonlyArray<ReadonlyArray<string>>
 

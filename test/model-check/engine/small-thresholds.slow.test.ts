@@ -120,7 +120,7 @@ it("finds the same lassos under random thresholds, also from a checkpoint", () =
 
 it("chooses the same canonical counterexamples, and takes the same walks, under random thresholds", () => {
   const { described, fullRuns, kind } = everyKind({ grids: 16 }).find(({ kind }) => kind === "grids")!
-  const sizes = { ...THREAD_SIZES, alone: 0, transferSize: 1, log2: 1, most: 12, page: 1, transfer: 2 ** 16 }
+  const sizes = { ...THREAD_SIZES, alone: 0, transferSize: 1, log2: 1, maxLog2: 12, page: 1, transfer: 2 ** 16 }
   let violations = 0
   fc.assert(
     fc.property(described, thresholds, (described, thresholds) => {

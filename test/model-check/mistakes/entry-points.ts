@@ -63,7 +63,7 @@ const resuming: EntryPoint = (mistake) => {
 export const inThreads = (threads: Threads): EntryPoint => (mistake, given) => {
   const [model, module] = [inSystem(mistake), new URL("hosted.ts", import.meta.url).href]
   const options = { threads: { count: 2, module } }
-  const sizes = { ...THREAD_SIZES, alone: 0, page: 1, transferSize: 1, most: 16, transfer: 2 ** 16, probe: 1 }
+  const sizes = { ...THREAD_SIZES, alone: 0, page: 1, transferSize: 1, maxLog2: 16, transfer: 2 ** 16, probe: 1 }
   const review = new OrderReview((phase, own) => {
     if (!phase.on.has("threads")) return searchOf(phase, own)
     const source = { module, model: model.name, given }

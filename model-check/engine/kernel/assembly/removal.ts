@@ -174,8 +174,8 @@ export function removeDead(
     if ((kinds & CHANGE) == 0 && (index + 1 == count || parents[index + 1] != record)) return index
     const nextSlot = recent.from((nextLo & (slots - 1)) << 1)
     const isRecent = nextSlot != slot && nextSlot[0] == nextLo && nextSlot[1] == nextHi
-    const isKept = !isDuplicate && !isStutter && !isRecent && (sample == 1 || nextHi % sample == 0)
-    for (let at = 0, end = isKept ? removed : 0; at < end; at++) {
+    const remains = !isDuplicate && !isStutter && !isRecent && (sample == 1 || nextHi % sample == 0)
+    for (let at = 0, end = remains ? removed : 0; at < end; at++) {
       outcome = childOf(removal.extended, outcome, removal.removals[at])
       if (outcome == 0) return index
     }
@@ -188,13 +188,13 @@ export function removeDead(
     if (isStutter) continue
     nextSlot[0] = nextLo
     nextSlot[1] = nextHi
-    if (!isKept) continue
-    const kept = results.count++
-    search.instances[kept] = search.instances[index]
-    search.outcomes[kept] = outcome
-    search.lo[kept] = nextLo
-    search.hi[kept] = nextHi
-    parents[kept] = record
+    if (!remains) continue
+    const to = results.count++
+    search.instances[to] = search.instances[index]
+    search.outcomes[to] = outcome
+    search.lo[to] = nextLo
+    search.hi[to] = nextHi
+    parents[to] = record
   }
   return count
 }

@@ -88,7 +88,7 @@ export function dropRecent(search: Search, lanes: Words, slots: i32, count: i32,
   const parents = search.parents
   const lo = search.lo
   const hi = search.hi
-  let kept = 0
+  let remaining = 0
   for (let index = 0; index < count; index++) {
     const nextLo = lo[index]
     const nextHi = hi[index]
@@ -103,12 +103,12 @@ export function dropRecent(search: Search, lanes: Words, slots: i32, count: i32,
     slot[0] = saltedLo
     slot[1] = saltedHi
     // Copy unconditionally, and advance only past a new successor. A branch here would be unpredictable.
-    lo[kept] = nextLo
-    hi[kept] = nextHi
-    instances[kept] = instances[index]
-    outcomes[kept] = outcomes[index]
-    parents[kept] = parents[index]
-    kept += i32(differs != 0)
+    lo[remaining] = nextLo
+    hi[remaining] = nextHi
+    instances[remaining] = instances[index]
+    outcomes[remaining] = outcomes[index]
+    parents[remaining] = parents[index]
+    remaining += i32(differs != 0)
   }
-  return kept
+  return remaining
 }

@@ -46,7 +46,7 @@ const sizes = {
   page: 1,
   transferSize: 1,
   log2: 1,
-  most: 12,
+  maxLog2: 12,
   transfer: 2 ** 16,
   rest: 0,
   kernel: 0,

@@ -73,18 +73,18 @@ const sizes = {
   page: 2,
   transferSize: 1,
   log2: 4,
-  most: 12,
+  maxLog2: 12,
   transfer: 2 ** 16,
   rest: 1e6,
   audit: 16,
 }
 
-const search = (options: { maxStates?: number; maxDepth?: number }, most = sizes.most) =>
+const search = (options: { maxStates?: number; maxDepth?: number }, maxLog2 = sizes.maxLog2) =>
   runToEnd(
     new ParallelSearch(model, options, {
       threads: new Threads(0),
       source: { module: "", model: "" },
-      sizes: { ...sizes, most },
+      sizes: { ...sizes, maxLog2 },
       folder: openFolder(folder, {}),
     }),
   )

@@ -151,7 +151,7 @@ slow("worker threads load the model with its liveness properties, and join its s
           page: 2,
           transferSize: 1,
           log2: 4,
-          most: 12,
+          maxLog2: 12,
           transfer: 2 ** 16,
           rest: 0,
           probe: 4,

@@ -54,7 +54,7 @@ const inThreads = (given: Program): Report => {
       page: 1,
       transferSize: 1,
       log2: 1,
-      most: 12,
+      maxLog2: 12,
       transfer: 2 ** 16,
       rest: 0,
       kernel: 0,

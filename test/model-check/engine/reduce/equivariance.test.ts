@@ -184,7 +184,7 @@ slow("tries each subset of a set once, not each order of its members", () => {
 
 it("reports too many permutations as unverifiable, not as asymmetric", () => {
   const model = jobQueue({ workers: 1, jobs: 4, kind: "array" })
-  const { compiled } = new SymmetricModel(model, [names("j", 4)], { most: 10, isExhaustive: true })
+  const { compiled } = new SymmetricModel(model, [names("j", 4)], { limit: 10, isExhaustive: true })
   expect(() => compiled.enabled(compiled.state({ queue: ["j2", "j1", "j3"], runs: { w1: "idle" } }))).toThrow(
     "the symmetry of action add cannot be verified: it distinguishes too many permutations of the names; declare fewer",
   )

@@ -9,7 +9,7 @@ import { runToEnd } from "./report-summary.ts"
 const threads = new Threads(1)
 afterAll(() => threads.end())
 
-const sizes = { alone: 1, again: Infinity, page: 1, transferSize: 1, log2: 4, most: 12, transfer: 2 ** 16, rest: 0 }
+const sizes = { alone: 1, again: Infinity, page: 1, transferSize: 1, log2: 4, maxLog2: 12, transfer: 2 ** 16, rest: 0 }
 
 /** Searches with a worker that loads a fixture, after waiting for it to arrive or decline. */
 const searchWithWorker = async (fixture: string, given?: unknown) => {

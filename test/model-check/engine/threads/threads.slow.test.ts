@@ -14,7 +14,7 @@ import { runToEnd, withFallback } from "./report-summary.ts"
 const threads = new Threads(1)
 afterAll(() => threads.end())
 
-const sizes = { alone: 0, again: 0, page: 1, transferSize: 1, log2: 1, most: 12, transfer: 2 ** 16, rest: 0 }
+const sizes = { alone: 0, again: 0, page: 1, transferSize: 1, log2: 1, maxLog2: 12, transfer: 2 ** 16, rest: 0 }
 const model = TwoPhase({ rms: 3 })
 const source = { module: new URL("../../fixtures/large-model.ts", import.meta.url).href, model: model.name, given: 3 }
 
@@ -101,7 +101,7 @@ it("repeats the search on one thread if a worker that holds part of a trace is l
 
 it("presizes the shared table from the expected number of states", () => {
   const capacityAfter = (count: number, expected: number) => {
-    const shared = createSharedMemory(1, { ...sizes, log2: 6, most: 20 })
+    const shared = createSharedMemory(1, { ...sizes, log2: 6, maxLog2: 20 })
     const set = new SharedSet(shared, new LevelBarrier(shared, 0), expected)
     const lanes = Int32Array.from({ length: count }, (_, index) => Math.imul(index + 1, 0x9e3779b1))
     const found = new Int32Array(1)

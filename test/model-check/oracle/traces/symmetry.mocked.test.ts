@@ -248,7 +248,7 @@ describe("interchangeable names", () => {
   it("give permuted states the same key", () => {
     const model = TwoPhase({ rms: 4 })
     const rms = ["rm1", "rm2", "rm3", "rm4"]
-    const reduced = new SymmetricModel(model, [rms], { most: 100, isExhaustive: true })
+    const reduced = new SymmetricModel(model, [rms], { limit: 100, isExhaustive: true })
     const { compiled } = reduced
     const start = compiled.initial()
     const after = (...steps: ReadonlyArray<readonly [string, string]>) =>
