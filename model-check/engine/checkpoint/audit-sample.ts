@@ -14,13 +14,16 @@ import { nameOf } from "../transfer/portable-trace.ts"
 import type { CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
 import { Stored } from "./checkpoint.ts"
 
-/** A stored state, and the name of the instance that first led to it. The parent of an initial state is -1. */
+/**
+ * A stored state: its fingerprint, its parent's id (-1 for an initial state), and the name of the instance that first
+ * led to it.
+ */
 export type SampledState = readonly [lo: number, hi: number, parent: number, step: string]
 
 /** One search's contribution to an audit. */
 export interface AuditSample {
   readonly states: ReadonlyMap<number, SampledState>
-  /** The decided properties, each with the state that decides it, or whose step does. */
+  /** The decided properties, each with the deciding state, or with the source of the deciding step. */
   readonly decided: ReadonlyArray<{ readonly property: string; readonly id: number; readonly isStep: boolean }>
   readonly counts: Pick<Counts, "coverage" | "distinct" | "outside" | "stuttering">
 }
@@ -35,7 +38,10 @@ export class Sampler {
   readonly #runner: number
   readonly #foreign: Array<number> = []
 
-  /** @param firstUses - for each action instance, the first state that it led to: some actions are rarely taken. */
+  /**
+   * @param firstUses - for each action instance, the first state that it led to. These join the sample, so that rare
+   * actions are audited too.
+   */
   constructor(
     search: CheckpointedSearch,
     writer: CheckpointWriter,
@@ -73,13 +79,13 @@ export class Sampler {
     return origins[2 * (state - REMOTE_BASE)] * REMOTE_BASE + origins[2 * (state - REMOTE_BASE) + 1]
   }
 
-  /** The number by which this search refers to the state with an id. */
+  /** Converts an id to the number by which this search refers to the state. */
   numberOf(id: number): number {
     const runner = Math.floor(id / REMOTE_BASE)
     return runner === this.#runner ? id % REMOTE_BASE : this.search.traces.addRemote(runner, id % REMOTE_BASE)
   }
 
-  /** Adds a state and its ancestors, as far as this runner has found them. */
+  /** Adds a state and its ancestors. It stops at the first state that belongs to another runner. */
   add(id: number): void {
     while (id >= 0 && !this.#states.has(id)) {
       if (Math.floor(id / REMOTE_BASE) !== this.#runner) return void this.#foreign.push(id)
@@ -91,7 +97,7 @@ export class Sampler {
     }
   }
 
-  /** The ids that other runners must add, since the last call. */
+  /** Returns and clears the ids of the states that other runners must add to their samples. */
   takeForeign(): ReadonlyArray<number> {
     return this.#foreign.splice(0)
   }

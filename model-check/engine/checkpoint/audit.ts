@@ -1,11 +1,11 @@
 /**
- * The audit of a checkpoint: does the model still behave as it did when the checkpoint was written? Source text cannot
- * show that: a function may depend on the environment, on a file, or on a package that has changed.
+ * The audit of a checkpoint checks that the model still behaves as it did when the checkpoint was written. Comparing
+ * source text is not enough: a function may depend on the environment, on a file, or on a package that has changed.
  *
  * The audit explores a sample of the stored states again, and compares everything that the checkpoint stores about
- * them: their paths, successors and decided properties here, and their labels in `stored-labels.ts`. If the sample has
- * all states, the counts are compared too, and a resumed search reports what a fresh one would. Otherwise its
- * report says that the audit was a sample.
+ * them. This module compares paths, successors and decided properties; `stored-labels.ts` compares labels. If the
+ * sample contains all states, the counts are compared too, and a resumed search reports what a fresh one would.
+ * Otherwise the report says that only a sample was audited.
  *
  * @module
  */
@@ -24,11 +24,13 @@ import { batchOf, SampleSearch } from "./sample-search.ts"
 /** The result of an audit that has found no difference. */
 export interface Audited {
   readonly search: SampleSearch
-  /** By index in that search: the number of a state in the resumed one, if its visited set keeps numbers. */
+  /**
+   * Maps a state's index in the sample search to its number in the resumed search, if the visited set stores numbers.
+   */
   readonly numbers: ReadonlyArray<number>
 }
 
-/** A property that only one of the searches has decided, or that they have decided at different depths. */
+/** A property that is decided by only one of the two searches, or by both at different depths. */
 const changedProperty = (search: SampleSearch, samples: ReadonlyArray<AuditSample>): string | undefined => {
   const { depths, exploration: { checks: { found } }, reached } = search
   const stored = new Map<string, number>()
@@ -41,7 +43,7 @@ const changedProperty = (search: SampleSearch, samples: ReadonlyArray<AuditSampl
   })
 }
 
-/** How the counts differ, for a sample of all states. */
+/** Describes how the counts differ, if they do. The sample must contain all states. */
 const changedCount = (exploration: Exploration, samples: ReadonlyArray<AuditSample>): string | undefined => {
   const stored = (of: (counts: AuditSample["counts"]) => number) =>
     samples.reduce((sum, one) => sum + of(one.counts), 0)
@@ -64,7 +66,10 @@ const adoptFindings = ({ exploration: audited, reached }: SampleSearch, sampler:
   }
 }
 
-/** Replaces the stored evidence against vacuity. It is not compared, because releases differ in their milestones. */
+/**
+ * Replaces the stored milestones and exercised properties with those of the audit. They are not compared, because
+ * releases differ in their milestones.
+ */
 const adoptExercised = (
   from: Exploration,
   { checks: { predicates }, transitions: { milestones } }: Exploration,
@@ -81,7 +86,7 @@ const adoptExercised = (
  *
  * @param samples - in a cluster: one for each runner.
  * @param unexpanded - in a cluster: the sampled states on the frontier of any runner.
- * @returns batches of successors: the caller looks each up in the visited set before it asks for the next one.
+ * @returns batches of successors. The caller must look up each batch in the visited set before it takes the next.
  * @throws CheckpointFailed if the model behaves differently; a ModelError; LimitReached.
  */
 export function* audit(
@@ -107,7 +112,8 @@ export function* audit(
     if (batch.found.includes(FRESH)) throw differs("a stored state has a new successor")
     for (const number of batch.found) numbers.push(number)
   }
-  // Only one runner of a cluster sees a successor as new. Another round lets all report that reason.
+  // In a cluster, only one runner sees a successor as new. An extra round lets all runners learn of that failure, and
+  // report the same reason.
   if (samples.length > 1) yield batchOf([], [])
   if (search.hasShortcut) throw differs("a stored state has a shorter path")
   const property = changedProperty(search, samples)

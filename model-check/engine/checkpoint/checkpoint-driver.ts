@@ -1,6 +1,7 @@
 /**
- * The checkpoints of one thread or runner: journals its states, resumes it, suspends it at its limits, and numbers and
- * paces its checkpoints. Threads, runners and the liveness search differ only in how they agree on the moment to write.
+ * The checkpoints of one thread or runner. The driver journals new states, resumes the search, suspends it at its
+ * limits, and numbers and paces the checkpoints. Threads, runners and the liveness search differ only in how they agree
+ * on when to write.
  *
  * @module
  */
@@ -20,29 +21,32 @@ type Fingerprints = Pick<FingerprintSet, "count" | "insert">
 /** The search that a driver serves. */
 interface Driven {
   readonly model: AnyModel
-  /** Its limits apply to all threads together. */
+  /** The limits in these options apply to all threads together. */
   readonly options: SearchOptions
   readonly sizes: {
-    /** The interval between checkpoints is this factor times the sum of one second and the last one's duration. */
+    /** After a checkpoint that took `t` seconds to write, the next is due in `rest · (1 + t)` seconds. */
     readonly rest: number
-    /** The number of leading states in an audit. */
+    /** The audit samples this many of the first states. */
     readonly audit?: number | undefined
   }
-  /** A function, because the search is built on the driver's visited set. */
+  /** Returns the search. It is a function because the search is created after the driver, whose visited set it uses. */
   readonly search: () => CheckpointedSearch
 }
 
-/** A search that hits its memory limit loses states and cannot write a checkpoint, so it leaves this fraction free. */
+/**
+ * The fraction of the memory limit at which the search is suspended early. A search that hits the limit itself loses
+ * states, and cannot write a checkpoint.
+ */
 const MEMORY_RESERVE = 1 / 32
 
 /** Drives the checkpoints of one search in this thread. Its methods throw CheckpointFailed. */
 export class CheckpointDriver {
   readonly writer: CheckpointWriter
-  /** The number of the last checkpoint that it wrote. */
+  /** The number of the last checkpoint written. */
   number = 0
-  /** The seconds that must pass after that checkpoint before the next one is due. */
+  /** The seconds from the last checkpoint until the next one is due. */
   interval = 0
-  /** The seconds that earlier processes had searched, and that it took to load their checkpoint. */
+  /** The seconds that earlier processes spent searching, and the seconds spent loading their checkpoint. */
   earlierSeconds = 0
   loading = 0
   readonly #driven: Driven
@@ -99,8 +103,8 @@ export class CheckpointDriver {
   }
 
   /**
-   * Writes the journal if its buffer is full, and checks the limits. Left to the exploration, these would drop states,
-   * which a later checkpoint would lack.
+   * Writes the journal if its buffer is full, and checks the limits. The exploration must not enforce them itself: it
+   * would drop states, which a later checkpoint would then lack.
    *
    * @param distinct - the number of states in all threads.
    * @returns the reason to suspend the search, if there is one.

@@ -1,5 +1,5 @@
 /**
- * The error of checkpoints. It has its own module, so that the public types do not reach the engine's internals.
+ * The error type of checkpoints. It has its own module, so that the public types do not import the engine's internals.
  *
  * @module
  */

@@ -26,8 +26,8 @@ import {
 import { isOutdated, LATEST_RELEASE, RELEASE, RULES, SEARCHED_AGAIN } from "./stored-rules.ts"
 
 /**
- * Format 3 can hold a half-expanded level, and identifies the search without Touchstone's own source text. Format 2 is
- * migrated. Format 1 cannot be trusted: the part of a thread may lack states of the frontier.
+ * The supported formats. Format 3 can hold a half-expanded level, and identifies the search without Touchstone's own
+ * source text. Format 2 is migrated to it. Format 1 is rejected, because a thread's part may lack frontier states.
  */
 const [OLDEST_FORMAT, FORMAT] = [2, 3]
 
@@ -36,10 +36,10 @@ export const LIVENESS_FORMAT = 4
 
 const SAFETY = "safety"
 
-/** The subfolder that keeps the files of an earlier release, if its search had to start again. */
+/** The subfolder to which the files of an earlier release are moved, if its search has to start again. */
 export const SET_ASIDE = `before-${LATEST_RELEASE}`
 
-/** The folder, within that of a search with liveness properties, for the checkpoints of its safety phase. */
+/** The subfolder in which a search with liveness properties keeps the checkpoints of its safety phase. */
 export const safetyFolderIn = (folder: string): string => node().join(folder, SAFETY)
 
 const UNFINISHED = "search.json.unfinished"
@@ -126,14 +126,14 @@ const writeDescription = (folder: string, search: SearchIdentity, format: number
 /** Moves a search into a subfolder. `search.json` is copied, so that after a crash the next run completes the move. */
 const setAside = (folder: string): void => {
   const { fs, join } = node()
-  const setAside = join(folder, SET_ASIDE)
-  fs.mkdirSync(setAside, { mode: PRIVATE_FOLDER, recursive: true })
+  const target = join(folder, SET_ASIDE)
+  fs.mkdirSync(target, { mode: PRIVATE_FOLDER, recursive: true })
   const description = fs.readFileSync(join(folder, "search.json"))
-  replaceFile(join(setAside, "search.json"), join(setAside, UNFINISHED), (file) => file.write(description))
+  replaceFile(join(target, "search.json"), join(target, UNFINISHED), (file) => file.write(description))
   for (const name of [...runsIn(folder), SAFETY]) {
-    if (fs.existsSync(join(folder, name))) fs.renameSync(join(folder, name), join(setAside, name))
+    if (fs.existsSync(join(folder, name))) fs.renameSync(join(folder, name), join(target, name))
   }
-  syncFolder(setAside)
+  syncFolder(target)
   syncFolder(folder)
 }
 
@@ -143,8 +143,9 @@ export const isSetAside = (folder: string): boolean => node().fs.existsSync(node
 /**
  * Locks a folder for a search, and creates it and its parents if necessary.
  *
- * @returns a function that brings `search.json` to the current format. Call it once the checkpoint has passed its
- * audit, and before writing another: a rejected model must leave the folder usable.
+ * @returns a function that upgrades `search.json` to the current format. Call it after the checkpoint has passed its
+ * audit, and before writing another. If the audit rejects the model, the folder must stay usable by the earlier
+ * release.
  * @throws CheckpointFailed if the folder is unwritable, is in use, or belongs to another search; the error then names
  * the difference.
  */
@@ -190,7 +191,10 @@ export const takeFolder = (folder: string, search: SearchIdentity, format = FORM
   }
 }
 
-/** Whether a folder has had a complete checkpoint. If none can be read, starting over would destroy the evidence. */
+/**
+ * Whether a complete checkpoint was ever written to a folder. If so and none can be read, the folder is damaged, and
+ * starting over would destroy the evidence.
+ */
 export const hadAnyCheckpoint = (folder: string): boolean =>
   withFileErrors({ folder }, () => runsIn(folder).some((run) => hadCheckpoint({ folder, run })))
 

@@ -40,7 +40,7 @@ export class CheckpointWriter {
   readonly #thread: number
   readonly folder: string
   readonly #journal: Journal
-  /** The buffered fingerprints. They belong to the `#buffered` states that follow the first `#written`. */
+  /** The buffered fingerprints: those of the `#buffered` states that follow the `#written` states in the journal. */
   #lanes = new Int32Array(4 * JOURNAL_BATCH)
   #buffered = 0
   #written = 0

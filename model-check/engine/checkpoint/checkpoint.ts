@@ -1,9 +1,10 @@
 /**
  * The files of a checkpoint.
  *
- * Each process writes into a folder of its own, `run-N`. There thread T appends the states that it finds to
- * `T.states`. At the end of a level, and when the search is suspended, it writes everything else, alternately to `T.0`
- * and `T.1`, so a crash leaves the previous part intact. A checkpoint consists of the parts that have the same number.
+ * Each process writes to a folder of its own, `run-N`. In it, thread T appends the states that it finds to `T.states`.
+ * At the end of a level, and when the search is suspended, the thread writes everything else as its *part*. Parts go
+ * alternately to `T.0` and `T.1`, so a crash leaves the previous one intact. A checkpoint consists of the parts with
+ * the same number.
  *
  * @module
  */
@@ -32,12 +33,12 @@ export const damaged = (folder: string): CheckpointFailed =>
 
 /** The data that a search with liveness properties stores besides its labels. The field names are stored. */
 export interface StoredLiveness {
-  /** Identifies the predicates whose answers the labels hold. */
+  /** Identifies the predicates whose results the labels hold. */
   readonly meaning: string
   /** The number of the first state of each level. */
   readonly levels: ReadonlyArray<number>
   readonly nextCheck: number
-  /** How many arrays precede the frontier's transfers: see `stored-labels.ts`. */
+  /** The number of arrays that are attached before the frontier's transfers: see `stored-labels.ts`. */
   readonly attached: number
   readonly safety?: SafetyResults
 }
@@ -50,7 +51,7 @@ export interface PartHeader {
   readonly helpers: number
   /** In a cluster: the name of the session, shared by the checkpoints of runners that started together. */
   readonly session?: string
-  /** How many of the frontier's transfers, from the first on, belong to a level that is half expanded. Since format 3. */
+  /** The number of leading frontier transfers that belong to a half-expanded level. Added in format 3. */
   readonly unfinished?: number
   /** The number of states that the thread has found. */
   readonly states: number
@@ -64,7 +65,7 @@ export interface PartHeader {
   readonly instances: ReadonlyArray<readonly [name: string, action: string]>
   /** Under symmetry reduction: which lists of names are treated as sets. */
   readonly areSets: ReadonlyMap<string, boolean>
-  /** Since format 4. */
+  /** Added in format 4. */
   readonly liveness?: StoredLiveness
 }
 
@@ -111,7 +112,7 @@ const MISSING_CHECKSUM = 0
 /** States may contain sensitive data, so only the owner can read the files and folders. */
 export const [PRIVATE_FILE, PRIVATE_FOLDER] = [0o600, 0o700]
 
-/** Makes the entries of a folder durable: until then, a power failure can undo a rename. */
+/** Fsyncs a folder. Without that, a power failure can undo a rename in it. */
 export const syncFolder = (folder: string): void => {
   // Windows cannot open a folder.
   if (globalThis.process.platform === "win32") return
@@ -129,7 +130,7 @@ export const syncFolder = (folder: string): void => {
   }
 }
 
-/** Replaces a file atomically and durably, by way of another file in its folder. */
+/** Replaces a file atomically and durably, by writing the file `unfinished` in the same folder and renaming it. */
 export const replaceFile = (path: string, unfinished: string, write: (file: FileWriter) => void): void => {
   const { dirname, fs } = node()
   const file = new FileWriter(unfinished)
@@ -365,8 +366,8 @@ export const latestCheckpoint = (place: RunFolder): ReadonlyArray<Part> | undefi
 }
 
 /**
- * Whether a process has completed a checkpoint, readable or not. Parts are renamed into place, so a crash tears none;
- * it can only leave the first checkpoint without the parts of other threads.
+ * Whether a run has completed a checkpoint, even if it is no longer readable. Parts are renamed into place, so a crash
+ * never leaves a partial one. It can only leave the first checkpoint without the parts of other threads.
  */
 export const hadCheckpoint = (place: RunFolder): boolean => {
   const [hasEven, hasOdd] = [0, 1].map((parity) => node().fs.existsSync(pathOf(place, 0, parity)))
@@ -383,7 +384,7 @@ export const runsIn = (folder: string): ReadonlyArray<string> =>
   node().fs.readdirSync(folder).filter((name) => RUN.test(name))
     .toSorted((one, other) => Number(other.slice(4)) - Number(one.slice(4)))
 
-/** Deletes all `run-N` folders except `kept`. */
+/** Deletes all `run-N` folders except `current`. */
 export const removeOtherRuns = (folder: string, current: string | undefined): void => {
   const { fs, join } = node()
   for (const run of runsIn(folder)) if (run !== current) fs.rmSync(join(folder, run), { recursive: true, force: true })

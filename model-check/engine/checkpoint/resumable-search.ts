@@ -34,7 +34,7 @@ import type { Part } from "./checkpoint.ts"
 import { restoreLabels, storedLabels } from "./stored-labels.ts"
 import { finishSuspension, isSuspension, type Suspension } from "./suspension.ts"
 
-/** Tests make these so small that random models have many pages and cycle checks. */
+/** The sizes of a resumable search. Tests shrink them, so that small random models have many pages and cycle checks. */
 interface ResumableSizes {
   /** The number of states per frontier page. */
   readonly page: number
@@ -47,9 +47,9 @@ interface ResumableSizes {
 
 const SIZES: ResumableSizes = { page: FRONTIER_PAGE, rest: 10 }
 
-/** A frontier that asks before each page whether the search continues. */
+/** A frontier that checks before each page whether the search may continue. */
 class GuardedFrontier extends LevelFrontier {
-  /** Whether the current page is taken, but none of its states is expanded: a cycle check comes first. */
+  /** Set while a cycle check precedes the expansion of the current page, which then still counts as waiting. */
   isHeldBack = false
   readonly #mayTake: () => boolean
 
@@ -73,7 +73,7 @@ class GuardedFrontier extends LevelFrontier {
   }
 }
 
-/** One search of a model with liveness properties, by several processes in sequence. */
+/** One search of a model with liveness properties, which several processes may run one after another. */
 export class ResumableSearch implements LivenessSearch {
   safety: SafetyResults | undefined
 
@@ -83,7 +83,7 @@ export class ResumableSearch implements LivenessSearch {
   readonly #traces: PartitionedTraceStore
   readonly #visited: FingerprintSet
   #frontier: GuardedFrontier | undefined
-  /** Whether it has found the initial states, and started to load its checkpoint if it has one. */
+  /** Whether the search has found the initial states, and has started to load its checkpoint, if any. */
   #hasStarted = false
   #suspension: Suspension | undefined
   /** How many decided properties have had their paths replayed. */
@@ -101,7 +101,8 @@ export class ResumableSearch implements LivenessSearch {
     // A short search needs only the checkpoint before its cycle check.
     checkpoints.interval = sizes.rest
     const see: StateVisitor = (words, base, state) => this.#search.exploration.checks.see(words, base, state)
-    // These limits would drop states or end in mid-page. They suspend the search between two pages instead.
+    // The exploration would enforce these limits by dropping states or stopping within a page. Instead, they suspend
+    // the search between two pages.
     const { maxDepth: _, maxStates: __, ...others } = options
     this.#search = new ExplicitSearch(model, others, {
       memory,
@@ -147,7 +148,7 @@ export class ResumableSearch implements LivenessSearch {
     return this.#search.stopped
   }
 
-  /** Whether the search is expanding states, and so will come to a point at which it can write a checkpoint. */
+  /** Whether the search is still expanding states, and so will reach a point at which it can write a checkpoint. */
   get #isExploring(): boolean {
     return this.stopped === undefined && !this.#search.exploration.isExplored && !this.#search.isCheckingCycles
   }
@@ -159,8 +160,8 @@ export class ResumableSearch implements LivenessSearch {
   }
 
   /**
-   * Between two pages: loads the checkpoint the first time, does any pending writes, and suspends the search at a
-   * limit.
+   * Runs between two pages. It loads the checkpoint on the first call, does pending writes, and suspends the search at
+   * a limit.
    */
   #mayTake(): boolean {
     // Cycle checks use the frontier too.
@@ -202,19 +203,23 @@ export class ResumableSearch implements LivenessSearch {
     } finally {
       frontier.isHeldBack = false
     }
-    // The search was to stop at the next page, and this checkpoint serves as well.
+    // If a suspension is pending, stop now: the checkpoint just written makes another one at the next page unnecessary.
     if (isBeforeCheck && !exploration.isExplored) exploration.counts.stopped = this.#suspension
   }
 
   #load(part: Part): void {
     const { exploration, frontier } = this.#checkpointed
     this.#checkpoints.load([part], this.#visited, (audited) => restoreLabels(exploration, part, audited))
-    // Only the search for fair cycles is left. It counts no states, so it would abandon trees and never start the kernel.
+    // Only the cycle check is left, and it does not count the states that it expands. With a count of 0, trees would be
+    // abandoned and the kernel would never start.
     if (frontier.size === 0) exploration.calls.states = part.header.states
     this.safety = part.header.liveness?.safety
   }
 
-  /** Makes room in the layout for the values on the paths to findings, which an earlier process may have explored. */
+  /**
+   * Replays the paths to new findings, so that the layout has room for their values. An earlier process may have
+   * explored these paths.
+   */
   #replayFound(): void {
     const { exploration } = this.#search
     const { checks: { found }, findings } = exploration
@@ -248,7 +253,7 @@ export class ResumableSearch implements LivenessSearch {
   report(): Report {
     const report = { ...this.#search.report(), ...this.progress() }
     const stored = this.#folder.parts?.[0]?.header.liveness?.safety
-    // Until this search has explored everything, the safety verdicts are those that an earlier process has stored.
+    // Until this search has explored everything, the safety verdicts come unaudited from an earlier process.
     if (stored === undefined || stored !== this.safety || report.vacuous !== undefined) return report
     return withRemarks(report, unauditedRemark({ kind: "checkpoint", states: stored.distinct, audited: 0 }))
   }

@@ -1,8 +1,8 @@
 /**
  * Resuming from a checkpoint.
  *
- * The search starts as usual, with the initial states. Before it expands them, it loads the checkpoint as if one
- * thread had found all of it; other threads may join later. So the number of threads may differ between runs.
+ * The search starts as usual, with the initial states. Before it expands them, it loads all parts of the checkpoint, as
+ * if one thread had found every state. Other threads may join later, so the number of threads may differ between runs.
  *
  * @module
  */
@@ -112,7 +112,7 @@ class Resumption {
     )
   }
 
-  /** Loads the states of a part. Exactly the initial states must already be in the visited set. */
+  /** Loads the states of a part. At first, the visited set must contain the initial states and no others. */
   *#loadStates(part: Part, instances: Int32Array): Generator<Batch> {
     const { traces } = this.#search
     const initial = part.thread === 0 ? traces.count : 0
@@ -150,7 +150,7 @@ class Resumption {
     }
   }
 
-  /** Records a finding, unless the property already has one that is as short. */
+  /** Records a finding, unless the property already has one that is at least as short. */
   #addFinding(property: string, one: Found): void {
     const { exploration: { checks: { found } }, traces } = this.#search
     const lengthOf = ({ instance, state }: Found) => traces.path(state).instances.length + (instance < 0 ? 0 : 1)
@@ -166,8 +166,8 @@ class Resumption {
 /**
  * Loads a checkpoint into a search that has visited its initial states.
  *
- * @returns a generator of batches of states; the caller inserts each into the visited set before it takes the next. Its
- * return value is the first state that each action instance led to.
+ * @returns a generator of batches of states. The caller must insert each batch into the visited set before it takes the
+ * next. The generator returns the first state that each action instance led to.
  * @throws CheckpointFailed if the checkpoint is damaged or belongs to another model; a ModelError; LimitReached.
  */
 export function* resume(
@@ -206,10 +206,11 @@ export const samplesOf = ({ coming, stride, waiting }: LevelFrontier): ReadonlyA
 }
 
 /**
- * Checks that the stored path to a frontier state leads to its vector, which the audit does not see.
+ * Checks that the stored path to a frontier state still leads to that state. The audit does not check the frontier's
+ * vectors.
  *
  * @param path - the path to a state; `undefined` if one of its steps no longer exists.
- * @throws CheckpointFailed unless it still leads there.
+ * @throws CheckpointFailed if the path leads elsewhere.
  */
 export const verifyPath = (
   exploration: Exploration,

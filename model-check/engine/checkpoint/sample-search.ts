@@ -1,6 +1,6 @@
 /**
- * A search that is confined to the sample of a checkpoint. It enters a state only by the stored step, so it has the
- * stored paths and depths, and under symmetry the stored member of each orbit.
+ * A search that is confined to the sample of a checkpoint. It enters each state only by the stored step. So it has the
+ * stored paths and depths, and under symmetry it explores the same member of each orbit.
  *
  * @module
  */
@@ -47,16 +47,19 @@ class FilteredFrontier extends PagedFrontier {
   }
 }
 
-/** The exploration of a sample, for which it serves as the visited set. */
+/** Explores a sample. This class is also the exploration's visited set, which is how it confines the search. */
 export class SampleSearch implements VisitedSet {
   readonly exploration: Exploration
-  /** The ids of the sampled states. A state's *index* is its position here; those in `outside` follow. */
+  /**
+   * The ids of the sampled states. A state's *index* is its position here; the indices of `outside` continue after
+   * these.
+   */
   readonly ids: ReadonlyArray<number>
   /** The fingerprints of the successors that are not in the sample. */
   readonly outside = { lo: new Array<number>(), hi: new Array<number>() }
-  /** The ids, by the numbers that this search gives the states. */
+  /** Per state number in this search: the state's id. */
   readonly reached: Array<number> = []
-  /** By id: the least depth at which a step has led to a sampled state. */
+  /** By id: the minimum depth at which a step has reached a sampled state. */
   readonly depths = new Map<number, number>()
   /** With liveness properties: the id of the source of each step, and the index of its target. */
   readonly steps = { from: new Array<number>(), to: new Array<number>() }

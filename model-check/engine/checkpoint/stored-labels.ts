@@ -1,8 +1,8 @@
 /**
- * The labels of a liveness search in a checkpoint. They are attached to its part: first the chunks of `labels.ts`, then
- * for each refinement with liveness the numbers of the abstract states.
+ * The labels of a liveness search in a checkpoint. They are attachments of its part: first the chunks of `labels.ts`,
+ * and then the abstract state numbers of each refinement that checks liveness.
  *
- * A label is never computed twice, so a resumed search compares a sample with the model: a function may depend on a
+ * Labels are not recomputed on resuming, so a sample of them is compared with the model. A function may depend on a
  * value that its source text does not show.
  *
  * @module
@@ -47,7 +47,7 @@ export const storedLabels = (
 const changedResult = ({ kind, name }: ModelCall): string =>
   `${kind === "constraint" ? "a bound of the model" : `the property ${name}`} has a different result in a stored state`
 
-/** How the stored labels differ from those that the audit has given its sample. */
+/** Describes how the stored labels differ from those that the audit has computed for its sample, if they do. */
 const differenceInSample = (checker: LivenessChecker, { numbers, search }: Audited): string | undefined => {
   const { exploration, reached, steps } = search
   const changed = checker.firstDifference(exploration.liveness!, reached)
@@ -57,7 +57,7 @@ const differenceInSample = (checker: LivenessChecker, { numbers, search }: Audit
   return isKnown ? undefined : "a stored state has a new step to an earlier state"
 }
 
-/** The same for the first state with each label, since the sample may lack a rare one. */
+/** Compares the first state of each label class with the model, since the sample may lack a rare class. */
 const differenceInClasses = (checker: LivenessChecker, { paths }: Exploration): string | undefined => {
   const classes = new Set<number>()
   for (let state = 0, steps = 0; state < checker.states && steps <= AUDITED_STEPS; state++) {
@@ -70,7 +70,7 @@ const differenceInClasses = (checker: LivenessChecker, { paths }: Exploration): 
 }
 
 /**
- * Gives the states of a resumed search their labels.
+ * Restores the labels of a resumed search.
  *
  * @throws CheckpointFailed if the model labels states differently now; a ModelError; LimitReached.
  */

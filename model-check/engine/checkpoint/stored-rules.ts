@@ -1,6 +1,6 @@
 /**
- * The rules of the shipped protocols under which a checkpoint was explored. Two entries of its identity record them.
- * Release 0.6.0 wrote only the first, and only for replicated services; earlier releases wrote neither.
+ * Records under which rules of the shipped protocols a checkpoint was explored, in two entries of its identity. Release
+ * 0.6.0 wrote only the first entry, and only for replicated services; earlier releases wrote neither.
  *
  * @module
  */
@@ -9,18 +9,21 @@ import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { SearchIdentity } from "../transfer/identity.ts"
 
 /**
- * The entry for the settings: the `id` of earlier ones, {@link CURRENT} or {@link SEARCHED_AGAIN}.
- * Release 0.6.0 wrote `legacy` for those of 0.5.0, and `unconfirmed` if it could not tell.
+ * The identity entry for the protocols' settings. Its value is {@link CURRENT}, {@link SEARCHED_AGAIN}, or the `id` of
+ * earlier settings. Release 0.6.0 wrote `legacy` for the settings of 0.5.0, and `unconfirmed` if it could not tell.
  */
 export const RULES = "the profile of the shipped protocols"
 
-/** The settings of the release that wrote the entry. */
+/** A value of {@link RULES}: the search has the default settings of the release that wrote the entry. */
 export const CURRENT = "current"
 
-/** The search has the current settings, and replaces that of an earlier release, whose files are kept. */
+/**
+ * A value of {@link RULES}: the search has the current settings, and replaces the search of an earlier release, whose
+ * files are set aside.
+ */
 export const SEARCHED_AGAIN = "current, searched again"
 
-/** The entry for the release whose corrections the checkpoint has. */
+/** The identity entry for the last release whose corrections to the shipped protocols the checkpoint includes. */
 export const RELEASE = "the release of the shipped protocols"
 
 /** The last release that changed a step of a shipped protocol. */

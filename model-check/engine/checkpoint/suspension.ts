@@ -1,6 +1,6 @@
 /**
- * Suspension: how a search with checkpoints stops cleanly. Every thread or runner finishes its page of the frontier and
- * takes no other; then all write a checkpoint, even in the middle of a level.
+ * Suspension: how a search with checkpoints stops cleanly. Every thread or runner finishes its current page of the
+ * frontier, and takes no further one. Then all write a checkpoint, even in the middle of a level.
  *
  * @module
  */
@@ -13,13 +13,13 @@ export type Suspension = (typeof SUSPENSIONS)[number]
 /** Whether a search that stops for this reason can be resumed later. */
 export const isSuspension = (why: Stopped): why is Suspension => SUSPENSIONS.some((known) => known === why)
 
-/** The milliseconds that an abandoned search has to finish its pages. */
+/** The milliseconds within which an abandoned search must finish its current pages. */
 const SUSPEND_TIMEOUT = 5_000
 
 /**
  * Runs a suspended search whose caller was interrupted, until it has written its last checkpoint or takes too long.
  *
- * @param step - does a little work, and returns whether that was the last.
+ * @param step - does a little work, and returns whether the search is over.
  */
 export const finishSuspension = (step: () => boolean): void => {
   const deadline = performance.now() + SUSPEND_TIMEOUT

@@ -1,6 +1,6 @@
 /**
- * Load balancing: plans the transfer of states before a level, so that all runners have about the same number to
- * expand. Each runner computes the same plan independently.
+ * Load balancing: plans the transfer of states before a level, so that all runners have about the same number of states
+ * to expand. Each runner computes the same plan independently.
  *
  * @module
  */
@@ -12,7 +12,10 @@ export interface Move {
   readonly states: number
 }
 
-/** The tolerated ratio of a runner's load to the mean. Sending a state takes longer than expanding it. */
+/**
+ * The tolerated ratio of a runner's load to the mean. Some imbalance is cheaper than transfers, since sending a state
+ * takes longer than expanding it.
+ */
 const MAX_IMBALANCE = 1.1
 
 /**

@@ -45,7 +45,7 @@ export interface Cluster {
   readonly sizes?: ClusterSizes
 }
 
-/** Milliseconds for which a runner that is leaving waits for the others to agree on a last checkpoint. */
+/** How many milliseconds a departing runner waits for the others to agree on a last checkpoint. */
 const LAST_CHECKPOINT_TIMEOUT = 10_000
 
 /** The key of the identity entry that records which runner owns a checkpoint. */
@@ -83,7 +83,7 @@ export class ClusterSearch implements Search {
   /** The seconds spent on finished loads of checkpoints, and the start of the latest load. */
   #loaded = 0
   #loadingSince = 0
-  /** When a runner that is leaving stops waiting for a last checkpoint. */
+  /** The time at which a departing runner stops waiting for a last checkpoint. */
   #leavesAt = Infinity
 
   /** @throws a ModelError; CheckpointFailed. */
@@ -201,7 +201,8 @@ export class ClusterSearch implements Search {
       "the depth limit": String(maxDepth),
       "the state limit": String(maxStates),
       "the checkpoint folder": checkpoint === undefined ? "not given" : "given",
-      // Each runner takes the settings from its own folder, and they may differ only beyond the probe's reach.
+      // Each runner takes the protocols' settings from its own checkpoint folder. The probe may not reach a state in
+      // which they differ, so they are compared explicitly.
       "the release of the checkpoint's settings": systemPartsOf(this.#model).shipped?.release ?? "current",
     })
     const searched = { ...identity, ...probe(this.#model, this.#options, this.#cluster.sizes.probe) }
@@ -257,7 +258,7 @@ export class ClusterSearch implements Search {
     }
     const errorPath = paths[found.length]
     if (errorPath !== undefined && "initial" in errorPath.start) {
-      // Until now, only the end of the path to the error was known here.
+      // The error's trace was built from this runner's segment of the path. Replace it with the complete path.
       const { initial } = errorPath.start
       const lastState = traces.addPath(initial, retrace(exploration, initial, errorPath.steps))
       Object.assign(failure?.error as object, { trace: exploration.paths.to(lastState, instance) })
@@ -268,8 +269,8 @@ export class ClusterSearch implements Search {
   }
 
   /**
-   * Ends the search, after a last checkpoint if it has a folder. A memory limit stops all runners; otherwise the others
-   * wait for this runner to return.
+   * Ends the search, after writing a last checkpoint if it has a folder. A memory limit stops all runners. For any
+   * other reason, only this runner leaves, and the others wait for it to return.
    */
   stop(why: Stopped): void {
     const canSuspend = this.#cluster.checkpoint !== undefined && this.#phase === "exploring"

@@ -2,8 +2,9 @@
  * The checkpoints of a cluster. Each runner writes to its own folder, and all resume from the latest checkpoint that
  * every runner has.
  *
- * A runner keeps two checkpoints, and starts a third only after an exchange, when all have written the second. So the
- * runners have a checkpoint in common, whichever of them crashes and whenever it does.
+ * A runner keeps two checkpoints. It overwrites the older one only after an exchange, by which time all runners have
+ * written the newer one. So the runners always have a checkpoint in common, whichever of them crashes and whenever it
+ * does.
  *
  * @module
  */

@@ -11,7 +11,7 @@ import { Paused } from "../slice.ts"
 import { type Batch, FingerprintSet, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
 import { BATCH } from "../thresholds.ts"
 
-/** Fingerprints for one owner: their first lanes, and then their second ones. */
+/** The fingerprints for one owner: all their first lanes, followed by all their second lanes. */
 export type Lanes = Int32Array
 
 /** One bit per fingerprint, set if it is new; `undefined` if the owner's table is full. */

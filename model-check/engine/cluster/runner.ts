@@ -1,5 +1,5 @@
 /**
- * A runner: the search in one process of a cluster. It pauses whenever it needs an exchange with the others.
+ * A runner: the search in one process of a cluster. It pauses whenever it needs an exchange with the other runners.
  *
  * @module
  */
@@ -25,12 +25,13 @@ export interface ClusterSizes {
   readonly batch: number
   /** The minimum and maximum number of states in one transfer between runners. */
   readonly transferSize: readonly [min: number, max: number]
-  /** The interval between checkpoints is this factor times the sum of one second and the last checkpoint's duration. */
+  /** After a checkpoint that took `t` seconds to write, the next is due in `rest · (1 + t)` seconds. */
   readonly rest: number
   /** The number of states that a runner expands before it starts its kernel. Default: as in a single-process search. */
   readonly kernel?: number
   /**
-   * The number of states in a probe, and of leading states in an audit. Defaults: see `probe.ts`, `audit-sample.ts`.
+   * The number of states in a probe, and the number of first states that an audit samples. Defaults: see
+   * `thresholds.ts`.
    */
   readonly probe?: number
   readonly audit?: number
@@ -41,10 +42,16 @@ class RunnerFrontier extends LevelFrontier {
   /** `isIdle`: this runner has nothing left to expand in this level. `isClosed`: all runners have stopped exploring. */
   isIdle = false
   isClosed = false
-  /** This runner's reason to suspend the search, and whether any runner has one. Either stops it from taking pages. */
+  /**
+   * `suspension`: this runner's reason to suspend the search. `isHeld`: some runner has such a reason. Either one stops
+   * the frontier from taking pages.
+   */
   suspension: Suspension | undefined
   isHeld = false
-  /** The depth at which it requests a suspension, because the exploration would drop the states at the depth limit. */
+  /**
+   * The depth at which the runner requests a suspension. The exploration itself would drop the states at the depth
+   * limit.
+   */
   suspendsAt = Infinity
 
   /** @throws Paused at the end of a level. */

@@ -42,8 +42,8 @@ export interface Runners {
    */
   readonly exchange: <A>(messages: ReadonlyArray<A>) => Promise<ReadonlyArray<A>>
   /**
-   * Called after the last exchange of a search. Waits while another runner still lacks the result, which happens if a
-   * third runner crashed during that exchange.
+   * Called after the last exchange of a search. It waits as long as another runner lacks the result of that exchange,
+   * which can happen if a third runner crashed during it.
    *
    * @returns a promise that rejects, like that of an exchange, if a runner was replaced and all must roll back.
    */

@@ -1,11 +1,11 @@
 /**
- * A session: a runner's cooperation with the others, from their first exchange until the search ends or a runner is
- * replaced.
+ * A session: the period in which one set of runners works together. It lasts from their first exchange until the search
+ * ends or a runner is replaced.
  *
  * The runners proceed in lockstep. In each *round*, a runner expands some states, sends the successors' fingerprints to
- * their owners, and learns which are new. It includes its own status, so all runners have the same information and
- * reach the same decision about the next round, without a coordinator. A runner that hits an error keeps taking part in
- * exchanges until all know of it.
+ * their owners, and learns which are new. Its messages include its own status. So all runners have the same
+ * information, and reach the same decision about the next round without a coordinator. A runner that hits an error
+ * keeps taking part in exchanges until all runners know of the error.
  *
  * @module
  */
@@ -32,10 +32,10 @@ import { ClusterFailed, type Runners } from "./runners.ts"
 /** The status that each runner broadcasts in each round. */
 interface RunnerStatus extends Progress {
   readonly stopped: Stopped | undefined
-  /** Why it wants all to write a checkpoint now. */
+  /** The runner's reason to request a checkpoint from all runners now, if any. */
   readonly suspension: Suspension | undefined
   readonly isViolated: boolean
-  /** Whether it has a batch to look up. A runner without one has finished the level. */
+  /** Whether the runner has a batch to look up. A runner without one has finished the level. */
   readonly asks: boolean
   /** Whether its next checkpoint is due. */
   readonly isDue: boolean
@@ -114,7 +114,7 @@ export class Session {
     const writer = set.writer as CheckpointWriter
     for (const origin of part.header.far) traces.origins.push(origin)
     const firstUses = await this.#lookUp(resume([part], this.#runner, writer, (_, state) => state))
-    // The checkpoint may have the rest of a level.
+    // The checkpoint may contain unexpanded states of the current level.
     frontier.isIdle = false
     if (this.#stopped === undefined) await this.#audit(writer, firstUses ?? [])
     const samples = this.#stopped === undefined ? samplesOf(frontier) : []
@@ -128,7 +128,7 @@ export class Session {
     return this.#stopped === undefined
   }
 
-  /** Looks batches up until no runner has any left, and returns the generator's result. */
+  /** Looks up batches until no runner has any left, and returns the generator's result. */
   async #lookUp<A>(batches: Generator<Batch, A>): Promise<A | undefined> {
     let result: A | undefined
     const next = (): Batch | undefined => {
@@ -141,7 +141,10 @@ export class Session {
     return result
   }
 
-  /** Paths cross runners, so they build the sample jointly. Each then audits its own model against the whole sample. */
+  /**
+   * Audits the loaded checkpoint. Paths cross runners, so the runners build the sample together. Each then audits its
+   * own model against the whole sample.
+   */
   async #audit(writer: CheckpointWriter, firstUses: ReadonlyArray<number>): Promise<void> {
     const { model, options } = this.#runner
     const { exchange, names, self } = this.#runners
@@ -160,7 +163,7 @@ export class Session {
     }
     const own = this.#runner.search.stopped === undefined ? sampler?.sample : undefined
     const samples = await exchange(names.map(() => own))
-    // A runner without a sample has failed, and says so in the next round.
+    // A runner without a sample has failed, and reports that in the next round.
     if (!samples.every((sample) => sample !== undefined)) return void await this.#round(undefined)
     const waiting = sampler!.unexpanded(samples)
     const unexpanded = await exchange(names.map(() => waiting))
@@ -191,7 +194,7 @@ export class Session {
       await this.#explore()
       if (exploration.counts.distinct > MAX_STATES) search.stop("memory")
       if (search.stopped === undefined) {
-        // The total number of states is known only after the round.
+        // The state limit is checked after the round, when the total is known, so the count passed here is 0.
         const limit = this.locally(() => checkpoints?.poll(0))
         frontier.suspension ??= limit
       }
@@ -245,8 +248,8 @@ export class Session {
     if (this.#stopped !== undefined) return false
     this.locally(() => this.#learnSets())
     if (!this.statuses.some(({ asks }) => asks)) return false
-    // If two runners find a state in the same round, the one served first keeps it. Rotate the order to spread the
-    // load.
+    // If two runners find a state in the same round, the runner that is served first keeps it. Rotate the order to
+    // spread the load.
     const first = this.#rounds++ % requests.length
     const responses = requests.map((): Fresh => undefined)
     for (const turn of requests.keys()) {

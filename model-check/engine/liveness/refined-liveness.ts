@@ -1,8 +1,8 @@
 /**
- * The liveness guarantees of an abstract model, as a refinement carries them over.
+ * The liveness guarantees of an abstract model, which a refinement must preserve.
  *
- * The mapping takes each state to an abstract state, which is numbered here. Every fair behaviour must satisfy the
- * fairness assumptions and liveness properties of the abstract model on those states.
+ * The mapping takes each state to an abstract state, which gets a number here. Mapped to these states, every fair
+ * behaviour must satisfy the abstract model's fairness assumptions and liveness properties.
  *
  * @module
  */
@@ -91,7 +91,7 @@ export class RefinedLiveness {
       const fulfilling = states.map(({ steps }) =>
         steps.filter(({ role }) => obligations.fulfilledBy(role).has(obligation)).map(({ to }) => to)
       )
-      // If an abstract stutter fulfils the obligation, being in the state is enough.
+      // If an abstract stutter fulfils the obligation, merely being in the state counts as fulfilling it.
       const isFulfilledIn = fulfilling.map((successors, state) => successors.includes(fingerprints[state]))
       return {
         words: `${strength} fairness of ${formatCall(action, parameters)}`,

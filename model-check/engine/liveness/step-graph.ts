@@ -21,7 +21,7 @@ export class StepGraph {
   /** Whether a step may be taken infinitely often. Set by the cycle search. */
   mayRecur: (from: number, step: number) => boolean = () => true
   #steps = 0
-  /** The number of source states so far. Until {@link order}, they are stored in insertion order. */
+  /** The number of source states so far. Until {@link order} is called, they are stored in insertion order. */
   #sources = 0
   /** Per step: the number of its role. */
   #roles: Int32Array<ArrayBuffer>
@@ -108,7 +108,7 @@ export class StepGraph {
     return this.#numbers[state]
   }
 
-  /** How many states here have a lower number in the search. */
+  /** The number of states in this graph whose number in the search is lower than the given one. */
   below(number: number): number {
     return number >> 5 >= this.#members.length ? this.states : this.#rank(number)
   }

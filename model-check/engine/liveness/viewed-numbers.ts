@@ -1,5 +1,5 @@
 /**
- * The numbers that a view abstracts, as far as fairness depends on them.
+ * Describes the numbers that a view abstracts, as far as fairness depends on them.
  *
  * @module
  */

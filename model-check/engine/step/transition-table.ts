@@ -11,7 +11,7 @@
  *
  * @module
  */
-import { CHANGING, EMPTY, ENABLED, FIRST, LISTED, VISITS } from "../abi.ts"
+import { CHANGING, EMPTY, ENABLED, FIRST, LISTED, LISTED_INSTANCE, VISITS } from "../abi.ts"
 import { assertInvariant } from "../assert-invariant.ts"
 import { type Address, type Heap, NONE } from "../heap.ts"
 import { CLUSTER_BITS, FEW_GATED, SMALL_BITS } from "../thresholds.ts"

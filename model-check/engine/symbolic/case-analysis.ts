@@ -1,12 +1,13 @@
 /**
  * Case analysis: runs a check on every state of a set, once per distinct sequence of reads.
  *
- * A check depends on few fields, so the set is first projected onto those. Each field that the check reads then splits the
- * projection into cases. Where a decision tree has no answer for a case, the model's function is called.
+ * A check depends on few fields, so the set is first projected onto those. Each field that the check reads then splits
+ * the projection into cases, one per value. If a decision tree has no result for a case, the model's function is
+ * called.
  *
- * **A function only ever sees values that occur together in a state of the set.** Its input is a member of the projection.
- * If it reads any other field, the input is first completed to a member of the whole set. So every error and milestone
- * belongs to a reachable state.
+ * **A function only ever sees values that occur together in a state of the set.** Its input is a member of the
+ * projection. If it reads any other field, the input is first completed to a member of the whole set. So every error
+ * and milestone belongs to a reachable state.
  *
  * @module
  */
@@ -22,15 +23,18 @@ import { type State, type StateSets, successor } from "./state-sets.ts"
 
 /** A check to run on every state of a set. */
 export interface Check {
-  /** The fields that it is known to read. The analysis adds those that it turns out to read. */
+  /** The fields that the check is known to read. The analysis adds any others that it turns out to read. */
   readonly fields: Set<number>
-  /** Adds the fields that its trees have come to read. Called before each projection. */
+  /** Adds the fields that the check's trees have read since the last call. It is called before each projection. */
   readonly refresh: () => void
   /** Checks the current case. It may be interrupted at any read, and repeated. */
   readonly run: () => void
   /** Whether the remaining cases no longer matter. */
   readonly isOver: () => boolean
-  /** If present: a held projection whose cases have all passed, and are skipped. The analysis extends it. */
+  /**
+   * If present: the projection of the cases that have already passed, which are skipped. The analysis extends it, and
+   * the owner must protect it from garbage collection.
+   */
   passed?: number
 }
 
@@ -57,7 +61,7 @@ const agrees = (state: State, pattern: State): boolean => {
   return true
 }
 
-/** Runs checks on the sets of one model. The methods other than {@link run} are for the running check. */
+/** Runs checks on the sets of one model. All methods except {@link run} are to be called by the running check. */
 export class CaseAnalysis {
   readonly #transitions: Transitions
   readonly #sets: StateSets
@@ -69,7 +73,10 @@ export class CaseAnalysis {
   readonly #splits: Array<Split> = []
   /** Per field: its value in the current case, or `ANY`. */
   #values = new Int32Array(0)
-  /** The searches for a complete state during the running check, and the latest result in this set. */
+  /**
+   * The number of searches for a complete state during the running check, and the last state that such a search found
+   * in this set.
+   */
   #completions = 0
   #completed: State | undefined
 
@@ -84,7 +91,7 @@ export class CaseAnalysis {
   }
 
   /**
-   * Runs checks on all states of an admitted set.
+   * Runs checks on all states of a set, which must have been passed to `StateSets.admit`.
    *
    * @throws a ModelError.
    */
@@ -122,7 +129,10 @@ export class CaseAnalysis {
     return this.#values[field] = split.cofactors[0]
   }
 
-  /** The answer of a tree in the current case, or -1. With `writes`, the tree is about that step. */
+  /**
+   * The result of a tree in the current case, or -1 if it has none. With `writes`, the tree is one for steps, and is
+   * evaluated on the step with these writes.
+   */
   lookUp(trees: DecisionTrees, tree: number, writes?: Written): number {
     let node = trees.next(tree, 0, 0)
     while (node > 0) {
@@ -135,7 +145,7 @@ export class CaseAnalysis {
 
   /** Whether a step changes the state in the current case. */
   changes(writes: Written): boolean {
-    // Fields that are already split come first, since they often decide without another split.
+    // Try the fields that are already split first, since they often decide the result without another split.
     for (const mayRead of [false, true]) {
       for (let at = 0; at < writes.length; at += 2) {
         if (writes[at + 1] < 0) return true
@@ -175,7 +185,7 @@ export class CaseAnalysis {
     }
   }
 
-  /** Adds to a memoised call's tree one path that extends the current case. */
+  /** Teaches a memoised call's tree one path that is consistent with the current case. */
   learn(call: MemoizedCall, writes?: Written): void {
     const { calls } = this.#transitions
     this.call(
@@ -221,7 +231,10 @@ export class CaseAnalysis {
     return this.read(field)
   }
 
-  /** The key sorts checks with similar fields together: first by their values, such as a local state, then by elements. */
+  /**
+   * Plans a check's projection. Its sort key puts checks with similar fields together: first by value fields, such as a
+   * local state, and then by elements.
+   */
   #plan(check: Check): Planned {
     const { fieldAt, levelOf } = this.#sets
     const { slotOf, valueField } = this.#transitions.layout
@@ -234,12 +247,16 @@ export class CaseAnalysis {
   }
 
   /**
-   * Projects by halving the list of checks, so that most projections start from a much smaller set than the whole. It uses a
-   * stack, since each `yield` would pass through every level of a recursion.
+   * Computes the checks' projections by repeatedly halving the list of checks, so that most projections start from a
+   * much smaller set than the whole. It uses an explicit stack, since each `yield` would pass through every level of a
+   * recursion.
    */
   *#divide(all: ReadonlyArray<Planned>, set: number, again: Array<Check>): Task {
     const { diagrams } = this.#sets
-    /** The groups that are left, each with a projection that suffices for it and the number of its levels. */
+    /**
+     * The groups of checks still to process, each with a projection that covers its fields, and that projection's
+     * number of levels.
+     */
     const groups = [{ planned: all, from: set, width: Infinity }]
     let projection = EMPTY
     const release = diagrams.hold(() => [projection, ...groups.map(({ from }) => from)])

@@ -19,7 +19,7 @@ function* sizes(diagrams: Diagrams, set: number): Task<(node: number) => bigint>
   return sizeOf
 }
 
-/** The number of members of a held set. */
+/** The number of members of a set. The caller must protect the set from garbage collection. */
 export function* cardinality(diagrams: Diagrams, set: number): Task<bigint> {
   return (yield* sizes(diagrams, set))(set)
 }
@@ -28,8 +28,8 @@ export function* cardinality(diagrams: Diagrams, set: number): Task<bigint> {
 export const rounded = (count: bigint | number): number => Math.min(Number(count), Number.MAX_VALUE)
 
 /**
- * For each relation, the number of pairs of a member of a held set and a cube that it satisfies. The cubes must consist of
- * tests for single values. Counts are rounded above 2⁵³.
+ * For each relation, counts the pairs of a member of the set and a cube that the member satisfies. The set must be
+ * held, and the cubes may only test for single values. Counts are rounded above 2⁵³.
  */
 export function* matches(
   diagrams: Diagrams,

@@ -13,7 +13,7 @@ import type { Transitions } from "../step/transitions.ts"
 import { ADD, ANY, type Cube, type Literal, SET, UNLESS } from "./relation.ts"
 import type { StateSets } from "./state-sets.ts"
 
-/** A path of a tree that does not end in the answer 0 (disabled, or false). */
+/** A path of a tree whose result is not 0 (disabled, or false). */
 export interface Path {
   readonly outcome: number
   /** A test for each field that the path reads. */
@@ -30,7 +30,7 @@ export interface Move {
 const LITERAL_BYTES = 200
 
 interface Converted {
-  /** Grows whenever the tree learns a path or reads a newly discovered element. */
+  /** A version that increases whenever the tree learns a path or reads a newly discovered element. */
   readonly version: number
   readonly paths: ReadonlyArray<Path>
   readonly bytes: number
@@ -48,7 +48,7 @@ export class Cubes {
     this.#sets = sets
   }
 
-  /** Grows whenever the cubes of an action may have changed, or a field is added. */
+  /** A version that increases whenever the cubes of an action may have changed, or a field is added. */
   get version(): number {
     const { instances, layout } = this.#transitions
     return instances.reduce((sum, { call }) => sum + this.#versionOf(call), layout.fieldCount)
@@ -71,8 +71,8 @@ export class Cubes {
   }
 
   /**
-   * The guards under which a step of one of these kinds (`step-kind.ts`) exists. If the kinds include stuttering steps, they
-   * must include the corresponding changing steps.
+   * The guards under which a step of one of these kinds (`step-kind.ts`) exists. If `kinds` includes a stuttering kind,
+   * it must also include the corresponding changing kind.
    */
   *guards(kinds: number): Iterable<Cube> {
     const { faults, instances } = this.#transitions

@@ -19,7 +19,7 @@ export type Task<A = void> = Generator<undefined, A, undefined>
 
 /** The empty set. */
 export const EMPTY = 0
-/** The set of the vector of zeros, at which every path ends. */
+/** The set that contains only the all-zero vector. Every path ends at this terminal node. */
 export const ZEROS = 1
 
 /** The words of a node. `FIRST` and `END` delimit its edges; in a free node, `FIRST` is the next free node. */
@@ -35,13 +35,16 @@ const NODE_BYTES = 256
 
 const UNION = 0
 const DIFFERENCE = 1
-/** The position of the implicit edge `(0, node)` that a node has at a level above its own. It ends at position 0. */
+/**
+ * The edge position that stands for the implicit edge `(0, node)`, which a node has at every level above its own.
+ * Advancing by one edge gives position 0, which is then the end.
+ */
 const IMPLICIT = -2
 const NO_VALUE = 2 ** 30
 
 /** The nodes of all sets of one search. */
 export class Diagrams {
-  /** Pairs of a value and a child. The array is replaced when a node is made. */
+  /** The edges of all nodes, as pairs of a value and a child. Creating a node may replace the array. */
   edges: Int32Array<ArrayBuffer>
   /** The number of nodes in use, including garbage. */
   size = 0
@@ -108,8 +111,8 @@ export class Diagrams {
   /**
    * Returns the unique node with the edges that were added since `base`.
    *
-   * @param likely - a node that may be the result, and `alsoLikely` another. The caller has just read them, so comparing is
-   *   much faster than probing the unique table.
+   * @param likely - a node that may be the result; `alsoLikely` is another. The caller has just read them, so comparing
+   * with them is much faster than probing the unique table.
    * @throws LimitReached
    */
   close(level: number, base: number, likely = EMPTY, alsoLikely = EMPTY): number {
@@ -191,7 +194,10 @@ export class Diagrams {
     return true
   }
 
-  /** Protects the sets that `roots` returns at each collection, until the returned function is called. */
+  /**
+   * Protects sets from garbage collection until the returned function is called. Each collection calls `roots` to get
+   * them.
+   */
   hold(roots: () => Iterable<number>): () => void {
     this.#holders.add(roots)
     return () => void this.#holders.delete(roots)

@@ -1,8 +1,8 @@
 /**
  * Evaluates a model's actions and properties on sets of states.
  *
- * A property whose function has many distinct sequences of reads is *postponed*, so that cheaper ones are decided first.
- * With too many it is abandoned. It is then *undecided*, and the search continues without it.
+ * A property whose function has many distinct sequences of reads is *postponed*, so that cheaper ones are decided
+ * first. A property with too many is abandoned: it is reported as *undecided*, and the search continues without it.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import { CaseAnalysis, type Check } from "./case-analysis.ts"
 import { EMPTY, type Task } from "./diagrams.ts"
 import type { State, StateSets } from "./state-sets.ts"
 
-/** A state, and one step from it unless `instance` is -1. */
+/** A state, or a step from that state if `instance` is not -1. */
 export interface Place {
   readonly state: State
   readonly instance: number
@@ -37,7 +37,9 @@ export class TreeAbandoned extends Error {
   }
 }
 
-/** Whether an error comes from a call that would throw it again. Impurity is detected only by sampling. */
+/**
+ * Whether an error would recur if its call were repeated. Errors such as impurity are found by sampling, and might not.
+ */
 export const isRepeatable = (error: unknown): boolean =>
   isModelError(error) && "asked" in error &&
   ![ImpureFunction, NeverEqual, InputMutated, OrderDependent].some((kind) => error instanceof kind)
@@ -56,7 +58,7 @@ export class Examiner {
   readonly undecided = new Map<string, string>()
   /** The properties that are no longer evaluated. */
   readonly skipped = new Set<string>()
-  /** The properties that are not evaluated until {@link retry}, and have missed some states or steps. */
+  /** The postponed properties. They are not evaluated until {@link retry}, and so have missed some states or steps. */
   readonly postponed = new Set<string>()
   /** The properties that are never postponed. */
   readonly urgent = new Set<string>()
@@ -67,10 +69,13 @@ export class Examiner {
   readonly #refinements: ReadonlyArray<Refinement>
   /** The checks that depend on one tree. They persist, so that each skips the cases that it has passed. */
   readonly #checks = new Map<MemoizedCall, Check>()
-  /** Per property: the paths learned so far, and the cases of the current analysis. */
+  /** Per property: the number of paths learned so far, and the number of cases in the current analysis. */
   readonly #calls = new Map<string, number>()
   readonly #caseCounts = new Map<string, number>()
-  /** The cases of each check in the current analysis, and how many it may have before its property is postponed. */
+  /**
+   * The number of cases of each check in the current analysis, and how many a check may have before its property is
+   * postponed.
+   */
   readonly #checkCases = new Map<Check, number>()
   #allowance = FIRST_ALLOWANCE
   readonly #properties: number
@@ -136,12 +141,12 @@ export class Examiner {
     this.#initial = undefined
   }
 
-  /** Completes the tree of the constraint for a set. */
+  /** Completes the constraint's tree, so that it has a result for every state of a set. */
   *constraint(set: number, constraint: MemoizedCall): Task {
     yield* this.#run(set, [this.#complete(constraint)])
   }
 
-  /** Completes the trees of all actions for a set. */
+  /** Completes the trees of all actions, so that they have a result for every state of a set. */
   *actions(set: number): Task {
     const { instances } = this.#transitions
     // A call can discover an element, and with it new instances.
@@ -172,10 +177,13 @@ export class Examiner {
     yield* this.#run(stuck, [this.#stateCheck(predicate)])
   }
 
-  /** Evaluates the step predicates and refinements on all steps from a set, for which the actions must be complete. */
+  /**
+   * Evaluates the step predicates and refinements on all steps from a set. The actions' trees must be complete for it.
+   */
   *steps(set: number): Task {
     const { trees } = this.#transitions.calls
-    // Instances and predicates that appear from here on range over elements that no state of the set has.
+    // Instances and predicates that are added after this point range over elements that no state of the set has, and
+    // can be ignored.
     const instances = [...this.#transitions.instances.entries()].filter(([, { writes }]) => writes.size > 0)
     const writing = (reads: (field: number) => boolean): ReadonlyArray<number> =>
       instances.filter(([, { writes }]) => writes.values().some(reads)).map(([instance]) => instance)
@@ -189,8 +197,8 @@ export class Examiner {
       }
     }
 
-    // To a predicate, a step that writes nothing that it reads looks like a stuttering step. If it accepts stuttering in
-    // every state of the set, only the other steps need to be examined.
+    // A predicate cannot tell a step that writes none of its fields from a stuttering step. So if it accepts stuttering
+    // in every state of the set, only the steps that write its fields need to be examined.
     const predicates = steps.filter(({ property }) => tested.has(property) && this.isOpen(property))
     const rejectStutter = new Set<Predicate>()
     yield* this.#run(set, predicates.map((predicate) => this.#stutterCheck(predicate, rejectStutter)))
@@ -205,9 +213,10 @@ export class Examiner {
 
     for (const refinement of this.#refinements) {
       const { mappings, property } = refinement
-      // Once the mapping is complete for the set, a step that writes nothing that it reads is an abstract stutter.
+      // Once the mapping's trees are complete for the set, a step that writes none of their fields is an abstract
+      // stutter.
       yield* this.#run(set, mappings.map((call) => this.#complete(call, property)))
-      // An abandoned tree has forgotten what it reads.
+      // An abandoned tree has lost its read set, so the visible steps cannot be determined.
       if (mappings.some(({ direct }) => direct)) this.#abandon(property)
       const isVisible = (field: number): boolean => mappings.some(({ tree }) => trees.reads(tree).has(2 * field))
       yield* this.#run(set, writing(isVisible).map((instance) => this.#refinementCheck(refinement, instance)))
@@ -244,7 +253,10 @@ export class Examiner {
     if (total > budget) this.#abandon(property)
   }
 
-  /** Counts a case of a check. Counting per check spares a property that merely has many cheap arguments. */
+  /**
+   * Counts a case of a check, and postpones its property if there are too many. The count is per check, so a property
+   * with many cheap arguments is not postponed.
+   */
   #countCase(check: Check, property: string): void {
     this.#charge(property, this.#caseCounts, PROPERTY_CASES)
     const cases = (this.#checkCases.get(check) ?? 0) + 1
@@ -254,7 +266,10 @@ export class Examiner {
     if (!isLast) this.postponed.add(property)
   }
 
-  /** A check that depends on the trees of these memoised calls, on behalf of a property if one is given. */
+  /**
+   * Creates a check that depends on the trees of these memoised calls. If a property is given, the cases are charged to
+   * it.
+   */
   #check(calls: ReadonlyArray<MemoizedCall>, property: string | undefined, run: () => void, instance = -1): Check {
     const { trees } = this.#transitions.calls
     const fields = new Set<number>()
@@ -312,7 +327,7 @@ export class Examiner {
     })
   }
 
-  /** The answer of a step predicate in the current case; -1 if it was abandoned, or if `mayLearn` forbids a call. */
+  /** The result of a step predicate in the current case; -1 if it was abandoned, or if `mayLearn` forbids a call. */
   #evaluateStep({ property, call }: Predicate, writes: Written, mayLearn: () => boolean): number {
     for (;;) {
       if (call.direct) {
@@ -326,7 +341,10 @@ export class Examiner {
     }
   }
 
-  /** Adds a predicate to `rejecting` unless it accepts every stuttering step. Such steps are hypothetical: none is reported. */
+  /**
+   * Adds a predicate to `rejecting` unless it accepts every stuttering step. These steps are hypothetical, so a
+   * rejected one is not a violation.
+   */
   #stutterCheck(predicate: Predicate, rejecting: Set<Predicate>): Check {
     const { decisive, property, call } = predicate
     const check = this.#check([call], property, () => {
@@ -341,7 +359,10 @@ export class Examiner {
     return { ...check, isOver: () => check.isOver() || rejecting.has(predicate) }
   }
 
-  /** Whether stuttering would be the first step to satisfy a predicate's premise, and so hide that it is vacuous. */
+  /**
+   * Whether a stuttering step would be the first to satisfy a predicate's premise. Evaluating it would then hide that
+   * the property is vacuous.
+   */
   #satisfiesPremise({ property, call }: Predicate): boolean {
     const { premises } = this.predicates
     if (premises.get(property) !== false) return false

@@ -17,7 +17,7 @@ export interface Behaviour {
   readonly instances: ReadonlyArray<number>
 }
 
-/** The pattern of the states from which a cube leads to a state; `undefined` if there are none. */
+/** The pattern of the states from which a cube leads to the given state; `undefined` if there are none. */
 const predecessors = (state: State, cube: Cube, fields: number): State | undefined => {
   const before = cube.map(({ field, operand, operation, read }) => {
     const value = state[field] ?? 0

@@ -1,15 +1,15 @@
 /**
  * Symbolic reachability with a transition relation that is learned on the fly.
  *
- * A *round* saturates the states found so far under the known steps, and then completes the decision trees for the result.
- * When a round learns no new step, the set is exactly the reachable states. The earlier states are closed under the earlier
- * steps, so a round starts from the states that the new steps add.
+ * A *round* saturates the states found so far under the known steps, and then completes the decision trees for the
+ * result. When a round learns no new step, the set is exactly the reachable states. The states of earlier rounds are
+ * already closed under the earlier steps, so a round starts from the states that the new steps add.
  *
  * Saturation does not know the depth of a state. A breadth-first search over *layers* therefore provides the traces. It also
  * replaces saturation under a constraint or a depth limit.
  *
- * Expensive properties are postponed until the others are decided. In case the exploration never ends, it also retries them
- * at growing intervals.
+ * Expensive properties are postponed until the others are decided. In case the exploration never ends, they are also
+ * retried at growing intervals.
  *
  * @module
  */
@@ -45,7 +45,7 @@ export interface Evidence {
 /** The counts of a symbolic search. */
 class Totals {
   distinct = 0n
-  /** Per action: how often it was enabled. These, `stuttering` and `outside` are counted once all states are found. */
+  /** Per action: how often it was enabled. This, `stuttering` and `outside` are computed once all states are found. */
   enabled: ReadonlyArray<number> = []
   stuttering = 0
   outside = 0
@@ -63,8 +63,8 @@ export class Reachability {
   readonly evidence = new Map<string, Evidence>()
   readonly totals = new Totals()
   /**
-   * The properties with no counterexample or witness in the whole state space. A later limit leaves their verdicts
-   * valid.
+   * The properties that have no counterexample or witness in the whole state space. Their verdicts stay valid if a
+   * limit is hit later.
    */
   readonly cleared = new Set<string>()
 
@@ -80,7 +80,10 @@ export class Reachability {
   #ordered = 0
   /** Relations by name, with the version of the cubes from which they were built. */
   readonly #built = new Map<string, { readonly version: number; readonly relation: Relation | undefined }>()
-  /** The states found so far, and those among them whose steps count. Saturation sets the latter when it ends. */
+  /**
+   * The states found so far, and the expanded states among them, whose steps are counted. Saturation sets `#expanded`
+   * only when it ends.
+   */
   #reached = EMPTY
   #expanded = EMPTY
   /** Whether the set that is being examined is the initial states or the next layer. */
@@ -97,7 +100,7 @@ export class Reachability {
       varying: options.varying,
       trace: () => this.#errorTrace(),
     })
-    // The trees are the transition relation, so they are kept however seldom they are reused.
+    // The trees are the transition relation, so they must not be abandoned for a high miss rate.
     transitions.calls.states = Infinity
     const sets = this.#sets = new StateSets(transitions.layout)
     this.diagrams = sets.diagrams
@@ -108,7 +111,10 @@ export class Reachability {
     this.diagrams.hold(() => [this.#reached, this.#expanded])
   }
 
-  /** Whether an error would come with a shortest trace, and after every violation that precedes it. */
+  /**
+   * Whether an error that is thrown now would have a shortest trace, with all violations at smaller depths already
+   * found.
+   */
   get hasTraces(): boolean {
     return this.#isInLayer && this.examiner.postponed.size === 0
   }
@@ -157,7 +163,7 @@ export class Reachability {
     for (const [name, property] of Object.entries(this.#model.properties)) {
       if (!isExamined(property) || !examiner.isOpen(name)) continue
       examiner.skipped.add(name)
-      // A state that is not reachable within the constraint may be reachable beyond it.
+      // Under a constraint, a missing witness proves nothing: it may lie outside the constraint.
       if (stopped === undefined && (property.sought === "counterexample" || outside === 0)) this.cleared.add(name)
     }
   }
@@ -266,10 +272,12 @@ export class Reachability {
     const { diagrams, examiner } = this
     const { layout } = this.transitions
     const sets = this.#sets
-    /** Per field: the bound on the count of a bag's element, once saturation has exceeded the counts seen in walks. */
+    /** Per field of a bag element: the bound on its count, once saturation has exceeded the counts seen in walks. */
     const bounds = new Map<number, number>()
     const boundOf = (field: number): number => Math.max(bounds.get(field) ?? 1, sets.greatest[field] ?? 0)
-    /** The labels of the cubes under which the states found so far are closed, unless a bound dropped a step. */
+    /**
+     * The labels of the cubes under which the states found so far are closed. Undefined if a bound has dropped a step.
+     */
     let fired: ReadonlySet<string> | undefined
     let added = EMPTY
     diagrams.hold(() => [added])
@@ -290,7 +298,7 @@ export class Reachability {
       const set = this.#reached = diagrams.union(found, examined)
       if (set !== examined) {
         sets.admit(set)
-        // The earlier states need no second examination, but the whole set may have the smaller diagram.
+        // Only the new states need to be examined, but the whole set is used if its diagram is smaller.
         added = diagrams.difference(set, examined)
         const isRetried = Number.isInteger(Math.log2(round)) && examiner.retry()
         if (isRetried || diagrams.nodesOf(added).length >= diagrams.nodesOf(set).length) added = set
@@ -316,8 +324,8 @@ export class Reachability {
   /**
    * Searches breadth-first, and stops after the first level that has a violation.
    *
-   * @param onlyTraces - set if the actions are complete and the counts are known. The search then ends as soon as every
-   *   finding has its trace.
+   * @param onlyTraces - set if the actions' trees are complete and the counts are known. The search then ends as soon
+   * as every finding has its trace.
    */
   *#searchLayers(onlyTraces: boolean): Task {
     const { diagrams, examiner, totals } = this
@@ -364,7 +372,7 @@ export class Reachability {
         yield* this.#retry()
         this.#isInLayer = true
         if (this.#untraced.length > 0) {
-          // The finding may lie in an earlier layer.
+          // The retried property may have a finding in an earlier layer, so start again.
           release()
           return yield* this.#searchLayers(false)
         }
@@ -375,7 +383,8 @@ export class Reachability {
     }
     release()
     if (onlyTraces) throw new Error("internal error: the layers do not contain a state that saturation found")
-    // A postponed property may have stopped this search before it came to the findings of an earlier one.
+    // A postponed property may have stopped this search before it reached the findings of an earlier search. Drop their
+    // evidence.
     for (const name of this.evidence.keys()) if (!examiner.findings.has(name)) this.evidence.delete(name)
     yield* this.#count(this.#expanded)
   }
@@ -385,7 +394,8 @@ export class Reachability {
     if (constraint === undefined) return set
     yield* this.examiner.constraint(set, constraint)
     const paths = this.#cubes.paths(constraint)
-    // The paths change only by growing in number, or by reading a new field, which drops all relations.
+    // The number of paths is a sufficient version: otherwise they change only by reading a new field, which drops all
+    // relations.
     const relation = yield* this.#relation("constraint", () => paths.map(({ guard }) => guard), paths.length)
     return yield* image(this.diagrams, set, relation)
   }

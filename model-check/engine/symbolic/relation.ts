@@ -6,14 +6,14 @@
 import { DIAGRAM_WORK } from "../thresholds.ts"
 import type { Task } from "./diagrams.ts"
 
-/** In place of a value that a literal requires: any value. */
+/** A wildcard for the value that a literal requires. */
 export const ANY = -1
 
-/** A literal adds its operand to the value. With the operand 0, it is only a test. */
+/** The operation that adds the operand to the value. With the operand 0, the literal is only a test. */
 export const ADD = 0
-/** A literal replaces the value with its operand. */
+/** The operation that replaces the value with the operand. */
 export const SET = 1
-/** A literal keeps the value, and fails if the value equals its operand. */
+/** The operation that keeps the value, and fails if the value equals the operand. */
 export const UNLESS = 2
 
 /** The guard and the effect of a step on one field. */
@@ -28,7 +28,7 @@ export interface Literal {
 /** A conjunction of literals on distinct fields. All other fields keep their values. */
 export type Cube = ReadonlyArray<Literal>
 
-/** The effect of some cubes at one level, and their remaining literals. */
+/** The effect that some cubes share at one level, and the relation of their remaining literals. */
 export interface Arc extends Pick<Literal, "operation" | "operand"> {
   readonly below: Relation
 }
@@ -63,12 +63,12 @@ interface Prefix {
 
 const NO_ARCS: Relation["byValue"] = []
 
-/** The identity, as a relation that no cube produces. Saturation uses it for sets that are not yet saturated. */
+/** A special identity relation that no cube produces. Saturation fires it on sets that are not saturated yet. */
 export const UNSATURATED: Relation = { id: 0, level: 0, byValue: NO_ARCS, always: [], rest: undefined, cubes: 1 }
 
 const labelOf = ({ field, operand, operation, read }: Literal): string => `${field} ${read} ${operation} ${operand}`
 
-/** A text that only equal cubes share. */
+/** A label that is equal only for equal cubes. */
 export const labelOfCube = (cube: Cube): string => cube.map(labelOf).join()
 
 /** Builds the relations of one search. */
@@ -105,7 +105,10 @@ export class Relations {
     return root.relation
   }
 
-  /** Chains the children of a prefix by level, from the lowest. */
+  /**
+   * Converts a prefix to a relation. Its children are grouped by level, and chained through `rest` from the lowest
+   * level up.
+   */
   #convert({ children, ending }: Prefix, shared: Map<string, Relation>): Relation | undefined {
     const unique = (key: string, make: () => Omit<Relation, "id">): Relation => {
       const known = shared.get(key)

@@ -6,8 +6,8 @@
  * as it is built, from the bottom up, so intermediate diagrams stay close to the size of the final one. An image is the
  * same traversal without the closing.
  *
- * The recursion descends strictly, so there is at most one call per level. Its frames are objects, which lets the
- * computation pause, and makes its nodes visible to the garbage collector.
+ * Each recursive call goes to a lower level, so there is at most one active call per level. The frames are objects, so
+ * that the computation can pause, and the garbage collector can see their nodes.
  *
  * @module
  */
@@ -37,7 +37,9 @@ class Frame {
   /** The greatest value that an increment may produce, and whether a step was dropped for exceeding it. */
   bound = Infinity
   overflowed = false
-  /** The highest level, up to this one, at which a local cube applies to the value 0; such a level cannot be skipped. */
+  /**
+   * The highest level, up to this one, at which a local cube applies to the value 0. A path must not skip such a level.
+   */
   unskippable = 0
 
   /** The operands of the call, and the frame and value that receive its result. */
@@ -50,7 +52,7 @@ class Frame {
   /** The child of each value, and the values that have one. */
   readonly children: Array<number> = []
   readonly values: Array<number> = []
-  /** The values whose children have grown since the local cubes were last fired from them, first in, first out. */
+  /** A queue of the values whose children have grown since the local cubes were last fired from them. */
   readonly queue: Array<number> = []
   head = 0
   readonly isQueued: Array<boolean> = []
@@ -66,7 +68,7 @@ class Firing {
   result = EMPTY
 
   readonly #diagrams: Diagrams
-  /** The calls that frames have yet to make: a set, a relation, and the value whose child gains the result. */
+  /** The pending calls of all frames. Each has a set, a relation, and the value whose child receives the result. */
   readonly #sets: Array<number> = []
   readonly #relations: Array<Relation> = []
   readonly #targets: Array<number> = []
@@ -112,7 +114,10 @@ class Firing {
     return true
   }
 
-  /** Returns the result of firing a relation on a set, saturated up to a level; or enters a frame and returns -1. */
+  /**
+   * Fires a relation on a set, and saturates the result up to a level. Returns the result if it is known immediately;
+   * otherwise pushes a frame and returns -1.
+   */
   #call(set: number, relation: Relation, upTo: number, target: number): number {
     const diagrams = this.#diagrams
     const own = diagrams.level(set)
@@ -244,7 +249,7 @@ export function* saturate(
     frame.bound = bounds[level]
     frame.unskippable = local !== undefined && appliesToZero(local) ? level : frames[level - 1].unskippable
   }
-  // Cached results are saturated under one relation, so they are valid neither before nor after.
+  // Cached results are specific to this saturation, so the cache is cleared both before and after it.
   diagrams.images.clear()
   const saturated = yield* firing.run(set, UNSATURATED)
   diagrams.images.clear()

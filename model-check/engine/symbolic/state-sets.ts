@@ -27,7 +27,7 @@ export class StateSets {
   fieldAt: ReadonlyArray<number> = [-1]
   /** The level of each field. */
   levelOf: ReadonlyArray<number> = []
-  /** Per field: an upper bound on its values in every state that was packed or admitted. */
+  /** Per field: an upper bound on its value in all states that have been admitted. */
   readonly greatest: Array<number> = []
 
   readonly #layout: Layout
@@ -81,7 +81,10 @@ export class StateSets {
   find(set: number, pattern: State): State | undefined {
     const { diagrams, fieldAt } = this
     if (set === EMPTY || pattern.subarray(this.levelOf.length).some((value) => value > 0)) return undefined
-    /** Per level: the highest lower level at which the pattern is positive. An edge must not skip it. */
+    /**
+     * Per level: the highest lower level at which the pattern is positive. An edge that skips that level would give it
+     * the value 0.
+     */
     const required = [0]
     for (let level = 0; level < fieldAt.length; level++) {
       required.push(level > 0 && pattern[fieldAt[level]] > 0 ? level : required[level])
@@ -111,7 +114,10 @@ export class StateSets {
     return state
   }
 
-  /** Makes room in the layout for every value in a set, since a diagram can increment a count beyond those seen before. */
+  /**
+   * *Admits* a set: makes room in the layout for all its values. A diagram can increment a count beyond any seen
+   * before.
+   */
   admit(set: number): void {
     const { diagrams } = this
     for (const node of diagrams.nodesOf(set)) {
@@ -119,7 +125,7 @@ export class StateSets {
     }
   }
 
-  /** Makes room for the increments of a step from any admitted state. */
+  /** Makes room in the layout for the counts that a step can produce from any admitted state. */
   admitStep(writes: Written): void {
     for (let at = 0; at < writes.length; at += 2) {
       if (writes[at + 1] < 0) this.#layout.count(writes[at], after(this.greatest[writes[at]] ?? 0, writes[at + 1]))

@@ -32,7 +32,7 @@ export class SymbolicSearch implements Search {
   #isOver = false
   #stopped: Stopped | undefined
   #seconds = 0
-  /** The calls and the peak memory of an exploration that was replaced. */
+  /** The number of calls and the peak memory of an earlier exploration that this one has replaced. */
   #former = { userCalls: 0, peak: 0 }
   readonly #remarks: Array<Remark> = []
 
@@ -111,7 +111,7 @@ export class SymbolicSearch implements Search {
         const { parameters, trace } = found
         return { name, kind, verdict: sought === "example" ? "holds" : "violated", parameters, trace }
       }
-      // As in explicit search, a violation or an error that stops the search leaves the other properties open.
+      // As in explicit search, a violation or an error that stops the search leaves the other properties undecided.
       const isDecided = cleared.has(name) && !examiner.undecided.has(name) && stopped !== "violation" &&
         stopped !== "error"
       return { name, kind, verdict: !isDecided ? "incomplete" : sought === "example" ? "violated" : "holds" }
@@ -160,12 +160,13 @@ export class SymbolicSearch implements Search {
     } catch (error) {
       const { examiner, hasTraces, memory } = this.#reachability
       if (hasTraces || !isModelError(error)) throw error
-      // A search by layers finds the shortest trace to the error, or a violation that comes before it. It compiles the
-      // model again, because the error may have interrupted the registration of an element.
+      // Search again by layers, which finds the shortest trace to the error, or a violation before it. The model is
+      // compiled again, because the error may have interrupted the registration of an element.
       this.#former = { userCalls: examiner.userCalls, peak: memory.peak }
       const again = this.#reachability = new Reachability(this.#model, this.#options)
       yield* again.run(true)
-      // The error may rightly be missing if it came from a property that an earlier state had already decided.
+      // The second search may rightly miss the error, if it came from a property that an earlier state has already
+      // decided.
       if (again.totals.stopped === undefined && !(isRepeatable(error) && again.evidence.size > 0)) throw error
     }
   }

@@ -2,9 +2,10 @@
  * The order of the levels, chosen from the fields that each action instance reads and writes. Aloul, Markov and Sakallah,
  * *FORCE: A Fast and Easy-To-Implement Variable-Ordering Heuristic* (GLSVLSI 2003).
  *
- * A diagram stays small if fields that change together are close. FORCE repeatedly moves each field to the mean centre of
- * the instances that use it. It finds only a local optimum, so it starts from several orders. Short spans
- * do not guarantee narrow diagrams, so its results compete, by estimated width, with an order that groups fields by process.
+ * A diagram stays small if fields that change together are close. FORCE repeatedly moves each field to the mean centre
+ * of the instances that use it. It finds only a local optimum, so it is run from several starting orders. Short spans
+ * do not guarantee narrow diagrams, so its results are compared, by estimated width, with an order that groups fields
+ * by process.
  *
  * @module
  */
@@ -12,15 +13,15 @@ import type { Layout } from "../state/layout.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { FORCE_ITERATIONS } from "../thresholds.ts"
 
-/** The fields that an instance uses, and how much it matters that they are close. */
+/** A hyperedge: the fields that an instance uses, with a weight for how much their closeness matters. */
 interface Edge {
   readonly fields: ReadonlyArray<number>
   readonly weight: number
 }
 
 /**
- * The minimum relative gain for which the order by process is reversed. That order has each local state above the
- * observed fields that it determines, which outweighs a smaller gain.
+ * The order by process is reversed only for at least this relative gain. Unreversed, it has each local state above the
+ * observed fields that the state determines, which is worth more than a small gain.
  */
 const WORTH_REVERSING = 0.15
 
@@ -46,7 +47,7 @@ const edgesOf = ({ instances, calls: { trees } }: Transitions): ReadonlyArray<Ed
     },
   )
 
-/** The position of each field in an order; equally, the order for these positions. */
+/** Inverts a permutation: converts an order of fields to their positions, or positions to an order. */
 const inverse = (order: ReadonlyArray<number>): ReadonlyArray<number> => {
   const positions = Array<number>(order.length).fill(0)
   order.forEach((field, position) => positions[field] = position)
@@ -61,8 +62,9 @@ const degreesOf = (edges: ReadonlyArray<Edge>, fields: number): ReadonlyArray<nu
 }
 
 /**
- * Per field: the mean centre of its edges, or NaN if it has none. Fields without a position are ignored. A field that many
- * edges share, such as a fault budget, says little about where an edge belongs, so it has little weight.
+ * Per field: the mean centre of its edges, or NaN if it has none. Fields without a position are ignored. A field that
+ * many edges share, such as a fault budget, has little weight in their centres, because it says little about where an
+ * edge belongs.
  */
 const pulls = (
   edges: ReadonlyArray<Edge>,
@@ -105,9 +107,9 @@ const measure = (edges: ReadonlyArray<Edge>, order: ReadonlyArray<number>): { sp
 }
 
 /**
- * Estimates how wide diagrams get under an order. Across a cut between two levels, a diagram must remember either the fields
- * below that interact with fields above, or those above that interact with fields below, whichever are fewer. Two fields
- * interact if an instance writes one and uses the other.
+ * Estimates the width of diagrams under an order. Two fields *interact* if an instance writes one and uses the other.
+ * At a cut between two levels, a diagram must remember the fields on one side that interact with the other side. The
+ * estimate takes the side with fewer such fields.
  */
 const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyArray<number>): number => {
   const positions = inverse(order)
@@ -124,7 +126,7 @@ const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyAr
     connect(written, used)
     connect(used, written)
   }
-  /** Per cut, which lies above the position of the same number: the change in the number of fields on each side. */
+  /** Per cut, numbered by the position just below it: the change in the number of interacting fields on each side. */
   const [below, above] = [new Int32Array(order.length), new Int32Array(order.length)]
   for (const position of order.keys()) {
     below[position]++
@@ -137,7 +139,7 @@ const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyAr
   return width
 }
 
-/** The order with the least span that FORCE reaches from a start. */
+/** Runs FORCE from a starting order, and returns the order with the smallest span that it reaches. */
 const force = (edges: ReadonlyArray<Edge>, start: ReadonlyArray<number>): ReadonlyArray<number> => {
   const degrees = degreesOf(edges, start.length)
   let [order, best, min] = [start, start, measure(edges, start).span]

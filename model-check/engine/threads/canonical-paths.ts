@@ -1,14 +1,16 @@
 /**
  * Canonical counterexamples: shortest paths that do not depend on which thread found which state first.
  *
- * The states of each level are the same in every run; only the tree that connects them varies. So the path ends in the
- * violating state with the least fingerprint, and goes backwards: the predecessor of a state is, among all that it has
- * in the previous level, the one that differs from it in the fewest fields, and then has the least fingerprint.
+ * The states of each level are the same in every run; only the search tree that connects them varies. So the path is
+ * chosen without that tree. It ends in the violating state with the least fingerprint, and is built backwards. The
+ * canonical predecessor of a state is the one in the previous level that differs from it in the fewest fields; ties go
+ * to the least fingerprint.
  *
- * This costs a fraction of a search. The levels are rebuilt from the tree, with one step per state and no look-up. The
- * parent in the tree bounds the distance of the canonical predecessor, so few states of a level need to be expanded.
+ * This costs a fraction of a search. The levels are rebuilt from the search tree, with one step per state and no
+ * look-up. The parent in that tree bounds the distance of the canonical predecessor, so few states of a level need to
+ * be expanded.
  *
- * Under symmetry reduction or a view, a run stores any member of an equivalence class, so this does not apply.
+ * This does not apply under symmetry reduction or a view, where a run may store any member of an equivalence class.
  *
  * @module
  */
@@ -29,7 +31,7 @@ type Task<A = void> = Generator<undefined, A>
 /** The vectors of the scratch store: the state whose predecessor is sought, and a successor of a candidate. */
 const [TARGET, TRIAL] = [0, 1]
 
-/** A state, with the key by which the least is chosen. */
+/** A state with its sort key. */
 interface Ranked extends StateId {
   readonly distance: number
   readonly lo: number
@@ -41,7 +43,10 @@ const precedes = (one: Ranked, other: Ranked): boolean =>
 
 const keyOf = (lo: number, hi: number): string => `${lo} ${hi}`
 
-/** A visited set to which only the states on some paths are new, and the `initial` ones that are looked up first. */
+/**
+ * A visited set that confines a search to some paths. It reports a state as new only if the state is on one of them, or
+ * is among the first `initial` look-ups, which are the initial states.
+ */
 export const confinedTo = (paths: ReadonlySet<string>, initial: number): VisitedSet => {
   const seen = new Set<string>()
   let lookUps = 0
@@ -76,13 +81,13 @@ class Distance {
     }
   }
 
-  /** The distance, or any number above `limit` if it is greater. */
+  /** The distance between two vectors. If it exceeds `limit`, the result is just some number above `limit`. */
   between(one: Int32Array, oneBase: number, other: Int32Array, otherBase: number, limit: number): number {
     let distance = 0
     for (let at = 0; at < this.#top.length && distance <= limit; at++) {
       const differing = one[oneBase + at] ^ other[otherBase + at]
       const rest = this.#rest[at]
-      // The addition carries into the top bit of each field that differs in another bit.
+      // For each field, the addition carries into the top bit if any lower bit differs.
       let fields = (((differing & rest) + rest) | differing) & this.#top[at]
       for (; fields !== 0; fields &= fields - 1) distance++
     }
@@ -95,7 +100,7 @@ export class CanonicalPaths {
   readonly #exploration: Exploration
   readonly #layout: Layout
   readonly #trees: ReadonlyArray<SearchTree>
-  /** Per thread: the vectors of its states, and the numbers that its instances have here, once they are known. */
+  /** Per thread: the vectors of its states, and the local numbers of its instances, as far as they are known. */
   readonly #vectors: ReadonlyArray<VectorStore>
   readonly #instances: ReadonlyArray<Int32Array>
   readonly #scratch: VectorStore
@@ -154,7 +159,10 @@ export class CanonicalPaths {
     this.#ends.push(ends)
   }
 
-  /** Rebuilds some states of a thread whose parents are among the first `known`, and returns the next one. */
+  /**
+   * Rebuilds a batch of a thread's states, and returns the next state to rebuild. It stops at a state whose parent is
+   * not among the `known` states of the parent's thread.
+   */
   #rebuildRun(thread: number, from: number, known: ReadonlyArray<number>): number {
     const end = Math.min(from + REBUILD_WORK, this.#trees[thread].steps.length / 2)
     const store = this.#vectors[thread]
@@ -197,7 +205,7 @@ export class CanonicalPaths {
     const { calls, transitions } = this.#exploration
     const layout = this.#layout
     const source = this.#vectors[thread]
-    // A function without a tree keeps its result until the unit of work is done.
+    // Start a new unit of work, because a direct call caches its result for the current one.
     calls.slice.done(0)
     const outcome = transitions.outcome(instance, source.chunk(state), source.base(state))
     layout.settle()
@@ -224,7 +232,7 @@ export class CanonicalPaths {
     return { thread, state, distance, lo: this.#fingerprint[0], hi: this.#fingerprint[1] }
   }
 
-  /** The state with the least fingerprint. Only the parents of the states need to have been rebuilt. */
+  /** Of these states, the one with the least fingerprint. Only their parents need to have been rebuilt. */
   *#minimum(states: ReadonlyArray<StateId>): Task<Ranked | undefined> {
     let minimum: Ranked | undefined
     for (const [index, id] of states.entries()) {

@@ -1,6 +1,6 @@
 /**
- * Deterministic counterexamples. Threads may find any of the shortest, so a single-threaded search finds the ones that
- * are reported: along the canonical paths where there are some, and otherwise among all states.
+ * Deterministic counterexamples. Threads may find any of several shortest counterexamples, so a single-threaded search
+ * finds the ones that are reported. It follows the canonical paths if they apply, and otherwise searches all states.
  *
  * @module
  */
@@ -10,10 +10,13 @@ import { LimitReached } from "../memory.ts"
 import { withRemarks } from "../remarks.ts"
 import type { Report, Stopped } from "../report.ts"
 
-/** Repeats the threads' findings on one thread. If it is stopped early, their counterexamples are reported instead. */
+/**
+ * Finds the threads' violations again on one thread. If it is stopped early, the threads' counterexamples are reported
+ * instead.
+ */
 export class FirstCounterexamples {
   readonly #properties: ReadonlyArray<string>
-  /** Creates the search; absent once it has, or has been stopped. */
+  /** The task that creates the search; absent once it has finished or has been stopped. */
   #preparing: Iterator<undefined, ExplicitSearch | undefined> | undefined
   #search: ExplicitSearch | undefined
   /** Whether all counterexamples have been found. */
@@ -34,7 +37,8 @@ export class FirstCounterexamples {
     const search = this.#search
     if (search === undefined || this.#isDone) return true
     const hasAll = () => this.#properties.every((property) => search.found.has(property))
-    // The arguments for which a state violates a property are known only once the search has advanced past that state.
+    // Other arguments may violate the property in the same state. The final choice is known only once the search has
+    // advanced past that state.
     const before = hasAll() ? search.progress().generated : Infinity
     const isOver = search.run(milliseconds)
     this.#isDone = isOver ? hasAll() : search.progress().generated > before

@@ -2,7 +2,7 @@
  * The level barrier: the threads of a parallel search expand all states of one level before any of the next.
  *
  * A thread with nothing left to expand goes idle, and others may give it work. The last thread to go idle decides
- * whether there is another level while the others are blocked, and then wakes them.
+ * whether there is another level, while the others are blocked, and then wakes them.
  * `test/model-check/engine/threads/level-protocol.ts` models this protocol, including the bugs that appear if two steps
  * are reordered.
  *
@@ -12,7 +12,10 @@ import { type Suspension, SUSPENSIONS } from "../checkpoint/suspension.ts"
 import { Paused } from "../slice.ts"
 import { clock, type Ending, ENDINGS, type SharedMemory, Word } from "./shared-memory.ts"
 
-/** The status of a thread. A positive value means idle in that level. A thread that has not arrived counts as busy. */
+/**
+ * The status of a thread. A positive status is the number of the level in which the thread is idle. A thread that has
+ * not arrived yet counts as busy.
+ */
 const [BUSY, CLAIMED, FED, JOINING] = [0, -1, -2, -3] as const
 
 /** Milliseconds after which a blocked thread wakes to check for limits and cancellation. */
@@ -77,7 +80,7 @@ export class LevelBarrier {
     return Atomics.load(this.#words, this.#statusWord) === BUSY
   }
 
-  /** Whether this thread has yet to see its wake-up. The others may already be in the next level. */
+  /** Whether this thread is idle, and has not noticed its wake-up yet. The others may already be in the next level. */
   get isIdle(): boolean {
     return this.#isIdle
   }
@@ -154,14 +157,14 @@ export class LevelBarrier {
     const words = this.#words
     const distinct = Atomics.load(words, Word.distinct)
     const width = distinct - Atomics.load(words, Word.before)
-    // A suspended level is unfinished, so its width says nothing.
+    // Check for a suspension first: its level is unfinished, so a width of 0 does not mean that the search is complete.
     if (this.suspension !== undefined) this.end("suspended")
     else if (width === 0) this.end("explored")
     else if (Atomics.load(words, Word.violated) !== 0) this.end("violation")
     else if (this.#hasCheckpoints && ((clock() - Atomics.load(words, Word.due)) | 0) >= 0) {
       Atomics.add(words, Word.checkpoint, 1)
     }
-    // Admit no worker once the search has ended, because it may already have stopped waiting.
+    // Admit no worker once the search has ended, because the worker may already have stopped waiting.
     const admits = distinct >= this.#sequentialStates && width >= this.#minWidth && this.ending === ""
     Atomics.store(words, Word.before, distinct)
     Atomics.store(words, Word.resting, 0)

@@ -137,9 +137,10 @@ export class ParallelSearch implements Search {
         this.#failed = error
       } else {
         barrier.end("error")
-        // An impure function may behave well in a second search.
+        // Report impurity immediately: the function may happen to behave in a second search.
         if (error instanceof ImpureFunction) throw error
-        // One thread stops checking a violated property, and so may not reach the error.
+        // While violators are collected, a violated property is still evaluated. A single-threaded search would have
+        // stopped evaluating it, and so might never hit this error.
         const hasViolators = (search.exploration.checks.violators?.size ?? 0) > 0
         if (this.#workers.length === 0 && !hasViolators) throw error
       }
@@ -158,7 +159,7 @@ export class ParallelSearch implements Search {
     this.#isOver = this.#conclude()
     if (this.#failed !== undefined) throw this.#failed
     if (this.#isOver) return true
-    // Which thread meets an error first is a race, so one thread must find it again.
+    // Which thread hits an error first is a race, so a single-threaded search must find it again.
     const text = barrier.ending === "error" ? "the parallel search met an error" : "a worker thread was lost"
     throw new Fallback({ feature: "threads", text })
   }
@@ -171,7 +172,7 @@ export class ParallelSearch implements Search {
     this.#levels.push({ level, found: words[Word.before], expanded: distinct - queue, seconds: this.#seconds })
   }
 
-  /** Whether the search is likely to be large. Threads should have loaded the model by the time that they may join. */
+  /** Whether the search is likely to be large enough for threads. They are recruited early, to load the model. */
   get #isDue(): boolean {
     const { distinct, queue } = this.#main.search.progress()
     const { alone, transferSize, page } = this.#shared.sizes
@@ -183,7 +184,7 @@ export class ParallelSearch implements Search {
           repaysLearning(this.#levels, expectedStates))
     }
     if (alone === 0 || (expectedStates ?? 0) >= 4 * alone) return true
-    // While half of the states are still to be expanded, each level is at least twice as wide as the last.
+    // If half of all states are still queued, each level is at least twice as wide as the previous one.
     return queue >= transferSize * page && (distinct >= alone / 2 || 2 * queue >= distinct)
   }
 
@@ -192,7 +193,7 @@ export class ParallelSearch implements Search {
     const { available = () => Infinity, source, threads } = this.#parallel
     const wanted = threads.numbers.slice(this.#recruited, available() - 1)
     if (wanted.length === 0) return
-    // They load the engine while this thread probes the model.
+    // The workers load the engine while this thread probes the model.
     threads.start(wanted)
     if (this.#task === undefined) {
       const { maxStates: _, onCall: __, varying, ...options } = this.#options
@@ -256,7 +257,7 @@ export class ParallelSearch implements Search {
     const { threads } = this.#parallel
     const memory = new Memory()
     memory.limit = this.#remainingOptions.memory ?? Infinity
-    // The copies of the search trees.
+    // Account for the copies of the search trees.
     memory.take(8 * exploration.counts.distinct)
     const trees = [this.#main.tree()]
     for (const thread of threads.numbers) {
@@ -277,7 +278,7 @@ export class ParallelSearch implements Search {
   /** Prepares a repetition of the whole search on one thread. */
   *#rerun(isWorthIt: boolean): Generator<undefined, ExplicitSearch | undefined> {
     yield
-    // With the number of states, its table need not grow step by step.
+    // The number of states is known now, so the visited set need not grow step by step.
     const { distinct: expectedStates } = this.#main.search.exploration.counts
     return isWorthIt ? new ExplicitSearch(this.#model, { ...this.#remainingOptions, expectedStates }) : undefined
   }
@@ -315,7 +316,7 @@ export class ParallelSearch implements Search {
   /** As {@link Search.stop}. */
   stop(why: Stopped): void {
     const { barrier } = this.#main
-    // Once all threads are suspended, this one must still run to write its part.
+    // After all threads are suspended, the main thread must still run to write its part of the checkpoint.
     const isSuspending = this.#canSuspend || (barrier.ending === "suspended" && !this.#isOver)
     if (isSuspending && isSuspension(why)) barrier.suspend(why)
     else (this.#first ?? this.#main.search).stop(why)

@@ -37,7 +37,7 @@ export class SearchThread {
   readonly #thread: number
   readonly #initial: number
   readonly #set: SharedSet
-  /** Whether its counterexamples can be made canonical: see `canonical-paths.ts`. */
+  /** Whether the search's counterexamples can be made canonical: see `canonical-paths.ts`. */
   readonly #isCanonical: boolean
   #hasStarted = false
   /** The memory usage that it last published, in bytes. */
@@ -102,7 +102,8 @@ export class SearchThread {
     const { names, transitions } = this.search.exploration
     this.#isCanonical = shared.sizes.canonical === true && options.keepGoing !== true && checkpoints === undefined &&
       names === undefined && !transitions.hasView
-    // Fingerprints depend on these decisions, so they must match the other threads' and the checkpoint's.
+    // Fingerprints depend on which lists of names are sets, so these decisions must match those of the other threads
+    // and of the checkpoint.
     if (names !== undefined) names.areSets = new SharedDecisions(shared.decisions)
     for (const [key, areSets] of folder?.parts?.flatMap(({ header }) => [...header.areSets]) ?? []) {
       names?.areSets.set(key, areSets)
@@ -129,13 +130,15 @@ export class SearchThread {
     if (!this.#hasStarted && this.#thread > 0 && distinct > 0) throw new ModelMismatch()
     this.#hasStarted = true
     if (this.checkpoints !== undefined) this.#betweenPages(this.checkpoints)
-    // From the first level that others could join, whether they do or not: that depends on timing.
+    // Collect violators from the first level at which workers could join. Whether they actually join depends on timing,
+    // which must not affect the counterexample.
     if (this.#isCanonical && Atomics.load(this.#shared.words, Word.before) >= this.#shared.sizes.alone) {
       this.search.exploration.checks.violators ??= new Map()
     }
     const isAlone = this.#shared.words[Word.helpers] === 0
     if (isAlone) this.decidedAlone = this.search.found.size
-    // In narrow levels, publishing costs more than searching. Until a worker joins, only the memory usage matters.
+    // In narrow levels, publishing costs more than searching. Until a worker joins, publish only if the memory usage
+    // has changed.
     if (isAlone && memory.held === this.#held) return
     this.#held = memory.held
     publish(this.#shared, this.#thread, this.progress())
@@ -148,7 +151,10 @@ export class SearchThread {
     return { exploration, frontier: this.#frontier as SharedFrontier, traces: this.traces, counts }
   }
 
-  /** Loads the checkpoint the first time; does any pending writes; and suspends the search at a limit. */
+  /**
+   * Runs between two pages. It loads the checkpoint on the first call, does pending writes, and suspends the search at
+   * a limit.
+   */
   #betweenPages(checkpoints: CheckpointDriver): void {
     const folder = this.#folder
     this.#folder = undefined
@@ -157,9 +163,11 @@ export class SearchThread {
     const { words } = this.#shared
     const limit = checkpoints.poll(Atomics.load(words, Word.distinct))
     if (limit !== undefined || this.#set.isNearlyFull) this.barrier.suspend(limit ?? "memory")
-    // This changes only at the end of a level, so all threads read the same number before they expand the next one.
+    // The checkpoint number changes only at the end of a level, so all threads read the same one before they expand the
+    // next level.
     const number = Atomics.load(words, Word.checkpoint)
-    // An idle thread waits until it is woken: the thread that ends the level may still be admitting workers.
+    // An idle thread writes its part only after it is woken, because the thread that ends the level may still be
+    // admitting workers.
     if (number === checkpoints.number || this.barrier.isIdle) return
     checkpoints.write({ number, helpers: Atomics.load(words, Word.helpers) })
     Atomics.store(words, Word.due, clock() + checkpoints.interval)

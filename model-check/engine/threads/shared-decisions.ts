@@ -1,6 +1,6 @@
 /**
- * The threads' shared decisions on which keys hold lists of symmetric names that represent sets. Orbits depend on these
- * decisions, so all threads must agree.
+ * Shares between threads the decisions on which lists of symmetric names represent sets (`SymmetricNames.areSets`).
+ * Orbits depend on these decisions, so all threads must agree.
  *
  * The first thread to see a list decides, as a single-threaded search does. A decision is one word of shared memory:
  * the hash of the key, with the result in the lowest bit.

@@ -73,7 +73,9 @@ export class SharedFrontier extends LevelFrontier {
     }
   }
 
-  /** Work sharing: gives half of the remaining pages to each idle thread in turn. */
+  /**
+   * Work sharing: gives half of the remaining pages to an idle thread, and repeats that while there are idle threads.
+   */
   #share(): void {
     const { barrier, send } = this.#host
     while (this.#canSend) {
@@ -81,7 +83,7 @@ export class SharedFrontier extends LevelFrontier {
       if (half.length < this.#minTransferPages) return
       const other = barrier.claim()
       if (other < 0) return
-      // Half of the transfer buffer is reserved for the values.
+      // Records fill at most half of the transfer buffer; the other half is for their values.
       const fitting = half.slice(-Math.ceil(this.#transfer / 2 / this.current.words.byteLength))
       const sent = [fitting, half.slice(-1)].find((pages) => send(other, this.#packed(pages))) ?? []
       this.now.remove(sent.length)
@@ -89,7 +91,10 @@ export class SharedFrontier extends LevelFrontier {
     }
   }
 
-  /** Returns `undefined`, and disables sharing, if states hold class instances that no Schema describes. */
+  /**
+   * Packs pages for a transfer. If their states hold class instances that no Schema describes, it returns `undefined`
+   * and disables sharing.
+   */
   #packed(pages: ReadonlyArray<Page>): StateTransfer | undefined {
     try {
       return pack(this.layout, pages, this.#host.thread)

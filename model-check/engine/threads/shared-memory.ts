@@ -66,7 +66,7 @@ export const OVERFLOW_CELLS = 2 ** 12
 export interface SharedMemory {
   readonly words: Int32Array<SharedArrayBuffer>
   readonly figures: Float64Array<SharedArrayBuffer>
-  /** One number: the bytes by which other searches in this process let the table grow. */
+  /** A single number: how many bytes the table may still grow, given the other searches in this process. */
   readonly room: Float64Array<SharedArrayBuffer>
   /** The table of `shared-decisions.ts`. */
   readonly decisions: Int32Array<SharedArrayBuffer>
@@ -105,9 +105,14 @@ export interface Sizes {
    * 0, the search starts once all workers are ready.
    */
   readonly alone: number
-  /** Whether a violation after the first `alone` states gets a canonical counterexample, where there is one. */
+  /**
+   * Whether to look for a canonical counterexample, where that applies, for a violation after the first `alone` states.
+   */
   readonly canonical?: boolean
-  /** Otherwise, up to this many states, the search is repeated on one thread for a deterministic counterexample. */
+  /**
+   * If no canonical counterexample applies, a search of up to this many states is repeated on one thread to get a
+   * deterministic one.
+   */
   readonly again: number
   /** The number of states per frontier page. Threads transfer whole pages. */
   readonly page: number
@@ -118,14 +123,15 @@ export interface Sizes {
   readonly maxLog2: number
   /** The size of each thread's transfer buffer, in bytes. It uses no physical memory until it is written. */
   readonly transfer: number
-  /** The interval between checkpoints is this factor times the sum of one second and the last checkpoint's duration. */
+  /** After a checkpoint that took `t` seconds to write, the next is due in `rest · (1 + t)` seconds. */
   readonly rest: number
   /**
    * The number of states that a thread expands before it starts its kernel. Default: as in a single-threaded search.
    */
   readonly kernel?: number
   /**
-   * The number of states in a probe, and of leading states in an audit. Defaults: see `probe.ts`, `audit-sample.ts`.
+   * The number of states in a probe, and the number of first states that an audit samples. Defaults: see
+   * `thresholds.ts`.
    */
   readonly probe?: number
   readonly audit?: number

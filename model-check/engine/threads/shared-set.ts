@@ -1,9 +1,9 @@
 /**
  * The visited set of a parallel search: one table of 64-bit fingerprints in shared memory.
  *
- * A thread claims a cell by compare-and-swap on the first lane of a fingerprint, and then writes the second lane. A
- * thread that finds the first lane waits for the second, so two threads that insert the same fingerprint concurrently
- * agree on which was first. No thread accesses the table while it grows.
+ * A thread claims a cell by compare-and-swap on the first lane of a fingerprint, and then writes the second lane.
+ * Another thread that finds the same first lane waits for the second. So two threads that insert the same fingerprint
+ * concurrently agree on which was first. No thread accesses the table while it grows.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import { OVERFLOW_CELLS, publishedTotal, type SharedMemory, Word } from "./share
 const LOAD = 0.75
 /** The maximum load factor of a table that cannot grow. */
 const MAX_LOAD = 0.95
-/** A search with checkpoints is suspended before that. */
+/** The load factor at which a search with checkpoints is suspended, before the table starts to reject states. */
 const NEARLY_FULL = 0.92
 
 /** Milliseconds after which a blocked thread checks its condition again. */
@@ -137,7 +137,10 @@ export class SharedSet implements VisitedSet {
     if (Atomics.sub(words, Word.inside, 1) === 1) Atomics.notify(words, Word.inside)
   }
 
-  /** How many times to double the table. More than once only with ample headroom, since states need memory too. */
+  /**
+   * How many times to double the table. It doubles more than once only if there is ample memory, since the frontier
+   * needs memory too.
+   */
   #doublings(log2: number): number {
     const needed = Math.ceil(Math.log2(this.#expected / LOAD)) - log2
     const isPlausible = LOAD * 2 ** log2 >= PRESIZE_SHARE * this.#expected

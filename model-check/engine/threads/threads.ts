@@ -13,7 +13,8 @@ import type { SearchTree } from "./search-tree.ts"
 import type { SharedMemory } from "./shared-memory.ts"
 
 /**
- * Where a worker finds its model: a module exports it under any name, or exports a `load` that builds it from `given`.
+ * Where a worker finds its model. The module either exports the model, under any name, or exports a function `load`
+ * that builds it from `given`.
  */
 export interface ModelSource {
   /** The URL of the module. */
@@ -99,7 +100,7 @@ export class Threads {
     for (const thread of numbers) this.#send(thread, { ...task, search: this.#search, thread })
   }
 
-  /** Starts those of the threads that are not running, so that they load the engine. */
+  /** Starts these threads unless they are running, so that they begin to load the engine. */
   start(numbers: ReadonlyArray<number>): void {
     for (const thread of numbers) {
       if (this.#threads[thread - 1]?.isLost !== false) this.#threads[thread - 1] = start(this.#entry)
@@ -139,7 +140,10 @@ export class Threads {
     return this.#query(thread, { tree: true }, (message) => "tree" in message ? message.tree : undefined)
   }
 
-  /** Sends a request and blocks until its response arrives. Meanwhile Node cannot report that the thread has ended. */
+  /**
+   * Sends a request, and blocks until its response arrives. While this thread blocks, Node cannot report that the
+   * worker has ended, hence the timeout.
+   */
   #query<A>(thread: number, request: Request, read: (message: WorkerResponse) => A | undefined): A | undefined {
     this.#send(thread, request)
     const pause = new Int32Array(new SharedArrayBuffer(4))

@@ -1,5 +1,5 @@
 /**
- * A growing array of state vectors, which follows the layout when its fields move.
+ * A growing array of state vectors, which are relocated when the layout's fields move.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import { LimitReached, type Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
 import { VECTOR_CHUNK_LOG2 } from "../thresholds.ts"
 
-/** Vectors by number. A chunk, and a position in it, are valid until the layout settles. */
+/** Stores vectors by number. The results of {@link chunk} and {@link base} are valid until the layout settles. */
 export class VectorStore {
   readonly #layout: Layout
   readonly #memory: Memory
@@ -30,7 +30,7 @@ export class VectorStore {
           memory.free(chunk)
         })
       } catch (error) {
-        // The other holders of vectors must still be moved, so the error waits for the next access.
+        // The layout must still relocate its other vectors, so the error is postponed until the next access.
         if (!(error instanceof LimitReached)) throw error
         this.clear()
       }
@@ -38,7 +38,7 @@ export class VectorStore {
   }
 
   /**
-   * The chunk of a vector. Vectors are first accessed in the order of their numbers.
+   * The chunk that holds a vector. New vectors must be accessed in the order of their numbers.
    *
    * @throws LimitReached
    */

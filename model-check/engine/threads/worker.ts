@@ -30,7 +30,10 @@ const loadModel = async ({ given, model, module, rules }: ModelSource): Promise<
   throw new Error(`${module} exports neither the model ${model} nor a load function that builds it`)
 }
 
-/** How a load was nondeterministic. Modules are cached, so this holds for every later search too. */
+/**
+ * Describes the nondeterminism that was noticed while loading a model, if any. Modules are cached, so it applies to
+ * every later search too.
+ */
 let nondeterminism: string | undefined
 
 const portableReport = (searchThread: SearchThread): PartialReport =>

@@ -19,15 +19,15 @@ export const isBuiltInScript = (script: string): boolean => {
   return path.startsWith(root) && /^(src|spec|model-check)[/\\]/.test(path.slice(root.length))
 }
 
-/** The inspector reaches a value only through an expression. */
+/** The global variable through which a function is handed to the inspector, which can only evaluate expressions. */
 const HANDLE = "$touchstoneFunction"
 
 /** The URLs of scripts, by their ids. Listing them takes tens of milliseconds. */
 const scripts = new Map<string, string>()
 
 /**
- * The functions that this package defines. Only V8's inspector knows where a function comes from; the session is
- * within this thread, is synchronous, and opens no port. Without an inspector, all functions count as the user's.
+ * Selects the functions that this package defines. Only V8's inspector knows where a function comes from. Its session
+ * stays within this thread, is synchronous, and opens no port. Without an inspector, all functions count as the user's.
  */
 export const builtInAmong = (functions: Iterable<Function>): ReadonlySet<Function> => {
   let session: import("node:inspector").Session

@@ -1,8 +1,8 @@
 /**
- * The identity of a search: its inputs, as named strings. Threads and runners compare theirs with each other, and
- * a resumed search with that of its checkpoint.
+ * The identity of a search: its inputs, as named strings. Threads and runners compare their identities with each other,
+ * and a resumed search compares its identity with that of its checkpoint.
  *
- * No text shows what a function closes over, so `probe.ts` and `audit.ts` compare behaviour too.
+ * Source text does not show the values that a function closes over, so `probe.ts` and `audit.ts` compare behaviour too.
  *
  * @module
  */
@@ -53,16 +53,19 @@ export const difference = (then: SearchIdentity, now: SearchIdentity, words = SI
 export const digest = (text: string): string =>
   DIGEST + key(0, [], text).map((lane) => (lane >>> 0).toString(16).padStart(8, "0")).join("")
 
-/** The fields of actions and properties that count. Checkpoints store their digests, so this list is fixed. */
+/**
+ * The fields of actions and properties that go into their digests. Checkpoints store these digests, so the list is
+ * fixed.
+ */
 const FIELDS: ReadonlySet<string> = new Set([
   ...["parameters", "run", "fault", "fairness"],
   ...["kind", "about", "sought", "holds", "stutters", "faults", "mayEnd", "abstract", "mapping", "liveness"],
 ])
 
-/** Ends the digest of an action or a property whose function is Touchstone's own. */
+/** The suffix of the digest of an action or a property whose function is Touchstone's own. */
 const BUILT_IN = " built in"
 
-/** The digest of an action or a property. Of a built-in one, only the options count. */
+/** The digest of an action or a property. For a built-in one, it covers only the options, not the source text. */
 const digestOf = (part: Action<any> | Property, builtIn: ReadonlySet<unknown>): string => {
   const fields = Object.entries(part).filter(([name]) => FIELDS.has(name))
   if (fields.some(([, value]) => builtIn.has(value))) {
@@ -167,8 +170,8 @@ export const storedIdentityOf = (
 }
 
 /**
- * Migrates an identity of format 2. That has the version and the digests of built-in functions, which no longer count,
- * and lacks the inner functions, which only the audit can check then.
+ * Migrates an identity of format 2. Its version and its digests of built-in functions are no longer compared. It lacks
+ * the inner functions, so only the audit can detect a change in those.
  */
 export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): SearchIdentity => ({
   ...Object.fromEntries(Object.entries(stored).filter(([name]) => name !== VERSION)),
@@ -180,8 +183,8 @@ export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): Search
 })
 
 /**
- * Describes the first difference in the inputs that only a user changes. An upgrade may change the others: built-in
- * functions, and the variables and the fairness of a shipped protocol.
+ * Describes the first difference in the inputs that only a user changes. It ignores those that an upgrade may change:
+ * built-in functions, and the variables and fairness of a shipped protocol.
  */
 export const differenceInProgram = (then: SearchIdentity, now: SearchIdentity): string | undefined => {
   // An absent constraint has a digest too.

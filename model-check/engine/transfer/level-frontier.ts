@@ -52,7 +52,9 @@ export abstract class LevelFrontier implements Frontier {
     ;[this.now, this.next] = [this.next, this.now]
   }
 
-  /** The pages of this level that are not expanded yet, and those of the next one. They are valid until the layout settles. */
+  /**
+   * The unexpanded pages of this level; {@link coming} has those of the next. They are valid until the layout settles.
+   */
   get waiting(): ReadonlyArray<Page> {
     return this.now.waiting
   }

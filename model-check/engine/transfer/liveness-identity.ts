@@ -12,7 +12,7 @@ import { encode } from "../../../src/model/values/encoding.ts"
 /** The entry for the fairness of the model. */
 export const FAIRNESS = "the fairness of the model"
 
-/** The abstract models whose liveness a refinement carries over, by the name of the refinement. */
+/** The abstract models of the refinements that check liveness, by the name of the refinement. */
 const liveAbstractions = ({ properties }: AnyModel): ReadonlyArray<readonly [string, AnyModel]> =>
   Object.entries(properties).flatMap(([name, property]) =>
     property.about === "behaviours" && property.liveness === true ? [[name, property.abstract] as const] : []
@@ -41,7 +41,9 @@ export const livenessTexts = (model: AnyModel): ReadonlyArray<readonly [name: st
     ]
     : []
 
-/** The triggers of a model's liveness properties, and the predicates of those that its refinements carry over. */
+/**
+ * The triggers of a model's liveness properties, and the predicates of the liveness properties of its abstract models.
+ */
 export const livenessFunctions = (model: AnyModel): ReadonlyArray<readonly [string, Function]> => {
   const predicates = (prefix: string, { properties }: AnyModel, part: "after" | "holds") =>
     Object.entries(properties).flatMap(([name, property]) => {

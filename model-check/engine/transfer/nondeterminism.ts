@@ -1,6 +1,6 @@
 /**
- * Detects reads of a clock or random source while a model is loading. Each thread and runner loads the model
- * separately, so they could get different models, and together miss a violation.
+ * Detects reads of a clock or a random source while a model is loading. Each thread and runner loads the model
+ * separately, so such a read could give them different models, and their combined search could miss a violation.
  *
  * @module
  */

@@ -8,7 +8,7 @@ import { ChunkedTraceStore } from "../state/trace-store.ts"
 /** State numbers from this value upwards refer to states that other threads found. */
 export const REMOTE_BASE = 2 ** 30
 
-/** A path to a state: the instances that are taken, from an initial state or from one that another thread knows. */
+/** A path to a state: the instances taken, starting from an initial state or from a state of another thread. */
 export interface TraceSegment {
   readonly start: { readonly initial: number } | { readonly thread: number; readonly state: number }
   readonly instances: ReadonlyArray<number>
@@ -47,7 +47,10 @@ export class PartitionedTraceStore extends ChunkedTraceStore {
     return this.count - 1
   }
 
-  /** A path that starts in another thread is returned as empty: threads are not queried during the search. */
+  /**
+   * The path to a state. If it starts in another thread, it is returned as empty, because threads are not queried
+   * during the search.
+   */
   override path(state: number): { readonly initial: number; readonly instances: ReadonlyArray<number> } {
     const { instances, start } = this.segment(state)
     return "initial" in start ? { initial: start.initial, instances } : { initial: 0, instances: [] }

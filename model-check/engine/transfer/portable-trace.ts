@@ -35,7 +35,7 @@ export class NoSuchStep extends Error {}
 
 /**
  * The state at the end of a path from an initial state. Replay stops at a value for which the layout has no room, so
- * this settles the layout and retries until the whole path fits.
+ * this function settles the layout and retries until the whole path fits.
  */
 export const stateAfterPath = (
   { initial, transitions }: Exploration,

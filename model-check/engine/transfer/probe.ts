@@ -1,10 +1,10 @@
 /**
- * A digest of a model's behaviour, by which threads and runners check that they have loaded the same model. Source
- * text cannot show that: it says nothing of the values that functions close over.
+ * The probe: a digest of a model's behaviour, with which threads and runners check that they have loaded the same
+ * model. Source text cannot show that, because it omits the values that functions close over.
  *
- * The probe is a deterministic beam search: it keeps the first states, and then a few of each level, so that it also
- * gets deep. It hashes every successor, every read of every function, and the properties that are decided. The digest
- * depends on the engine, so it is never stored.
+ * The probe is a deterministic beam search: it keeps all of the first states, and after that only a few per level, so
+ * that it also reaches deep states. It hashes every successor, every read of every function, and the properties that
+ * are decided. The digest depends on the engine's version, so it is never stored.
  *
  * @module
  */
@@ -36,25 +36,25 @@ class Hash {
 /** Probes a model. An error of the model ends the probe, and is part of its digest. */
 export const probe = (model: AnyModel, { onCall }: SearchOptions, states = PROBE_STATES): SearchIdentity => {
   const [initial, behaviour] = [new Hash(), new Hash()]
-  const visited = new Set<string>()
+  const fingerprints = new Set<string>()
   let [lookUps, calls] = [0, 0]
   const visited: VisitedSet = {
     get count() {
-      return visited.size
+      return fingerprints.size
     },
     insert: ({ count, found, hi, lo }) => {
-      const room = calls > PROBE_CALLS ? 0 : Math.max(PROBE_BEAM, states / 8 - visited.size)
-      const limit = Math.min(states, visited.size + room)
-      // In the order of their fingerprints, so that the beam does not favour the first actions.
+      const room = calls > PROBE_CALLS ? 0 : Math.max(PROBE_BEAM, states / 8 - fingerprints.size)
+      const limit = Math.min(states, fingerprints.size + room)
+      // Visit the successors in the order of their fingerprints, so that the beam does not favour the first actions.
       const order = Array.from({ length: count }, (_, index) => index)
         .toSorted((one, other) => lo[one] - lo[other])
       for (const index of order) {
         const hash = lookUps++ < model.initial.length ? initial : behaviour
         hash.add(lo[index])
         hash.add(hi[index])
-        const { size } = visited
-        if (size < limit) visited.add(`${lo[index]} ${hi[index]}`)
-        found[index] = visited.size > size ? FRESH : KNOWN
+        const { size } = fingerprints
+        if (size < limit) fingerprints.add(`${lo[index]} ${hi[index]}`)
+        found[index] = fingerprints.size > size ? FRESH : KNOWN
       }
     },
   }
@@ -74,7 +74,7 @@ export const probe = (model: AnyModel, { onCall }: SearchOptions, states = PROBE
     })
     search.run(Infinity)
   } catch (error) {
-    // The search finds any other error itself, but an impure function may behave well from now on.
+    // The search itself will find any other error, but an impure function may happen to behave from now on.
     if (!isModelError(error) || error instanceof ImpureFunction) throw error
     failure = error._tag
   }

@@ -19,11 +19,11 @@ interface SentField {
   readonly mask: number
   /** For a field of a set or bag: its element, and an upper bound on its count. Absent for a value field. */
   readonly element?: { readonly it: unknown; readonly most: number }
-  /** The values that its numbers stand for. */
+  /** The values that the field's numbers stand for. */
   readonly values: ReadonlyArray<readonly [number: number, value: unknown]>
 }
 
-/** States of one thread, as records of its frontier. Checkpoints store it, field names included. */
+/** A batch of one thread's states, as frontier records. Checkpoints store this object, including its field names. */
 export interface StateTransfer {
   /** The sending thread, whose state numbers the records use. */
   readonly from: number
@@ -80,9 +80,9 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
       number,
     ]
     const isValue = layout.valueField[slot] === field
-    const most = (bits[HEADER + word] >>> shift) & mask
+    const maxCount = (bits[HEADER + word] >>> shift) & mask
     // Most elements occur in none of the states.
-    if (!isValue && most === 0) continue
+    if (!isValue && maxCount === 0) continue
     fields.push({
       slot,
       word,
@@ -93,7 +93,7 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
           number,
         ) => [number, sent(slot, layout.value(field, number))])
         : [],
-      ...(!isValue && { element: { it: sent(slot, layout.elementOf(field)), most } }),
+      ...(!isValue && { element: { it: sent(slot, layout.elementOf(field)), most: maxCount } }),
     })
   }
   return { from, stride, fields, records, hasInstances }
@@ -112,7 +112,10 @@ const [MOVE_FROM, MOVE_MASK, MOVE_TO, MOVE_ROTATION, MOVE] = [0, 1, 2, 3, 4]
 interface Translation {
   /** Groups of bits that are copied unchanged: the source word, the mask, the target word, and the left rotation. */
   readonly moves: Int32Array
-  /** Fields whose values are numbered differently here. `bits` maps each sender's number to the shifted local one. */
+  /**
+   * The fields whose values have other numbers in the receiver. `bits` maps each of the sender's numbers to the local
+   * one, already shifted.
+   */
   readonly others: ReadonlyArray<
     Pick<SentField, "word" | "shift" | "mask"> & { readonly to: number; readonly bits: Int32Array }
   >
@@ -124,7 +127,7 @@ const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): T
     const { element, slot, values } = sent
     const received = (value: unknown) => hasInstances ? revived(value, layout.slots[slot]) : value
     const field = element === undefined ? layout.valueField[slot] : layout.element(slot, received(element.it))
-    // The numbers of elements are counts, which are the same everywhere.
+    // An element's field holds a count, which needs no translation, but may need a wider field.
     if (element !== undefined && layout.slots[slot]?.kind === "bag") layout.count(field, element.most)
     return {
       sent,

@@ -1,11 +1,13 @@
 /**
- * The default fuzzer: the guided walks of `fuzzer.ts`, with direct walks between them while memoisation does not pay.
+ * The default fuzzer. It makes the guided walks of `fuzzer.ts`, and inserts direct walks between them while memoisation
+ * does not pay.
  *
  * On a bounded model, calls soon recur. Guided walks are then faster than direct ones, and find more. If terms or logs
  * grow without a bound, most steps are new, and memoising one costs about ten direct steps.
  *
- * The choice reads no clock, so a seed repeats. It counts new outcomes, not calls, so that audits do not affect it: the
- * review of insertion orders (`check/order-review.ts`) must meet the same walks again.
+ * The choice between the two reads no clock, so a seed always gives the same walks. It counts new outcomes, not calls,
+ * so that audits do not affect it: the review of insertion orders (`check/order-review.ts`) must get the same walks
+ * again.
  *
  * @module
  */
@@ -17,13 +19,19 @@ import { draw } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
 import type { WalkerOptions } from "./walk.ts"
 
-/** The first guided walks meet an empty cache on any model, so their misses say nothing. */
+/** The misses of this many first guided walks are ignored, because the cache starts empty on any model. */
 const WARM_UP_WALKS = 4
 /** Up to this many new outcomes per step, a guided walk is not much slower than a direct one. */
 const TOLERATED_MISS_RATE = 0.35
-/** Each further one earns this many direct steps. Where nothing recurs, guided walks keep about a fifth of the time. */
+/**
+ * Each new outcome above that rate earns this many direct steps. If nothing recurs, guided walks still get about a
+ * fifth of the time.
+ */
 const STEPS_PER_MISS = 200
-/** Faults may last to the end of a direct walk: a third of the default depth would be over before most have started. */
+/**
+ * Faults may occur until the end of a direct walk. With the usual third of the default depth, most would not get to
+ * start.
+ */
 const FAULTY_SHARE = 1
 
 /** Whether direct walks can stand in for guided ones: they can run the model, and evaluate all its properties. */
@@ -37,7 +45,9 @@ export class AdaptiveFuzzer {
   readonly #walkers: RenewingWalker
   readonly #witnesses: ReadonlyArray<string>
   #guidedWalks = 0
-  /** The direct steps that have been earned and not taken. It is negative once the cache has paid for itself. */
+  /**
+   * The number of direct steps that have been earned but not taken. It is negative if the cache has paid for itself.
+   */
   #credit = 0
 
   /** @throws a ModelError. */
@@ -59,15 +69,16 @@ export class AdaptiveFuzzer {
       const walk = this.profiles.walk(draw(seed, index, 2 ** 32), depth, isOpen)
       this.#credit -= depth
       if (walk.length === depth || (walk.violation !== undefined && isOpen(walk.violation.property))) return walk
-      // It ran out of steps, so the model's bounds are within reach, and its calls will recur. The walk is not counted,
-      // so a model whose behaviours are all shorter than the depth loses none of its guided walks.
+      // The direct walk ended early, so the model's bounds are within reach, and its calls will recur. The walk is not
+      // counted, so a model whose behaviours are all shorter than the depth loses none of its guided walks.
       this.#credit = 0
     }
     const { outcomes } = this.#walkers.next().transitions
     const known = outcomes.length
-    // Guided walks have their own index, so that they are those of the scheduler `swarm`.
+    // Guided walks have their own index, so that they are the same walks as under the scheduler `swarm`.
     const walk = this.#guided.guided(draw(seed, this.#guidedWalks++, 2 ** 32), depth)
-    // A test may require its witnesses, and guidance reaches rare ones sooner. So no walk is diverted until then.
+    // A test may require witnesses for its `reachable` properties, and guided walks find rare ones sooner. So there are
+    // no direct walks until all witnesses are found.
     if (this.#guidedWalks > WARM_UP_WALKS && !this.#witnesses.some(isOpen)) {
       this.#credit += STEPS_PER_MISS * (outcomes.length - known - TOLERATED_MISS_RATE * walk.length)
     }

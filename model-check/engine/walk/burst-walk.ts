@@ -1,9 +1,10 @@
 /**
  * Coverage-guided walks in {@link Bursts}, for systems of many replicas.
  *
- * A walk continues from the end of an earlier burst, and adds a few more. An end is saved if no other has shown the same
- * feature after as few bursts: a pair of marks in its outline, or a change caused by a fault. The latter matters because a
- * replica that has recovered into the first view looks like one that never left it.
+ * A walk continues from the end of an earlier burst, and adds a few more bursts. The end of a burst is saved if it
+ * shows some feature after fewer bursts than any saved end. A feature is a pair of marks in the state's outline, or a
+ * change caused by a fault. Changes matter because a replica that has recovered into the first view looks like one that
+ * never left it.
  *
  * @module
  */
@@ -18,7 +19,7 @@ import type { ChoicePoint, Scheduler, Segments, Walk, Walker } from "./walk.ts"
 const BURSTS = 4
 /** One walk in this many starts from an initial state. */
 const RESTART_ONE_IN = 12
-/** One in this many starts a burst earlier, and may reach a similar end that leads further. */
+/** One walk in this many starts one burst before the picked end, and may reach a similar end that leads further. */
 const BACKTRACK_ONE_IN = 3
 
 /** The `draw` round of each choice that is derived from a walk's seed. */
@@ -36,7 +37,7 @@ interface End {
   readonly former: End | undefined
 }
 
-/** A boundary between bursts: the start of one that this walk adds, or the end of the last. */
+/** A boundary between bursts: the start of a burst that this walk adds, or the end of the last one. */
 interface Boundary {
   readonly steps: number
   readonly outline: Outline
@@ -48,7 +49,10 @@ export class BurstWalker {
   readonly #walkers: RenewingWalker
   readonly #burstsOf = perWalker(({ transitions }) => new Bursts(transitions))
   readonly #outlinesOf = perWalker(({ transitions }) => new Outlines(transitions.layout))
-  /** There are thousands of pairs and only dozens of changes, but each group gets half of the walks. */
+  /**
+   * The two kinds of features have separate archives. Each gets half of the walks, although there are thousands of
+   * pairs and only dozens of changes.
+   */
   readonly #pairs = new NoveltyArchive<End>()
   readonly #changes = new NoveltyArchive<End>()
 

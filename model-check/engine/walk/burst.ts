@@ -1,13 +1,13 @@
 /**
- * Bursts: a step and its consequences, while all other steps wait.
+ * A *burst* is one step and its consequences, while all other steps wait.
  *
- * With five replicas a request takes ten steps, and a bug may need some other messages to be delayed for all of them. A walk
- * that chooses each step independently rarely does that. A burst starts with any step, and continues with those that it
- * enables, transitively. In some bursts only a subset of the processes takes part, as in a partition; in some of these they
- * also catch up on delayed messages.
+ * With five replicas a request takes ten steps, and a bug may require some other messages to be delayed for all ten. A
+ * walk that chooses each step independently rarely does that. A burst starts with any step, and continues with the
+ * steps that it enables, transitively. In some bursts only a subset of the processes takes part, as in a partition. In
+ * some of those, the processes also catch up on delayed messages.
  *
- * A fault usually hits the process that has just taken a step, and recovery is part of its burst. So the process forgets
- * what it sent while that is still in flight.
+ * A fault usually hits the process that has just taken a step, and recovery is part of the fault's burst. So the
+ * process forgets what it sent while those messages are still in flight.
  *
  * @module
  */
@@ -19,14 +19,14 @@ import { type ChoicePoint, hashOf } from "./walk.ts"
 
 /** How a burst continues after its first step. */
 interface Kind {
-  /** The processes that take part besides that of the first step. */
+  /** Which processes take part, besides the one that takes the first step. */
   readonly others: "none" | "some" | "all"
   /**
-   * The delayed steps:
+   * Which steps are delayed until after the burst:
    * - `nothing` or `all`;
-   * - `before`: those that were enabled before the burst;
-   * - `directly`: those, and half of the steps that the first step enables;
-   * - `steps`: those, and a random quarter of all instances.
+   * - `before`: the steps that were enabled before the burst;
+   * - `directly`: as `before`, plus half of the steps that the first step enables;
+   * - `steps`: as `before`, plus a random quarter of all instances.
    */
   readonly waiting: "nothing" | "before" | "directly" | "steps" | "all"
 }
@@ -53,9 +53,9 @@ const KINDS: ReadonlyArray<Kind> = [
 ]
 
 /** The `draw` round of each choice that is derived from a step's number. Per-action rounds start at `actions`. */
-const ROUND = { step: 0, fault: 1, anybody: 2, whole: 3, kind: 4, quarters: 5, among: 6, actions: 7 }
+const ROUND = { step: 0, fault: 1, anyProcess: 2, whole: 3, kind: 4, quarters: 5, among: 6, actions: 7 }
 
-/** Ranks are below this. */
+/** The exclusive upper bound of ranks. */
 const RANKS = 2 ** 20
 
 /** The process that takes a step: its argument `to` or `process`, or else the prefix of its action, as in `c1.ask`. */
@@ -85,7 +85,7 @@ export interface Burst {
   readonly kind: Kind
   /** Whether it is a fault with all its consequences: a crash, the restart, and the recovery. */
   readonly isWholeFault: boolean
-  /** The next step, which a number chooses; -1 if the burst is over. */
+  /** Uses a random number to choose the next step; -1 if the burst is over. */
   readonly next: (point: ChoicePoint, choice: number) => number
 }
 
@@ -105,7 +105,7 @@ export class Bursts {
   }
 
   /**
-   * Starts the burst that a number chooses, unless no step is enabled. All actions are equally likely to start it,
+   * Uses a random number to start a burst, unless no step is enabled. All actions are equally likely to start it,
    * however many instances they have.
    *
    * @param last - the previous step, or -1.
@@ -115,7 +115,7 @@ export class Bursts {
   start(point: ChoicePoint, choice: number, last: number, former: Burst | undefined): Burst | undefined {
     const isAlone = former?.kind.others === "none"
     const wantsFault = draw(choice, ROUND.fault, 4) < (isAlone ? 2 : 1)
-    const hitsAnyProcess = last < 0 || (!isAlone && draw(choice, ROUND.anybody, 2) === 0)
+    const hitsAnyProcess = last < 0 || (!isAlone && draw(choice, ROUND.anyProcess, 2) === 0)
     const first = best(point, choice, (instance) => {
       const action = this.#actionOf(instance)
       const rank = 1 + draw(choice, ROUND.actions + 2 * action, RANKS)
@@ -139,10 +139,11 @@ export class Bursts {
     const isAmong = (quarters: number, hash: number): boolean => draw(seed ^ hash, ROUND.among, 4) < quarters
     const takingPart = { none: 0, some: 1 + draw(seed, ROUND.quarters, 3), all: 4 }[others]
     const recovers = kind === WHOLE && this.#faults.has(ownAction)
-    // In a system, the most frequent action is message delivery. Timers and inputs mostly wait for their own burst.
-    const usual = this.#followed.indexOf(Math.max(...this.#followed))
+    // The action that has continued the most bursts. In a system it is message delivery; timers and inputs mostly wait
+    // for a burst of their own.
+    const mostFrequent = this.#followed.indexOf(Math.max(...this.#followed))
     const mayContinue = this.#followed.map((_, action) =>
-      action === usual || (waiting === "nothing" && action === ownAction) ||
+      action === mostFrequent || (waiting === "nothing" && action === ownAction) ||
       draw(seed, ROUND.actions + 2 * action + 1, 4) === 0
     )
     const mayFollow = (instance: number): boolean => {
@@ -160,8 +161,10 @@ export class Bursts {
     return (point, choice) => {
       for (const one of holdsHalf ? pending(point) : []) if (isAmong(2, point.hashOf(one))) held.add(one)
       holdsHalf = false
-      // Other actions take priority over the usual one, since a message would often arrive too early without them.
-      const classOf = (one: number) => held.has(one) || !mayFollow(one) ? -1 : Number(this.#actionOf(one) !== usual)
+      // Other actions take priority over the most frequent one. Otherwise a message would often arrive before they have
+      // run.
+      const classOf = (one: number) =>
+        held.has(one) || !mayFollow(one) ? -1 : Number(this.#actionOf(one) !== mostFrequent)
       for (;;) {
         const next = best(point, choice, classOf)
         if (next < 0) return next

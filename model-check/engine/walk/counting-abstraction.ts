@@ -1,7 +1,8 @@
 /**
- * Outlines: a counting abstraction of states. With five replicas almost every state is new, if only by a permutation. An
- * outline says how many variables have each rough shape, but not which, and what kinds of elements the sets and channels
- * hold: for example, two replicas are in the second view, and messages about it are in flight.
+ * Outlines: a counting abstraction of states. With five replicas almost every state is new, if only by a permutation.
+ * An outline records how many variables have each rough shape, but not which variables. It also records what kinds of
+ * elements the sets and channels hold. For example: two replicas are in the second view, and messages about that view
+ * are in flight.
  *
  * @module
  */
@@ -9,13 +10,13 @@ import type { Layout } from "../state/layout.ts"
 import { draw } from "./random.ts"
 import { hashOf } from "./walk.ts"
 
-/** The depth to which the contents of a value count. Below it, only tags and sizes do. */
+/** The nesting depth up to which a shape includes a value's contents. Below it, a shape has only tags and sizes. */
 const DEPTH = 2
 
-/** The marks of an outline are below this. */
+/** The exclusive upper bound of an outline's marks. */
 const MARKS = 2 ** 30
 
-/** A value without its details, and without the digits in its strings: `s1` and `s2` look the same. */
+/** The shape of a value, which omits deep details and the digits in strings: `s1` and `s2` have the same shape. */
 const shapeOf = (value: unknown, depth: number): string => {
   if (typeof value === "string") return value.replace(/\d+/g, "")
   if (typeof value !== "object" || value === null) return String(value)
@@ -27,9 +28,15 @@ const shapeOf = (value: unknown, depth: number): string => {
 
 /** The abstraction of one state. */
 export interface Outline {
-  /** A *mark* for each shape that it has. That of a single value also says how many there are. */
+  /**
+   * One *mark*, a hash, for each shape in the state. The mark of a single value's shape includes how many values have
+   * it.
+   */
   readonly marks: ReadonlySet<number>
-  /** By field: the shapes of its single values, such as the state of a process. Sets, bags, lists and channels are left out. */
+  /**
+   * By field: the shape of each *single value*, such as the state of a process. Sets, bags, lists and channels are left
+   * out.
+   */
   readonly singles: ReadonlyMap<number, number>
 }
 
@@ -47,7 +54,7 @@ export const changes = (before: Outline, now: Outline): ReadonlyArray<number> =>
     return is === was ? [] : [draw(was, is, MARKS)]
   })
 
-/** The hash of a shape, and whether it is that of a single value. */
+/** The hash of a shape, and whether the shape belongs to a single value. */
 interface Shape {
   readonly hash: number
   readonly isSingle: boolean
@@ -78,7 +85,7 @@ export class Outlines {
     return { marks: new Set(Array.from(counts, ([shape, count]) => draw(shape, count, MARKS))), singles }
   }
 
-  /** A hash of the shapes of all variables but sets and bags, regardless of which process has which. It is cheap. */
+  /** A cheap hash of the shapes of all variables except sets and bags, regardless of which process has which shape. */
   summary(words: Int32Array, base: number): number {
     let sum = 0
     for (const field of this.#layout.valueField) {

@@ -1,7 +1,7 @@
 /**
  * The state of a direct walk (`direct-walker.ts`): one immutable value per slot, neither interned nor packed.
  *
- * Each slot lists the calls that have read it, and invalidates them when it changes. Until then their results can be
+ * Each slot lists the calls that have read it, and invalidates them when it changes. Until then, their results are
  * reused, as in an incremental build.
  *
  * @module
@@ -20,7 +20,9 @@ type Elements = ReadonlyArray<unknown>
 /** The index of a slot, or the parts of a record. */
 type Shape = number | ReadonlyMap<string, Shape>
 
-/** Structural equality. Successive states share most of their parts, so this is much faster than their encodings. */
+/**
+ * Structural equality. Successive states share most of their parts, so this is much faster than comparing encodings.
+ */
 export const isEqual = (one: any, other: any): boolean => {
   if (one === other) return true
   if (typeof one !== "object" || typeof other !== "object" || one === null || other === null) {
@@ -47,7 +49,7 @@ export const matches = (pattern: any, element: any): boolean => {
   return true
 }
 
-/** The order in which every search shows the elements of a set. */
+/** Sorts elements into the order in which all searches of the engine present a set. */
 const sorted = (elements: Elements): Elements =>
   elements.length < 2 ? elements : elements.toSorted((one, other) => encode(one) < encode(other) ? -1 : 1)
 
@@ -88,7 +90,7 @@ const isPermutation = (one: Elements, other: Elements): boolean => {
 
 /** A call of a model's function whose result is cached. */
 export interface CachedCall {
-  /** Whether everything that it has read is unchanged. */
+  /** Whether everything that the call has read is unchanged. */
   isCurrent: boolean
 }
 
@@ -198,7 +200,8 @@ export class DirectState {
         hasChanged = true
       } else if (this.#slots[slot].kind === "value") reordered.push(slot)
     }
-    // A step keeps a new insertion order, as in plain JavaScript. But the order alone makes no step that could be replayed.
+    // A step that changes the state keeps a new insertion order, as in plain JavaScript. A change of order alone is
+    // undone, because the compiled model could not replay it as a step.
     for (const slot of reordered) {
       if (hasChanged) invalidate(readers[slot])
       else values[slot] = this.#previous.values[slot]
@@ -239,7 +242,8 @@ export class DirectState {
     const isWhole = Symbol.iterator in update
     const add: Array<unknown> = []
     for (const element of isWhole ? update : update.add ?? NO_ELEMENTS) {
-      // An element that is added again, such as a timer, keeps its identity, and so the cached results of its steps.
+      // An element that is added again, such as a timer, keeps its identity, so the cached results of its steps stay
+      // valid.
       const known = this.#slots[slot].kind === "set" ? indexOf(this.elements(slot), element) : -1
       add.push(known < 0 ? this.#stored(slot, element) : this.elements(slot)[known])
     }
@@ -293,7 +297,7 @@ export class DirectState {
       const collection = collectionView(read as () => Elements)
       return () => collection
     }
-    // Only reads of undeclared keys reach the prototype, so others do not pay for a proxy.
+    // Only reads of undeclared keys reach the prototype, so other reads do not pay for the proxy.
     const record: object = Object.create(new Proxy({}, { get: (target, key) => declared(target, path, key) }))
     for (const [key, part] of shape) {
       Object.defineProperty(record, key, { enumerable: true, get: this.#viewOf(part, [...path, key], version) })

@@ -4,8 +4,8 @@
  * A long walk of a large system almost never meets a local state or a message twice, so interning, fingerprints and
  * decision trees cost more than they save. A direct walk has none of them, and runs only the steps that it tries.
  *
- * It only proposes: the compiled model replays every walk that finds something (`profile-fuzzer.ts`), and gives the
- * verdict, the trace, or the error.
+ * A direct walk only proposes findings. The compiled model replays every walk that has one (`profile-fuzzer.ts`), and
+ * produces the verdict, the trace or the error.
  *
  * @module
  */
@@ -24,7 +24,7 @@ import { type CachedCall, DirectState, isEqual, matches, type Writes } from "./d
 /** An action with its arguments, and the result of its last call. */
 export interface DirectStep extends ModelCall, CachedCall {
   readonly action: Action<any>
-  /** Undefined if it was disabled. */
+  /** The result of the call; undefined if the step was disabled. */
   update: Update | undefined
   /** The update's translation, once the step has been taken. */
   writes: Writes | undefined
@@ -59,7 +59,7 @@ const rangesOverOneSet = ({ parameters }: Action<any>): boolean => {
   return all.length === 1 && isEach(all[0])
 }
 
-/** The reason why a model has no direct walks, as a predicate of the model; undefined if it has them. */
+/** The reason why a model cannot have direct walks, as a phrase to follow its name; undefined if it can. */
 export const obstacleToDirectWalks = ({ actions, constraint, numbers, processes }: AnyModel): string | undefined => {
   if (processes === undefined) return "is not a system"
   if ((constraint ?? numbers) !== undefined) return "has a constraint or a view"
@@ -72,8 +72,8 @@ const isCheckedAtEachStep = (property: Property): property is StateProperty | St
   (property.about === "states" || property.about === "steps") && isStatic(property.parameters)
 
 /**
- * Whether a direct walk evaluates all that a compiled one does. It omits refinements, liveness, and parameters that
- * depend on the state; no walk evaluates a property of the whole graph.
+ * Whether a direct walk evaluates every property that a compiled walk does. Direct walks omit refinements, liveness,
+ * and properties with parameters that depend on the state. No walk evaluates a property of the whole graph.
  */
 export const isCheckedDirectly = ({ properties }: AnyModel): boolean =>
   Object.values(properties).every((one) => one.about === "ends" || one.about === "graph" || isCheckedAtEachStep(one))
@@ -82,7 +82,9 @@ export const isCheckedDirectly = ({ properties }: AnyModel): boolean =>
 export class DirectWalker {
   /** By action name. */
   readonly candidates: ReadonlyMap<string, Candidates>
-  /** The model's remarks that steps have reached, and the errors that they have caught, as milestones. */
+  /**
+   * The model's remarks that steps have triggered, and the errors that steps have caught, in the form of milestones.
+   */
   readonly remarks = new Set<string>()
   readonly state: DirectState
   /** The steps of this walk, including one that has thrown. */

@@ -1,6 +1,6 @@
 /**
- * The fair suffix of a walk: faults stop, nothing is held back, and the step that has waited longest goes first.
- * A correct protocol now finishes its work. A faulty one deadlocks, stops short, or enters a cycle that
+ * The fair suffix of a walk: faults stop, nothing is held back, and the step that has waited longest goes first. A
+ * correct protocol now finishes its work. A faulty one deadlocks, stops without finishing, or enters a cycle that
  * `lasso-finder.ts` can show to be fair.
  *
  * @module
@@ -11,7 +11,10 @@ import { NO_STEP, type Scheduler } from "./walk.ts"
 
 /** The suffix ends after this many consecutive steps to states that it has already visited. */
 const MAX_REVISITS = 48
-/** The lead, in steps, that an ordinary step has over a timeout: bounded, so that no timer starves. */
+/**
+ * The possible numbers of steps for which ordinary steps take priority over a timeout. They are bounded, so that no
+ * timer starves.
+ */
 const TIMEOUT_DELAYS = [0, 64, 64, 64]
 /** Ties are broken by a random rank below this. */
 const TIES = 2 ** 16
@@ -20,7 +23,7 @@ const TIES = 2 ** 16
 export const fairSuffix = (traits: StepTraits, random: Random): Scheduler => {
   const seed = random.seed()
   const timeoutDelay = random.oneOf(TIMEOUT_DELAYS)
-  // A behaviour need not take an action that is not fair, such as an input. So a counterexample may need either.
+  // Actions that are not fair, such as inputs, are optional. A counterexample may need to take them, or to omit them.
   const takesOptional = random.chance(0.6)
   const lastTaken = new Map<number, number>()
   const visited = new Set<number>()

@@ -8,17 +8,17 @@ import type { Random } from "./random.ts"
 
 /** The probabilities with which a walk disturbs the system. */
 interface Disturbances {
-  /** That a phase cuts off some processes, in one direction or in both. */
+  /** The probability that a phase partitions off some processes, in one direction or in both. */
   readonly partition: number
-  /** That a message is the one that its broadcast misses. */
+  /** The probability that a message is the one that a broadcast fails to deliver. */
   readonly miss: number
-  /** That a message is delayed for many steps. */
+  /** The probability that a message is delayed for many steps. */
   readonly delay: number
-  /** That a process crashes just after its step. */
+  /** The probability that a process crashes just after its step. */
   readonly crash: number
-  /** That a step is any of the model's faults. */
+  /** The probability that a step is one of the model's faults. */
   readonly fault: number
-  /** That a random timer fires early. */
+  /** The probability that a random timer fires early. */
   readonly earlyTimeout: number
 }
 
@@ -39,7 +39,9 @@ const PROFILES: ReadonlyArray<Disturbances> = [
 export interface Profile extends Disturbances {
   /** The probability that a random message is delivered instead of the oldest. */
   readonly reordering: number
-  /** The probability that a step is an input, while messages are deliverable, and while none is. */
+  /**
+   * The probability that a step is an input: `busyInput` while messages are deliverable, and `idleInput` while none is.
+   */
   readonly busyInput: number
   readonly idleInput: number
   /** The probability that a step ends a fault: a restart, or the healing of a partition. */
@@ -48,9 +50,12 @@ export interface Profile extends Disturbances {
   readonly span: number
   /** The number of undisturbed steps at the start. */
   readonly onset: number
-  /** The probability that an input has the walk's preferred arguments, so that all participants vote alike, say. */
+  /**
+   * The probability that an input has the walk's preferred arguments, for example so that all participants vote the
+   * same way.
+   */
   readonly habit: number
-  /** Determines those arguments, and which inputs are frequent. */
+  /** The seed that determines the preferred arguments, and which inputs are frequent. */
   readonly inputSeed: number
 }
 

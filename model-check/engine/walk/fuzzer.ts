@@ -1,9 +1,9 @@
 /**
  * The fuzzer: a portfolio of schedulers on one walker, since each finds bugs that the others miss.
  *
- * A walk has up to three parts. It may replay the start of an earlier walk, up to a state that was new then
- * (`novelty-search.ts`). It continues with swarm phases (`swarm.ts`) or with bursts (`burst-walk.ts`). And it may end
- * in a fair suffix (`fair-suffix.ts`), where deadlocks and violations of liveness show.
+ * A walk has up to three parts. First, it may replay the start of an earlier walk, up to a state that was new at the
+ * time (`novelty-search.ts`). It then continues with swarm phases (`swarm.ts`) or with bursts (`burst-walk.ts`).
+ * Finally, it may have a fair suffix (`fair-suffix.ts`), which exposes deadlocks and violations of liveness.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import { StepTraits } from "./step-traits.ts"
 import { swarm } from "./swarm.ts"
 import { NO_STEP, type Scheduler, type Walk, type Walker } from "./walk.ts"
 
-/** The share of guided walks that go in bursts, and of the others that continue an earlier walk. */
+/** The share of guided walks that use bursts, and the share of the remaining walks that continue an earlier walk. */
 const BURSTS = 0.35
 const CONTINUED = 0.7
 /** For the choice of a prefix, this many steps count as one burst. */
@@ -44,7 +44,10 @@ export class Fuzzer {
   readonly #prefixes = new NoveltyArchive<Prefix>()
   /** The share of walks that end in a fair suffix. */
   readonly #fairSuffixShare: number
-  /** The fewest steps before the fair suffix. A walk without steps can only show that liveness fails by stuttering. */
+  /**
+   * The minimum number of steps before the fair suffix. It is 0 only with liveness properties, which a walk without
+   * steps can violate by stuttering.
+   */
   readonly #minSteps: number
 
   constructor(model: AnyModel, walkers: RenewingWalker) {
@@ -86,7 +89,8 @@ export class Fuzzer {
     const [traits, outlines] = [this.#traitsOf(walker), this.#outlinesOf(walker)]
     const { path: earlier = [], start = random.seed(), steps: replayed = 0 } = prefix ?? {}
     const endsFairly = random.chance(this.#fairSuffixShare)
-    // Short walks are cheap, and most bugs are near a new state. A fair suffix needs room.
+    // Prefer short walks: they are cheap, and most bugs are near a new state. A fair suffix also needs some of the
+    // depth.
     const room = Math.max(0, depth - replayed)
     const own = endsFairly
       ? Math.max(this.#minSteps - replayed, random.below(1 + Math.floor(room / random.oneOf([2, 4, 8]))))

@@ -1,6 +1,6 @@
 /**
  * Tracks the liveness goals that walks have met. A livelock with a growing counter repeats no state, so it has no
- * lasso; a goal that is never met is its only symptom.
+ * lasso. Its only symptom is a goal that is never met.
  *
  * @module
  */
@@ -19,9 +19,12 @@ export interface Goal {
   readonly after: Predicate | undefined
 }
 
-/** The goal coverage of one fuzzing run. A property is met once its goal holds while it is due, for any arguments. */
+/**
+ * The goal coverage of one fuzzing run. A goal is *due* from the start, or once its trigger has held. A property is met
+ * once its goal holds while it is due, for any arguments.
+ */
 export class GoalCoverage {
-  /** The properties whose goal was due: from the start, or since their trigger held. */
+  /** The properties whose goal has been due. */
   readonly #due = new Set<string>()
   readonly #met = new Set<string>()
 

@@ -1,13 +1,13 @@
 /**
- * Coverage-guided walks from numbers, behind `guidedWalks`, `conforms` and the `uniform` scheduler. Users store their seeds,
- * so the choices made here must not change.
+ * Coverage-guided walks from numbers, as used by `guidedWalks`, `conforms` and the `uniform` scheduler. Users store
+ * their seeds, so the choices made here must not change.
  *
  * A purely random walk rarely takes several unlikely steps in a row. So the numbers that first led to something new are
  * saved, and later walks continue from there (Zalewski, *american fuzzy lop*; Ecoffet, Huizinga, Lehman, Stanley and Clune,
  * *First return, then explore*, Nature 590, 2021).
  *
- * Novelty is measured in *places*: states without the elements of sets and bags, such as the messages of an unordered
- * network. With these, almost every state would be new.
+ * Novelty is measured in *places*. A place is a state without the elements of its sets and bags, such as the messages
+ * of an unordered network. If those counted, almost every state would be new.
  *
  * @module
  */
@@ -65,7 +65,7 @@ const RESTART_ONE_IN = 8
 /** A walk continues from the least picked of this many random places. */
 const TOURNAMENT_SIZE = 6
 
-/** The first round in which slow steps are drawn. */
+/** The first `draw` round of the choices about slow steps. */
 const SLOWNESS = TOURNAMENT_SIZE + 1
 
 /** The first steps of a walk. */
@@ -118,7 +118,7 @@ export class GuidedWalker {
         if (state > 0) this.#places[state - 1] = placeOf(layout, words, base)
       },
     })
-    this.walkers = new RenewingWalker(model, { most: limit, observe, onCall, stutters, varying })
+    this.walkers = new RenewingWalker(model, { memoryLimit: limit, observe, onCall, stutters, varying })
   }
 
   /** The walker that made the last walk. */
@@ -182,8 +182,9 @@ export class GuidedWalker {
  * Creates a function that makes coverage-guided walks: each may continue an earlier one from a state that was new.
  *
  * @param model - the model; it may be infinite.
- * @param options - `slows` makes single steps rare in every second walk, like a slow process or connection. `bursts` instead
- *   runs a step and all its consequences while other messages wait. Both help with many replicas, and are off by default.
+ * @param options - `slows` makes single steps rare in every second walk, like a slow process or connection. `bursts`
+ * instead runs a step and all its consequences while other messages wait. Both help with many replicas, and are off by
+ * default.
  * @returns a function that makes a walk. `choices` has a swarm seed and then one number per step, which bounds the length
  *   including the replayed prefix. A walk depends on those before it, so reproduce it by its `segments`. The function
  *   throws a ModelError if the model is invalid.

@@ -1,13 +1,13 @@
 /**
  * Bounded liveness: finds a fair lasso in one walk that violates a liveness property.
  *
- * A walk that returns to a state can repeat the steps in between forever, and one that reaches a state without
- * obligations can stop there. Either is a counterexample only if it is fair and if no bound of the model causes it.
+ * A walk that returns to a state can repeat the steps in between forever. A walk that reaches a state without
+ * obligations can stop there. Either is a counterexample only if it is fair, and is not caused by a bound of the model.
  * A walk that merely takes long proves nothing, and is never reported.
  *
- * The search replays the walk up to three times, with costlier tests that fewer walks reach: for repeated and idle
- * states, for the predicates, and for the fairness obligations. It only proposes; `lasso-validation.ts` decides, by the
- * definition.
+ * The search replays the walk up to three times, each time with a costlier test that fewer walks reach. It looks first
+ * for repeated and idle states, then at the predicates, and then at the fairness obligations. It only proposes lassos;
+ * `lasso-validation.ts` confirms them by the definition.
  *
  * @module
  */
@@ -31,13 +31,16 @@ export interface FoundLasso {
   readonly violation: Violation
   /** The walk up to the end of the cycle. */
   readonly course: WalkPath
-  /** The same, with its `loop`. */
+  /** The same walk as a trace, with its `loop`. */
   readonly trace: Trace
-  /** How the cycle meets the obligations that it has. Absent under a view, which may rename them. */
+  /** How the cycle meets its fairness obligations. Absent under a view, which may rename them. */
   readonly fairness?: ReadonlyArray<FairnessWitness>
 }
 
-/** A state of the walk in which a lasso could end. Any lasso that ends there and starts at `from` or later is a violation. */
+/**
+ * A position in the walk at which a lasso could end. A fair cycle that ends there, and starts at `from` or later,
+ * violates the property.
+ */
 interface Candidate {
   readonly property: string
   readonly from: number
@@ -108,7 +111,7 @@ export class LassoFinder {
     const observe = coverage?.observer(goals)
     const fingerprints: Array<number> = []
     const firstVisit = new Map<number, number>()
-    /** Per goal: the repeated and idle states in which it does not hold. */
+    /** Per goal: the positions of the repeated or idle states in which it does not hold. */
     const ends = new Map<Goal, Array<number>>()
     this.#walker.follow(given, (point, at) => {
       observe?.(point)
@@ -156,7 +159,9 @@ export class LassoFinder {
     return !open.some((instance) => instances[instance].isFair && changes(instance) && !isFault(instance))
   }
 
-  /** Evaluates the predicates along the walk, and keeps the ends at which a goal is outstanding; earliest first. */
+  /**
+   * Evaluates the predicates along the walk, and returns the ends at which a goal is still outstanding, earliest first.
+   */
   #candidates({ start, taken }: WalkPath, ends: ReadonlyMap<Goal, ReadonlyArray<number>>): ReadonlyArray<Candidate> {
     if (ends.size === 0) return []
     const tracked = Array.from(ends, ([goal, ends]) => ({ goal, ends, from: 0, isDue: goal.after === undefined }))
@@ -201,7 +206,7 @@ export class LassoFinder {
         for (const obligation of role.enables) enabled.add(obligation)
         if (isTaken) mayRecur = role.mayRecur
         if (!role.mayRecur || (!isTaken && changes(instance))) continue
-        for (const [obligation, kept] of obligations.fulfilledBy(number)) fulfilled.set(obligation, kept)
+        for (const [obligation, how] of obligations.fulfilledBy(number)) fulfilled.set(obligation, how)
       }
       records[at] = { enabled, fulfilled, mayRecur }
     })
@@ -216,18 +221,19 @@ export class LassoFinder {
     end: number,
   ): number | undefined {
     if (records[end].enabled.size === 0) return end
-    // Under a view, a step may fulfil an obligation by renaming it. Only full validation sees that, so be lenient here.
+    // Under a view, a step may fulfil an obligation by renaming it. Only the full validation detects that, so be
+    // lenient here.
     const isStrict = this.#model.numbers === undefined
-    const kept = new Set<number>()
+    const met = new Set<number>()
     /** The unfulfilled obligations, each with the number of states in which it is enabled. */
     const unfulfilled = new Map<number, number>()
     for (let loop = end - 1; loop >= from && records[loop].mayRecur; loop--) {
       const { fulfilled, enabled } = records[loop]
       for (const obligation of fulfilled.keys()) {
-        kept.add(obligation)
+        met.add(obligation)
         unfulfilled.delete(obligation)
       }
-      for (const one of enabled) if (!kept.has(one)) unfulfilled.set(one, (unfulfilled.get(one) ?? 0) + 1)
+      for (const one of enabled) if (!met.has(one)) unfulfilled.set(one, (unfulfilled.get(one) ?? 0) + 1)
       if (fingerprints[loop] !== fingerprints[end]) continue
       const isUnfair = unfulfilled.entries().some(([obligation, states]) =>
         states === end - loop || (isStrict && this.#obligations.all[obligation].strength === "strong")

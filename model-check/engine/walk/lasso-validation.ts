@@ -17,7 +17,7 @@ import type { Violation } from "./walk.ts"
 /** The verdict on a lasso. */
 export interface LassoVerdict {
   readonly violation: Violation | undefined
-  /** Why it cannot repeat forever, and at which entry. */
+  /** Why the lasso cannot repeat forever, if it cannot, and the trace entry at which that shows. */
   readonly difference: { readonly step: number; readonly reason: string } | undefined
 }
 
@@ -34,11 +34,11 @@ const compiledStates = (compiled: CompiledModel, { steps }: Trace): ReadonlyArra
 }
 
 /**
- * Why a cycle cannot repeat forever, if so: it never fulfils some fairness obligation, or one of its steps cannot
- * recur.
+ * The reason why a cycle cannot repeat forever, if there is one: it never fulfils some fairness obligation, or one of
+ * its steps cannot recur.
  *
- * A behaviour can alternate between all steps that connect two states of the cycle, and insert any self-loop. So all
- * of these count as taken, whichever the trace names.
+ * A behaviour can alternate between all steps that connect two states of the cycle, and can insert any self-loop. So
+ * all these steps count as taken, whichever of them the trace names.
  */
 const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>): string | undefined => {
   const obligations = new Obligations(compiled.model, compiled.transitions)
@@ -54,15 +54,15 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
   })
   // Greatest fixed point: the largest set of steps that fulfils all the obligations that its own steps need.
   let recurring = states.flatMap(({ usable }) => usable).filter((step) => roleOf(step).mayRecur)
-  let kept = new Set<number>()
+  let fulfilled = new Set<number>()
   for (let before = -1; before !== recurring.length;) {
     before = recurring.length
-    const among = kept = new Set(recurring.flatMap(({ role }) => [...obligations.fulfilledBy(role).keys()]))
+    const among = fulfilled = new Set(recurring.flatMap(({ role }) => [...obligations.fulfilledBy(role).keys()]))
     recurring = recurring.filter((step) => roleOf(step).needs.every((needed) => among.has(needed)))
   }
   const unfulfilled = obligations.all.find(({ strength }, number) => {
     const enabledIn = states.filter(({ owes }) => owes.has(number)).length
-    return !kept.has(number) && enabledIn >= (strength === "strong" ? 1 : cycle.length)
+    return !fulfilled.has(number) && enabledIn >= (strength === "strong" ? 1 : cycle.length)
   })
   if (unfulfilled?.actions !== undefined) {
     return `the group ${unfulfilled.action} is fair and none of its actions is taken`

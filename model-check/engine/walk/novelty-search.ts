@@ -1,12 +1,15 @@
 /**
- * Novelty search: for each feature that walks have produced, the nearest place that has it. Walks continue only from such
- * places (Lipovetzky and Geffner, *Width and serialization of classical planning problems*, ECAI 2012).
+ * Novelty search: for each feature that walks have produced, the archive keeps the *place* (a position in a walk) that
+ * has the feature and is nearest to the start. Walks continue only from such places (Lipovetzky and Geffner, *Width and
+ * serialization of classical planning problems*, ECAI 2012).
  *
  * @module
  */
 import { draw } from "./random.ts"
 
-/** The greatest depth, in bursts, of a picked place. Shallow ones are preferred, since deep ones far outnumber them. */
+/**
+ * The maximum depth, in bursts, of a picked place. Shallow places are preferred, since deep ones far outnumber them.
+ */
 const MAX_DEPTH = 24
 /** The least used of this many random features is picked. */
 const TOURNAMENT_SIZE = 8
@@ -39,7 +42,10 @@ export class NoveltyArchive<P extends Distance> {
   /** The features by their distance in bursts, minus one. Entries that have since moved nearer are removed lazily. */
   readonly #layers: Array<Array<FeatureEntry<P>>> = []
 
-  /** Records the features of a place. On a tie the newer place wins: they look the same, but one may be a dead end. */
+  /**
+   * Records the features of a place. On a tie the newer place wins, because the older one may be a dead end although
+   * both look the same.
+   */
   remember(place: P, features: ReadonlyArray<number>): void {
     for (const feature of features) {
       let known = this.#known.get(feature)

@@ -18,7 +18,7 @@ import { hashOf, NO_STEP, type Walk, type Walker, type WalkerOptions, type WalkP
 
 /** By default, faults occur in up to this share of the depth. The rest is left for recovery. */
 const FAULTY_SHARE = 1 / 3
-/** The steps that may be spent on shrinking the faulty part of a counterexample. */
+/** The number of steps that may be spent on shrinking the part of a counterexample before its fair suffix. */
 const SHRINK_EFFORT = 100_000
 
 /** The result of a walk. */
@@ -55,7 +55,7 @@ export class ProfileFuzzer {
    * @throws a ModelError.
    */
   walk(seed: number, depth: number, isOpen: (property: string) => boolean): ProfileWalk {
-    // The first walk is always replayed: only the compiled model audits the purity of functions.
+    // The first walk is always replayed, because only the compiled model audits the purity of functions.
     const isFirst = this.#last === undefined
     const random = new Random(~seed)
     const length = Math.ceil(depth * this.#faultyShare * (1 + random.below(16)) / 16)
@@ -107,7 +107,7 @@ export class ProfileFuzzer {
       this.#scheduler.settle(new Random(seed), depth)
       return faulty
     } catch (error) {
-      // This throws the same mistake as a ModelError, with its trace.
+      // The replay throws the same error as a ModelError, with its trace.
       this.#replay(this.#walkers.current, seed)
       throw error
     }

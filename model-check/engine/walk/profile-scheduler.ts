@@ -4,7 +4,8 @@
  * Unless the profile disturbs it, the system runs as in production: messages are delivered first, and then the timer
  * that was set longest ago fires. So heartbeats keep a leader in office, and a walk gets deep into the protocol.
  *
- * A message that a partition or a broadcast misses is lost if the model's budget allows that, and is delayed otherwise.
+ * A message that is blocked by a partition, or missed by a broadcast, is lost if the model's budget allows that.
+ * Otherwise it is delayed.
  *
  * @module
  */
@@ -17,13 +18,16 @@ import { hashOf } from "./walk.ts"
 /** The action by which a model itself ends all faults, if it has one. It starts the fair suffix. */
 const STABILIZE = "stabilize"
 const RECOVERIES = ["restart", "replace", "resume", "heal", "healLink"]
-/** The probability that an input is considered: each walk has one of these for each kind of input. */
+/** The possible probabilities that an input is considered. Each walk picks one of them for each kind of input. */
 const INPUT_RATES = [1, 1, 0.2, 0.01]
 /** Inputs are rare and start something new, so a crash is this many times likelier after one. */
 const CRASH_AFTER_INPUT = 4
 /** The fair suffix fires a timer after at most this many other steps. */
 const PATIENCE = 64
-/** The offsets at which a search for a step starts are below this, which keeps them small integers. */
+/**
+ * The exclusive upper bound of the offset at which a search for a step starts. It keeps offsets within V8's small
+ * integers.
+ */
 const OFFSETS = 2 ** 30
 
 interface Link {
@@ -148,7 +152,7 @@ export class ProfileScheduler {
     }
   }
 
-  /** Cuts off one or two processes. One is often the latest sender, which is likely to be a leader. */
+  /** Partitions off one or two processes. One of them is often the latest sender, which is likely to be a leader. */
   #partition(random: Random, sender: string | undefined): (link: Link) => boolean {
     const one = sender !== undefined && random.chance(0.7) ? sender : random.oneOf(this.#processes)
     const side = new Set([one, random.chance(0.5) ? one : random.oneOf(this.#processes)])
@@ -160,7 +164,7 @@ export class ProfileScheduler {
   #disturbance(random: Random, { crash, earlyTimeout, fault, recovery }: Profile): boolean {
     const last = this.#walker.path.at(-1)
     const isLastActor = ({ parameters }: DirectStep): boolean => parameters["process"] === (last && actorOf(last))
-    // Unsent messages and unforced writes can be lost only before the restart.
+    // Unsent messages and unsynced writes can be lost only between a crash and the restart.
     const mayHaveCrashed = last?.action.fault !== undefined && last.name !== "lose"
     const isAfterInput = last !== undefined && this.#kinds.has(last.name)
     return (mayHaveCrashed && random.chance(0.5) && this.#any(random, ["loseUnsent", "loseUnforced"], true)) ||

@@ -1,7 +1,7 @@
 /**
  * The traits by which schedulers group the instances of actions: the process that takes a step, its sender, its kind,
- * and whether it is a timeout. They are read from names and arguments, and only steer the search: a wrong guess can
- * make a bug harder to find, and never changes a verdict.
+ * and whether it is a timeout. Traits are guessed from names and arguments, and only steer the search. A wrong guess
+ * can make a bug harder to find, but never changes a verdict.
  *
  * @module
  */
@@ -17,7 +17,10 @@ export const fieldOf = (parameters: Parameters, ...names: ReadonlyArray<string>)
     .flatMap((part) => names.map((name) => (Object(part) as Parameters)[name]))
     .find((value) => value !== undefined && value !== null)
 
-/** The tags, words and booleans of a value, without numbers: `Vote` from `rm1` and from `rm2` are of one kind. */
+/**
+ * The kind of a value: its tags, words and booleans, without numbers. `Vote` from `rm1` and from `rm2` have the same
+ * kind.
+ */
 const kindOf = (value: unknown, depth: number): string => {
   if (typeof value === "string") return value.replace(/\d+/g, "")
   if (typeof value === "boolean") return String(value)
@@ -36,12 +39,18 @@ export interface Traits {
   readonly sender: number
   /** Whether a timer fires, or time passes. */
   readonly isTimeout: boolean
-  /** Whether its action is declared a fault. Others may be faults in some states, such as a wrong suspicion. */
+  /**
+   * Whether its action is declared a fault. Other actions may be faults in some states, such as a timeout on a wrong
+   * suspicion.
+   */
   readonly isFault: boolean
   readonly isFair: boolean
   /** Whether it exists only while one element is in a set, as the delivery of a message does. */
   readonly isGated: boolean
-  /** The instances that are alternatives of one choice, such as the arguments of an input. Shared among them. */
+  /**
+   * The number of instances that are alternatives of one choice, such as the arguments of an input. They share this
+   * object.
+   */
   readonly alternatives: { count: number }
 }
 
@@ -58,7 +67,7 @@ export class StepTraits {
   }
 
   of(instance: number): Traits {
-    // All instances are read, so that the count of alternatives does not depend on which were asked for before.
+    // Process all instances, so that the count of alternatives does not depend on which were requested before.
     const { length } = this.#transitions.instances
     while (this.#traits.length < length) this.#traits.push(this.#read(this.#traits.length))
     return this.#traits[instance]

@@ -2,10 +2,10 @@
  * Swarm scheduling (Groce, Zhang, Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012): a walk is a series of phases,
  * each with its own random settings.
  *
- * A uniform choice among the enabled steps rarely gets anywhere, since one of many faults or timeouts preempts every
+ * A uniform choice among the enabled steps rarely makes progress, since one of many faults or timeouts preempts every
  * round of messages. So each step first chooses its class (a fault, a timeout or an ordinary step) at the rates of the
- * phase, and then an instance of that class by the phase's weights. A phase may also hold steps back entirely: those
- * of some processes, of some kinds, or the messages that were in flight when it started.
+ * phase, and then an instance of that class by the phase's weights. A phase may also hold steps back entirely: the
+ * steps of some processes, the steps of some kinds, or the messages that were in flight when it started.
  *
  * @module
  */
@@ -13,31 +13,40 @@ import { draw, type Random } from "./random.ts"
 import type { StepTraits, Traits } from "./step-traits.ts"
 import { type ChoicePoint, NO_STEP, type Scheduler } from "./walk.ts"
 
-/** How unequal the weights of a group are: not at all; up to 64 to 1; or as strict priorities. */
+/**
+ * How unequal the weights within a group are: 0 for equal weights, 4 for ratios up to 64 to 1, and 1024 for nearly
+ * strict priorities.
+ */
 type Spread = 0 | 4 | 1024
 
 /** The settings of a phase. */
 interface Phase {
-  /** Determines the weights, and which steps are held back. */
+  /** The seed that determines the weights, and which steps are held back. */
   readonly seed: number
-  /** The same for kinds of steps. It often outlasts a phase, so that all participants vote alike, for example. */
+  /**
+   * The seed of the weights of step kinds. It is often the same in all phases, for example so that all participants
+   * vote the same way.
+   */
   readonly kindSeed: number
   readonly steps: number
-  /** The probability that a step is a fault, and that another one is a timeout although ordinary steps are enabled. */
+  /**
+   * The probability that a step is a fault, and the probability that another step is a timeout although ordinary steps
+   * are enabled.
+   */
   readonly faults: number
   readonly timeouts: number
-  /** Whether it ends when no ordinary step is left. Otherwise a timeout follows. */
+  /** Whether the phase ends when no ordinary step is left. Otherwise a timeout follows. */
   readonly endsWhenIdle: boolean
   readonly kindSpread: Spread
   readonly actorSpread: Spread
   readonly instanceSpread: Spread
-  /** How many in eight are held back. */
+  /** The shares of the kinds, processes and instances that are held back, in eighths. */
   readonly heldKinds: number
   readonly heldActors: number
   readonly heldInstances: number
   /** Whether the messages of a process that is held back wait too, as in a partition. */
   readonly isolates: boolean
-  /** Whether the steps that were due at its start are held back. */
+  /** Whether the steps that were already pending at the start of the phase are held back. */
   readonly holdsBacklog: boolean
 }
 
@@ -55,7 +64,7 @@ const isHeld = (seed: number, hash: number, eighths: number): boolean =>
 
 /** The phases of one walk. */
 function* phases(random: Random): Generator<Phase, never> {
-  // Some walks have no faults or no early timeouts at all: only these complete a long protocol.
+  // Some walks have no faults, or no early timeouts, at all. Only such walks complete a long protocol.
   const faultiness = random.oneOf([0, 0.1, 0.25, 0.5])
   const timeouts = random.oneOf([[0], [0, 0, 0.03, 0.1], [0, 0.03, 0.1, 0.3], [0, 0.1, 0.3, 0.7]])
   const holding = random.oneOf([0, 0.3, 0.7, 1])
@@ -84,8 +93,8 @@ function* phases(random: Random): Generator<Phase, never> {
 }
 
 /**
- * A weighted random choice among the enabled instances, as a race of exponential clocks. An instance is run only if
- * it would take the lead.
+ * Makes a weighted random choice among the enabled instances, as a race of exponential clocks. An instance is evaluated
+ * only if its time would beat the best so far.
  *
  * @param rarity - the inverse of the weight; 0 excludes an instance.
  * @param isFault - whether the step must be a fault, or must not.
@@ -110,7 +119,7 @@ export const swarm = (traits: StepTraits, random: Random): Scheduler => {
   let phase: Phase
   let left = 0
   let last: Traits | undefined
-  /** The rarities of instances in this phase, as they are needed. */
+  /** The rarities of instances in this phase, computed on demand. */
   const rarities = new Map<number, number>()
 
   const start = (point: ChoicePoint): void => {

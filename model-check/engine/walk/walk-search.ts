@@ -78,9 +78,9 @@ export const validateWalks = (
   validateLimit("memory", memory)
 }
 
-/** The steps that may be spent on shortening a witness or a counterexample. */
+/** The number of steps that may be spent on shortening a witness or a counterexample. */
 const EFFORT = { example: 2_000, counterexample: Infinity }
-/** The same for the scheduler `profiles`, whose walks are long, and slow on the compiled model. */
+/** The lower limits for the scheduler `profiles`, whose walks are long, and slow on the compiled model. */
 const LONG_WALK_EFFORT = { example: 300, counterexample: 20_000 }
 
 /** One fuzzing run. */
@@ -114,7 +114,7 @@ export class WalkSearch implements Search {
     this.#options = options
     const { memory = Infinity, onCall, replay, scheduler, varying } = options
     const guided = scheduler === "uniform" ? new GuidedWalker(model, memory, options) : undefined
-    this.#walkers = guided?.walkers ?? new RenewingWalker(model, { most: memory, onCall, varying })
+    this.#walkers = guided?.walkers ?? new RenewingWalker(model, { memoryLimit: memory, onCall, varying })
     if (guided !== undefined) {
       this.#next = (seed, index, depth) => guided.walk(numbersOf(seed, index, depth))
     } else if (scheduler === "profiles") {
@@ -185,7 +185,8 @@ export class WalkSearch implements Search {
       ...this.#results.get(name) ?? { name, kind, verdict: "incomplete" },
       ...(sought === "example" && { reachedBy: this.#reachedBy.get(name) ?? 0 }),
     }))
-    // A violation cuts walks short, so an unmet goal then says nothing. Nor do audits qualify that verdict.
+    // A violation cuts walks short, so an unmet goal is then meaningless. Skipped audits do not weaken that verdict
+    // either.
     const gaps = this.#isDecided() ? [] : [...this.#goals.remarks(), ...this.#auditRemarks()]
     return {
       model: this.#model.name,
@@ -303,7 +304,8 @@ export class WalkSearch implements Search {
   }
 
   #replayOf(course: WalkPath, isDeadlock: boolean): ReadonlyArray<number> {
-    // Only the walks of `profiles` are independent of what the walker has cached.
+    // Only the walks of `profiles` are independent of what the walker has cached, so only they may use the frugal
+    // search for numbers.
     return this.#walkers.current.replayOf(course, isDeadlock, this.#options.scheduler === "profiles")
   }
 

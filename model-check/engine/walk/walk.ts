@@ -9,7 +9,7 @@
  * than others (Groce, Zhang, Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012). The seed 0 makes all equally likely. The
  * bits of a seed above the lowest 32 make single instances rarer, which slows down one process or one message.
  *
- * A walk is an explicit search that takes one step per state. Its memoised answers are reused by later walks.
+ * A walk is an explicit search that takes one step per state. Later walks reuse its memoised results.
  *
  * @module
  */
@@ -61,7 +61,7 @@ export interface Walk {
   readonly trace: Trace
 }
 
-/** A number of 32 bits from a choice and a hash: the finalizer of MurmurHash3. */
+/** Mixes a choice and a hash into 32 bits, with the finalizer of MurmurHash3. */
 const mix = (choice: number, hash: number): number => {
   let mixed = choice ^ hash
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b)
@@ -80,7 +80,7 @@ const smallest = (matches: (number: number) => boolean): number => {
 const RARER = 4
 const RAREST = 3
 
-/** The factor of the part of a swarm seed that makes single instances rarer. */
+/** The unit of the high part of a swarm seed, which makes single instances rarer. */
 export const SLOW = 2 ** 32
 
 /** The rarity that a seed gives to an action or an instance with this hash. */
@@ -133,7 +133,7 @@ export type Scheduler = (point: ChoicePoint) => number
 export interface WalkerOptions {
   /** The account for all memoised data, and its limit in bytes. */
   readonly memory?: Memory
-  readonly most?: number
+  readonly memoryLimit?: number
   /** Called before each call of a function of the model. */
   readonly onCall?: ((callee: ModelCall) => void) | undefined
   /**
@@ -153,7 +153,7 @@ export interface WalkerOptions {
 /** Whether a finite path can decide a property. Liveness needs a lasso (`lasso-finder.ts`). */
 export const isDecidedByWalks = ({ about }: Property): boolean => about !== "graph" && about !== "cycles"
 
-/** The compiled model with its memoised answers, and the current walk. */
+/** Holds the compiled model with its memoised results, and the current walk. */
 export class Walker {
   readonly #search: ExplicitSearch
   readonly #properties: ReadonlyArray<readonly [name: string, property: Property]>
@@ -171,7 +171,7 @@ export class Walker {
   /** The seed of the additional per-instance rarities; 0 disables them. */
   #slow = 0
   #transitions!: Transitions
-  /** Its current page holds the last state of the walk, even after that state was dequeued. */
+  /** The frontier's current page holds the last state of the walk, even after that state was dequeued. */
   #frontier!: Frontier
   /** How the next step is chosen. */
   #choose: Choice = () => END_WALK
@@ -181,7 +181,7 @@ export class Walker {
   /** @throws a ModelError. */
   constructor(
     model: AnyModel,
-    { memory, most, observe, onCall, passesDeadlocks = false, stutters = false, varying }: WalkerOptions = {},
+    { memory, memoryLimit, observe, onCall, passesDeadlocks = false, stutters = false, varying }: WalkerOptions = {},
   ) {
     this.#stutters = stutters
     this.#passesDeadlocks = passesDeadlocks
@@ -206,7 +206,11 @@ export class Walker {
         path: (state) => ({ initial: this.#start, instances: this.#taken.slice(0, state) }),
       }),
     }
-    const options = { ...(most !== undefined && { memory: most }), ...(onCall !== undefined && { onCall }), varying }
+    const options = {
+      ...(memoryLimit !== undefined && { memory: memoryLimit }),
+      ...(onCall !== undefined && { onCall }),
+      varying,
+    }
     this.#search = new ExplicitSearch({ ...model, properties: Object.fromEntries(this.#properties) }, options, {
       ...(memory !== undefined && { memory }),
       ...(observe !== undefined && { observe }),
@@ -321,8 +325,9 @@ export class Walker {
   /**
    * The smallest numbers that reproduce a path, as one segment.
    *
-   * @param isFrugal - finds the same numbers with far fewer calls. The cache then fills later, and a guided walk depends on
-   * when its walker was replaced. So only a run without guided walks may set it; others would change their seeds.
+   * @param isFrugal - finds the same numbers with far fewer calls. That changes when the cache is full and the walker
+   * is replaced, on which guided walks depend. So only a run without guided walks may set it; otherwise seeds would
+   * give other walks.
    */
   numbers({ start, taken }: WalkPath, isFrugal = false): ReadonlyArray<number> {
     const swarmSeed = smallest((number) => this.startOf(number) === start)
@@ -340,12 +345,15 @@ export class Walker {
     return [swarmSeed, ...choices]
   }
 
-  /** The numbers that reproduce a walk. A deadlock shows only when one more number asks for a step. */
+  /**
+   * The numbers that reproduce a walk. A deadlock needs one extra number, because it is detected only when another step
+   * is attempted.
+   */
   replayOf(course: WalkPath, isDeadlock: boolean, isFrugal = false): ReadonlyArray<number> {
     return [...this.numbers(course, isFrugal), ...isDeadlock ? [0] : []]
   }
 
-  /** The smallest number that picks an instance. It evaluates nearly all others. */
+  /** The smallest number that picks an instance. Finding it evaluates nearly all other instances. */
   #numberByPicks(instance: number, { isEnabled, open }: ChoicePoint): number {
     // Many numbers are tried in one state, so each instance is evaluated once, and dropped if it is disabled.
     const [candidates, enabled] = [new Set(open), new Set<number>()]
@@ -358,9 +366,10 @@ export class Walker {
   }
 
   /**
-   * The same number. One enabled instance of higher rank rules a number out, so a few of them rule out most.
+   * Finds the same number as `#numberByPicks`, with fewer calls. One enabled instance of higher rank, a *rival*, rules
+   * a number out, so a few rivals rule out most numbers.
    *
-   * @param rivals - the instances that have done so in earlier states, whose outcomes are probably memoised. It adds to them.
+   * @param rivals - the rivals from earlier states, whose outcomes are probably memoised. New rivals are added.
    */
   #numberByRivals(instance: number, { isEnabled, open }: ChoicePoint, rivals: Set<number>): number {
     const likely = [...rivals]
@@ -390,8 +399,8 @@ export class Walker {
         const outcome = this.#transitions.outcome(instance, words, base)
         if (outcome === DISABLED || !(this.#stutters || this.#changes(outcome, words, base))) continue
         next++
-        // A path ends where the walk of its numbers does. Otherwise a shrunk path could pass a deadlock that ends its
-        // replay.
+        // Stop at a deadlock, as a replay by numbers would. Otherwise a shrunk path could continue past a deadlock that
+        // ends its replay.
         return this.#passesDeadlocks ? { instance, kinds: CHANGE } : this.#chosen(instance, open, count, words, base)
       }
       return { instance: -1, kinds: this.#kinds(open, count, words, base) }
