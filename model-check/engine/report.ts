@@ -245,7 +245,7 @@ export type Remark =
   | {
     /**
      * Its subject: the `model`; an `undecided` property; a feature that the `plan` turned off; the effect of a
-     * `reduction`; or the course of the `search`.
+     * `reduction`; or how the `search` went.
      */
     readonly kind: "model" | "undecided" | "plan" | "reduction" | "search"
     readonly text: string

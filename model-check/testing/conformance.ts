@@ -238,8 +238,8 @@ const shrinkAndReport = Effect.fnUntraced(function*(
     trial = trials.next(difference && found.taken)
   }
   const { difference: { after, lines } } = found
-  const course = { start, taken: found.taken }
-  const { trace } = walker.follow(course)
+  const path = { start, taken: found.taken }
+  const { trace } = walker.follow(path)
   const title = `${model.name}: the system diverges from the model${after === 0 ? " at the start" : ""}`
   const text = [title, ...traceLines(model, trace), ...lines].join("\n  ")
   return [
@@ -251,7 +251,7 @@ const shrinkAndReport = Effect.fnUntraced(function*(
         text,
         () => tracePage(title, text, spaceTimeOf(model, trace), lines.join("; ")),
       ),
-    `  reproduce with: { replay: [${walker.numbers(course).join(", ")}] }`,
+    `  reproduce with: { replay: [${walker.numbers(path).join(", ")}] }`,
   ].join("\n")
 })
 

@@ -30,7 +30,7 @@ import type { ChoicePoint, Violation, Walker, WalkPath } from "./walk.ts"
 export interface FoundLasso {
   readonly violation: Violation
   /** The walk up to the end of the cycle. */
-  readonly course: WalkPath
+  readonly path: WalkPath
   /** The same walk as a trace, with its `loop`. */
   readonly trace: Trace
   /** How the cycle meets its fairness obligations. Absent under a view, which may rename them. */
@@ -126,15 +126,15 @@ export class LassoFinder {
         else ends.set(goal, [at])
       }
     })
-    const course = this.#walker.lastPath
-    const candidates = this.#candidates(course, ends)
+    const path = this.#walker.lastPath
+    const candidates = this.#candidates(path, ends)
       .map((one) => ({ ...one, from: fingerprints.indexOf(fingerprints[one.end], one.from) }))
-    const records = this.#records(course, candidates)
+    const records = this.#records(path, candidates)
     let rejected = 0
     for (const { end, from, property } of candidates) {
       const loop = this.#fairLoop(records, fingerprints, from, end)
       if (loop === undefined) continue
-      const lasso = this.#validated({ start: course.start, taken: course.taken.slice(0, end) }, loop, property)
+      const lasso = this.#validated({ start: path.start, taken: path.taken.slice(0, end) }, loop, property)
       if (lasso === undefined && ++rejected < MAX_REJECTED) continue
       return lasso && this.#model.numbers === undefined
         ? { ...lasso, fairness: this.#fairness(records, loop, end) }
@@ -243,11 +243,11 @@ export class LassoFinder {
     return undefined
   }
 
-  #validated(course: WalkPath, loop: number, property: string): FoundLasso | undefined {
+  #validated(path: WalkPath, loop: number, property: string): FoundLasso | undefined {
     const model = this.#model
-    const trace = { ...this.#walker.follow(course).trace, loop }
+    const trace = { ...this.#walker.follow(path).trace, loop }
     const { violation } = validateLasso({ ...model, properties: { [property]: model.properties[property] } }, trace)
-    return violation && { violation, course, trace }
+    return violation && { violation, path, trace }
   }
 
   #fairness(records: ReadonlyArray<FairnessRecord>, loop: number, end: number): ReadonlyArray<FairnessWitness> {

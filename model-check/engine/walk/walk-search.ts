@@ -238,13 +238,13 @@ export class WalkSearch implements Search {
     for (const property of walk.reached) this.#reachedBy.set(property, (this.#reachedBy.get(property) ?? 0) + 1)
     if (walk.isDirect) return void this.#direct++
     const walker = this.#walkers.current
-    const course = walker.lastPath
+    const path = walker.lastPath
     const decided = [...walk.reached, ...(walk.violation === undefined ? [] : [walk.violation.property])]
-    this.#shortenings = decided.filter(this.#isOpen).map((property) => this.#shorten(property, course))
+    this.#shortenings = decided.filter(this.#isOpen).map((property) => this.#shorten(property, path))
     const lassos = this.#lassosOf?.(walker)
     if (lassos === undefined) return
     // Replay numbers do not name their property, and one walk may violate several. So a replay looks for each.
-    const found = replay === undefined ? [lassos.find(course, this.#isOpen, this.#goals)] : lassos.findEach(course)
+    const found = replay === undefined ? [lassos.find(path, this.#isOpen, this.#goals)] : lassos.findEach(path)
     for (const lasso of found) if (lasso !== undefined) this.#shortenings.push(this.#shortenLasso(lassos, lasso))
   }
 
@@ -266,14 +266,14 @@ export class WalkSearch implements Search {
   }
 
   *#shortenLasso(lassos: LassoFinder, found: FoundLasso): Generator<void> {
-    const { course: { start, taken }, violation: { property } } = found
+    const { path: { start, taken }, violation: { property } } = found
     let shortest = found
     yield* shrinkList(taken, (part) => {
       const again = lassos.find({ start, taken: part }, (name) => name === property)
       shortest = again ?? shortest
-      return again?.course.taken
+      return again?.path.taken
     })
-    const { course, fairness, trace, violation: { kind, parameters } } = shortest
+    const { path, fairness, trace, violation: { kind, parameters } } = shortest
     this.#results.set(property, {
       name: property,
       kind,
@@ -281,13 +281,13 @@ export class WalkSearch implements Search {
       parameters,
       trace,
       ...(fairness !== undefined && { fairness }),
-      replay: this.#replayOf(course, false),
+      replay: this.#replayOf(path, false),
     })
   }
 
-  #record(property: string, course: WalkPath): void {
+  #record(property: string, path: WalkPath): void {
     const walker = this.#walkers.current
-    const { trace, violation } = walker.follow(course)
+    const { trace, violation } = walker.follow(path)
     const { about, kind, sought } = this.#model.properties[property]
     const isExample = sought === "example"
     if (!isExample && violation?.property !== property) {
@@ -299,14 +299,14 @@ export class WalkSearch implements Search {
       verdict: isExample ? "holds" : "violated",
       parameters: walker.decidedFor(property),
       trace,
-      replay: this.#replayOf(course, about === "ends"),
+      replay: this.#replayOf(path, about === "ends"),
     })
   }
 
-  #replayOf(course: WalkPath, isDeadlock: boolean): ReadonlyArray<number> {
+  #replayOf(path: WalkPath, isDeadlock: boolean): ReadonlyArray<number> {
     // Only the walks of `profiles` are independent of what the walker has cached, so only they may use the frugal
     // search for numbers.
-    return this.#walkers.current.replayOf(course, isDeadlock, this.#options.scheduler === "profiles")
+    return this.#walkers.current.replayOf(path, isDeadlock, this.#options.scheduler === "profiles")
   }
 
   faults(): Faults {

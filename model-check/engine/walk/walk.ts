@@ -349,8 +349,8 @@ export class Walker {
    * The numbers that reproduce a walk. A deadlock needs one extra number, because it is detected only when another step
    * is attempted.
    */
-  replayOf(course: WalkPath, isDeadlock: boolean, isFrugal = false): ReadonlyArray<number> {
-    return [...this.numbers(course, isFrugal), ...isDeadlock ? [0] : []]
+  replayOf(path: WalkPath, isDeadlock: boolean, isFrugal = false): ReadonlyArray<number> {
+    return [...this.numbers(path, isFrugal), ...isDeadlock ? [0] : []]
   }
 
   /** The smallest number that picks an instance. Finding it evaluates nearly all other instances. */

@@ -62,7 +62,7 @@ export interface FuzzedBehaviours<S = PlainState> extends fc.Arbitrary<FuzzedBeh
 interface Origin {
   /** Instance numbers are valid only for the walker that assigned them. */
   readonly walker: Walker
-  readonly course: WalkPath
+  readonly path: WalkPath
   readonly size: number
   readonly at: number
 }
@@ -138,7 +138,7 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
 
   shrink(_: FuzzedBehaviour, context: unknown): Shrinks {
     if (context === undefined) return shrinksOf([].values())
-    const { course: { start, taken }, walker, ...next } = context as Origin
+    const { path: { start, taken }, walker, ...next } = context as Origin
     return shrinksOf(
       chunks(taken.length, next).map((chunk) =>
         this.#valueOf(walker, walker.follow({ start, taken: taken.toSpliced(chunk.at, chunk.size) }), chunk)
@@ -150,25 +150,25 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
   #valueOf(walker: Walker, walk: Walk, next: Pick<Origin, "at" | "size">): fc.Value<FuzzedBehaviour> {
     const walked = walker.lastPath
     const lasso = walk.violation === undefined ? this.#lassosOf?.(walker).find(walked) : undefined
-    const course = lasso?.course ?? walked
+    const path = lasso?.path ?? walked
     const violation = lasso?.violation ?? walk.violation
     const isDeadlock = violation !== undefined && this.#model.properties[violation.property]?.about === "ends"
     // The states and the numbers cost more than the walk, and most predicates need neither.
     let trace = lasso?.trace
     const behaviour: FuzzedBehaviour = {
       violation,
-      reached: lasso === undefined ? walk.reached : walker.follow(course).reached,
+      reached: lasso === undefined ? walk.reached : walker.follow(path).reached,
       get steps() {
         return (trace ??= walk.trace).steps
       },
       ...lasso?.trace.loop !== undefined && { loop: lasso.trace.loop },
       get replay() {
-        return walker.replayOf(course, isDeadlock)
+        return walker.replayOf(path, isDeadlock)
       },
     }
     const toString = { value: () => textOf(behaviour) }
     Object.defineProperties(behaviour, { toString, [fc.toStringMethod]: toString })
-    return new fc.Value(behaviour, { walker, course, ...next } satisfies Origin)
+    return new fc.Value(behaviour, { walker, path, ...next } satisfies Origin)
   }
 }
 

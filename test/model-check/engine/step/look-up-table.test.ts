@@ -46,7 +46,9 @@ describe("a look-up table", () => {
   it("rejects fields that may move or have no position yet", () => {
     const layout = new Layout(slots({ n: Schema.Int, sent: set(Schema.Int) }), 0)
     for (const field of [0, layout.element(1, 7)]) {
-      expect(() => new LookUpTable(layout, new Set([field]), (size) => new Int32Array(size))).toThrow("may move")
+      expect(() => new LookUpTable(layout, new Set([field]), (size) => new Int32Array(size))).toThrow(
+        "are dense, and have positions",
+      )
     }
   })
 })
