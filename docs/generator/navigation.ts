@@ -43,6 +43,7 @@ export const GUIDES = {
   ],
   "Read a protocol": [
     guide("protocols", "Catalogue", "protocols"),
+    guide("balancers", "Load balancers", "load balancing", "choose a load balancer"),
     guide("runtime", "Running a protocol", "runtime"),
     guide("case-studies", "Case studies", "findings"),
   ],
@@ -98,6 +99,7 @@ export const GUIDES = {
     guide("file-formats", "File formats", "JSON schema"),
     guide("limits", "Guarantees and limits", "limits", "soundness"),
     guide("benchmarks", "Benchmarks", "performance", "TLC"),
+    guide("upgrading", "Upgrading", "upgrade", "migration", "compatibility"),
     guide("CHANGELOG.md", "Changelog", "release notes"),
   ],
   Contributing: [

@@ -1,5 +1,5 @@
 /**
- * The examples in doc comments and on the pages about limits and state explosion, as modules that can be run.
+ * The examples in doc comments and on some pages, as modules that can be run.
  *
  * In an example `expression // => value` asserts the expression's value. The value may be written below the expression,
  * and span several lines.
@@ -59,7 +59,7 @@ const examplesOnPage = (page: string): ReadonlyArray<Example> =>
     .filter((code) => code.startsWith("import "))
     .map((code, index) => ({ name: `${page} ${index + 1}`, code }))
 
-/** The examples of all doc comments, and of the pages on fuzzing and state explosion. */
+/** The examples of all doc comments, and of the pages on balancers, fuzzing and state explosion. */
 export const examples: ReadonlyArray<Example> = [
   ...["src", "spec", "model-check"].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
@@ -68,7 +68,7 @@ export const examples: ReadonlyArray<Example> = [
       .toSorted()
       .flatMap(examplesOf)
   ),
-  ...["docs/fuzzing.md", "docs/state-explosion.md"].flatMap(examplesOnPage),
+  ...["docs/balancers.md", "docs/fuzzing.md", "docs/state-explosion.md"].flatMap(examplesOnPage),
 ]
 
 /** The expected value in the comment after a statement, if any. */

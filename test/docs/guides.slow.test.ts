@@ -1,4 +1,4 @@
-/** The guides as text: their length, and the names that they mention. `documents.slow.test.ts` runs their transcripts. */
+/** The guides as text: the names that they mention. `documents.slow.test.ts` runs their transcripts. */
 import { Schema } from "effect"
 import { marked } from "marked"
 import { globSync, readFileSync } from "node:fs"
@@ -29,7 +29,7 @@ const OTHER_NAMES = new Set(
 )
 /** Code spans that are no names of ours: files, keywords of TLA+ and SQL, and members of other libraries. */
 const FOREIGN =
-  /\.(?:m?ts|json|sqlite|svg|edn|txt|cfg)$|^[A-Z\d_]+\b|^(?:Bluebird|Effect|Equal|fc|Intl|jepsen|pino|Schema)\./
+  /\.(?:m?ts|json|sqlite|svg|edn|txt|cfg|gitignore)$|^[A-Z\d_]+\b|^(?:Bluebird|Effect|Equal|fc|Intl|jepsen|pino|Schema)\./
 /** The suffixes from which a system derives further actions. */
 const DERIVED = /And(?:Crash|Stop)$/
 
