@@ -1,18 +1,19 @@
 /**
- * Decides whether the order audit was a large share of a search. It goes by counts, so that a report is reproducible.
+ * Decides whether the order audit took a large share of a search's time. The estimate uses counts instead of a clock,
+ * so that reports are reproducible.
  *
  * @module
  */
 import type { AuditCost, Progress } from "../report.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
 
-/** Fewer trials take less than about a quarter of a second. */
+/** Audits with fewer trials are not reported, because they take less than about a quarter of a second. */
 const MANY_TRIALS = 2 ** 15
-/** A trial costs about as much as a call, or as this many steps whose results are memoised. */
+/** The cost of a trial, measured in memoised steps. A trial costs about as much as one call of the model. */
 const STEPS_PER_TRIAL = 32
-/** The audit is reported from this share of the search. */
+/** The audit is reported if it takes at least this share of the search. */
 const LARGE_SHARE = 1 / 3
-/** A variable is named from this share of the trials of the costliest one. */
+/** The report names a variable if it has at least this share of the trials that the costliest variable has. */
 const NAMED_SHARE = 1 / 10
 
 /** The cost of the order audit, if it is worth reporting. */

@@ -1,10 +1,14 @@
 /**
- * The order audit: repeats calls on reordered values, and turns what changes into rules (`state/insertion-orders.ts`).
+ * The order audit: detects model functions that depend on the insertion order of a `Set`, `Map` or object. It repeats
+ * calls on reordered copies of their inputs, and records each dependence as a rule (`state/insertion-orders.ts`). One
+ * such repetition is a *trial*.
  *
- * A function is opaque, so only all orders would prove that it ignores them. Each function therefore has a budget of
- * trials (`trial-budget.ts`). After that, a call is still repeated in reverse order if it reads a location that
- * varies. Other locations are tried too, because they may vary later, when the result is already memoised; the
- * calls that these trials miss are audited by a second search (`check/order-review.ts`).
+ * Only trying all orders would prove that a function ignores them, so each function has a budget of trials
+ * (`trial-budget.ts`). Once the budget is spent, a call is still repeated in reverse order if it reads a location that
+ * *varies*, that is, whose insertion order can differ between equal states.
+ *
+ * Locations that do not vary are tried too, because they may start to vary after the result has been memoised. If the
+ * budget was too small for that, a second search audits the calls that were missed (`check/order-review.ts`).
  *
  * @module
  */
@@ -25,7 +29,7 @@ import { TrialMemo } from "./trial-memo.ts"
 import { countOrders, isReversal, reorderings, reversed, shuffled, unpermuted } from "./trial-orders.ts"
 import { type AuditedCall, runTrial } from "./trial.ts"
 
-/** Once a budget is spent, one call in this many is also repeated on a shuffle. */
+/** After the budget is spent, every n-th call is repeated in a random order as well as in reverse. */
 const SHUFFLE_EVERY = 8
 /** Up to this many orders are tried without checking whether the function iterates at all. */
 const FEW_ORDERS = 4
@@ -45,11 +49,11 @@ const locationsOf = (containers: Iterable<Container>): ReadonlyArray<Location> =
   ...new Set(Array.from(containers, ({ location }) => location)),
 ]
 
-/** What the trials with spies have shown. */
+/** The result of trials with *spies*: proxies that report whether a function iterates a container. */
 interface Spying {
   /** The containers that the call iterates in some order. */
   readonly iterated: Set<Container>
-  /** A trial has already reversed these containers, and no other order was visible to it. */
+  /** If the spying trial needs no repetition: the containers that it reversed and that the function iterated. */
   readonly reversed: ReadonlyArray<Container> | undefined
 }
 
@@ -64,9 +68,9 @@ class Trials<K> implements Finder {
   readonly #reorderer: Reorderer
   readonly #account: Account
   readonly #inputs: Array<{ readonly key: K; readonly reorder: Reorder }> = []
-  /** The values of those inputs: at first the originals, and then those of the latest trial. */
+  /** The current value of each input: the original before the first trial, and then the copy of the latest trial. */
   readonly #substitutes = new Map<K, unknown>()
-  /** The locations to which the latest trial has written another order. */
+  /** The locations to which the latest trial wrote a value in a different order than the original call did. */
   #targets = new Set<Location>()
 
   constructor(orders: InsertionOrders, call: AuditedCall<K>, budget: TrialBudget, reorderer: Reorderer) {
@@ -86,7 +90,7 @@ class Trials<K> implements Finder {
   run(seed: number, memo: TrialMemo): void {
     this.#call.inputs(this.#addInput)
     if (this.found.length === 0) return
-    // A rule needs all its premises, so the locations that do not vary must not be mixed into every trial.
+    // A rule applies only if all its premises vary. So the varying locations are tried first, without the others.
     this.#tryVarying(seed, memo)
     if (this.found.every(({ location }) => location.varies)) return
     const fixed = locationsOf(this.found).filter(({ varies }) => !varies)
@@ -104,13 +108,13 @@ class Trials<K> implements Finder {
     this.#substitutes.set(key, value)
   }
 
-  /** Tries the locations that vary, unless the call behaves like one that has passed all their orders. */
+  /** Tries the locations that vary, unless the memo has an equivalent call that gave the same result in all orders. */
   #tryVarying(seed: number, memo: TrialMemo): void {
     const { callee, log } = this.#call
     if (log !== undefined && memo.has(callee, log, this.#substitutes)) return
     const inputs = [...this.#substitutes]
     const iterated = this.#tryGroup(isVarying, seed)
-    // This is the first group, so all trials so far are its own.
+    // No other group has been tried yet, so `count` covers exactly the trials of the varying locations.
     this.#orders.trials += this.count
     for (const { location } of this.found) if (location.varies) location.trials += this.count
     if (iterated === undefined || this.#call.log === undefined) return
@@ -138,11 +142,11 @@ class Trials<K> implements Finder {
       this.#tryAll(seed % SHUFFLE_EVERY === 0 ? [reversed(first), shuffled(first, seed)] : [reversed(first)])
       return undefined
     }
-    // Most functions only pass most containers along. Spies find those whose orders are worth enumerating.
+    // Functions do not iterate most of the containers that they read. Spies find the few whose orders matter.
     const spying = countOrders(first) > FEW_ORDERS ? this.#spy(first) : undefined
     const iterated = spying?.iterated
     const trials = this.#tryAll(reorderings(() => membersOf(iterated ?? this.found, isMember), limit, seed), spying)
-    // A varying container keeps its budget for the calls that iterate it, which may be rare and late.
+    // A varying container is charged only for calls that iterate it, since those may be rare and come late.
     const charged = first.filter((one) => !one.location.varies || iterated?.has(one) !== false)
     if (charged.length > 0) this.#budget.spend(this.#account, charged, trials + 1)
     return iterated !== undefined && countOrders(membersOf(iterated, isMember)) <= limit ? iterated : undefined
@@ -154,7 +158,7 @@ class Trials<K> implements Finder {
     let trials = 0
     for (const reordering of chosen) {
       trials++
-      // Once a location alone changes the result, further trials of it would add nothing.
+      // Skip reorderings that involve a location which is already known to change the result on its own.
       if (decisive.length > 0 && reordering.keys().some(({ location }) => decisive.includes(location))) continue
       if (spying?.reversed !== undefined && isReversal(reordering, spying.reversed)) continue
       if (reordering.size === 0 || !this.#changesResult(reordering, spying?.iterated)) continue
@@ -165,15 +169,15 @@ class Trials<K> implements Finder {
   }
 
   /**
-   * Tries the reverse order with spies. Returns undefined if the result changes, which it also does if the function
-   * cannot run on proxies, as with `structuredClone`.
+   * Runs a trial in reverse order, with spies. Returns undefined if the result changes. That also happens if the
+   * function cannot run on proxies, for example because it calls `structuredClone`.
    */
   #spy(containers: ReadonlyArray<Container>): Spying | undefined {
     const iterated = new Set<Container>()
     const known = this.found.length
     if (this.#repeat(reversed(containers), iterated) !== this.#call.result) return undefined
     const seen = containers.filter((one) => iterated.has(one))
-    // Otherwise the enumeration must repeat this trial: to give new containers spies, or to derive the rules.
+    // This trial must be repeated if it read new containers, which had no spies, or wrote a different order somewhere.
     const isFinal = this.found.length === known && this.#targets.size === 0
     // The order of one container may decide whether another is iterated.
     const isMixed = seen.length > 0 && seen.length < containers.length
@@ -181,7 +185,9 @@ class Trials<K> implements Finder {
     return { iterated, reversed: isFinal ? seen : undefined }
   }
 
-  /** Makes a trial. If the result is the same, records the locations to which the order was carried. */
+  /**
+   * Runs a trial. If the result is unchanged, adds a rule for each location to which the trial copied the new order.
+   */
   #changesResult(reordering: Reordering, iterated?: Set<Container>): boolean {
     const known = this.found.length
     const result = this.#repeat(reordering, iterated)
@@ -192,9 +198,9 @@ class Trials<K> implements Finder {
       for (const container of this.found) iterated.add(container)
       return false
     }
-    // The containers that this trial was the first to read had no spies.
+    // The trial read new containers, which had no spies yet, so repeat it.
     if (iterated !== undefined && this.found.length > known) return this.#changesResult(reordering, iterated)
-    // A copy alone changes the result of a function that compares objects with `===`.
+    // A function that compares objects with `===` reacts to any copy. Rule that out with a copy in the original order.
     if (result !== this.#call.result && result !== this.#repeat(unpermuted(reordering))) return true
     for (const target of targets) {
       const premises = locationsOf(reordering.keys())
@@ -203,7 +209,7 @@ class Trials<K> implements Finder {
     return false
   }
 
-  /** Shrinks a reordering that changes the result, and adds its rule. Returns the premises. */
+  /** Minimises a reordering that changes the result, and adds a rule for it. Returns the rule's premises. */
   #addDependence(reordering: Reordering): ReadonlyArray<Location> {
     let needed = reordering
     for (const location of locationsOf(reordering.keys())) {
@@ -251,7 +257,7 @@ export class OrderAudit {
 
   /** @throws OrderDependent */
   check<K>(call: AuditedCall<K>): void {
-    // The trials in the memo left the order of a location alone if it did not vary yet.
+    // A location has started to vary. The calls in the memo were not tried with other orders of that location.
     if (this.#variations < this.#orders.variations) this.#memo.clear()
     this.#variations = this.#orders.variations
     const trials = new Trials(this.#orders, call, this.#budget, this.#reorderer)

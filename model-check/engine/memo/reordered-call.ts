@@ -1,8 +1,8 @@
 /**
  * Repeats a memoised call on reordered values, for the order audit.
  *
- * In another order, a function may read other fields: a search through a `Set` may stop later. A trial is valid only
- * in states that agree on those fields too, so the decision tree must learn them along with the original reads.
+ * In another order, a function may read other fields; for example, a search through a `Set` may stop later. The trial's
+ * result then depends on those fields too, so they are added to the call's path in the decision tree.
  *
  * @module
  */
@@ -22,8 +22,9 @@ export class ReorderedCall implements AuditedCall<Input> {
   readonly #layout: Layout
   readonly #recorder: Recorder
   readonly #call: () => number
-  /** The original log, once a trial has replaced it, and the reads of trials that deviated from it. */
+  /** A copy of the original call's log, saved before the first trial overwrites it. */
   #log: ReadonlyArray<number> | undefined
+  /** The reads in which trials have deviated from the original log. */
   #deviating: Set<number> | undefined
 
   constructor(layout: Layout, recorder: Recorder, callee: ModelCall, result: number, call: () => number) {
@@ -35,7 +36,7 @@ export class ReorderedCall implements AuditedCall<Input> {
   }
 
   get log(): ReadonlyArray<number> | undefined {
-    // The updates of a sequence receive values that the log does not determine one by one.
+    // In a sequence of updates, later updates read intermediate values, which the log does not contain.
     const isWhole = this.#deviating === undefined && this.#recorder.intermediates.length === 0
     return isWhole ? this.#log ?? this.#recorder.log : undefined
   }
@@ -43,7 +44,7 @@ export class ReorderedCall implements AuditedCall<Input> {
   inputs(add: (key: Input, value: unknown, location: Location) => void): void {
     const layout = this.#layout
     const { intermediates, log } = this.#recorder
-    // Most trials read what the original call has read.
+    // If the trials have read only what the original call read, all inputs have been added already.
     if (this.#log !== undefined && this.#deviating === undefined) return
     for (let at = 0; at < log.length; at += 2) {
       const [read, number] = [log[at], log[at + 1]]

@@ -9,27 +9,32 @@ import { type ContainerKind, RANKS } from "../state/location.ts"
 import type { Container } from "../state/reordering.ts"
 
 /**
- * The trials of a function per location and size, before and after the location is known to vary. The second number
- * also limits the orders that one call enumerates.
+ * The number of trials that a function gets for each location and container size. `fixed` applies until the location is
+ * known to vary, and `varying` afterwards. `varying` also limits the orders that are tried for a single call.
  */
 const BUDGETS: { readonly [kind in ContainerKind]: { readonly fixed: number; readonly varying: number } } = {
   struct: { fixed: 2, varying: 24 },
   table: { fixed: 24, varying: 120 },
   collection: { fixed: 720, varying: 720 },
 }
-/** Larger containers share one budget. */
+/** All containers of at least this size share one budget. */
 const MAX_SIZE = 32
-/** All budgets together are limited to this many trials, plus a share of the calls … */
+/** The limit on the trials of all budgets together. Each call of the model raises it by `POOL_PER_CALL`. */
 const POOL = 4_096
 const POOL_PER_CALL = 1 / 8
-/** … except for the first trials of each, so that a function or a size that appears late is tried too. */
+/**
+ * The trials that a budget may use even if the pool is empty, so that a function or size that appears late is tried.
+ */
 const GUARANTEED = 120
-/** Nearly every call reads structs and tables. Until they vary, they have a much smaller pool, the credit. */
+/**
+ * A second, much smaller pool for structs and tables that do not vary yet. Nearly every call reads some, so trying them
+ * all would be too slow.
+ */
 const CREDIT = 256
 const CREDIT_PER_CALL = 1 / 64
 /** Structs are tried only while this much credit is left. */
 const CREDIT_FOR_STRUCTS = 224
-/** The cost of searching a call's values for them. */
+/** The credit that it costs to search a call's inputs for structs and tables. */
 const SEARCH = 1 / 4
 
 /** The trials that one function has used, by location and size. */
@@ -54,7 +59,10 @@ export class TrialBudget {
     this.#credit += CREDIT_PER_CALL
   }
 
-  /** Starts the trials of a call. Calls in which an action is disabled are often the majority, and count separately. */
+  /**
+   * Starts the trials of a call, and returns the account to charge. Calls that find an action disabled have their own
+   * account, because they are often the majority and would use up the budget.
+   */
   open(name: string, isDisabled: boolean): Account {
     if (this.minRank < RANKS.collection) this.#credit -= SEARCH
     let accounts = this.#accounts.get(name)

@@ -1,8 +1,9 @@
 /**
- * Remembers the calls that have passed all orders, so that the order audit skips a call that cannot differ from one.
+ * Remembers calls that gave the same result in all orders, so that the order audit can skip equivalent calls.
  *
- * A call's decision tree tells all values of a `Set` or `Map` apart, but a function that only looks up a few keys cannot.
- * It behaves in every order as it did on an earlier value that gave the same answers, if its other reads are the same.
+ * The decision tree treats every value of a `Set` or `Map` as a new case. A function that only looks up a few keys
+ * cannot tell most of these values apart. Two calls are therefore equivalent if their look-ups have the same results
+ * and their other reads are equal.
  *
  * @module
  */
@@ -17,7 +18,7 @@ const MAX_BRANCHES = 16
 interface Node {
   /** The next read, or undefined at the end of a path. */
   read: number | undefined
-  /** Its outcomes: the numbers of values, or the answers to look-ups. */
+  /** The children: by the number of the value that was read, or by the results of the look-ups in that value. */
   byNumber: Map<number, Node> | undefined
   byLookUps: Array<{ readonly lookUps: ReadonlyArray<LookUp>; readonly next: Node }> | undefined
   isEnd: boolean
@@ -51,7 +52,7 @@ export class TrialMemo {
   /**
    * Whether a call behaves like one in the memo.
    *
-   * @param values - the collections that it has read, by their reads.
+   * @param values - maps each read of a collection to that collection.
    */
   has(callee: ModelCall, log: Log, values: ReadonlyMap<unknown, unknown>): boolean {
     const matches = (node: Node | undefined, at: number): boolean => {
@@ -66,9 +67,9 @@ export class TrialMemo {
   }
 
   /**
-   * Adds a call that has passed all orders of the containers that it iterates.
+   * Adds a call that gave the same result in all orders of the containers that it iterates.
    *
-   * @param lookUps - for each read of a collection that it does not iterate: the look-ups of all its trials.
+   * @param lookUps - for each collection that the call read without iterating it: the look-ups that any trial made.
    */
   add(callee: ModelCall, log: Log, lookUps: ReadonlyMap<unknown, ReadonlyArray<LookUp>>): void {
     if (this.#nodes > MAX_NODES) this.clear()
@@ -94,7 +95,7 @@ export class TrialMemo {
     const known = branches.find((branch) => isSameList(branch.lookUps, lookUps))
     if (known !== undefined) return known.next
     const next = this.#node()
-    // A look-up scans the branches, so a function with ever new answers must not add one each time.
+    // `has` scans the branches linearly, so their number is limited.
     if (branches.length < MAX_BRANCHES) branches.push({ lookUps, next })
     return next
   }

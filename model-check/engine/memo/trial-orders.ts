@@ -7,7 +7,7 @@ import type { Container, Reordering } from "../state/reordering.ts"
 
 /** The number of random reorderings in a sample, and the maximum number of rotations. */
 const SAMPLE = 16
-/** A sample has all orders of each container up to this size. */
+/** For containers up to this size, a sample includes every order. */
 const SMALL = 4
 
 const positions = (size: number): Array<number> => {

@@ -1,6 +1,6 @@
 /**
- * Trials: repetitions of a call on inputs that are equal to its own, but differ in something that a state does not
- * record. A trial is hypothetical, so it interns no value and leaves no mark on the report.
+ * A *trial* repeats a call on equal inputs that differ in something that states do not record, such as insertion order.
+ * It is not part of the search, so it interns no values and does not affect the report.
  *
  * @module
  */
@@ -15,9 +15,9 @@ const FAILED = Symbol("failed")
 /** A completed call of a model's function. `K` identifies its inputs. */
 export interface AuditedCall<K> {
   readonly callee: ModelCall
-  /** It is compared with `===`. */
+  /** Results are compared with `===`. */
   readonly result: unknown
-  /** The reads of the call, as the recorder logs them. Undefined once a trial has made others. */
+  /** The reads of the call, as the recorder logs them. Undefined once a trial has made different reads. */
   readonly log?: ReadonlyArray<number> | undefined
   /** Lists the snapshots that the latest run has received. */
   readonly inputs: (add: (key: K, value: unknown, location: Location) => void) => void
@@ -28,7 +28,7 @@ export interface AuditedCall<K> {
 /**
  * Runs a trial, and returns its result.
  *
- * @param targets - receives the locations to which it writes another insertion order.
+ * @param targets - collects the locations to which the trial writes a value in a different insertion order.
  */
 export const runTrial = (orders: InsertionOrders, targets: Set<Location>, trial: () => unknown): unknown => {
   const outer = orders.reordered

@@ -1,5 +1,5 @@
 /**
- * Finds the containers in a snapshot, and copies it with their entries in other orders.
+ * Finds the containers (sets, maps and objects) in a value, and copies the value with their entries in other orders.
  *
  * @module
  */
@@ -9,13 +9,13 @@ import { isPlain } from "../../../src/model/values/plain.ts"
 import { ITEM, type Location } from "./location.ts"
 import { put } from "./snapshot.ts"
 
-/** One occurrence of a container that has several orders. */
+/** One occurrence of a container with at least two entries that can be reordered. */
 export interface Container {
   readonly location: Location
   readonly value: object
   /** The number of entries that can move. */
   readonly size: number
-  /** The look-ups that its spies have seen. Undefined unless it is a `Set` or `Map` with few of them. */
+  /** The look-ups that spies have observed. Undefined for objects, and after more than `MAX_LOOK_UPS` look-ups. */
   lookUps: Array<LookUp> | undefined
 }
 
@@ -32,14 +32,15 @@ export type Reordering = ReadonlyMap<Container, ReadonlyArray<number>>
 /**
  * Copies a value under a reordering. The parts that it does not affect keep their identity.
  *
- * @param iterated - if given, every container that is not in this set adds itself when it reveals its order.
+ * @param iterated - if given, each container that is not in this set is wrapped in a *spy*: a proxy that adds the
+ * container to the set when its order is observed.
  */
 export type Reorder = (reordering: Reordering, iterated?: Set<Container>) => unknown
 
-/** JavaScript lists such keys first and in ascending order, whenever they were inserted. */
+/** Whether a key is an array index. JavaScript lists these first and in ascending order, regardless of insertion. */
 const isIndex = (key: string): boolean => key.charCodeAt(0) <= 57 && String(Number(key) >>> 0) === key
 
-/** Permutes the last entries. */
+/** Permutes the last `permutation.length` entries. */
 const permuted = <A>(entries: ReadonlyArray<A>, permutation: ReadonlyArray<number> = []): ReadonlyArray<A> => {
   const fixed = entries.length - permutation.length
   return entries.map((entry, at) => at < fixed ? entry : entries[fixed + permutation[at - fixed]])
@@ -96,7 +97,7 @@ const layerOf = (value: object, location: Location): Layer => {
   return { location, size: 0, parts: [plainOf(value)], locate: () => location, build }
 }
 
-/** The trial in which a spy stands for a container. */
+/** Where a spy reports: the container that it wraps, and the current trial's set of iterated containers. */
 interface Watch {
   readonly container: Container
   readonly iterated: Set<Container>
@@ -130,7 +131,8 @@ const spyOnCollection = (collection: Set<unknown> | Map<unknown, unknown>, watch
       if (key === "has") return has
       if (key === "get") return get
       if (key === "size") return noteLookUp(watch(), key, undefined, collection.size)
-      // Even a read of its type counts: a deep comparison rejects the proxy, so later trials need the real collection.
+      // Any other access counts as iteration. A deep comparison reads the type and rejects the proxy, so later trials
+      // must get the real collection.
       noteIteration(watch())
       const member: unknown = Reflect.get(collection, key)
       return typeof member === "function" && key !== "constructor" ? member.bind(collection) as unknown : member
@@ -146,10 +148,10 @@ const spyOn = (container: object, watch: () => Watch): object =>
 
 /** At most this many containers are cached. */
 const MAX_CACHED = 2_048
-/** All orders of a container up to this size are cached; of a larger one, only its own and the reverse. */
+/** For containers up to this size, all orders are cached. For larger ones, only the original and the reverse are. */
 const SMALL = 3
 
-/** A number for a permutation whose copy is worth caching, since most trials use one of these few. */
+/** The cache index of a permutation, or undefined if the permutation is too rare to cache. */
 const codeOf = (permutation: ReadonlyArray<number> = []): number | undefined => {
   const { length } = permutation
   if (length <= SMALL) return permutation.reduce((code, from) => SMALL * code + from, 0)
@@ -163,7 +165,7 @@ class Copies {
   readonly #value: object
   readonly #plain: Array<object | undefined> = []
   readonly #spied: Array<object | undefined> = []
-  /** The trial that has received a cached copy last. */
+  /** Identifies the latest trial that received a cached copy. */
   #reordering: Reordering | undefined
   #watch: Watch | undefined
 
@@ -177,7 +179,7 @@ class Copies {
   make(parts: Layer["parts"], permutation: ReadonlyArray<number> | undefined, watch?: () => Watch): object {
     const built = this.layer.build(parts, permutation)
     const copy = watch === undefined ? built : spyOn(built, watch)
-    // With the original's ID and location, the engine need not iterate a copy that is written back as it is.
+    // Give the copy the original's ID and location, so that the engine need not iterate it if it is written back.
     markImmutableCopy(copy, this.#value)
     cacheLocation(copy, this.at.id)
     return copy
@@ -185,7 +187,7 @@ class Copies {
 
   /** Like {@link make} with the container's own parts, but cached. */
   reuse(reordering: Reordering, permutation: ReadonlyArray<number> | undefined, watch?: Watch): object {
-    // Two occurrences in one trial need two copies, since a spy reports to only one.
+    // If the value occurs twice in one trial, the second needs a fresh copy, because a spy reports for one container.
     const code = reordering === this.#reordering ? undefined : codeOf(permutation)
     if (code === undefined) return this.make(this.layer.parts, permutation, watch && (() => watch))
     this.#reordering = reordering

@@ -1,8 +1,9 @@
 /**
  * Predicts whether more threads would shorten a search.
  *
- * A new thread loads the model, and memoises its calls anew. Meanwhile it is slow, and the others wait for it at the end
- * of each level. So it helps only if the remaining work is well above this cost of learning.
+ * A new thread must load the model and fill its own call cache, which is called *learning* here. It is slow during that
+ * time, and the other threads wait for it at the end of each level. So it helps only if the remaining work takes much
+ * longer than learning.
  *
  * @module
  */
@@ -20,16 +21,19 @@ export interface LevelSample {
 /** The time for a thread to load the engine and the model, and for V8 to optimise them. */
 const STARTUP_SECONDS = 1.5
 
-/** Two threads save about a third of the remaining time, and lose about the time for learning. */
+/** The ratio of remaining time to learning time at which a second thread pays off: it saves about a third. */
 const BREAK_EVEN = 3
 
-/** Early forecasts can be far too high. A search that really is larger will justify a thread some levels later. */
+/** Caps the forecast, as a multiple of the states found so far. Early forecasts can be far too high. */
 const MAX_GROWTH = 4
 
-/** After this multiple of the time for learning, a useless thread costs at most a tenth, so no forecast is needed. */
+/**
+ * Once the search has run this many times longer than learning takes, a thread is added without a forecast. Even a
+ * useless thread then costs at most a tenth of the time.
+ */
 const PATIENCE = 10
 
-/** The samples over which rates are averaged. */
+/** The number of samples over which rates are averaged. */
 const WINDOW = 2
 
 /**
@@ -45,7 +49,7 @@ export const projectedStates = (samples: ReadonlyArray<LevelSample>): number => 
     return { at: (from.level + to.level) / 2, log: Math.log((to.found - from.found) / (to.level - from.level)) }
   })
   const [earlier, recent] = [(b.log - a.log) / (b.at - a.at), (c.log - b.log) / (c.at - b.at)]
-  // Growth that accelerates is not expected to keep doing so.
+  // If growth is accelerating, assume that it continues only at its current rate.
   const curvature = Math.min(0, (recent - earlier) / (c.at - a.at))
   let total = found
   for (let at = level + 0.5; at < 2 * level; at++) {
@@ -66,9 +70,9 @@ export const repaysLearning = (samples: ReadonlyArray<LevelSample>, expected?: n
   const rates = samples.slice(WINDOW).map((to, at) =>
     (to.seconds - samples[at].seconds) / (to.expanded - samples[at].expanded)
   )
-  // A garbage collection or a resized table slows some windows, so the fastest recent one is nearest the future rate.
+  // Garbage collection and table resizing slow down some windows, so the fastest recent one predicts best.
   const perState = Math.min(...rates.slice(-1 - WINDOW))
-  // Whatever the earlier states took beyond the present rate was spent on learning.
+  // Estimate the learning time as the time that the search has taken in excess of its current rate.
   const learning = STARTUP_SECONDS + Math.max(0, last.seconds - perState * (last.expanded - first.expanded))
   if (last.seconds >= PATIENCE * learning) return true
   const total = expected ?? Math.min(projectedStates(samples), MAX_GROWTH * last.found)

@@ -19,18 +19,18 @@ import { draw } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
 import type { WalkerOptions } from "./walk.ts"
 
-/** The misses of this many first guided walks are ignored, because the cache starts empty on any model. */
+/** The cache misses of the first few guided walks are ignored, because the cache starts empty on any model. */
 const WARM_UP_WALKS = 4
 /** Up to this many new outcomes per step, a guided walk is not much slower than a direct one. */
 const TOLERATED_MISS_RATE = 0.35
 /**
- * Each new outcome above that rate earns this many direct steps. If nothing recurs, guided walks still get about a
- * fifth of the time.
+ * Each new outcome above the tolerated rate earns this many direct steps. Even if no call ever recurs, guided walks
+ * keep about a fifth of the time.
  */
 const STEPS_PER_MISS = 200
 /**
- * Faults may occur until the end of a direct walk. With the usual third of the default depth, most would not get to
- * start.
+ * Faults may occur throughout a direct walk. The usual limit, a third of the default depth, is too short for most
+ * faults to start.
  */
 const FAULTY_SHARE = 1
 
