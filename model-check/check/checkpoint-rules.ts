@@ -34,7 +34,7 @@ import { searchOf, SINGLE_THREAD } from "./phase-search.ts"
 import { type Phase, plan } from "./plan.ts"
 
 /** The options of a check that follows these rules, and records them in its checkpoints. */
-export const withRules = (options: CheckOptions, rules: string | undefined): CheckOptions => {
+const withRules = (options: CheckOptions, rules: string | undefined): CheckOptions => {
   const { checkpoint } = options
   if (checkpoint === undefined || rules === undefined) return options
   return {

@@ -24,8 +24,7 @@ export const FILE = "the file "
 /** The digest of a file's contents. */
 export const digestOf = (path: string): string => digest(readFileSync(path, "utf8"))
 
-export const ownFiles = (): ReadonlyArray<string> =>
-  [...loadedFiles].filter((path) => !isOurs(pathToFileURL(path).href))
+const ownFiles = (): ReadonlyArray<string> => [...loadedFiles].filter((path) => !isOurs(pathToFileURL(path).href))
 
 /** The inputs of a search that only the command line knows: the configuration, constants and the user's files. */
 export const commandIdentity = ({ configuration, suite }: Selected, set: CheckFlags["set"]): SearchIdentity => ({
@@ -35,7 +34,7 @@ export const commandIdentity = ({ configuration, suite }: Selected, set: CheckFl
 })
 
 /** The search identity stored in a folder. Read errors are left for the search to report. */
-export const storedIn = (folder: string): SearchIdentity | undefined => {
+const storedIn = (folder: string): SearchIdentity | undefined => {
   try {
     return readIdentity(folder)
   } catch {

@@ -36,7 +36,7 @@ export const stutteringLines = (
 }
 
 /** Splits a milestone into its first word, which for a system is the process, and the rest. */
-export const SUBJECT = /^(\S+?)(:?) (.*)$/
+const SUBJECT = /^(\S+?)(:?) (.*)$/
 
 /** Merges milestones that differ only in their process: `rm1, rm2 receives Abort`. */
 export const grouped = (milestones: ReadonlyArray<string>): ReadonlyArray<string> => {

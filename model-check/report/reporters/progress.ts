@@ -9,7 +9,7 @@ import { showByteSize } from "../text/byte-size.ts"
 let magnitudes: Intl.NumberFormat | undefined
 
 /** Formats a count compactly (`1.2K`), which is easier to read on a fast-changing progress line. */
-export const magnitude = (count: number): string =>
+const magnitude = (count: number): string =>
   count >= 1e15
     ? count.toExponential(2)
     : (magnitudes ??= new Intl.NumberFormat("en-US", { notation: "compact", maximumSignificantDigits: 4 })).format(
@@ -33,7 +33,7 @@ export interface RunProgress {
   readonly seconds: number
 }
 
-export const runFields = ({ chosen, notAsExpected, position, seconds }: RunProgress): ReadonlyArray<string> => [
+const runFields = ({ chosen, notAsExpected, position, seconds }: RunProgress): ReadonlyArray<string> => [
   ...(chosen === 1 ? [] : [`${position} of ${chosen}${notAsExpected === 0 ? "" : `, ${notAsExpected} ✗`}`]),
   `${Math.floor(seconds / 60)}:${String(Math.floor(seconds % 60)).padStart(2, "0")}`,
 ]

@@ -21,7 +21,7 @@ export interface TextOptions {
 }
 
 /** Explains the last state of a counterexample, or states that no witness exists. */
-export const violationLines = (
+const violationLines = (
   { kind, reason, trace, verdict }: TextProperty,
   { stuttering }: TextReport,
 ): ReadonlyArray<string> => {

@@ -18,7 +18,7 @@ export const overviewText = (suites: ReadonlyArray<Suite>, width: number): strin
   return [...lines.toSorted(), "", "touchstone list SUITE shows its configurations and constants"].join("\n")
 }
 
-export const showExpected = (expected: Expected): string =>
+const showExpected = (expected: Expected): string =>
   expected.verdict === "holds"
     ? expected.fuzz === undefined
       ? expected.search === undefined ? "holds" : "holds, by symbolic search"
