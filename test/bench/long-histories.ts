@@ -12,13 +12,10 @@ import { pathToFileURL } from "node:url"
 import { type HistoryEvent, recordableObjects } from "../../model-check/oracle/index.ts"
 import { count } from "../../model-check/report/text/count.ts"
 import { columns } from "../../model-check/report/text/table.ts"
-import { below, concurrentEvents } from "./generated-histories.ts"
+import { checkouts, commandOf } from "./builds.ts"
+import { below, concurrentEvents, getOrPut } from "./generated-histories.ts"
 
 const readOrWrite = (value: number) => below(2) === 0 ? { _tag: "Read" } : { _tag: "Write", value }
-const getOrPut = (value: number) => {
-  const key = `k${below(100)}`
-  return below(2) === 0 ? { _tag: "Get", key } : { _tag: "Put", key, value }
-}
 
 /** Distinct values are checked without a search. Repeated values, like the five of Jepsen's register tests, need one. */
 const WORKLOADS = [
@@ -52,10 +49,11 @@ const MODES = {
     const oracle = pathToFileURL(resolve(folder, "dist/model-check/oracle/index.js"))
     return ["--input-type=module", "--eval", LIBRARY, oracle.href, file, name]
   },
-  command: (folder: string, file: string, name: string) => {
-    const command = resolve(folder, "dist/model-check/main.js")
-    return [command, "judge", file, "--as", name, "--max-seconds", String(MAX_SECONDS)]
-  },
+  command: (
+    folder: string,
+    file: string,
+    name: string,
+  ) => [commandOf(folder), "judge", file, "--as", name, "--max-seconds", String(MAX_SECONDS)],
 }
 
 const write = (file: string, events: Iterable<HistoryEvent>): void => {
@@ -83,7 +81,7 @@ const measured = (args: ReadonlyArray<string>): ReadonlyArray<string> => {
  * @param only - selects the rows that contain this text.
  */
 export const longHistories = (operations: number, release: string | undefined, only = ""): string => {
-  const packages = [join(import.meta.dirname, "../.."), ...release === undefined ? [] : [release]]
+  const packages = checkouts(release)
   const folder = mkdtempSync(join(tmpdir(), "histories-"))
   const file = join(folder, "history.jsonl")
   try {

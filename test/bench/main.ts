@@ -11,7 +11,6 @@ const BENCHMARKS = [
   "commit",
   "conformance",
   "dead-messages",
-  "fuzzing",
   "hit-rate",
   "kernel",
   "liveness",
@@ -26,6 +25,7 @@ const BENCHMARKS = [
   "threads",
   "transactions",
   "workers",
+  "workloads",
 ]
 
 const [name = "", ...args] = process.argv.slice(2)

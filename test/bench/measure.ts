@@ -4,9 +4,7 @@
  *
  * @module
  */
-import { registerHooks } from "node:module"
-import { resolve } from "node:path"
-import { pathToFileURL } from "node:url"
+import { importFrom } from "./builds.ts"
 
 /** The result of one check. */
 export interface Measurement {
@@ -21,18 +19,7 @@ export interface Measurement {
 
 const [by, name] = process.argv.slice(2) as [string, string]
 
-// Every version checks the same corpus, so the corpus's imports are redirected to that version's build.
-if (by !== "twin") {
-  const [here, there] = [new URL("../../", import.meta.url).href, pathToFileURL(resolve(by) + "/").href]
-  registerHooks({
-    resolve: (specifier, context, next) => {
-      if (!context.parentURL?.startsWith(`${here}test/`)) return next(specifier, context)
-      const [, source] = /^\.\.\/\.\.\/(.*)\.ts$/.exec(specifier) ?? []
-      if (source !== undefined) return next(`${there}dist/${source}.js`, context)
-      return next(specifier, specifier === "effect" ? { ...context, parentURL: `${there}package.json` } : context)
-    },
-  })
-}
+if (by !== "twin") importFrom(by)
 
 const [{ Effect }, { check }, { corpus }] = await Promise.all([
   import("effect"),

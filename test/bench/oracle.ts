@@ -15,7 +15,6 @@ import { parseArgs } from "node:util"
 import {
   type Consistency,
   HistoryReader,
-  HistoryRecorder,
   judge,
   operationsOf,
   type ReadingOptions,
@@ -23,8 +22,7 @@ import {
   recordableObjects,
   type RecordedOperation,
 } from "../../model-check/oracle/index.ts"
-import type { SequentialObject } from "../../src/index.ts"
-import { below, concurrentEvents } from "./generated-histories.ts"
+import { below, concurrentEvents, getOrPut, replicatedHistory } from "./generated-histories.ts"
 import { longHistories } from "./long-histories.ts"
 
 const { positionals: [porcupine], values: flags } = parseArgs({
@@ -38,41 +36,6 @@ const { positionals: [porcupine], values: flags } = parseArgs({
 if (!/^[1-9]\d*$/.test(flags.operations)) throw new Error("--operations must be a positive integer")
 console.log(`${longHistories(Number(flags.operations), flags.release, flags.only)}\n`)
 if (flags.only !== undefined) process.exit()
-
-/** A sequential history of replicas that exchange their updates by causal broadcast. */
-const replicated = (
-  object: SequentialObject<any, any, any>,
-  count: number,
-  processes: number,
-  operationOf: (index: number) => unknown,
-): ReadonlyArray<RecordedOperation> => {
-  const history = new HistoryRecorder()
-  const replicas = Array.from({ length: processes }, () => ({
-    state: object.initial as unknown,
-    applied: Array.from({ length: processes }, () => 0),
-    changes: [] as Array<{ readonly operation: unknown; readonly after: ReadonlyArray<number> }>,
-  }))
-  for (let index = 0; index < count; index++) {
-    const own = below(processes)
-    const replica = replicas[own]
-    for (const [other, { changes }] of replicas.entries()) {
-      const { applied } = replica
-      const change = below(2) === 0 ? changes[applied[other]] : undefined
-      if (change?.after.every((seen, of) => seen <= applied[of]) !== true) continue
-      replica.state = object.apply(replica.state, change.operation)[0]
-      applied[other]++
-    }
-    const operation = operationOf(index)
-    const [state, result] = object.apply(replica.state, operation)
-    history.record({ process: `p${own}`, _tag: "Invoked", operation })
-    history.record({ process: `p${own}`, _tag: "Ok", result })
-    if (object.isQuery?.(operation) === true) continue
-    replica.state = state
-    replica.changes.push({ operation, after: [...replica.applied] })
-    replica.applied[own]++
-  }
-  return history.operations
-}
 
 /** The CPU seconds of some of Porcupine's tests, which are compiled into `binary`. */
 const secondsOf = (binary: string, porcupine: string, tests: string): number => {
@@ -108,10 +71,6 @@ const measured = (
 
 const { "compare-and-set-register": compareAndSet, "key-value-store": store, queue, register } = recordableObjects
 const readOrWrite = (index: number) => below(2) === 0 ? { _tag: "Read" } : { _tag: "Write", value: index }
-const getOrPut = (value: number) => {
-  const key = `k${below(100)}`
-  return below(2) === 0 ? { _tag: "Get", key } : { _tag: "Put", key, value }
-}
 const putOrTake = (value: number) => below(2) === 0 ? { _tag: "Enqueue", value } : { _tag: "Dequeue" }
 for (
   const [name, object, count, operationOf] of [
@@ -126,7 +85,7 @@ for (
 }
 const stores = store.make({})
 if ("apply" in stores) {
-  const history = replicated(stores, 10_000, 10, getOrPut)
+  const history = replicatedHistory(stores, 10_000, 10, getOrPut)
   measured("10,000 operations, 100 keys, 10 replicas, causal", stores, () => [history], { consistency: "causal" })
 }
 

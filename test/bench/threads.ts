@@ -1,59 +1,79 @@
 /**
- * `npm run bench -- threads [NAME…]`: the time of the same search on one thread and on two.
+ * `npm run bench -- threads [--rounds N] [--release FOLDER] [NAME…]`: the elapsed seconds of `touchstone check` on one
+ * thread, on two, and by default, for the models whose names contain a `NAME`. `FOLDER` is a built checkout of another
+ * version. Run it on an idle machine.
  *
- * Each search runs in its own process. Runs alternate, and the minimum is reported, since background load affected it
- * least.
+ * Runs alternate, and the minimum is reported, since background load affected it least.
  *
  * @module
  */
-import { Effect } from "effect"
 import { execFileSync } from "node:child_process"
-import { fileURLToPath } from "node:url"
-import { check } from "../../model-check/check/check.ts"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { parseArgs } from "node:util"
+import type { CheckResult } from "../../model-check/report/reporters/result-schema.ts"
+import { count } from "../../model-check/report/text/count.ts"
 import { columns } from "../../model-check/report/text/table.ts"
-import { load, names } from "./thread-models.ts"
+import { checkouts, commandOf } from "./builds.ts"
 
-const ROUNDS = 3
+const { positionals, values: { release, rounds } } = parseArgs({
+  allowPositionals: true,
+  options: { rounds: { type: "string", default: "3" }, release: { type: "string" } },
+})
+if (!/^[1-9]\d*$/.test(rounds)) throw new Error(`--rounds must be a positive integer, not ${rounds}`)
 
-interface Measured {
-  readonly distinct: number
-  readonly seconds: number
+/** Models in a user's file. Unlike a shipped configuration, they do not tell the command how many states to expect. */
+const FILES: { readonly [name: string]: string } = {
+  "a file with Stateright's Paxos, 3 clients": `import { paxosRegister } from "touchstone/spec/stateright"
+    export const model = paxosRegister({ clients: 3 })`,
+  "a file with PaxosCommit, 2 RMs": `import { PaxosCommit } from "touchstone/spec/tla"
+    export const model = PaxosCommit({ rms: 2, acceptors: 3, ballots: 2 })`,
+  "a file with TwoPhase, 9 RMs": `import { TwoPhase } from "touchstone/spec/tla"
+    export const model = TwoPhase({ rms: 9 })`,
+}
+const SHIPPED = [
+  "commit/paxos-commit/ballot-given-up-1-F1",
+  "replication/abd-register/two-readers-3",
+  "consensus/multi-paxos/two-entries-asked-of-all",
+  "commit/paxos-commit/participant-stops-3-F1",
+]
+const THREADS = [["--threads", "1"], ["--threads", "2"], []]
+
+const measured = (checkout: string, args: ReadonlyArray<string>) => {
+  const start = performance.now()
+  const output = execFileSync(process.execPath, [commandOf(checkout), "check", ...args, "--json"], {
+    encoding: "utf8",
+    stdio: "pipe",
+  })
+  return { seconds: (performance.now() - start) / 1_000, distinct: (JSON.parse(output) as CheckResult).distinct }
 }
 
-const measured = (name: string, count: number): Measured =>
-  JSON.parse(
-    execFileSync(process.execPath, [fileURLToPath(import.meta.url), "--once", name, String(count)], {
-      encoding: "utf8",
-    }),
-  ) as Measured
-
-const least = (all: ReadonlyArray<Measured>): number => Math.min(...all.map(({ seconds }) => seconds))
-
-const row = (name: string): ReadonlyArray<string> => {
-  const rounds = Array.from({ length: ROUNDS }, () => [measured(name, 1), measured(name, 2)] as const)
-  const [one, two] = [0, 1].map((index) => least(rounds.map((round) => round[index]))) as [number, number]
-  const counts = new Set(rounds.flat().map(({ distinct }) => distinct))
-  if (counts.size > 1) throw new Error(`${name} has ${[...counts].join(" or ")} states`)
-  return [
-    name,
-    [...counts].map((count) => count.toLocaleString("en")).join(),
-    one.toFixed(1),
-    two.toFixed(1),
-    (two / one).toFixed(2),
-  ]
+const row = (checkout: string, target: string): ReadonlyArray<string> => {
+  const all = Array.from({ length: Number(rounds) }, () => THREADS.map((flag) => measured(checkout, [target, ...flag])))
+  const counts = [...new Set(all.flat().map(({ distinct }) => distinct))]
+  if (counts.length > 1) throw new Error(`${target} has ${counts.join(" or ")} states`)
+  const [one, ...others] = THREADS.map((_, index) => Math.min(...all.map((round) => round[index].seconds)))
+  return [count(counts[0]), one.toFixed(1), ...others.flatMap((other) => [other.toFixed(1), (other / one).toFixed(2)])]
 }
 
-const [first, ...others] = process.argv.slice(2)
-if (first === "--once") {
-  const [name = "", count] = others
-  const module = new URL("thread-models.ts", import.meta.url)
-  const model = await load(name)
-  const { distinct, seconds } = await Effect.runPromise(
-    check(model, { threads: { count: Number(count), module, given: name } }),
-  )
-  console.log(JSON.stringify({ distinct, seconds }))
-} else {
-  const wanted = process.argv.slice(2)
-  const chosen = names.filter((name) => wanted.length === 0 || wanted.some((part) => name.includes(part)))
-  console.log(columns(["model", "distinct", "one thread", "two", "ratio"], chosen.map(row)))
+const names = [...Object.keys(FILES), ...SHIPPED]
+const chosen = names.filter((name) => positionals.length === 0 || positionals.some((part) => name.includes(part)))
+if (chosen.length === 0) throw new Error(`no such model; there are:\n${names.join("\n")}`)
+
+const folder = mkdtempSync(join(tmpdir(), "touchstone-threads-"))
+try {
+  const file = join(folder, "model.ts")
+  const rows = chosen.flatMap((name) => {
+    console.error(`measuring ${name}`)
+    if (name in FILES) writeFileSync(file, FILES[name])
+    return checkouts(release)
+      .map((
+        checkout,
+        index,
+      ) => [index === 0 ? name : "  in the release", ...row(checkout, name in FILES ? file : name)])
+  })
+  console.log(columns(["model", "states", "one thread", "two", "ratio", "default", "ratio"], rows))
+} finally {
+  rmSync(folder, { recursive: true })
 }
