@@ -78,11 +78,15 @@ const fieldsMarkup = (
   fields.length === 0 ?
     "" :
     `<h4>${title}</h4><dl class="fields">${
-      fields.map(({ initial, meaning, name, parts, type }) =>
-        `<div><dt><b>${code(name)}</b> ${type && code(type)}</dt><dd>${render(meaning)}${
-          initial === undefined || initial === name ? "" : ` <span class="quiet">Initially ${code(initial)}.</span>`
-        }${parts.map(([path, meaning]) => `<br>${code(path)}: ${render(meaning)}`).join("")}</dd></div>`
-      ).join("\n")
+      fields.map(({ initial, meaning, name, parts, type }) => {
+        const start = initial === undefined || initial === name
+          ? ""
+          : ` <span class="quiet">Initially ${code(initial)}.</span>`
+        const lines = [render(meaning) + start, ...parts.map(([path, meaning]) => `${code(path)}: ${render(meaning)}`)]
+        return `<div><dt><b>${code(name)}</b> ${type && code(type)}</dt><dd>${
+          lines.filter((line) => line !== "").join("<br>")
+        }</dd></div>`
+      }).join("\n")
     }</dl>`
 
 /** The state, messages and rules of one extension of a role, or of its basic algorithm. */

@@ -76,7 +76,7 @@ export const RESTRICTED = "restricted-schedules"
 export const evidenceWords = ({ name, restrictions, states, words }: Evidence): string =>
   inline(
     `\`${name}\`${states === 0 ? "" : ` (${counted(states, "state")})`}${words === "" ? "" : `: ${words}`}.${
-      restrictions.length === 0 ? "" : ` [Restricted schedules](#${RESTRICTED}): ${restrictions.join("; ")}.`
+      restrictions.length === 0 ? "" : ` [Restricted schedules](#${RESTRICTED}) (${restrictions.join("; ")}).`
     }`,
   )
 

@@ -116,6 +116,7 @@ export const faultMatrixSection = ({ name }: Pick<Subject, "name">): string => {
     `<h2 id="fault-matrix">Fault matrix</h2>`,
     `<p class="quiet">Every fault of every role is <a href="../guides/protocols.html#fault-matrices">checked</a> alone on each network, and with a second fault: column +1 adds the fault of row 1. A cell with ${legend}. A letter names the assumption that the faults break, and an empty cell cannot occur.</p>`,
     ...records.map(matrixMarkup),
+    `<p class="after">To check the cells again, run this in a checkout:</p>`,
     codeMarkup(`npm run fault-matrix -- ${name} --pairs`, "sh"),
   ].join("\n")
 }

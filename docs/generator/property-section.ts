@@ -87,7 +87,7 @@ const sensitivity = (suite: Suite, property: string, shown: ReadonlyArray<Eviden
         FAILURE_KINDS[kindOf(suite.page, name)].label.toLowerCase()
       } <a href="../explore.html?${suite.name}/${name}"><code>${name}</code></a>`,
   )
-  return [`${badge("sensitive", "Large enough")} to find ${links.join(" and ")}.`]
+  return [`${badge("sensitive", "Large enough")} At this size or less, it is violated by ${links.join(" and ")}.`]
 }
 
 const NOTATION = "A primed variable (x′) is its value after a step. ◇ means eventually, □ always, and ↝ leads to."
@@ -195,7 +195,9 @@ export const propertySection = (subject: Subject, links: Links): string => {
     }${
       claim === undefined
         ? ""
-        : `<dd><a class="badge proved" href="#proof">Proved for any size</a> ${escaped(claim.description)}</dd>`
+        : `<dd><a class="badge proved" href="#proof">Proved for any size</a> ${
+          claim.description === sentence(meaning ?? "") ? "" : escaped(claim.description)
+        }</dd>`
     }${evidence.map((line) => `<dd class="quiet">${line}</dd>`).join("")}</div>`
   }
 

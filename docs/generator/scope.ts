@@ -142,7 +142,7 @@ export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope =>
   const options = otherOptionsOf(model)
   const off = [...rules, ...options].filter(([, value]) => value === false).map(([option]) => `\`${option}\``)
   // A model without processes has no budgets, so only its page can say what fails.
-  const scenario = page?.configurations[configuration.name]?.fails ?? ""
+  const { constraint, fails: scenario = "" } = page?.configurations[configuration.name] ?? {}
   return {
     words: [
       ...processes.length === 0
@@ -158,7 +158,9 @@ export const scopeOf = ({ page }: Suite, configuration: Configuration): Scope =>
         ...options.flatMap(optionWords),
       ].join(", "),
     ].filter((part) => part !== "").join("; "),
-    restrictions: restrictions.map(({ description }) => description),
+    restrictions: restrictions.map(({ description, kind }) =>
+      kind === "constraint" ? constraint ?? description : description
+    ),
     nodes: [processes.length - (kinds.get("client")?.length ?? 0), processes.length],
     faults: (bounds ? faultKindsIn(bounds) : []).reduce((sum, { isPartial }) => sum + (isPartial ? 0.5 : 1), 0),
     isReduced: off.length > 0,

@@ -57,6 +57,8 @@ export interface Story {
 export interface ConfigurationDescription {
   /** The faults or the change that distinguish the configuration: its row in the table of results. */
   readonly fails?: string
+  /** The `constraint` of its model in words: `"no client is paused while it holds the lock"`. */
+  readonly constraint?: string
   /**
    * Why the configuration violates a property. Defaults to `seeded` (a seeded bug) if its name starts with `sabotage`,
    * to `flawed` (a flawed variant) if its story has a `rule`, and otherwise to `limitation` (of the correct protocol).

@@ -1197,6 +1197,7 @@ export const measuredCounts: { readonly [suite: string]: { readonly [name: strin
     "sabotage-vote-forgotten": [1612, 4109, 9],
     "sabotage-any-log-wins": [150540, 510880, 15],
     "sabotage-not-consistent": [439, 869, 20],
+    "sabotage-not-consistent-logs": [387, 786, 16],
     "sabotage-earlier-term-committed": [587, 1152, 18],
     "sabotage-answered-early": [171437, 572019, 15],
     "sabotage-nobody-told": [34, 164, 8],

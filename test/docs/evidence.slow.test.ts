@@ -91,20 +91,26 @@ describe("the evidence for a property", () => {
       suite.page?.claims?.[property] !== undefined && violationsOf(suite, property).length === 0
     )
     expect(unseeded.map(({ name }) => name)).toEqual([
-        "commit/presumed-abort: nobodyElseVotes",
-        "commit/three-phase-commit: nobodyElseVotes",
-        "consensus/multi-paxos: askingTheirOwn",
-        "lock/replicated-lock: nobodyWaits",
-        "balance/consistent-hashing: everybodyHasKeys",
-        "balance/consistent-hashing: firstClockwise",
-        "service/shop: nothingIsLost",
-      ])
+      "commit/presumed-abort: nobodyElseVotes",
+      "commit/three-phase-commit: nobodyElseVotes",
+      "consensus/multi-paxos: askingTheirOwn",
+      "lock/replicated-lock: nobodyWaits",
+      "balance/consistent-hashing: everybodyHasKeys",
+      "balance/consistent-hashing: firstClockwise",
+      "service/shop: nothingIsLost",
+    ])
   })
 
   it("says how a configuration's schedules are restricted", () => {
     const [evidence] = evidenceFor(suiteOf("commit/two-phase-commit"), "agreement")
     expect(evidenceWords(evidence))
-      .toContain(`<a href="#restricted-schedules">Restricted schedules</a>: fail-stop: a timer fires only if`)
+      .toContain(`<a href="#restricted-schedules">Restricted schedules</a> (fail-stop: a timer fires only if`)
+    const restrictions = suites.flatMap((suite) =>
+      suite.configurations.filter(({ expected }) => expected.verdict === "holds")
+        .flatMap((configuration) => scopeOf(suite, configuration).restrictions)
+    )
+    expect(restrictions).toContain("no client is paused while it holds the lock")
+    expect(restrictions.filter((words) => words.includes("the model's constraint"))).toEqual([])
   })
 
   // This finds a constant that belongs in THRESHOLDS.

@@ -84,7 +84,10 @@ export const pessimisticLockPage: ProtocolPage = {
     "client-stops-2": { fails: "A client crashes permanently" },
     "server-crashes-2": { fails: "The server crashes and recovers" },
     "clocks-run-apart-2": { fails: "Clock drift" },
-    "paused-before-check-2": { fails: "A client is paused before it holds the lock" },
+    "paused-before-check-2": {
+      fails: "A client is paused before it holds the lock",
+      constraint: "no client is paused while it holds the lock",
+    },
     "starves-2": { fails: "The other client always gets the lock first" },
     "margin-too-small-2": { fails: "Clock drift, with a lease one tick too short" },
     "paused-2": {

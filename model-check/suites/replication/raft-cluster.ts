@@ -29,6 +29,7 @@ import {
   unreachableJoiner,
 } from "./raft-cluster/scenarios.ts"
 import {
+  again,
   answers,
   awaitingLeader,
   basicElections,
@@ -637,6 +638,8 @@ export const raftClusterSuite: Suite = suite({
       sabotage.notConsistent,
       crashing({ of: ["s1"] }),
     ),
+    // A follower skips the consistency check, so its log agrees on an entry but not on the earlier ones.
+    again("sabotage-not-consistent-logs", "sabotage-not-consistent", {}, "logMatching", 15),
     // Losing an entry takes more terms, but the refinement fails immediately.
     broken(
       "sabotage-earlier-term-committed",

@@ -38,7 +38,10 @@ export const chainReplicationPage: ProtocolPage = {
   },
   claims: { oneServer: "the chain refines a single server" },
   configurations: {
-    "2-servers": { fails: "Two servers; requests can be repeated" },
+    "2-servers": {
+      fails: "Two servers; requests can be repeated",
+      constraint: "each server's queue of requests is bounded",
+    },
     "sabotage-head-reads": {
       fails: "The head serves reads",
       story: {

@@ -52,7 +52,7 @@ export const huangPage: ProtocolPage = {
     Live: "termination is eventually detected",
   },
   configurations: {
-    "4-processes": { fails: "Four processes send each other work" },
+    "4-processes": { fails: "Four processes send each other work", constraint: "every weight can still be halved" },
     "sabotage-weightless": {
       fails: "Work is sent without a weight",
       story: {

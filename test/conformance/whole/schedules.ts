@@ -37,6 +37,7 @@ export const unobservable: { readonly [configuration: string]: string } = {
   "replication/raft-cluster/sabotage-session-opened-early": "a request expires needlessly, which any request may",
   "replication/raft-cluster/sabotage-no-retention": "a follower never catches up, which only costs availability",
   "replication/raft-cluster/sabotage-change-repeated": "a member is removed, which only costs availability",
+  "replication/raft-cluster/sabotage-not-consistent-logs": "clients see no logs; see sabotage-not-consistent",
   "replication/raft-reads/sabotage-reads-restart": "reads go unanswered",
   "replication/raft-reads/sabotage-read-stranded": "a read goes unanswered",
   "replication/raft-reads/clocks-apart": "two servers may serve local reads, but no client writes",

@@ -337,7 +337,7 @@ export const usesAll: PropertySet = ({ reachable }, constants) => ({
   }),
 })
 
-export const { broken, modelWith, violating } = configurationRows(
+export const { again, broken, modelWith, violating } = configurationRows(
   clusters,
   [
     safe,

@@ -85,7 +85,7 @@ describe("replication/primary-backup", () => {
     "no-deduplication": ["linearizability"],
     "numbers-reused": ["linearizability"],
     "expired-executed-again": ["linearizability", oneSession],
-    "everybody-leads": ["linearizability"],
+    "everybody-leads": ["progress"],
     "asks-once": ["progress"],
     "join-dropped": ["progress"],
     "complete-lost": ["progress"],
