@@ -33,6 +33,13 @@ export class Budget {
     return usedMemory() > this.memory || isHeapFull(MAX_MEMORY_FRACTION)
   }
 
+  /** Whether a limit or an interrupt has ended the check. It starts the stopwatch. */
+  get isSpent(): boolean {
+    this.resume()
+    const left = this.#left - (performance.now() - this.#resumedAt!) + 1000 * this.#loading
+    return this.#signal?.aborted === true || left <= 0
+  }
+
   /** Starts the stopwatch, unless it is running. */
   resume(): void {
     this.#resumedAt ??= performance.now()

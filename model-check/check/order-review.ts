@@ -12,9 +12,11 @@ import type { Search } from "../engine/explore/search.ts"
 import { unauditedRemark, withRemarks } from "../engine/remarks.ts"
 import type { Progress, Report } from "../engine/report.ts"
 import { nameOfPath } from "../engine/state/location.ts"
+import { isSignPath } from "../engine/state/negative-zeros.ts"
 import { type MissedCalls, VaryingLocations } from "../engine/state/varying-locations.ts"
 import { REVIEWED_STATES, REVIEWED_WALK_CALLS } from "../engine/thresholds.ts"
 import type { Budget } from "./budget.ts"
+import { reviewIdentities } from "./identity-review.ts"
 import type { CheckOptions } from "./options.ts"
 import { searchOf } from "./phase-search.ts"
 import { localOptions, type Phase } from "./plan.ts"
@@ -68,6 +70,12 @@ export class OrderReview {
    * @throws a ModelError.
    */
   *run(model: AnyModel, report: Report, options: CheckOptions, budget: Budget): Generator<void, Report> {
+    const reviewed = yield* this.#reviewOrders(model, report, options, budget)
+    // The repetitions have audited the earlier calls for the signs of zeros too, so the suspicions are complete now.
+    return yield* reviewIdentities(model, reviewed, [...this.#varying.values()], budget)
+  }
+
+  *#reviewOrders(model: AnyModel, report: Report, options: CheckOptions, budget: Budget): Generator<void, Report> {
     const isFuzzed = options.search === "walk"
     if (isFuzzed ? report.verdict === "violated" : !claimsCompleteness(report)) return report
     for (let reviewed = 0; this.#missedUntil !== undefined && reviewed < this.#paths.length;) {
@@ -75,7 +83,9 @@ export class OrderReview {
       if (yield* this.#repeat(model, options, budget, this.#missedUntil)) continue
       // Random walks are a sample anyway, as their verdict says.
       if (isFuzzed) break
-      const variables = [...new Set(this.#paths.map(nameOfPath))].toSorted()
+      const variables = [...new Set(this.#paths.filter((path) => !isSignPath(path)).map(nameOfPath))].toSorted()
+      // Most models that write `-0` never look at its sign, and none of the audited calls has.
+      if (variables.length === 0) break
       return withRemarks(report, unauditedRemark({ kind: "order", variables }))
     }
     return report
@@ -87,6 +97,7 @@ export class OrderReview {
     const isFuzzed = same.search === "walk"
     const isCapped = !isFuzzed && same.search !== "symbolic" && (same.maxStates ?? Infinity) > REVIEWED_STATES
     const { size: reductions } = this.#varying
+    for (const varying of this.#varying.values()) varying.isReview = true
     const search = this.runPlan(model, {
       ...same,
       memory: Math.max(1, budget.memory - usedMemory()),

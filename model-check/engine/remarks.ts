@@ -22,15 +22,31 @@ export const caughtSentences = (caught: ReadonlyArray<CaughtError>): ReadonlyArr
 
 const count = (states: number): string => states.toLocaleString("en-US")
 
+const describeUnaudited = (unaudited: Unaudited): string => {
+  switch (unaudited.kind) {
+    case "checkpoint":
+      return `only a sample of the checkpoint was compared with the model (${count(unaudited.audited)} of ` +
+        `${count(unaudited.states)} states); if code or data that the model uses has changed, use a new folder`
+    case "order":
+      return `the insertion order of ${unaudited.variables.join(", ")} varies, and only a sample of the calls was ` +
+        "tested for a dependence on it; to rule one out, store the entries in a sorted array"
+    default: {
+      const [subject, remedy] = unaudited.kind === "identity"
+        ? ["which objects are the same", "compare an ID, or use isDeepStrictEqual"]
+        : ["the sign of a zero", "write x + 0 where x may be -0"]
+      return `the result of ${
+        unaudited.functions.join(", ")
+      } can depend on ${subject}, which a state does not record, ` +
+        `and only ${count(unaudited.states)} states were checked on plain objects; ${remedy}`
+    }
+  }
+}
+
 /** The remark on an audit that covered only a sample. */
 export const unauditedRemark = (unaudited: Unaudited): Remark => ({
   kind: "unaudited",
   unaudited,
-  text: unaudited.kind === "checkpoint"
-    ? `only a sample of the checkpoint was compared with the model (${count(unaudited.audited)} of ` +
-      `${count(unaudited.states)} states); if code or data that the model uses has changed, use a new folder`
-    : `the insertion order of ${unaudited.variables.join(", ")} varies, and only a sample of the calls was tested ` +
-      "for a dependence on it; to rule one out, store the entries in a sorted array",
+  text: describeUnaudited(unaudited),
 })
 
 /** The remark on an order audit that was a large share of the search. */

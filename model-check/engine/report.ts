@@ -227,6 +227,11 @@ export type Unaudited =
    * variation was found.
    */
   | { readonly kind: "order"; readonly variables: ReadonlyArray<string> }
+  /**
+   * These functions, such as `action save`, tell equal objects apart, or `-0` from `0`. A search on plain objects has
+   * checked only `states` states, too few to confirm the verdicts.
+   */
+  | { readonly kind: "identity" | "negativeZero"; readonly functions: ReadonlyArray<string>; readonly states: number }
 
 /**
  * The cost of testing that no function depends on an insertion order that varies.

@@ -363,6 +363,9 @@ export const VIEW_AUDIT_DEPTH = 1_000
 /** The review of insertion orders repeats a search up to this many states, and random walks up to this many calls. */
 export const REVIEWED_STATES = 2 ** 20
 export const REVIEWED_WALK_CALLS = 2 ** 12
+/** The search on plain objects makes this many calls if a function is suspected, and otherwise this many. */
+export const PLAIN_BUDGET = 2 ** 18
+export const UNSUSPECTED_PLAIN_BUDGET = 2 ** 11
 /** The inference of symmetric names compares at most this many pairs. */
 export const PAIR_BUDGET = 64
 /**

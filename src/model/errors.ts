@@ -291,6 +291,33 @@ export class OrderDependent extends Data.TaggedError("OrderDependent")<{
 }
 
 /**
+ * The result of a function depends on whether two equal objects are the same object, or on the sign of a zero. A state
+ * records neither, so the model behaves differently on plain objects than in a check.
+ *
+ * @category Errors
+ */
+export class IdentityDependent extends Data.TaggedError("IdentityDependent")<{
+  readonly asked: ModelCall
+  /** What it tells apart: equal objects, or `-0` and `0`. */
+  readonly distinction: "identity" | "negativeZero"
+  /** The variables and parameters that hold those values. */
+  readonly variables: ReadonlyArray<string>
+  /** The steps that lead to a state in which it matters. */
+  readonly trace: Trace
+}> {
+  override get message(): string {
+    const variables = this.variables.join(" and ")
+    return this.distinction === "identity"
+      ? `${describeCall(this.asked)} compares an object in ${variables} by reference (===, includes, indexOf, or has ` +
+        "of a Set or Map), but a state records only contents; compare an ID, or use isDeepStrictEqual"
+      : `${
+        describeCall(this.asked)
+      } tells -0 from 0 in ${variables} (by a division, Object.is or isDeepStrictEqual), ` +
+        "but a state stores both as 0; write x + 0 where x may be -0, or keep the sign in a variable of its own"
+  }
+}
+
+/**
  * An action, a property or a refinement mapping tried to mutate the state that it received.
  *
  * @category Errors
@@ -593,6 +620,7 @@ const modelErrors = [
   UndeclaredRead,
   NeverEqual,
   OrderDependent,
+  IdentityDependent,
   InputMutated,
   ImpureFunction,
   UnsoundView,

@@ -17,11 +17,12 @@ import type { Layout } from "../state/layout.ts"
 import { holdsInstance, isUnchanged } from "../state/snapshot.ts"
 import { impurityError, modelErrorOf } from "./call-errors.ts"
 import { DecisionTrees, Inconsistent } from "./decision-tree.ts"
+import { type Effort, IdentityAudit } from "./identity-audit.ts"
 import type { FunctionStats, MemoizedCall, Prover } from "./memoized-call.ts"
 import { OrderAudit } from "./order-audit.ts"
 import { checkPurity } from "./purity-check.ts"
+import { RecordedCall } from "./recorded-call.ts"
 import { Recorder } from "./recorder.ts"
-import { ReorderedCall } from "./reordered-call.ts"
 import { shouldAbandon } from "./tree-budget.ts"
 
 /** The number of initial calls per function that are repeated immediately, as a purity check. */
@@ -36,6 +37,15 @@ const DENSE_AUDIT = 2_000
  * same instance.
  */
 const AUDIT_INTERVAL = 61
+/** The identity audit has the same sample. This many calls per function get all its trials, and later ones get one. */
+const THOROUGH_AUDIT = 128
+/**
+ * That trial is free if it replaces the repetition. If a trial of the order audit has done so already, only one call in
+ * this many gets it.
+ */
+const COSTLY_TRIAL_INTERVAL = 8
+
+const isSampled = (call: number): boolean => call <= DENSE_AUDIT || call % AUDIT_INTERVAL === 0
 
 /** The context in which a model's functions are called. */
 export interface CallContext {
@@ -57,6 +67,7 @@ export class CallCache {
   readonly recorder: Recorder
   readonly trees: DecisionTrees
   readonly orderAudit: OrderAudit
+  readonly identityAudit: IdentityAudit
   /** The time slice that limits the calls. */
   readonly slice: Slice
   /** Optionally verifies results. It must be set before the first call. */
@@ -80,8 +91,11 @@ export class CallCache {
   readonly #context: CallContext
   /** By the kind and name of the function. */
   readonly #stats = new Map<string, FunctionStats>()
-  /** The trees that have learned reads which only a trial of the order audit has made. */
+  /** The trees that have learned reads which only a trial has made. */
   readonly #extended = new Set<number>()
+  /** Whether the current call is in the sample of the audits, and whether trials have reproduced its result. */
+  #isSampled = false
+  #isReproduced = false
   #state = -1
   #instance = 0
 
@@ -92,11 +106,17 @@ export class CallCache {
     this.recorder = new Recorder(layout)
     this.trees = new DecisionTrees(layout, this.recorder)
     this.orderAudit = new OrderAudit(layout.orders)
+    this.identityAudit = new IdentityAudit(layout.orders, layout.memory, this.isAbstract)
   }
 
-  /** Whether the current call is a trial of the order audit. Trials must not affect the report. */
+  /** Whether the current call is a trial of an audit. Trials must not affect the report. */
   get isTrial(): boolean {
     return this.layout.orders.reordered !== undefined
+  }
+
+  /** Whether the audits need the reads of the current call, even if it is direct. */
+  get isAuditing(): boolean {
+    return this.#isSampled || this.layout.orders.isWatching
   }
 
   /** The call context for an abstract model that this model refines. */
@@ -280,13 +300,32 @@ export class CallCache {
 
   /** Handles a miss: evaluates the call, and repeats a sample of the calls to detect an impure function. */
   #compute(memoized: MemoizedCall): number {
-    this.isNovel = false
+    const { constants, isOn, isReview } = this.layout.orders
+    if (!isOn || isReview || !isSampled(memoized.stats.computed + 1)) return this.#computeChecked(memoized)
+    // The call of an abstract model may run within that of the model which refines it.
+    const outer = constants.watching
+    constants.watch("call")
+    this.#isSampled = true
+    try {
+      return this.#computeChecked(memoized)
+    } finally {
+      this.#isSampled = false
+      constants.watch(outer)
+    }
+  }
+
+  /** Evaluates a call, and repeats it as a purity check if that is due. */
+  #computeChecked(memoized: MemoizedCall): number {
+    this.isNovel = this.#isReproduced = false
     const callbacks = callbackCalls()
     const { purityChecks } = memoized.stats
     const result = this.#evaluateAndLearn(memoized)
     // No repeat is needed if the purity check has just run, and an aborted call has no final result to compare.
     if (memoized.stats.purityChecks > purityChecks || memoized.isPartial?.(result) === true) return result
     if (!this.isNovel && !this.#isAuditDue(memoized, callbackCalls() > callbacks)) return result
+    // A trial, or the search under review, has made the repetition. It still counts as a call, since the review uses
+    // that count to find its place.
+    if (this.#isReproduced || this.layout.orders.isReview) return this.run(memoized.callee, () => result)
     const again = this.#unmemoized(() => this.#run(memoized))
     if (again !== result) throw impurityError(memoized, result, again, this.trace())
     return result
@@ -298,16 +337,16 @@ export class CallCache {
    */
   #isAuditDue({ stats }: MemoizedCall, hasRunCallback: boolean): boolean {
     return this.layout.orders.isOn &&
-      (++stats.computed <= DENSE_AUDIT || hasRunCallback || stats.computed % AUDIT_INTERVAL === 0)
+      (isSampled(++stats.computed) || hasRunCallback)
   }
 
   /** Runs the function, has the tree learn the result, and abandons the tree if it has become too costly. */
   #evaluateAndLearn(memoized: MemoizedCall): number {
     if (memoized.direct) {
       const result = this.prover?.evaluate(memoized) ?? this.call(memoized)
-      // Direct calls are in the hot loop, so they skip the order audit unless the state holds a collection or an order
+      // Direct calls are in the hot loop, so only a sample is audited unless the state holds a collection or an order
       // varies.
-      return this.#cacheResult(memoized, this.layout.orders.isWatching ? this.#audited(memoized, result) : result)
+      return this.#cacheResult(memoized, this.isAuditing ? this.#audited(memoized, result) : result)
     }
     const { stats } = memoized
     const checked = stats.purityChecks < PURITY_CHECKS ? this.#checkPurity(memoized) : undefined
@@ -336,7 +375,8 @@ export class CallCache {
   }
 
   /**
-   * Submits the call that was just logged to the order audit, and adds the reads of its trials to the log.
+   * Submits the call that was just logged to the order audit and the identity audit, and adds the reads of their
+   * trials to the log.
    *
    * @returns the result, or a partial one if a trial was cut short.
    * @throws OrderDependent
@@ -347,17 +387,34 @@ export class CallCache {
     let partial: number | undefined
     let further: ReadonlyArray<number> = []
     // A derived call repeats one that is audited itself, and an aborted call has no result to compare.
-    if (isDerived !== true && isPartial?.(result) !== true && this.orderAudit.isDue()) {
-      const call = new ReorderedCall(layout, recorder, callee, result, () => {
+    const isAudited = isDerived !== true && isPartial?.(result) !== true
+    const needsOrders = isAudited && this.orderAudit.isDue()
+    const needsIdentities = isAudited && layout.orders.isOn &&
+      (this.#isSampled || this.isNovel || layout.orders.hasNegativeZero)
+    if (needsOrders || needsIdentities) {
+      let [trials, agreeing] = [0, 0]
+      const repeat = (): number => {
+        trials++
         const again = this.call(memoized)
+        if (again === result) agreeing++
         if (isPartial?.(again) !== true) return again
         // In this order the function reads an argument on which its group differs. That is no order dependence, but the
         // group must be split, so the partial result replaces the original one.
         partial = again
         return result
-      })
-      this.orderAudit.check(call)
-      further = call.finish()
+      }
+      if (needsOrders) {
+        const call = new RecordedCall(layout, recorder, callee, result, repeat)
+        this.orderAudit.check(call)
+        further = call.finish()
+      }
+      const effort = needsIdentities ? this.#effortFor(memoized, trials > 0) : "none"
+      if (effort !== "none" || layout.orders.hasNegativeZero) {
+        const call = new RecordedCall(layout, recorder, callee, result, repeat)
+        this.identityAudit.check(call, effort, (again) => this.#hasSameEffect(memoized, result, again))
+        further = [...further, ...call.finish()]
+      }
+      this.#isReproduced = trials > 0 && agreeing === trials
     }
     // A direct call has no tree that would have to learn the reads of the trials.
     if (direct) return partial ?? result
@@ -368,6 +425,27 @@ export class CallCache {
       recorder.replay([...this.trees.path(tree, steps), ...recorder.log.filter((_, at) => at % 2 === 0), ...further])
     }
     return partial ?? result
+  }
+
+  /** The effort of the identity audit. One action runs all handlers of a system, so a handler's first call gets all. */
+  #effortFor({ stats: { computed } }: MemoizedCall, isRepeated: boolean): Effort {
+    if (this.layout.orders.isReview) return "none"
+    if (this.isNovel || computed < THOROUGH_AUDIT) return "all"
+    const isDue = this.#isSampled && (!isRepeated || computed > DENSE_AUDIT || computed % COSTLY_TRIAL_INTERVAL === 0)
+    return isDue ? "one" : "none"
+  }
+
+  /** Whether the result of a trial differs at most in writes that change nothing, which `!==` is often used to skip. */
+  #hasSameEffect({ decoder }: MemoizedCall, result: number, again: unknown): boolean {
+    if (again === result) return true
+    if (typeof again !== "number" || decoder?.layout !== this.layout) return false
+    const { log } = this.recorder
+    // The result is memoised for all states with the same reads, so only a field that was read is known to stay.
+    const isIdle = (field: number, number: number) =>
+      log.some((read, at) => at % 2 === 0 && read === 2 * field && log[at + 1] === number)
+    const effectOf = (result: number): string =>
+      decoder.writes(result).filter((_, at, writes) => !isIdle(writes[at & ~1], writes[at | 1])).join()
+    return decoder.kind(again) === decoder.kind(result) && effectOf(again) === effectOf(result)
   }
 
   #checkPurity(memoized: MemoizedCall): number {
@@ -402,8 +480,9 @@ export class CallCache {
   /** Calls the function once, on the recorder's views. */
   call(memoized: MemoizedCall): number {
     // The reads of a direct call are needed only for `onReads`, and to check class instances and insertion orders.
-    const isLogged = this.layout.holdsInstances || this.layout.orders.isWatching || this.onReads !== undefined
+    const isLogged = this.layout.holdsInstances || this.isAuditing || this.onReads !== undefined
     this.recorder.begin(!memoized.direct || isLogged || this.recorder.shown !== undefined)
+    if (this.#isSampled) this.layout.orders.constants.beginRun()
     const result = memoized.compute()
     this.onReads?.(memoized.callee, this.recorder.log)
     // The function may have caught these errors and returned normally.

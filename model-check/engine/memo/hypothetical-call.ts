@@ -9,6 +9,7 @@ import { lendHandlerMemo } from "../../../src/model/reduction/handler-memo.ts"
 import { show, showThrown } from "../../../src/model/values/show.ts"
 import { isUnchanged } from "../state/snapshot.ts"
 import type { CallCache } from "./call-cache.ts"
+import type { AuditedCall } from "./trial.ts"
 
 /** A function of the values of some fields. */
 type OfValues<A> = (values: ReadonlyArray<any>) => A
@@ -67,19 +68,21 @@ export class HypotheticalCall {
   }
 
   /**
-   * Submits a function to the order audit, if it is due. Results are compared with `===`.
+   * Submits a function to the order audit and the identity audit. Results are compared with `===`.
    *
    * @throws OrderDependent
    */
   auditOrder<A>(result: () => A, of: OfValues<A>): void {
-    const { layout, orderAudit } = this.#calls
-    if (!orderAudit.isDue()) return
-    orderAudit.check<number>({
+    const { identityAudit, layout, orderAudit } = this.#calls
+    if (!layout.orders.isOn) return
+    const call: AuditedCall<number | string> = {
       callee: this.#callee,
       result: result(),
       inputs: (add) => this.#slots.forEach((slot, at) => add(at, this.#values[at], layout.location(slot))),
       repeat: (substitutes) => of(this.#values.map((value, at) => substitutes.get(at) ?? value)),
-    })
+    }
+    if (orderAudit.isDue()) orderAudit.check(call)
+    identityAudit.check(call, identityAudit.nextHypotheticalEffort())
   }
 
   /**

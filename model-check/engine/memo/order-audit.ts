@@ -67,7 +67,7 @@ class Trials<K> implements Finder {
   readonly #budget: TrialBudget
   readonly #reorderer: Reorderer
   readonly #account: Account
-  readonly #inputs: Array<{ readonly key: K; readonly reorder: Reorder }> = []
+  readonly #inputs: Array<{ readonly key: K; readonly value: unknown; readonly reorder: Reorder }> = []
   /** The current value of each input: the original before the first trial, and then the copy of the latest trial. */
   readonly #substitutes = new Map<K, unknown>()
   /** The locations to which the latest trial wrote a value in a different order than the original call did. */
@@ -104,7 +104,7 @@ class Trials<K> implements Finder {
   readonly #addInput = (key: K, value: unknown, location: Location): void => {
     const reorder = this.#substitutes.has(key) ? undefined : this.#reorderer.reorderable(value, location, this)
     if (reorder === undefined) return
-    this.#inputs.push({ key, reorder })
+    this.#inputs.push({ key, value, reorder })
     this.#substitutes.set(key, value)
   }
 
@@ -112,14 +112,13 @@ class Trials<K> implements Finder {
   #tryVarying(seed: number, memo: TrialMemo): void {
     const { callee, log } = this.#call
     if (log !== undefined && memo.has(callee, log, this.#substitutes)) return
-    const inputs = [...this.#substitutes]
     const iterated = this.#tryGroup(isVarying, seed)
     // No other group has been tried yet, so `count` covers exactly the trials of the varying locations.
     this.#orders.trials += this.count
     for (const { location } of this.found) if (location.varies) location.trials += this.count
     if (iterated === undefined || this.#call.log === undefined) return
     const lookUps = new Map<K, ReadonlyArray<LookUp>>()
-    for (const [key, value] of inputs) {
+    for (const { key, value } of this.#inputs) {
       // One object may be read under two keys, and then it is not known which of them was iterated.
       const [container, ...others] = this.found.filter((one) => one.value === value)
       if (container?.lookUps === undefined || others.length > 0 || iterated.has(container)) continue

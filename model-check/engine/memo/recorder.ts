@@ -69,8 +69,11 @@ const checkedLookup = <A>(lookup: () => A): A => {
   }
 }
 
-const holdsObject = (record: object): boolean => {
-  for (const key in record) if (typeof record[key as keyof object] === "object") return true
+/** Whether an argument can have a substitute: an object, or a zero. */
+const maySubstitute = (args: object): boolean => {
+  for (const key in args) {
+    if (typeof args[key as keyof object] === "object" || args[key as keyof object] === 0) return true
+  }
   return false
 }
 
@@ -232,12 +235,12 @@ export class Recorder {
 
   /** The arguments to pass to a function: its own, or their substitutes during a trial. */
   argumentsOf<A extends object>(args: A): A {
-    if (this.substitutes === undefined || !holdsObject(args)) return args
+    if (this.substitutes === undefined || !maySubstitute(args)) return args
     // An argument that ranges over a set must be the same reordered object as that element of the state.
     const elements = new Map<unknown, unknown>()
     for (const [read, substitute] of this.substitutes) {
       const element = typeof read === "number" && read % 2 === 0 ? this.#layout.elementOf(read >> 1) : undefined
-      if (element !== undefined && element !== substitute) elements.set(element, substitute)
+      if (element !== undefined && !Object.is(element, substitute)) elements.set(element, substitute)
     }
     return Object.freeze(Object.fromEntries(
       Object.entries(args).map(([name, value]) => [name, this.substitutes!.get(name) ?? elements.get(value) ?? value]),

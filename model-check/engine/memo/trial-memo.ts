@@ -39,6 +39,18 @@ const isSameList = (one: ReadonlyArray<LookUp>, other: ReadonlyArray<LookUp>): b
     method === other[at].method && key === other[at].key && answer === other[at].answer
   )
 
+/** Whether a path from a node fits the log from position `at`. */
+const matches = (node: Node | undefined, log: Log, at: number, values: ReadonlyMap<unknown, unknown>): boolean => {
+  if (node === undefined) return false
+  if (at === log.length) return node.isEnd
+  if (node.read !== log[at]) return false
+  if (matches(node.byNumber?.get(log[at + 1]), log, at + 2, values)) return true
+  for (const { lookUps, next } of node.byLookUps ?? []) {
+    if (answers(values.get(log[at]), lookUps) && matches(next, log, at + 2, values)) return true
+  }
+  return false
+}
+
 /** The calls of one model that need no further trials of the locations that vary. */
 export class TrialMemo {
   readonly #roots = new Map<ModelCall, Node>()
@@ -55,15 +67,7 @@ export class TrialMemo {
    * @param values - maps each read of a collection to that collection.
    */
   has(callee: ModelCall, log: Log, values: ReadonlyMap<unknown, unknown>): boolean {
-    const matches = (node: Node | undefined, at: number): boolean => {
-      if (node === undefined) return false
-      if (at === log.length) return node.isEnd
-      if (node.read !== log[at]) return false
-      return matches(node.byNumber?.get(log[at + 1]), at + 2) ||
-        node.byLookUps?.some(({ lookUps, next }) => answers(values.get(log[at]), lookUps) && matches(next, at + 2)) ===
-          true
-    }
-    return matches(this.#roots.get(callee), 0)
+    return matches(this.#roots.get(callee), log, 0, values)
   }
 
   /**

@@ -137,8 +137,8 @@ class Equivariance implements Prover {
     let result = this.#proved(subject.premise ?? subject)
     // Only the premise was proved, so the action itself has yet to run. Its reads join those of the premise.
     if (subject.premise !== undefined) result = this.#run.evaluate(call, UNRECORDED)
-    // A direct call has no tree, so only the order audit needs its log.
-    if (!call.direct || this.#calls.layout.orders.isWatching) this.#reads.log()
+    // A direct call has no tree, so only the audits need its log.
+    if (!call.direct || this.#calls.isAuditing) this.#reads.log()
     return result
   }
 

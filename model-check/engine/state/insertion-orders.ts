@@ -18,9 +18,11 @@ import { cacheLocation, locationOf } from "../../../src/model/values/immutable-c
 import { type InstanceConverter, knownInstances, plainOf } from "../../../src/model/values/instance.ts"
 import { isPlain } from "../../../src/model/values/plain.ts"
 import type { Memory } from "../memory.ts"
+import { Constants } from "./constants.ts"
 import { type ContainerKind, ITEM, Location, ownerOf, RANKS } from "./location.ts"
+import { isSignPath, negativeZerosIn, signPathOf } from "./negative-zeros.ts"
 import { holdsInstance } from "./snapshot.ts"
-import { VaryingLocations } from "./varying-locations.ts"
+import { type Suspicion, VaryingLocations } from "./varying-locations.ts"
 
 /** A function whose result changes with the order of a container. */
 export type Dependence = Pick<OrderDependent, "asked" | "variable" | "orders">
@@ -40,6 +42,9 @@ export interface PortableOrders {
   readonly foreseen?: number
   /** Absent from the checkpoints of 0.8.0 and before, like the trials of each location. */
   readonly trials?: number
+  /** The findings of the identity audit. Absent from those checkpoints too. */
+  readonly suspicions?: ReadonlyArray<Suspicion>
+  readonly hasLateConstant?: boolean
 }
 
 /** The maximum number of orders per location that are sent to other threads or stored in a checkpoint. */
@@ -81,8 +86,13 @@ export class InsertionOrders {
   errorOf: (dependence: Dependence) => Error = (dependence) => new OrderDependent(dependence)
   /** The argument values that may stand for several insertion orders, each with its location. */
   readonly parameters = new Map<unknown, Location>()
+  /** Whether `-0` has been written anywhere. */
+  hasNegativeZero: boolean
+  readonly constants = new Constants(() => this.#varying.hasLateConstant = true)
 
   readonly #memory: Memory
+  /** The companions of locations that hold zeros: see `negative-zeros.ts`. */
+  readonly #signs = new Map<Location, Location>()
   readonly #roots = new Map<string, Location>()
   /** The rules with a premise that does not vary yet. */
   readonly #rules = new Map<string, Rule<Location>>()
@@ -97,11 +107,17 @@ export class InsertionOrders {
     this.#foreseen = varying.paths.length
     this.#memory = memory
     this.isOn = isOn
+    this.hasNegativeZero = isOn && varying.paths.some(isSignPath)
   }
 
   /** Whether some location has a collection, or varies. */
   get isWatching(): boolean {
     return this.rank === RANKS.collection
+  }
+
+  /** See {@link VaryingLocations.isReview}. */
+  get isReview(): boolean {
+    return this.#varying.isReview
   }
 
   /** The number of locations that vary. */
@@ -149,6 +165,29 @@ export class InsertionOrders {
     this.assertUnambiguous()
   }
 
+  /** Records where a written value has `-0`. A trial counts too, since it shows where a sign can be carried. */
+  observeSigns(location: Location, value: unknown): void {
+    for (const at of negativeZerosIn(value, location)) this.#vary(this.#signOf(at))
+  }
+
+  /** Whether a zero at a location may stand for `-0`. */
+  mayBeNegativeZero(location: Location): boolean {
+    return this.#signOf(location).varies
+  }
+
+  #signOf(location: Location): Location {
+    const sign = this.#signs.get(location) ?? this.at(signPathOf(location))
+    this.#signs.set(location, sign)
+    return sign
+  }
+
+  /** Records a finding of the identity audit. */
+  suspect(suspicion: Suspicion): void {
+    const { cause, isAbstract, kind, name } = suspicion
+    const key = JSON.stringify([cause, isAbstract, kind, name])
+    if (!this.#varying.suspicions.has(key)) this.#varying.suspicions.set(key, suspicion)
+  }
+
   /**
    * Adds a rule.
    *
@@ -172,6 +211,8 @@ export class InsertionOrders {
     return {
       foreseen: this.#foreseen,
       trials: this.trials,
+      suspicions: [...this.#varying.suspicions.values()],
+      hasLateConstant: this.#varying.hasLateConstant,
       locations: this.locations()
         .filter(({ orders, varies }) => varies || orders.size > 0)
         .map(({ orders, path, trials, varies }) => ({
@@ -193,8 +234,10 @@ export class InsertionOrders {
    *
    * @throws OrderDependent
    */
-  merge({ foreseen = 0, locations, rules, trials = 0 }: PortableOrders): void {
+  merge({ foreseen = 0, locations, rules, trials = 0, ...identities }: PortableOrders): void {
     if (!this.isOn) return
+    for (const suspicion of identities.suspicions ?? []) this.suspect(suspicion)
+    this.#varying.hasLateConstant ||= identities.hasLateConstant === true
     this.trials += trials
     for (const { orders, path, trials = 0, varies } of locations) {
       const location = this.at(path)
@@ -300,6 +343,7 @@ export class InsertionOrders {
 
   #markVarying(location: Location): void {
     location.varies = true
+    this.hasNegativeZero ||= isSignPath(location.path)
     location.orders.clear()
     this.#raise(location, RANKS.collection)
   }

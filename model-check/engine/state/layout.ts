@@ -13,7 +13,7 @@
  * @module
  */
 import type { PlainState } from "../../../src/model/trace.ts"
-import { encode } from "../../../src/model/values/encoding.ts"
+import { encode, negativeZeros } from "../../../src/model/values/encoding.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { STRUCTS } from "../abi.ts"
 import { assertInvariant } from "../assert-invariant.ts"
@@ -86,6 +86,8 @@ export class Layout {
 
   /** The insertion orders of all values that were written. */
   readonly orders: InsertionOrders
+  /** Receives each value or element as it was written, with its number in the slot. */
+  onWrite: ((slot: number, number: number, value: unknown) => void) | undefined
 
   readonly #locations: Array<Location | undefined> = []
   /** Distinguishes the locations of an abstract model from those of the model that refines it. */
@@ -212,9 +214,15 @@ export class Layout {
 
   /** Interns a value that is written, and records its insertion orders. */
   #written(slot: number, value: unknown): number {
+    const zeros = negativeZeros()
     const number = this.#interner.number(slot, value, this.orders.reordered !== undefined)
     if (number < 0) throw NEW_VALUE
-    if (this.orders.isOn && typeof value === "object" && value !== null) {
+    this.onWrite?.(slot, number, value)
+    if (!this.orders.isOn) return number
+    if (negativeZeros() > zeros || Object.is(value, -0)) this.orders.observeSigns(this.location(slot), value)
+    if (typeof value === "object" && value !== null) {
+      const { constants } = this.orders
+      if (constants.watching !== undefined) constants.observe(value, this.location(slot))
       const isNew = number >= this.discovered(slot)
       this.orders.observe(this.location(slot), isNew ? this.#interner.value(slot, number) as object : value)
     }

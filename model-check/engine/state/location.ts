@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { UnencodableValue } from "../../../src/model/errors.ts"
 import { encoder } from "../../../src/model/values/encoding.ts"
 import type { InstanceConverter } from "../../../src/model/values/instance.ts"
 import type { Memory } from "../memory.ts"
@@ -122,3 +123,13 @@ export const ownerOf = (memory: Memory, instances: InstanceConverter): Owner => 
   instances,
   encode: encoder(instances),
 })
+
+/** The encoding of a value at a location, or undefined if it has none. */
+export const encodingOf = (value: unknown, { owner }: Location): string | undefined => {
+  try {
+    return owner.encode(value)
+  } catch (error) {
+    if (error instanceof UnencodableValue) return undefined
+    throw error
+  }
+}

@@ -4,10 +4,8 @@
  * @module
  */
 import { cacheLocation, markImmutableCopy } from "../../../src/model/values/immutable-cache.ts"
-import { type PlainForm, plainOf, registerPlainData } from "../../../src/model/values/instance.ts"
-import { isPlain } from "../../../src/model/values/plain.ts"
-import { ITEM, type Location } from "./location.ts"
-import { put } from "./snapshot.ts"
+import { type Layer, layerOf, permuted } from "./layer.ts"
+import type { Location } from "./location.ts"
 
 /** One occurrence of a container with at least two entries that can be reordered. */
 export interface Container {
@@ -37,65 +35,9 @@ export type Reordering = ReadonlyMap<Container, ReadonlyArray<number>>
  */
 export type Reorder = (reordering: Reordering, iterated?: Set<Container>) => unknown
 
-/** Whether a key is an array index. JavaScript lists these first and in ascending order, regardless of insertion. */
-const isIndex = (key: string): boolean => key.charCodeAt(0) <= 57 && String(Number(key) >>> 0) === key
-
-/** Permutes the last `permutation.length` entries. */
-const permuted = <A>(entries: ReadonlyArray<A>, permutation: ReadonlyArray<number> = []): ReadonlyArray<A> => {
-  const fixed = entries.length - permutation.length
-  return entries.map((entry, at) => at < fixed ? entry : entries[fixed + permutation[at - fixed]])
-}
-
 /** The keys of a container, in its own order or in another. */
 export const keysOf = ({ value }: Container, permutation?: ReadonlyArray<number>): ReadonlyArray<unknown> =>
   permuted<unknown>(value instanceof Set || value instanceof Map ? [...value.keys()] : Object.keys(value), permutation)
-
-/** The top level of a value. */
-interface Layer {
-  readonly location: Location
-  readonly size: number
-  readonly parts: ReadonlyArray<unknown>
-  readonly locate: (part: number) => Location
-  readonly build: (parts: ReadonlyArray<unknown>, permutation: ReadonlyArray<number> | undefined) => object
-}
-
-const recordLayer = (record: { readonly [key: string]: unknown }, location: Location): Layer => {
-  const keys = Object.keys(record)
-  return {
-    location,
-    size: keys.length - 1 - keys.findLastIndex(isIndex),
-    parts: Object.values(record),
-    locate: (part) => location.child(keys[part]),
-    build: (parts, permutation) => {
-      const copy = {}
-      for (const at of permuted(keys.map((_, at) => at), permutation)) put(copy, keys[at], parts[at])
-      return copy
-    },
-  }
-}
-
-const layerOf = (value: object, location: Location): Layer => {
-  if (isPlain(value)) return recordLayer(value, location.variant(value))
-  const locate = () => location.child(ITEM)
-  if (Array.isArray(value)) return { location, size: 0, parts: value, locate, build: (parts) => parts }
-  if (value instanceof Set) {
-    const build: Layer["build"] = (parts, permutation) => new Set(permuted(parts, permutation))
-    return { location, size: value.size, parts: [...value], locate, build }
-  }
-  if (value instanceof Map) {
-    const { size } = value
-    const build: Layer["build"] = (parts, permutation) =>
-      new Map(permuted(parts.slice(0, size).map((key, at) => [key, parts[size + at]] as const), permutation))
-    return { location, size, parts: [...value.keys(), ...value.values()], locate, build }
-  }
-  let plainForm: PlainForm | undefined
-  const build: Layer["build"] = ([plain]) => {
-    const instance = (plainForm ??= location.owner.instances(value)).revive(plain)
-    registerPlainData(instance, plain)
-    return instance
-  }
-  return { location, size: 0, parts: [plainOf(value)], locate: () => location, build }
-}
 
 /** Where a spy reports: the container that it wraps, and the current trial's set of iterated containers. */
 interface Watch {

@@ -1,10 +1,20 @@
 /**
  * The locations whose insertion order is known to vary, shared by the searches of one check. A search that knows them
- * from the start audits every call that reads them.
+ * from the start audits every call that reads them. The findings of the identity audit are collected here too.
  *
  * @module
  */
+import type { IdentityDependent, ModelCall } from "../../../src/model/errors.ts"
 import type { Location } from "./location.ts"
+
+/** A function whose result has changed in a trial of the identity audit. */
+export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
+  readonly cause: IdentityDependent["distinction"]
+  /** The inputs that the trial has replaced. */
+  readonly variables: ReadonlyArray<string>
+  /** Whether it belongs to the abstract model of a refinement. */
+  readonly isAbstract: boolean
+}
 
 /**
  * The calls that were audited without knowing that a location varies: the `earlier` calls of this search, or possibly
@@ -16,6 +26,12 @@ export type MissedCalls = "earlier" | "all"
 export class VaryingLocations {
   readonly paths: Array<Location["path"]>
   readonly onMissed: (calls: MissedCalls) => void
+  /** The first of each function and cause. */
+  readonly suspicions = new Map<string, Suspicion>()
+  /** Whether a constant was found only after calls on an equal value had been audited. */
+  hasLateConstant = false
+  /** Set once the searches only repeat an earlier one, whose audits they need not repeat except for what varies. */
+  isReview = false
   readonly #keys: Set<string>
 
   constructor(paths: ReadonlyArray<Location["path"]> = [], onMissed: (calls: MissedCalls) => void = () => {}) {

@@ -15,6 +15,7 @@ import { sampledGuardOf } from "../../../src/model/variables/sampled.ts"
 import { BindingFailed } from "../memo/call-errors.ts"
 import { OrderAudit } from "../memo/order-audit.ts"
 import { matcher } from "../memo/recorder.ts"
+import { givenArguments } from "../state/constants.ts"
 import type { Layout } from "../state/layout.ts"
 import { holdsSnapshot, put, seal, snapshot } from "../state/snapshot.ts"
 
@@ -32,6 +33,8 @@ type Domain = ReadonlyArray<unknown> | Each<unknown>
 interface Argument {
   readonly value: unknown
   readonly field: number
+  /** The value that the model gave, if `value` is a copy of it. */
+  readonly given?: unknown
 }
 
 /** One argument per parameter, in their order. */
@@ -98,7 +101,7 @@ const combinations = (
     if (!isEach(parameter)) {
       const label = `parameter ${name} of ${of}`
       const enumerated = enumerate(parameter as ReadonlyArray<unknown>, label)
-      const values = enumerated.map((value): Argument => ({ value: snapshot(value), field: -1 }))
+      const values = enumerated.map((value): Argument => ({ value: snapshot(value), field: -1, given: value }))
       // Values that differ only in insertion order become one argument.
       if (Array.isArray(parameter) && enumerated.length < parameter.length) observe(layout, label, parameter)
       track(layout, label, values)
@@ -282,10 +285,16 @@ export const bind = (
   /** The arguments in a row, which may end before the dependent ones. */
   const argumentsOf = (row: Row): Bound => {
     const args: { [name: string]: unknown } = {}
+    let originals: typeof args | undefined
     for (const { name, position } of declared) {
-      if (position < row.length) put(args, name, row[position].value)
+      if (position >= row.length) continue
+      const { value, given = value } = row[position]
+      put(args, name, value)
+      if (!Object.is(given, value)) put(originals ??= {}, name, given)
     }
-    return seal(args)
+    const sealed = seal(args)
+    if (originals !== undefined) givenArguments.set(sealed, originals)
+    return sealed
   }
   let areCopies = true
   let bindings = 0

@@ -293,10 +293,15 @@ export class Transitions implements OutcomeImageSource {
     const which = initial.length === 1 ? {} : { number: index + 1 }
     const callee: ModelCall = { kind: "initial state", name, parameters: {}, ...which }
     const writes = this.#writes.clear()
+    const { constants } = this.layout.orders
+    const outer = constants.watching
+    constants.watch("initial")
     try {
       this.updates.initial(callee, initial[index], writes)
     } catch (cause) {
       throw this.calls.error(callee, cause)
+    } finally {
+      constants.watch(outer)
     }
     this.layout.settle()
     const words = new Int32Array(this.layout.stride)

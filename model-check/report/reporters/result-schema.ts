@@ -149,6 +149,11 @@ export const CheckResult = Schema.Struct({
   unaudited: Schema.optionalKey(Schema.Array(Schema.Union([
     Schema.Struct({ kind: Schema.Literal("checkpoint"), states: Count, audited: Count }),
     Schema.Struct({ kind: Schema.Literal("order"), variables: Schema.Array(Schema.String) }),
+    Schema.Struct({
+      kind: Schema.Literals(["identity", "negativeZero"]),
+      functions: Schema.Array(Schema.String),
+      states: Count,
+    }),
   ]))).annotate({ description: "the audits that covered only a sample; a remark explains each" }),
   auditCost: Schema.optionalKey(Schema.Struct({ trials: Count, variables: Schema.Array(Schema.String) })).annotate({
     description: "the calls that were repeated in other insertion orders, if they were a large share of the search",

@@ -33,6 +33,11 @@ const sort = (keys: Array<string>): ReadonlyArray<string> => {
   return keys
 }
 
+let negativeZeroCount = 0
+
+/** How often `-0` has been encoded. It shows that a value had one, without another pass over every value. */
+export const negativeZeros = (): number => negativeZeroCount
+
 const throwUnencodable = (value: string, reason: string): never => {
   throw new UnencodableValue({ value, reason })
 }
@@ -87,6 +92,7 @@ export const encoder = (instances: InstanceConverter): (value: unknown) => strin
       case "string":
         return `s${value.length}:${value}`
       case "number":
+        if (Object.is(value, -0)) negativeZeroCount++
         return `n${value === 0 ? 0 : value};`
       case "boolean":
         return value ? "t" : "f"

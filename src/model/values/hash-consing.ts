@@ -54,6 +54,8 @@ export class HashConser {
 
   #intern(value: unknown, encode: (value: unknown) => string): number {
     if (typeof value !== "object" || value === null) {
+      // The map takes it for 0, but the encoder must count it.
+      if (Object.is(value, -0)) encode(value)
       // `encode` throws for functions and symbols.
       return this.#primitives.get(value) ?? (encode(value), this.#add(this.#primitives, value, 0))
     }

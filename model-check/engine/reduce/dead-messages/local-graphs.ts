@@ -239,6 +239,7 @@ export class LocalGraphs {
     if (orders.isOn && typeof value === "object" && value !== null) {
       orders.observe(layout.location(layout.slotOf[field]), value)
     }
+    if (orders.isOn) orders.observeSigns(layout.location(layout.slotOf[field]), value)
   }
 
   /** Links each new future to those that it includes, which may create more. */

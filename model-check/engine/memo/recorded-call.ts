@@ -1,5 +1,5 @@
 /**
- * Repeats a memoised call on reordered values, for the order audit.
+ * Repeats a memoised call on other copies of its values, for the order audit and the identity audit.
  *
  * In another order, a function may read other fields; for example, a search through a `Set` may stop later. The trial's
  * result then depends on those fields too, so they are added to the call's path in the decision tree.
@@ -16,7 +16,7 @@ import type { AuditedCall } from "./trial.ts"
 export type Input = number | string
 
 /** The call that a recorder has just logged. */
-export class ReorderedCall implements AuditedCall<Input> {
+export class RecordedCall implements AuditedCall<Input> {
   readonly callee: ModelCall
   readonly result: number
   readonly #layout: Layout
@@ -49,7 +49,8 @@ export class ReorderedCall implements AuditedCall<Input> {
     for (let at = 0; at < log.length; at += 2) {
       const [read, number] = [log[at], log[at + 1]]
       const value = read < 0 ? undefined : layout.content(read >> 1, number)
-      if (typeof value === "object" && value !== null) add(read, value, layout.location(layout.slotOf[read >> 1]))
+      const mayVary = typeof value === "object" ? value !== null : value === 0 && layout.orders.hasNegativeZero
+      if (mayVary) add(read, value, layout.location(layout.slotOf[read >> 1]))
     }
     for (const { field, key, value } of intermediates) add(key, value, layout.location(layout.slotOf[field]))
     if (layout.orders.parameters.size === 0) return

@@ -1,0 +1,391 @@
+/**
+ * A breadth-first search on plain objects: each function receives the very values that earlier steps wrote.
+ *
+ * It is the reference for a model that compares objects by reference, or tells `-0` from `0`. It memoises nothing, and a
+ * state includes its aliases and signs, so it suits only small searches. It decides the properties of states, steps and
+ * terminal states. For the others it can show only that every function agrees with a run on the checker's copies.
+ *
+ * @module
+ */
+import { IdentityDependent, isModelError, type ModelCall } from "../../../src/model/errors.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
+import { orderIndependent } from "../../../src/model/reduction/order-independent.ts"
+import type { Trace } from "../../../src/model/trace.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import type { Slot } from "../../../src/model/variables/slot.ts"
+import { DISABLED, TRUE } from "../abi.ts"
+import type { CallCache, MemoizedCall } from "../memo/call-cache.ts"
+import type { Side } from "../memo/recorder.ts"
+import { givenArguments } from "../state/constants.ts"
+import { objectsIn } from "../state/layer.ts"
+import type { Layout } from "../state/layout.ts"
+import { snapshot } from "../state/snapshot.ts"
+import { bind } from "../step/bindings.ts"
+import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
+import { kindOf } from "../step/step-kind.ts"
+import { compile } from "../step/transitions.ts"
+import { PlainValues, serialised, type Values } from "./plain-values.ts"
+import { memoizePredicate, type Predicate, Predicates } from "./predicates.ts"
+
+/** Where the values of a system lose their identity when it runs for real. */
+export interface Serialisation {
+  /** Whether a slot holds messages or pending writes. */
+  readonly isSerialised: (slot: Slot) => boolean
+  /** Whether writing this value to a slot crashes a process, which then reads its state from disk. */
+  readonly isCrash: (slot: Slot, value: unknown) => boolean
+}
+
+/** A state, with the step that first reached it. */
+interface Node {
+  readonly state: CompiledState
+  readonly values: Values
+  readonly parent?: Node
+  readonly callee?: ModelCall
+}
+
+/** The values that a function receives in place of the checker's copies, as in `Recorder.substitutes`. */
+type Substitutes = Map<number | string, unknown>
+
+/** The result of a call that has thrown. */
+const FAILED = -1
+
+/** The search cannot continue, although no function is at fault for its use of identities. */
+class Abandoned extends Error {}
+
+/** The search of one model. */
+export class PlainSearch {
+  /** The properties that a state or step has decided, each with the trace to that state. */
+  readonly decided = new Map<string, () => Trace>()
+  /** The first call whose result differs from its result on the checker's copies. */
+  divergence: IdentityDependent | undefined
+  /** The number of states that have been checked. */
+  states = 0
+
+  readonly #compiled: CompiledModel
+  readonly #calls: CallCache
+  readonly #layout: Layout
+  readonly #predicates: Predicates
+  /** The other functions of a state: those of liveness properties, graph properties and refinements. */
+  readonly #labels: Array<MemoizedCall> = []
+  readonly #values: PlainValues
+  readonly #serialisation: Serialisation | undefined
+  /** The slots that copy a field of another slot, with the fields of both. */
+  readonly #observed: ReadonlyArray<{ readonly field: number; readonly of: number; readonly key: string }>
+  readonly #queue: Array<Node> = []
+  readonly #visited = new Set<string>()
+  /** What the latest call has written, by slot and number. */
+  #written = new Map<string, unknown>()
+  /** Those of the running call. */
+  #substitutes: Substitutes | undefined
+
+  constructor(model: AnyModel, serialisation?: Serialisation) {
+    // A view renumbers counters, which would replace the values under study.
+    const { numbers: _, ...unviewed } = model
+    this.#compiled = new CompiledModel(orderIndependent(unviewed))
+    const { layout, transitions } = this.#compiled
+    this.#calls = transitions.calls
+    this.#layout = layout
+    this.#serialisation = serialisation
+    this.#values = new PlainValues(layout)
+    this.#predicates = new Predicates(transitions, model)
+    this.#addLabels(model)
+    this.#observed = layout.slots.flatMap(({ original }, slot) => {
+      const of = layout.valueField[layout.slots.findIndex(({ name }) => name === original?.[0])]
+      return original === undefined ? [] : [{ field: layout.valueField[slot], of, key: original[1] }]
+    })
+    layout.onWrite = (slot, number, value) => {
+      this.#written.set(`${slot} ${number}`, value)
+      // A later update of the same sequence receives this value.
+      const field = layout.valueField[slot]
+      const key = field >= 0 ? `${field} ${number}` : `${layout.elementFields[slot][number] ?? layout.fieldCount} 1`
+      this.#substitutes?.set(key, value)
+    }
+    for (const index of model.initial.keys()) {
+      const [state, written] = this.#initial(index)
+      this.#add({ state, values: this.#stored(new Map(), state, written, this.#initial(index)[1], new Set()) })
+    }
+  }
+
+  get userCalls(): number {
+    return this.#calls.userCalls
+  }
+
+  /** Whether every reachable state has been checked. */
+  get isComplete(): boolean {
+    return this.states === this.#queue.length
+  }
+
+  /**
+   * Checks and expands the next state. Returns false if that is impossible.
+   *
+   * @throws IdentityDependent if a function fails only on plain objects.
+   */
+  next(): boolean {
+    if (this.isComplete) return false
+    try {
+      this.#expand(this.#queue[this.states])
+    } catch (error) {
+      if (error instanceof Abandoned) return false
+      throw error
+    }
+    this.states++
+    return true
+  }
+
+  #initial(index: number): readonly [CompiledState, Values] {
+    this.#written = new Map()
+    const state = this.#compiled.initial(index)
+    return [state, this.#writtenIn(state, state.keys())]
+  }
+
+  #addLabels(model: AnyModel): void {
+    const { recorder } = this.#calls
+    const add = (callee: ModelCall, holds: (state: any, args: any) => unknown, members: ReadonlyArray<number> = []) =>
+      this.#labels.push(
+        memoizePredicate(this.#calls, callee, () => holds(recorder.view(0), recorder.argumentsOf(callee.parameters)), {
+          members,
+        }),
+      )
+    for (const [name, property] of Object.entries(model.properties)) {
+      if (property.about === "graph") {
+        for (const label of property.labels) add({ kind: "property", name, parameters: {} }, label)
+      } else if (property.about === "cycles") {
+        bind(this.#layout, `property ${name}`, property.parameters, (parameters, members) => {
+          for (const one of [property.after, property.holds]) {
+            if (one !== undefined) add({ kind: "property", name, parameters }, one, members)
+          }
+        })
+      } else if (property.about === "behaviours") {
+        const { abstract, mapping } = property
+        const target = compile(orderIndependent({ ...abstract, actions: {} }))
+        const numbers = new Map<string, number>()
+        const callee: ModelCall = { kind: "mapping", name, parameters: {} }
+        const compute = () =>
+          this.#calls.run(callee, () => {
+            const state = Object.fromEntries(Object.entries(mapping).map(([key, of]) => [key, of(recorder.view(0))]))
+            const mapped = target.layout.plain(target.initial({ ...abstract, initial: [state] }, 0), 0)
+            const key = encode(mapped)
+            return numbers.get(key) ?? numbers.set(key, numbers.size).size - 1
+          })
+        this.#labels.push(this.#calls.add({ callee, steps: false, compute, show: String }))
+      }
+    }
+  }
+
+  #add(node: Node): void {
+    const key = `${this.#compiled.fingerprint(node.state)} ${this.#values.signatureOf(node.values)}`
+    if (this.#visited.size < this.#visited.add(key).size) this.#queue.push(node)
+  }
+
+  #expand(node: Node): void {
+    if (!this.#values.isIntact(node.values, node.state)) throw new Abandoned()
+    const { constraint, ends, states } = this.#predicates
+    const { instances, words } = this.#compiled.look(node.state)
+    this.#calls.recorder.load(0, words, 0)
+    const substitutes = this.#substitutesOf(node.values, 0)
+    for (const predicate of states) this.#check(predicate, node, substitutes)
+    for (const label of this.#labels) this.#evaluate(label, node, substitutes)
+    if (constraint !== undefined && this.#evaluate(constraint, node, substitutes) !== TRUE) return
+
+    const received = objectsIn(substitutes.values())
+    const fingerprint = this.#compiled.fingerprint(node.state)
+    const changed: Array<Node> = []
+    let kinds = 0
+    for (const instance of instances) {
+      const step = this.#step(this.#compiled.transitions.instances[instance].call, node, substitutes, received)
+      if (step === undefined) continue
+      const changes = this.#compiled.fingerprint(step.next.state) !== fingerprint
+      kinds |= kindOf(changes, step.isFault)
+      if (changes) changed.push(step.next)
+      this.#add(step.next)
+    }
+    for (const end of ends) if ((kinds & end.progressKinds) === 0) this.#check(end, node, substitutes)
+    if (this.#predicates.steps.length > 0) { for (const next of changed) this.#checkStep(node, next, substitutes) }
+  }
+
+  #checkStep(node: Node, next: Node, before: Substitutes): void {
+    const { recorder } = this.#calls
+    recorder.load(1, this.#compiled.pack(next.state), 0)
+    recorder.load(0, this.#compiled.pack(node.state), 0)
+    const both = new Map([...before, ...this.#substitutesOf(next.values, 1)])
+    /** The values, with those of one side on both if the step leaves them equal. */
+    const unified = (side: Side): Substitutes => {
+      const substitutes = new Map(both)
+      for (const [field, number] of node.state.entries()) {
+        const value = both.get(2 * field + side)
+        if (number === next.state[field] && typeof value === "object") substitutes.set(2 * field + 1 - side, value)
+      }
+      return substitutes
+    }
+    const [first, second] = [unified(0), unified(1)]
+    for (const predicate of this.#predicates.steps) {
+      // As in a check, `before.x === after.x` tests whether the contents have changed. Any other comparison is by
+      // reference, and shows in that it matters which of the two objects stands for both.
+      const isByContent = this.#run(predicate.call, first) === this.#run(predicate.call, second)
+      this.#check(predicate, next, isByContent ? first : both)
+    }
+  }
+
+  #check({ call, decisive, property }: Predicate, node: Node, substitutes: Substitutes): void {
+    if (this.decided.has(property) || this.#evaluate(call, node, substitutes) !== decisive) return
+    this.decided.set(property, () => this.#traceTo(node))
+  }
+
+  /** Takes the step of an instance, if it is enabled. */
+  #step(
+    call: MemoizedCall,
+    node: Node,
+    substitutes: Substitutes,
+    received: ReadonlySet<object>,
+  ): { readonly next: Node; readonly isFault: boolean } | undefined {
+    const compiled = this.#compiled
+    const after = (outcome: number) => compiled.written(node.state, compiled.writes(node.state, outcome))
+    // A guard such as `draft !== saved` often only spares a step that would change nothing.
+    const effectOf = (outcome: number) => outcome === FAILED ? "" : compiled.fingerprint(after(outcome))
+    const outcome = this.#evaluate(call, node, substitutes, effectOf)
+    if (outcome === DISABLED) return undefined
+    const state = after(outcome)
+    const fields = compiled.transitions.outcomes[outcome].filter((_, at) => at % 2 === 0)
+    if (fields.some((field) => this.#isCrash(field, state[field]))) {
+      substitutes = this.#substitutesOf(node.values, 0, () => true)
+      received = objectsIn(substitutes.values())
+      // The step itself, such as a handler before a crash, still ran on the objects in memory.
+      if (this.#run(call, substitutes) !== outcome) throw new Abandoned()
+    }
+    const written = this.#writtenIn(state, fields)
+    this.#run(call, substitutes)
+    // A set keeps the element that it has when an equal one is added.
+    const isKept = (field: number) => this.#isElement(field) && node.state[field] > 0
+    const fresh = new Map(written.entries().filter(([field]) => !isKept(field)))
+    const values = this.#stored(node.values, state, fresh, this.#writtenIn(state, fields), received)
+    return { next: { state, values, parent: node, callee: call.callee }, isFault: compiled.transitions.faults[outcome] }
+  }
+
+  #isElement(field: number): boolean {
+    return this.#layout.valueField[this.#layout.slotOf[field]] < 0
+  }
+
+  #slotOf(field: number): Slot {
+    return this.#layout.slots[this.#layout.slotOf[field]]
+  }
+
+  #isCrash(field: number, number: number): boolean {
+    return this.#serialisation?.isCrash(this.#slotOf(field), this.#layout.content(field, number)) === true
+  }
+
+  #isSerialised(field: number): boolean {
+    return this.#serialisation?.isSerialised(this.#slotOf(field)) === true
+  }
+
+  /** The values that the latest call has written to these fields of a state. */
+  #writtenIn(state: CompiledState, fields: Iterable<number>): Values {
+    const written = new Map<number, unknown>()
+    for (const field of fields) {
+      const slot = this.#layout.slotOf[field]
+      const number = this.#isElement(field) ? this.#layout.elementFields[slot].indexOf(field) : state[field]
+      written.set(field, this.#written.get(`${slot} ${number}`))
+    }
+    return written
+  }
+
+  /** The values of a state, given those of its predecessor and what two runs of the step have written. */
+  #stored(before: Values, state: CompiledState, written: Values, again: Values, received: ReadonlySet<object>): Values {
+    const values = new Map([...before, ...this.#values.retained(written, again, received)])
+    for (const [field, value] of values) {
+      const isAbsent = this.#isElement(field) && state[field] === 0
+      const isCopied = this.#slotOf(field).original !== undefined
+      if (isAbsent || isCopied || !(typeof value === "object" && value !== null || Object.is(value, -0))) {
+        values.delete(field)
+      } else if (written.has(field) && this.#isSerialised(field)) {
+        values.set(field, serialised(value, this.#values.locationOf(field)))
+      }
+    }
+    return values
+  }
+
+  /** Each delivery of a message gets a new copy, since the message may stay in flight. */
+  #substitutesOf(values: Values, side: Side, isCopied = (field: number) => this.#isSerialised(field)): Substitutes {
+    const substitutes: Substitutes = new Map()
+    for (const [field, value] of values) {
+      substitutes.set(2 * field + side, isCopied(field) ? serialised(value, this.#values.locationOf(field)) : value)
+    }
+    // A system writes an observed field only when its contents change.
+    for (const { field, key, of } of this.#observed) {
+      substitutes.set(2 * field + side, Reflect.get(substitutes.get(2 * of + side) ?? {}, key))
+    }
+    return substitutes
+  }
+
+  /** Runs a call on plain objects, and compares it with a run on the checker's copies. */
+  #evaluate(
+    call: MemoizedCall,
+    node: Node,
+    substitutes: Substitutes,
+    effectOf: (result: number) => unknown = (result) => result,
+  ): number {
+    const expected = this.divergence === undefined ? this.#run(call) : undefined
+    // The check has ended before this state, or it would have reported the error.
+    if (expected === FAILED) throw new Abandoned()
+    let result = this.#run(call, substitutes)
+    if (expected !== undefined && result !== expected && effectOf(result) !== effectOf(expected)) {
+      this.divergence = this.#blame(call, node, substitutes, (other) => effectOf(other) !== effectOf(expected))
+      result = this.#run(call, substitutes)
+    }
+    if (result === FAILED) throw this.divergence!
+    return result
+  }
+
+  /** Runs a call on the checker's copies, or else on substitutes and on the arguments that the model gave. */
+  #run(call: MemoizedCall, substitutes?: Substitutes, given = givenArguments.get(call.callee.parameters)): number {
+    const { recorder } = this.#calls
+    this.#written = new Map()
+    recorder.substitutes = this.#substitutes = substitutes && new Map([...substitutes, ...Object.entries(given ?? {})])
+    try {
+      return this.#calls.call(call)
+    } catch (error) {
+      if (isModelError(error)) return FAILED
+      throw error
+    } finally {
+      recorder.substitutes = this.#substitutes = undefined
+    }
+  }
+
+  /** Describes a divergence, by the fewest inputs that cause it. */
+  #blame(call: MemoizedCall, node: Node, all: Substitutes, diverges: (result: number) => boolean): IdentityDependent {
+    const needed: Substitutes = new Map([...all, ...Object.entries(givenArguments.get(call.callee.parameters) ?? {})])
+    for (const [key, value] of [...needed]) {
+      needed.delete(key)
+      if (!diverges(this.#run(call, needed, {}))) needed.set(key, value)
+    }
+    if (needed.size === 0) {
+      // The function is impure, or it compares a value that it has passed to a later update of its sequence.
+      if (diverges(this.#run(call))) throw new Abandoned()
+      for (const { field } of this.#calls.recorder.intermediates) needed.set(2 * field, all.get(2 * field))
+    }
+    const fieldOf = (key: number | string) => typeof key === "number" ? key >> 1 : 0
+    const copied = (copy: (value: unknown, field: number) => unknown) =>
+      this.#run(call, new Map(Array.from(needed, ([key, value]) => [key, copy(value, fieldOf(key))])), {})
+    const withSigns = copied((value, field) => serialised(value, this.#values.locationOf(field)))
+    const withoutSigns = copied((value, field) =>
+      snapshot(serialised(value, this.#values.locationOf(field)), this.#slotOf(field).instances)
+    )
+    const names = needed.keys().map((key) => typeof key === "number" ? this.#slotOf(key >> 1).name : `parameter ${key}`)
+    return new IdentityDependent({
+      asked: call.callee,
+      variables: [...new Set(names)],
+      distinction: withSigns === withoutSigns ? "identity" : "negativeZero",
+      trace: this.#traceTo(node),
+    })
+  }
+
+  #traceTo(node: Node): Trace {
+    const path: Array<Node> = []
+    for (let at: Node | undefined = node; at !== undefined; at = at.parent) path.push(at)
+    const steps = path.toReversed().map(({ callee, state }) => {
+      const words = new Int32Array(this.#layout.stride)
+      state.forEach((number, field) => number !== 0 && this.#layout.set(words, 0, field, number))
+      return { action: callee?.name ?? null, parameters: callee?.parameters ?? {}, state: this.#layout.plain(words, 0) }
+    })
+    return { steps }
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * The values of a search on plain objects: those that the model's functions wrote, with their identities and signs.
+ *
+ * @module
+ */
+import { isPlain } from "../../../src/model/values/plain.ts"
+import { isInstance, mapParts, objectsIn } from "../state/layer.ts"
+import type { Layout } from "../state/layout.ts"
+import { encodingOf, type Location } from "../state/location.ts"
+
+/** By field: its value or element, if that is an object or `-0`. */
+export type Values = ReadonlyMap<number, unknown>
+
+const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
+
+/** A copy that shares nothing with its original, and keeps `-0`, as after a round trip through the wire or the disk. */
+export const serialised = (value: unknown, at: Location): unknown =>
+  isObject(value) ? mapParts(value, at, serialised, { copies: true }) : value
+
+/** The parts of an object, in an order that does not depend on insertion. */
+const sortedParts = (value: object, { owner: { encode } }: Location): ReadonlyArray<unknown> => {
+  if (isPlain(value)) return Object.keys(value).toSorted().map((key) => value[key])
+  if (!(value instanceof Set || value instanceof Map)) return Object.values(value)
+  const entries = Array.from(value.entries(), (entry) => ({ entry, key: encode(entry[0]) }))
+  const sorted = entries.toSorted((one, other) => one.key < other.key ? -1 : Number(one.key > other.key))
+  return sorted.flatMap(({ entry }) => value instanceof Set ? [entry[0]] : entry)
+}
+
+/** Retains written values, and tells states with equal contents apart. */
+export class PlainValues {
+  readonly #layout: Layout
+  /** The objects that outlive a call, which its code may therefore compare with, by their numbers. */
+  readonly #constants = new Map<object, number>()
+
+  constructor(layout: Layout) {
+    this.#layout = layout
+  }
+
+  /** The location of a field's values. */
+  locationOf(field: number): Location {
+    return this.#layout.location(this.#layout.slotOf[field])
+  }
+
+  /**
+   * Makes written values fit to be kept. A new object may be a view of the loaded state, so it is copied. Objects that
+   * the call has received, and constants, keep their identity.
+   *
+   * @param again - what another run of the call wrote. An object that both wrote is not new.
+   * @param received - the objects of the state.
+   */
+  retained(written: Values, again: Values, received: ReadonlySet<object>): Values {
+    const lasting = objectsIn(again.values())
+    for (const object of objectsIn(written.values())) {
+      const isConstant = lasting.has(object) && !received.has(object)
+      if (isConstant && !this.#constants.has(object)) this.#constants.set(object, this.#constants.size)
+    }
+    const copies = new Map<object, object>()
+    const retain = (value: unknown, at: Location): unknown => {
+      if (!isObject(value) || lasting.has(value) || isInstance(value)) return value
+      if (!copies.has(value)) copies.set(value, mapParts(value, at, retain, { copies: true }))
+      return copies.get(value)
+    }
+    return new Map(Array.from(written, ([field, value]) => [field, retain(value, this.locationOf(field))]))
+  }
+
+  /** Whether the values still equal the contents of a state. A function may have reused an object that it returned. */
+  isIntact(values: Values, state: Int32Array): boolean {
+    return values.entries().every(([field, value]) => {
+      const at = this.locationOf(field)
+      return encodingOf(value, at) === at.owner.encode(this.#layout.content(field, state[field]))
+    })
+  }
+
+  /** A text that two states with equal contents share if they have the same aliases, constants and signs. */
+  signatureOf(values: Values): string {
+    const seen = new Map<object, number>()
+    const describe = (value: unknown, at: Location): string => {
+      if (!isObject(value)) return Object.is(value, -0) ? "-" : "."
+      if (this.#constants.has(value)) return `c${this.#constants.get(value)};`
+      if (seen.has(value)) return `@${seen.get(value)};`
+      seen.set(value, seen.size)
+      return `(${sortedParts(value, at).map((part) => describe(part, at)).join("")})`
+    }
+    const fields = [...values.keys()].toSorted((one, other) => one - other)
+    return fields.map((field) => field + describe(values.get(field), this.locationOf(field))).join()
+  }
+}

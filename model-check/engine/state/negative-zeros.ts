@@ -1,0 +1,30 @@
+/**
+ * Finds the locations to which `-0` is written. A state stores it as `0`.
+ *
+ * The sign of a zero is like an insertion order: writes show where it varies, and the calls that came earlier need a
+ * review. So each such location gets a companion among the locations that vary, which threads and checkpoints share.
+ *
+ * @module
+ */
+import { isImmutable } from "../../../src/model/values/immutable-cache.ts"
+import { layerOf } from "./layer.ts"
+import type { Location } from "./location.ts"
+
+const SIGN = "#sign of "
+
+/** The path of the companion that varies once `-0` has been written to a location. */
+export const signPathOf = ({ path }: Location): Location["path"] => [SIGN + JSON.stringify(path)]
+
+/** Whether a path is that of such a companion. */
+export const isSignPath = ([root]: Location["path"]): boolean => root.startsWith(SIGN)
+
+/** The locations of `-0` in a value. */
+export const negativeZerosIn = (value: unknown, at: Location): ReadonlyArray<Location> => {
+  if (typeof value !== "object" || value === null) return Object.is(value, -0) ? [at] : []
+  // A snapshot has none, and most of a written value consists of snapshots.
+  if (isImmutable(value)) return []
+  const { locate, parts } = layerOf(value, at)
+  return parts.flatMap((part, index) =>
+    (typeof part === "object" && part !== null) || Object.is(part, -0) ? negativeZerosIn(part, locate(index)) : []
+  )
+}

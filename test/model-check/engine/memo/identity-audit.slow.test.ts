@@ -1,0 +1,116 @@
+/**
+ * The law of identities: a model gets the verdict that plain JavaScript gives it, or an `IdentityDependent` error if
+ * that verdict differs from the one on the checker's copies.
+ */
+import { Effect, Result, Schema } from "effect"
+import * as fc from "fast-check"
+import { mkdtempSync, rmSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { afterAll, expect, it } from "vitest"
+import { check } from "../../../../model-check/check/check.ts"
+import type { CheckOptions } from "../../../../model-check/check/options.ts"
+import { type AnyModel, variables } from "../../../../src/index.ts"
+import { orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { releaseReservedMemory } from "../checkpoint/reserved-memory.ts"
+
+afterAll(releaseReservedMemory)
+
+const Item = Schema.Struct({ v: Schema.Finite })
+const declared = { a: Item, b: Item, items: Schema.Array(Item), flag: Schema.Boolean, steps: Schema.Int }
+const { action, always, model } = variables(declared)
+
+type Item = typeof Item.Type
+interface State {
+  readonly a: Item
+  readonly b: Item
+  readonly items: ReadonlyArray<Item>
+  readonly flag: boolean
+}
+
+const NONE: Item = { v: 0 }
+const INITIAL: State = { a: { v: 0 }, b: { v: 0 }, items: [], flag: false }
+const STEPS = 4
+
+const UPDATES: { readonly [name: string]: (s: State) => Partial<State> } = {
+  alias: (s) => ({ b: s.a }),
+  copy: (s) => ({ b: { ...s.a } }),
+  swap: (s) => ({ a: s.b, b: s.a }),
+  reset: () => ({ a: NONE }),
+  toggle: (s) => ({ a: { v: 1 - s.a.v } }),
+  negate: (s) => ({ a: { v: s.a.v === 0 ? -s.a.v : s.a.v } }),
+  push: (s) => ({ items: [...s.items, s.a].slice(-2) }),
+  pop: (s) => ({ b: s.items[0] ?? s.b, items: s.items.slice(1) }),
+  remove: (s) => ({ items: s.items.filter((item) => item !== s.b) }),
+  unique: (s) => ({ items: [...new Set(s.items)] }),
+  compare: (s) => ({ flag: s.a === s.b }),
+  divide: (s) => ({ flag: 1 / s.b.v < 0 }),
+}
+
+const INVARIANTS: { readonly [name: string]: (s: State) => boolean } = {
+  flag: (s) => !s.flag,
+  distinct: (s) => s.a !== s.b,
+  absent: (s) => !s.items.includes(s.b),
+  some: (s) => s.b !== NONE,
+  twins: (s) => s.items.length < 2 || s.items[0] === s.items[1],
+  signs: (s) => s.a.v !== s.b.v || Object.is(s.a.v, s.b.v),
+  short: (s) => s.items.length < 2 || s.b.v === 0,
+}
+
+/** Tries all runs, without comparing states. */
+const holdsInJavaScript = (names: ReadonlyArray<string>, invariant: string, s = INITIAL, left = STEPS): boolean =>
+  INVARIANTS[invariant](s) &&
+  (left === 0 || names.every((name) => holdsInJavaScript(names, invariant, { ...s, ...UPDATES[name](s) }, left - 1)))
+
+const modelOf = (names: ReadonlyArray<string>, invariant: string): AnyModel =>
+  model({
+    name: "program",
+    initial: { ...INITIAL, steps: 0 },
+    actions: Object.fromEntries(
+      names.map((name) => [name, action((s) => s.steps < STEPS && { ...UPDATES[name](s), steps: s.steps + 1 })]),
+    ),
+    properties: { invariant: always(INVARIANTS[invariant]) },
+  })
+
+const outcomeOf = (checked: AnyModel, options: CheckOptions): string =>
+  Result.match(Effect.runSync(Effect.result(check(checked, options))), {
+    onSuccess: ({ remarks = [], verdict }) => [verdict, ...remarks].join("; "),
+    onFailure: ({ reason }) => reason._tag,
+  })
+
+it("holds for random programs", () => {
+  const seen = { holds: 0, violated: 0, wronglyHolds: 0, wronglyViolated: 0 }
+  fc.assert(
+    fc.property(
+      fc.shuffledSubarray(Object.keys(UPDATES), { minLength: 2, maxLength: 4 }),
+      fc.constantFrom(...Object.keys(INVARIANTS)),
+      fc.constantFrom("bfs", "dfs"),
+      (names, invariant, search) => {
+        const expected = holdsInJavaScript(names, invariant) ? "holds" : "violated"
+        const unaudited = outcomeOf(orderIndependent(modelOf(names, invariant)), { search })
+        seen[unaudited === expected ? expected : unaudited === "holds" ? "wronglyHolds" : "wronglyViolated"]++
+        expect(outcomeOf(modelOf(names, invariant), { search })).toBe(
+          unaudited === expected ? expected : "IdentityDependent",
+        )
+      },
+    ),
+    reaching(400, { holds: 100, violated: 20, wronglyHolds: 20, wronglyViolated: 2 }, () => seen),
+  )
+})
+
+it("keeps a suspicion in a checkpoint", ({ onTestFinished }) => {
+  const folder = mkdtempSync(join(tmpdir(), "touchstone-identities-"))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const early = model({
+    name: "early",
+    initial: { ...INITIAL, steps: 0 },
+    actions: {
+      alias: action((s) => s.steps === 0 && { b: s.a }),
+      tick: action((s) => s.steps < 50 && { steps: s.steps + 1 }),
+    },
+    properties: { distinct: always((s) => s.steps !== 1 || s.a !== s.b) },
+  })
+  expect(outcomeOf(early, { checkpoint: { folder }, maxDepth: 10 })).toMatch(/^incomplete/)
+  expect(outcomeOf(early, { checkpoint: { folder } })).toBe("IdentityDependent")
+})
