@@ -183,19 +183,12 @@ export const unmatchedDequeues = (
   return undefined
 }
 
-/**
- * Checks the history of a queue without a search. It applies if no value was enqueued twice, and every dequeue that
- * took a value has a result.
- *
- * @param entries - a history in which {@link unmatchedDequeues} finds nothing.
- * @param follows - whether an entry follows the previous one although their times are equal.
- * @returns `undefined` if it does not apply.
- */
-export const checkQueueHistory = (
+/** Matches each enqueue with its dequeue, and lists the empty dequeues. Returns `undefined` if only a search can. */
+const matchItems = (
   { apply, initial, queued }: SequentialObject<any, any, any>,
   entries: ReadonlyArray<Entry>,
-  follows: (entry: number) => boolean = () => false,
-): ZoneVerdict | undefined => {
+  follows: (entry: number) => boolean,
+): { readonly items: ReadonlyArray<Item>; readonly empty: ReadonlyArray<number> } | undefined => {
   if (queued === undefined) return undefined
   const interner = new ValueInterner()
   const put = new Map<number, number>()
@@ -244,13 +237,14 @@ export const checkQueueHistory = (
   })
   // A pending dequeue may have taken any of the remaining items.
   if (isAnyUnknown && items.some(({ taken }) => taken === undefined)) return undefined
-  const all = entries.flatMap(({ answer }, index) => answer === undefined ? [] : [index])
-  const emptyDequeues = placeEmptyDequeues(items, empty, entries)
-  const wrong = (items: ReadonlyArray<Item>, ...others: ReadonlyArray<number>): ZoneVerdict => ({
-    wrong: items.some(({ taken }) => taken === undefined) ? all : [...entriesOf(items), ...others],
-  })
-  if ("wrong" in emptyDequeues) return wrong(emptyDequeues.wrong, emptyDequeues.look)
-  /** The items of each segment between two empty dequeues. Each is enqueued and dequeued within its segment. */
+  return { items, empty }
+}
+
+/** The items of each segment between two empty dequeues. Each is enqueued and dequeued within its segment. */
+const segmentsOf = (
+  items: ReadonlyArray<Item>,
+  emptyDequeues: ReadonlyArray<EmptyDequeue>,
+): ReadonlyArray<ReadonlyArray<Item>> => {
   const segments = Array.from({ length: emptyDequeues.length + 1 }, (): Array<Item> => [])
   for (const item of items) {
     const time = Math.min(item.until, item.takenFrom)
@@ -269,12 +263,37 @@ export const checkQueueHistory = (
       takenUntil: Math.min(item.takenUntil, end),
     })
   }
+  return segments
+}
+
+/**
+ * Checks the history of a queue without a search. It applies if no value was enqueued twice, and every dequeue that
+ * took a value has a result.
+ *
+ * @param entries - a history in which {@link unmatchedDequeues} finds nothing.
+ * @param follows - whether an entry follows the previous one although their times are equal.
+ * @returns `undefined` if it does not apply.
+ */
+export const checkQueueHistory = (
+  object: SequentialObject<any, any, any>,
+  entries: ReadonlyArray<Entry>,
+  follows: (entry: number) => boolean = () => false,
+): ZoneVerdict | undefined => {
+  const matched = matchItems(object, entries, follows)
+  if (matched === undefined) return undefined
+  const { empty, items } = matched
+  const all = entries.flatMap(({ answer }, index) => answer === undefined ? [] : [index])
+  const emptyDequeues = placeEmptyDequeues(items, empty, entries)
+  const wrong = (items: ReadonlyArray<Item>, ...others: ReadonlyArray<number>): ZoneVerdict => ({
+    wrong: items.some(({ taken }) => taken === undefined) ? all : [...entriesOf(items), ...others],
+  })
+  if ("wrong" in emptyDequeues) return wrong(emptyDequeues.wrong, emptyDequeues.look)
   // A drain may span an empty dequeue, so its items may belong to other segments. A failure is then inconclusive.
   const isSplitAmbiguous = emptyDequeues.length > 0 && items.some(({ after }) => after !== undefined)
   const order: Array<number> = []
-  for (const [index, items] of segments.entries()) {
-    const ordered = queueOrder(items)
-    if (ordered === undefined) return isSplitAmbiguous ? undefined : wrong(items)
+  for (const [index, segment] of segmentsOf(items, emptyDequeues).entries()) {
+    const ordered = queueOrder(segment)
+    if (ordered === undefined) return isSplitAmbiguous ? undefined : wrong(segment)
     for (const entry of operationsOn(ordered)) order.push(entry)
     const look = emptyDequeues[index]
     if (look !== undefined) order.push(look.entry)

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { Struct } from "effect"
 import type {
   Action,
   Actions,
@@ -593,11 +594,10 @@ export const variant = <V extends Variables>(
     ...(constraint !== undefined && { constraint }),
     ...(fairness !== undefined && { fairness }),
   })
-  const { assumes, boundOf, goesOn, handlers, numbers, processes, symmetric, alike } = base
   // These describe the system's own actions, which the variant may have replaced.
   const { mayBeUnexercised: _, warnings: __, withAliases: ___, ...system } = systemPartsOf(base)
   // A verdict on a system is about the system as defined, so any change to its actions is an assumption.
-  const unexplained = processes === undefined || replaced.length === 0
+  const unexplained = base.processes === undefined || replaced.length === 0
     ? null
     : `the variant "${name}" changes these actions of the system: ${replaced.map(([of]) => of).join(", ")}`
   const guard = assumption === undefined ? unexplained : assumption
@@ -607,15 +607,8 @@ export const variant = <V extends Variables>(
   ]
   return {
     ...(base.expectsFailures ? expectingFailures(changed) : changed),
-    ...(goesOn !== undefined && { goesOn }),
-    ...(boundOf !== undefined && { boundOf }),
-    ...(assumes !== undefined && { assumes }),
+    ...Struct.pick(base, ["goesOn", "boundOf", "assumes", "processes", "handlers", "numbers", "symmetric", "alike"]),
     ...(assumptions.length > 0 && { assumptions }),
-    ...(processes !== undefined && { processes }),
-    ...(handlers !== undefined && { handlers }),
-    ...(numbers !== undefined && { numbers }),
-    ...(symmetric !== undefined && { symmetric }),
-    ...(alike !== undefined && { alike }),
     ...(Object.keys(system).length > 0 && { system }),
   }
 }

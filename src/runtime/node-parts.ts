@@ -4,11 +4,11 @@
  * @module
  */
 import { Deferred, Effect } from "effect"
-import { Channels } from "./channels.ts"
-import { EventQueue } from "./event-queue.ts"
-import { Instances } from "./instances.ts"
+import type { Channels } from "./channels.ts"
+import type { EventQueue } from "./event-queue.ts"
+import type { Instances } from "./instances.ts"
 import type { Journal, Tolerance } from "./journal.ts"
-import { InputIgnored, type Waiter, Waiters } from "./waiters.ts"
+import { InputIgnored, type Waiter, type Waiters } from "./waiters.ts"
 
 /** The default name of an instance. */
 export const MAIN = "main"

@@ -8,7 +8,7 @@ import { describeObjection, type Objection, REMEDY } from "./incarnation.ts"
 import { StoreMismatch } from "./log.ts"
 import { askForInstances } from "./lost-instances.ts"
 import { failWaiters, MAIN, type RunningNode } from "./node-parts.ts"
-import { Transport } from "./ports.ts"
+import type { Transport } from "./ports.ts"
 
 /** Reacts to peers that remember an earlier log of this node. */
 export class PeerRecovery {

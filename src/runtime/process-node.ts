@@ -7,13 +7,13 @@ import { Deferred, Effect } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 import { deepCopy } from "../model/values/copy.ts"
 import { show, showThrown } from "../model/values/show.ts"
-import { NodeStopped } from "./event-queue.ts"
+import type { NodeStopped } from "./event-queue.ts"
 import { invalidName } from "./frame.ts"
-import { Instances, MessageTooLarge, type RecordedEvent } from "./instances.ts"
+import { type Instances, MessageTooLarge, type RecordedEvent } from "./instances.ts"
 import { recordedTrace } from "./journal.ts"
 import { attempt, failWaiters, MAIN, type RunningNode } from "./node-parts.ts"
 import { Store, StoreFailed } from "./ports.ts"
-import { InputIgnored } from "./waiters.ts"
+import type { InputIgnored } from "./waiters.ts"
 
 type Values = { readonly [name: string]: unknown }
 

@@ -7,7 +7,7 @@ import { Effect } from "effect"
 import type { Tagged } from "../system/process/process.ts"
 import { readFrame } from "./frame.ts"
 import { logDropped, type RunningNode } from "./node-parts.ts"
-import { PeerRecovery } from "./peer-recovery.ts"
+import type { PeerRecovery } from "./peer-recovery.ts"
 import { MalformedMessage, type Receive } from "./ports.ts"
 
 /** Delivers a message, or returns false at the instance limit. A message for an ended instance is discarded. */

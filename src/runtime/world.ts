@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { Clock, Deferred, Effect, FiberMap } from "effect"
+import { type Clock, Deferred, Effect, FiberMap } from "effect"
 import { deepCopy } from "../model/values/copy.ts"
 import type { SendReply } from "../system/process/process.ts"
 import type { Callbacks } from "./callbacks.ts"
-import { Instances, type World } from "./instances.ts"
+import type { Instances, World } from "./instances.ts"
 import { attempt, logDropped, type NodeParts } from "./node-parts.ts"
-import { Environment } from "./ports.ts"
+import type { Environment } from "./ports.ts"
 import type { Timing } from "./timing.ts"
 import { InputIgnored } from "./waiters.ts"
 

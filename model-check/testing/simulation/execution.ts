@@ -69,7 +69,6 @@ export class Execution implements Controller {
   hasFibers = false
   /** The remotes whose tasks ran as part of another step. */
   readonly unexploredRemotes = new Set<Actor>()
-  readonly #granularity: Granularity
   readonly session: Session
   readonly strategy: Strategy
   readonly realTime: RealTime
@@ -86,6 +85,7 @@ export class Execution implements Controller {
   isStopped = false
   /** Whether the strategy gave up in the middle of a step. */
   isAbandoned = false
+  readonly #granularity: Granularity
 
   constructor(session: Session, strategy: Strategy, isTraced: boolean, granularity: Granularity, sample?: Sample) {
     this.#granularity = granularity

@@ -127,6 +127,47 @@ const instances = (ast: SchemaAST.Declaration, maxSize: number, unfolded: number
     : `no instances of ${name} can be constructed`
 }
 
+const integers = (ast: SchemaAST.Number, maxSize: number): ReadonlyArray<unknown> | string => {
+  const { integer, maximum, minimum } = bounds((ast.checks ?? []) as ReadonlyArray<Check>)
+  const size = Math.floor(maximum) - Math.ceil(minimum) + 1
+  if (!integer || !Number.isFinite(size)) {
+    return "a number is finite only if it is an integer with a lower and an upper bound"
+  }
+  return tooLarge(size, maxSize) ??
+    Array.from({ length: Math.max(0, size) }, (_, index) => Math.ceil(minimum) + index)
+}
+
+const tuples = (ast: SchemaAST.Arrays, maxSize: number, unfolded: number): ReadonlyArray<unknown> | string => {
+  if (ast.rest.length > 0) return "an array has no maximum length"
+  const domains = all(ast.elements, maxSize, unfolded)
+  if (typeof domains === "string") return domains
+  // If an optional element is absent, so are all later ones.
+  const required = ast.elements.filter((element) => !SchemaAST.isOptional(element)).length
+  return sum(range(required, domains.length).map((length) => product(domains.slice(0, length), maxSize)), maxSize)
+}
+
+const structs = (ast: SchemaAST.Objects, maxSize: number, unfolded: number): ReadonlyArray<unknown> | string => {
+  if (ast.indexSignatures.length > 0) return "a record has an unbounded set of keys"
+  const domains = all(ast.propertySignatures.map((property) => property.type), maxSize, unfolded)
+  if (typeof domains === "string") return domains
+  const rows = product(
+    ast.propertySignatures.map(({ type }, index) => {
+      const present = domains[index]
+      return SchemaAST.isOptional(type) ? [ABSENT, ...present] : present
+    }),
+    maxSize,
+  )
+  return typeof rows === "string" ?
+    rows :
+    rows.map((row) =>
+      Object.fromEntries(
+        ast.propertySignatures
+          .map(({ name }, index) => [name, row[index]] as const)
+          .filter(([, value]) => value !== ABSENT),
+      )
+    )
+}
+
 /** Whether a template literal part is numeric, and so has many spellings: `1`, `01`, `1e0`. */
 const isNumeric = (part: SchemaAST.AST): boolean =>
   part._tag === "Number" ||
@@ -154,15 +195,8 @@ const candidates = (ast: SchemaAST.AST, maxSize: number, unfolded = 0): Readonly
       return [false, true]
     case "Enum":
       return ast.enums.map(([, value]) => value)
-    case "Number": {
-      const { integer, maximum, minimum } = bounds((ast.checks ?? []) as ReadonlyArray<Check>)
-      const size = Math.floor(maximum) - Math.ceil(minimum) + 1
-      if (!integer || !Number.isFinite(size)) {
-        return "a number is finite only if it is an integer with a lower and an upper bound"
-      }
-      return tooLarge(size, maxSize) ??
-        Array.from({ length: Math.max(0, size) }, (_, index) => Math.ceil(minimum) + index)
-    }
+    case "Number":
+      return integers(ast, maxSize)
     case "Union": {
       const members = all(ast.types, maxSize, unfolded)
       return typeof members === "string" ? members : members.flat()
@@ -180,35 +214,10 @@ const candidates = (ast: SchemaAST.AST, maxSize: number, unfolded = 0): Readonly
     }
     case "Declaration":
       return instances(ast, maxSize, unfolded)
-    case "Arrays": {
-      if (ast.rest.length > 0) return "an array has no maximum length"
-      const domains = all(ast.elements, maxSize, unfolded)
-      if (typeof domains === "string") return domains
-      // If an optional element is absent, so are all later ones.
-      const required = ast.elements.filter((element) => !SchemaAST.isOptional(element)).length
-      return sum(range(required, domains.length).map((length) => product(domains.slice(0, length), maxSize)), maxSize)
-    }
-    case "Objects": {
-      if (ast.indexSignatures.length > 0) return "a record has an unbounded set of keys"
-      const domains = all(ast.propertySignatures.map((property) => property.type), maxSize, unfolded)
-      if (typeof domains === "string") return domains
-      const rows = product(
-        ast.propertySignatures.map(({ type }, index) => {
-          const present = domains[index]
-          return SchemaAST.isOptional(type) ? [ABSENT, ...present] : present
-        }),
-        maxSize,
-      )
-      return typeof rows === "string" ?
-        rows :
-        rows.map((row) =>
-          Object.fromEntries(
-            ast.propertySignatures
-              .map(({ name }, index) => [name, row[index]] as const)
-              .filter(([, value]) => value !== ABSENT),
-          )
-        )
-    }
+    case "Arrays":
+      return tuples(ast, maxSize, unfolded)
+    case "Objects":
+      return structs(ast, maxSize, unfolded)
     default:
       return `it is ${ast._tag}, which is infinite`
   }

@@ -7,7 +7,7 @@
 import type { MachineRole } from "../../system/composition/role.ts"
 import { andThen, defer, ignore } from "../../system/process/process.ts"
 import { consistent, crashVectorOf, merged } from "./crash-vectors.ts"
-import { ViewstampedMessage } from "./message.ts"
+import type { ViewstampedMessage } from "./message.ts"
 import { primaryOf, type Settings } from "./settings.ts"
 import { constructors, type Replica, type State, type Step } from "./state.ts"
 import { adopt, leave } from "./view-change.ts"
