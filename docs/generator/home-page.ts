@@ -30,11 +30,11 @@ export const shownDiagram = (subjects: ReadonlyArray<Subject>): SpaceTime => {
 
 const render = markdownRenderer()
 
-/** The README's code blocks from the first with this info string on, as HTML. Tests run them, so they stay true. */
-const quoted = (readme: string, info: string, count: number): string => {
+/** The README's code blocks from the first that contains `text` on, as HTML. Tests run them, so they stay true. */
+const quoted = (readme: string, text: string, count: number): string => {
   const blocks = lexer(readme).filter((token): token is Tokens.Code => token.type === "code")
-  const first = blocks.findIndex(({ lang }) => lang === info)
-  if (first < 0) throw new Error(`the home page quotes a ${info} block of README.md, but there is none`)
+  const first = blocks.findIndex(({ raw }) => raw.includes(text))
+  if (first < 0) throw new Error(`the home page quotes the block of README.md with "${text}", but there is none`)
   return `<div class="example">${blocks.slice(first, first + count).map(({ raw }) => render(raw)).join("")}</div>`
 }
 
@@ -95,10 +95,10 @@ Here a lock server fails before it has replicated a grant, and <a href="${
 <h2 id="test">Test your code</h2>
 <p id="install">After <code>npm ci</code> in a checkout of Touchstone, create a project, and run the commands below in it: the npm package named
 <code>touchstone</code> is unrelated. The ${link("installation", "installation guide")} covers existing projects.</p>
-${quoted(readme, "sh project", 1)}
+${quoted(readme, "touchstone init", 1)}
 <p>If the table names a ${link("conformance", "conformance kit")} for your problem, start with that. This lock's
 <code>release</code> does not check the owner:</p>
-${quoted(readme, "ts my-lock.mts", 2)}
+${quoted(readme, "my-lock.mts", 2)}
 <p>For any other async code, ${
     link("simulation", "<code>simulate</code>")
   } explores its interleavings and faults. For a history
@@ -106,7 +106,7 @@ that you recorded from a running system, ${link("linearizability", "<code>judge<
 <h2 id="check">Check a design</h2>
 <p>A model has variables, actions and properties, and the checker tries every order of the actions. Is a lease that expires
 still mutually exclusive?</p>
-${quoted(readme, "ts design.ts", 2)}
+${quoted(readme, "design.ts", 2)}
 <p>The ${link("tutorial", "tutorial")} finds and fixes a subtler race. ${
     link("systems", "Systems")
   } add networks, crashes and clocks as options, and the

@@ -24,6 +24,8 @@ describe("the home page", async () => {
 
   it("fails to build without its diagram or its code", () => {
     expect(() => homePage([{ ...subject, checked: [] }], readme)).toThrow(`needs the counterexample of ${SHOWN.suite}/`)
-    expect(() => homePage([subject], "# Nothing")).toThrow("quotes a sh project block of README.md, but there is none")
+    expect(() => homePage([subject], "# Nothing")).toThrow(
+      `block of README.md with "touchstone init", but there is none`,
+    )
   })
 })
