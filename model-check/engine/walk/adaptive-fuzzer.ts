@@ -19,12 +19,12 @@ import { draw } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
 import type { WalkerOptions } from "./walk.ts"
 
-/** The cache misses of the first few guided walks are ignored, because the cache starts empty on any model. */
-const WARM_UP_WALKS = 4
 /** Up to this many new outcomes per step, a guided walk is not much slower than a direct one. */
 const TOLERATED_MISS_RATE = 0.35
+/** The first new outcomes above that rate are free: every cache starts empty, and a short run has no time to save. */
+const WARM_UP_MISSES = 300
 /**
- * Each new outcome above the tolerated rate earns this many direct steps. Even if no call ever recurs, guided walks
+ * Each further one earns this many direct steps. Even if no call ever recurs, guided walks
  * keep about a fifth of the time.
  */
 const STEPS_PER_MISS = 200
@@ -45,10 +45,8 @@ export class AdaptiveFuzzer {
   readonly #walkers: RenewingWalker
   readonly #witnesses: ReadonlyArray<string>
   #guidedWalks = 0
-  /**
-   * The number of direct steps that have been earned but not taken. It is negative if the cache has paid for itself.
-   */
-  #credit = 0
+  /** The number of direct steps that have been earned but not taken. It stays negative if memoisation pays. */
+  #credit = -STEPS_PER_MISS * WARM_UP_MISSES
 
   /** @throws a ModelError. */
   constructor(model: AnyModel, walkers: RenewingWalker, onCall?: WalkerOptions["onCall"]) {
@@ -79,7 +77,7 @@ export class AdaptiveFuzzer {
     const walk = this.#guided.guided(draw(seed, this.#guidedWalks++, 2 ** 32), depth)
     // A test may require witnesses for its `reachable` properties, and guided walks find rare ones sooner. So there are
     // no direct walks until all witnesses are found.
-    if (this.#guidedWalks > WARM_UP_WALKS && !this.#witnesses.some(isOpen)) {
+    if (!this.#witnesses.some(isOpen)) {
       this.#credit += STEPS_PER_MISS * (outcomes.length - known - TOLERATED_MISS_RATE * walk.length)
     }
     return walk

@@ -12,7 +12,7 @@ import { reaching } from "../../../support/reaching.ts"
 import { along } from "./along.ts"
 
 const fuzz = (model: AnyModel, options: CheckOptions = {}) =>
-  check(model, { search: "walk", walks: 40, depth: 20, ...options })
+  check(model, { search: "walk", walks: 40, depth: 50, ...options })
 const fuzzed = (model: AnyModel, options?: CheckOptions): Report => Effect.runSync(fuzz(model, options))
 
 /** The parts of a report that depend only on its walks. */
@@ -24,30 +24,26 @@ const walksOf = ({ depth, generated, properties, remarks, walks }: Report) => ({
   walks,
 })
 
-it("the default fuzzer agrees with the naive twin on each walk of a random system", () => {
-  const seen = { direct: 0, guided: 0, violations: 0 }
+it("the direct walks of the default fuzzer agree with the naive twin on random systems", () => {
+  const seen = { direct: 0, violations: 0 }
   const names = fc.subarray(["agree", "keeps", "lossless"], { minLength: 1 })
   fc.assert(
     fc.property(systemDescription, names, (description, chosen) => {
       const whole = randomSystem(description)
       const model = { ...whole, properties: Object.fromEntries(chosen.map((name) => [name, whole.properties[name]])) }
       fc.pre(isAdaptable(model))
-      const walkers = new RenewingWalker(model)
-      const fuzzer = new AdaptiveFuzzer(model, walkers)
-      for (let index = 0; index < 10; index++) {
-        // Walks this short reach their depth, and leave the cache cold.
-        const { isDirect, length, violation } = fuzzer.walk(0, index, 5, () => true)
-        const { lastPath, transitions } = walkers.current
-        const path = isDirect
-          ? fuzzer.profiles.direct.path
-          : lastPath.taken.map((instance) => transitions.instances[instance].call.callee)
+      const { profiles } = new AdaptiveFuzzer(model, new RenewingWalker(model))
+      for (let seed = 0; seed < 5; seed++) {
+        const { isDirect, length, violation } = profiles.walk(seed, 12, () => true)
+        const { path } = profiles.direct
         expect(path).toHaveLength(length)
         const trace = naiveTrace(model, path.map(({ name, parameters }) => ({ action: name, parameters })))
         expect(naiveTwin(along(model, trace)).verdict).toBe(violation === undefined ? "holds" : "violated")
-        seen[violation !== undefined ? "violations" : isDirect ? "direct" : "guided"]++
+        if (violation !== undefined) seen.violations++
+        if (isDirect) seen.direct++
       }
     }),
-    reaching(60, { direct: 40, guided: 40, violations: 20 }, () => seen),
+    reaching(60, { direct: 40, violations: 20 }, () => seen),
   )
 })
 
@@ -76,10 +72,17 @@ describe("the default fuzzer", () => {
   it("makes most walks directly if states never recur, says so, and repeats them for a seed", () => {
     const witnessed = model({ small, long: reachable((s) => s.state.p.log.length > 3) })
     const report = fuzzed(witnessed)
-    expect(Number(UNAUDITED.exec(report.remarks![0])![1])).toBeGreaterThan(30)
-    expect(report.properties[1].reachedBy).toBeGreaterThan(30)
+    expect(Number(UNAUDITED.exec(report.remarks![0])![1])).toBeGreaterThan(25)
+    expect(report.properties[1].reachedBy).toBeGreaterThan(25)
     expect(walksOf(fuzzed(witnessed))).toEqual(walksOf(report))
-    expect(fuzzed(witnessed, { scheduler: "swarm", walks: 8 }).remarks).toBeUndefined()
+  })
+
+  // The rows below make as many walks, so each differs from this one only by its own cause.
+  const options = { walks: 12 }
+
+  it("turns to direct walks early, unless a scheduler is named", () => {
+    expect(fuzzed(model({ small }), options).remarks).toHaveLength(1)
+    expect(fuzzed(model({ small }), { ...options, scheduler: "swarm" }).remarks).toBeUndefined()
   })
 
   const { action, model: plain } = variables({ length: Schema.Int })
@@ -90,25 +93,24 @@ describe("the default fuzzer", () => {
   })
 
   it.each<[string, AnyModel]>([
-    ["behaviours that end before the depth", logging(9).model({ small })],
+    ["behaviours that end before the depth", logging(49).model({ small })],
     ["a witness that no walk has reached", model({ small, never: reachable((s) => s.state.p.log.includes(4)) })],
     ["a liveness property", model({ starts: eventually((s) => s.state.p.log.length >= 0) })],
     ["a refinement", model({ counts: refines(counter, { length: (s) => s.state.p.log.length }) })],
     ["a property over a set", model({ none: always({ timer: each("timers") }, () => false) })],
     ["a constraint", variant(model({ small }), "constrained", () => ({ constraint: () => true }))],
   ])("makes the walks of the scheduler swarm on a system with %s", (_, given) => {
-    const options = { walks: 8, depth: 10 }
     expect(walksOf(fuzzed(given, options))).toEqual(walksOf(fuzzed(given, { ...options, scheduler: "swarm" })))
   })
 
   it("shrinks a violation that a direct walk has found, and gives numbers that replay it", () => {
-    const pattern = model({ avoids: always((s) => !s.state.p.log.join("").includes("01230")) })
+    const pattern = model({ avoids: always((s) => !s.state.p.log.join("").includes("012301")) })
     const search = new AdaptiveFuzzer(pattern, new RenewingWalker(pattern))
     let index = 0
-    while (search.walk(0, index, 20, () => true).violation === undefined) index++
+    while (search.walk(0, index, 50, () => true).violation === undefined) index++
     expect(search.profiles.direct.violated).toBe("avoids")
     const { properties: [found], remarks, walks } = fuzzed(pattern, { walks: 10_000 })
-    expect([walks, remarks, found.trace!.steps.length]).toEqual([index + 1, undefined, 6])
+    expect([walks, remarks, found.trace!.steps.length]).toEqual([index + 1, undefined, 7])
     expect(naiveReplay(pattern, found.trace!, "avoids")).toBeUndefined()
     expect(fuzzed(pattern, { replay: found.replay! }).properties).toEqual([found])
   })
