@@ -12,7 +12,7 @@ import { Images } from "./images.ts"
 /** The size of the entry for a field or value, in bytes. */
 const ENTRY = 300
 
-/** The images of a value in a field, which depend on the names in both. */
+/** The images of a value in a field. They depend on the names in the value and in the field's path. */
 class ValueImages extends Images<number> {
   readonly inValue: ReadonlyArray<number>
 
@@ -60,6 +60,11 @@ export class FactPermutation {
     const found = this.#slots.get(JSON.stringify(path))
     if (found === undefined) {
       throw new OutsideDomain({ name: path.join("."), expected: () => "there is no such variable" }, path.at(-1))
+    }
+    const { slots } = this.layout
+    if ((slots[slot].kind === "value") !== (slots[found].kind === "value")) {
+      const expected = () => `it is a ${slots[found].kind}, but ${slots[slot].name} is a ${slots[slot].kind}`
+      throw new OutsideDomain({ name: path.join("."), expected }, path.at(-1))
     }
     return images.set(permutation, found, this.layout.memory)
   }
@@ -128,7 +133,7 @@ export class FactPermutation {
     )
   }
 
-  /** The role of a name in a fact, as a text that is invariant under permutation. */
+  /** Describes the role of a name in a fact, as a string that is invariant under permutation. */
   signature(name: number, field: number, number: number): string {
     const { layout, names } = this
     const slot = layout.slotOf[field]

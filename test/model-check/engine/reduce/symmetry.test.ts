@@ -111,6 +111,17 @@ describe("asymmetry is reported if a name is singled out", () => {
     expect(explored(special, { symmetry: false }).distinct).toBeGreaterThan(0)
   })
 
+  it("by two variables that are named after processes, of which only one is a set", () => {
+    const { action, always, model } = variables({ p1: [false, true], p2: set(Schema.Int) })
+    const mixed = model({
+      name: "mixed",
+      initial: { p1: false, p2: [] },
+      actions: { flip: action(() => ({ p1: true })) },
+      properties: { empty: always((s) => s.p2.size === 0) },
+    })
+    expect(() => explored(upTo(mixed, ["p1", "p2"]))).toThrow("p2: it is a set, but p1 is a value")
+  })
+
   it("by an action that reads one process, after another has moved first", () => {
     const { action, always, model } = variables({ moved: record(P, [false, true]), won: [false, true] })
     const race = model({
