@@ -7,7 +7,9 @@
  * @module
  */
 
-/** Offsets in a frontier record: the two lanes of the fingerprint, the state's number, and its depth. */
+/**
+ * Offsets in a frontier record: the two 32-bit halves (*lanes*) of the fingerprint, the state's number, and its depth.
+ */
 export const LO = 0
 export const HI = 1
 export const NUMBER = 2
@@ -72,10 +74,10 @@ export const LISTED_HI = 3
 /** The words per listed successor. */
 export const LISTED = 4
 
-/** The size in words of a stuttering step that `relist` outputs. */
+/** The size in words of a stuttering step in the output of the kernel's `relist`. */
 export const RELISTED = 3
 
-/** Offsets in a relisted step: the record that it leaves, the instance and the outcome. */
+/** Offsets in such a step: the index of its source record, the instance and the outcome. */
 export const RELISTED_RECORD = 0
 export const RELISTED_INSTANCE = 1
 export const RELISTED_OUTCOME = 2
@@ -119,8 +121,8 @@ export const STRUCTS = {
     page: "Words",
     stride: "i32",
     /**
-     * Per record, for liveness: the kinds of its steps (output), and the class by which `step/recent.ts` salts its
-     * successors (input).
+     * Per record, for liveness: the kinds of its steps (output), and its label class (input), which `step/recent.ts`
+     * mixes into the fingerprints of its successors.
      */
     kinds: "Words",
     classes: "Words",
@@ -142,7 +144,7 @@ export const STRUCTS = {
     generated: "i32",
     stuttering: "i32",
     outside: "i32",
-    /** When relisting: the number of words used for stuttering steps. */
+    /** The number of words that `relist` has written to its buffer of stuttering steps. */
     stutters: "i32",
     /** When removing dead messages: the step kinds found so far for the parent of the first unprocessed successor. */
     kinds: "i32",
@@ -204,8 +206,8 @@ export const STRUCTS = {
   /** `check/step-table.ts`. */
   StepTable: { groups: "List<List<i32>>", places: "Words" },
   /**
-   * `check/refinement.ts`: all steps with the same writes to the fields that the mapping reads. `bit` is 0 without a
-   * table.
+   * `check/refinement.ts`: the class of all steps that make the same writes to the fields that the mapping reads. `bit`
+   * is 0 if the class has no table.
    */
   AbstractStep: { root: "i32", bit: "i32", runs: "List<i32>", cells: "i32" },
   /**
@@ -216,9 +218,9 @@ export const STRUCTS = {
     processes: "List<List<i32>>",
     footprints: "Footprints",
     carriers: "CarrierMasks",
-    /** A trie from the keys of those fields to the ID of the local state, plus 1. */
+    /** A trie that maps the keys of a process's fields to the ID of its local state, plus 1. */
     ids: "Children",
-    /** From an outcome and a local state to the next local state, plus 1. */
+    /** Maps an outcome and a local state to the next local state, plus 1. */
     edges: "Children",
     /** Maps a receiver's local state (plus 1) and a carrier's key to `ALL_LIVE`, or else to a node of `cleaned`. */
     received: "Children",

@@ -43,10 +43,7 @@ export class Memory {
   peak = 0
   /** Whether a limit was reached. A user's function may have caught the error, so its result must be discarded. */
   exceeded = false
-  /**
-   * The number of arrays in the kernel's heap that have been freed. An address that was cached before it last grew may
-   * be stale.
-   */
+  /** The number of arrays that have been freed in the kernel's heap. When it grows, cached addresses may be stale. */
   released = 0
 
   /** The usage allowed before the pool must be checked again. */

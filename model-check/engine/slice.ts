@@ -29,7 +29,7 @@ export class Slice {
   /** The number of the current unit of work; negative without time slicing, in which case no unit is restarted. */
   unit = -1
   #deadline = Infinity
-  /** The user calls and completed units in this slice. At least one is always allowed, which guarantees progress. */
+  /** The number of calls and completed units in this slice. The first is always allowed, which guarantees progress. */
   #done = 0
   #work = 0
   /** The last clock reading before a call, the streak of quick readings, and the calls left until the next reading. */

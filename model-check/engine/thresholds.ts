@@ -24,8 +24,8 @@ export const MAX_INLINE_CHILDREN = 16
 /** A tree may be abandoned once more than this fraction of the states has added a path to it. */
 export const MAX_MISS_RATE = 3 / 4
 /**
- * A tree below this many bytes survives a high miss rate, unless its paths are long or all trees together exceed their
- * budget.
+ * A tree smaller than this many bytes is kept despite a high miss rate, unless its paths are long or all trees together
+ * exceed their budget.
  */
 export const FEW_BYTES = 2 ** 20
 /** A tree of any size may be abandoned when more than this many of its paths read the whole state. */
@@ -56,8 +56,8 @@ export const TABULATED_PATHS = 64
 export const REFINEMENT_BYTES = 2 ** 26
 /**
  * A path in a refinement's tree is long if it reads this share of all fields. Long paths rarely recur, and learning one
- * costs more than checking the step. So once there are many, a step whose last path was long learns only one miss in
- * `LEARN_EVERY`.
+ * costs more than checking the step. So once there are many, a step whose last path was long learns from only one in
+ * `LEARN_EVERY` misses.
  */
 export const LONG_PATH_SHARE = 2 / 3
 export const LEARN_EVERY = 8
@@ -70,8 +70,8 @@ export const CLUSTER_BITS = 12
 /** The lower maximum that applies when an instance joins a cluster with which it shares no field. */
 export const SMALL_BITS = 8
 /**
- * Tables are rebuilt once no tree has changed its shape for a quarter as many states as have been expanded. These are
- * the bounds on that wait.
+ * Tables are rebuilt once the trees have been stable for a while. The wait is a quarter of the number of expanded
+ * states, clamped to these bounds.
  */
 export const STABLE_MIN = 64
 export const STABLE_MAX = 4_096
@@ -113,14 +113,14 @@ export const MAX_OUTCOME_CELLS = 1 << 22
 
 /** If a step affects this many state predicates, they are grouped only once their trees are stable. */
 export const MANY_PREDICATES = 128
-/** Grouping predicates costs about as much as evaluating them in this many states, so it waits for this many states. */
+/** Grouping predicates costs about as much as evaluating them in this many states, so it is postponed for that long. */
 export const GROUPING_COST = 64
 /** The number of sets of written fields whose groups of predicates are cached. */
 export const MAX_FIELD_SETS = 1_024
-/** The number of preceding steps from the same state that are searched for an equal step. */
+/** The number of preceding steps from the same state that are checked for a duplicate of the current step. */
 export const LOOK_BACK = 8
 
-/** Stale joint trees are rebuilt only after a cooldown, of this many states per branch that they had. */
+/** Stale joint trees are rebuilt only after a cooldown. It lasts this many states for each branch of the old trees. */
 export const REST = 1
 /** The maximum number of words in a joint tree. */
 export const MAX_JOINT_WORDS = 1 << 24
@@ -155,8 +155,8 @@ export const VISITED_LOG2 = 12
 export const PRESIZE_SHARE = 1 / 64
 export const PRESIZE_HEADROOM = 4
 /**
- * All threads wait while their shared set grows. To grow less often, it quadruples until it has 2 to this power slots,
- * and only doubles after that.
+ * The shared set quadruples until it has `2 ** QUADRUPLE_LOG2` slots, and doubles after that. Growing less often helps,
+ * because all threads wait while it grows.
  */
 export const QUADRUPLE_LOG2 = 24
 /** The states on a page of the exact set. */
@@ -171,7 +171,7 @@ export const TRACE_CHUNK_LOG2 = 12
  * holds two scratch vectors.
  */
 export const VECTOR_CHUNK_LOG2 = 12
-/** The number of states that the choice of a canonical path rebuilds between two chances to pause. */
+/** The search for a canonical path may pause after it has rebuilt this many states. */
 export const REBUILD_WORK = 1_024
 /** The fingerprints of a checkpoint that are looked up in one batch. */
 export const RESUME_BATCH = 2 ** 16
@@ -190,8 +190,8 @@ export const MEMOISED_RUNS = 1 << 20
 /** The share of the memory limit that the trie of runs may take. The memo of handler results may take the same. */
 export const MEMOISED_SHARE = 1 / 16
 /**
- * The first children of a node in the trie of runs form a linked list of this length, which mostly shares cache lines.
- * Further children are hashed.
+ * In the trie of runs, this many children of a node are kept in a linked list, which has good locality. Further
+ * children go to a hash table.
  */
 export const LISTED_CHILDREN = 8
 /** With at most this many unassigned names, looking for automorphisms costs more than it saves. */
@@ -219,7 +219,8 @@ export const BUILT = 1_024
 /** A heap takes at most this share of the remaining memory. */
 export const HEAP_SHARE = 1 / 8
 /**
- * A full heap is replaced by one of twice the size if it filled quickly: in fewer states than its size divided by this.
+ * A full heap is doubled if it used more than this many bytes per expanded state. Otherwise it is replaced by one of
+ * the same size.
  */
 export const HEAP_BYTES_PER_STATE = 16
 /**
@@ -241,10 +242,11 @@ export const FIRST_CHECK = 2 ** 18
 export const FIRST_PREFIX = 256
 export const PREFIX_GROWTH = 4
 /**
- * While the safety search and the liveness search alternate, the liveness search has about this factor fewer states.
+ * While the safety search and the liveness search alternate, the safety search has about this many times as many
+ * states.
  */
 export const LIVENESS_LAG = 8
-/** A cycle check expands this many entry states together; it reaches most of the others from them. */
+/** A cycle check expands this many entry states together. It reaches most of the other entry states from them. */
 export const ENTRY_BATCH = 64
 /** After a cycle check has built this many subgraphs, it builds the whole graph once instead. */
 export const MAX_SUBGRAPHS = 2
@@ -326,28 +328,25 @@ export const THREAD_SIZES = {
 /** See `ClusterSizes`. A round has a fixed cost of some milliseconds, so each round covers many states. */
 export const CLUSTER_SIZES = { page: 2 ** 15, batch: 2 ** 19, transferSize: [2 ** 10, 2 ** 16] as const, rest: 10 }
 /**
- * When the safety phase starts. A phase with reductions starts once the liveness search has `headStart` states. A phase
- * that only adds threads starts after the first cycle check at which there are `alone` states, with `width` of them
+ * Controls when the safety phase starts. With reductions, it starts once the liveness search has `headStart` states. If
+ * it only adds threads, it starts after the first cycle check with at least `alone` states, of which `width` are
  * queued.
  */
 export const PHASE_SIZES = { headStart: 2 ** 12, alone: WORTH_THREADS, width: 2 ** 14, firstCheck: FIRST_CHECK }
 
 // Budgets. Unlike the thresholds above, these can change a report.
 
-/**
- * The audit of a checkpoint samples this many of the first states, plus one 32nd of this number from the remaining
- * states.
- */
+/** The audit of a checkpoint samples the first `AUDITED` states, and `AUDITED / 32` of the remaining ones. */
 export const AUDITED = 2 ** 15
 /**
- * The audit also replays the paths to `AUDITED_PAGES` frontier pages, and up to `AUDITED_STEPS` steps of the paths to
- * the first state with each label.
+ * The audit also replays stored paths: those to `AUDITED_PAGES` frontier pages, and those to the first state of each
+ * label class, up to `AUDITED_STEPS` steps in total.
  */
 export const AUDITED_PAGES = 32
 export const AUDITED_STEPS = 2 ** 18
 /**
- * Limits of the probe that compares two copies of a model: its states, its beam width after the first eighth of them,
- * and its calls.
+ * The limits of the probe that compares two copies of a model: the number of states, the beam width (which applies
+ * after the first eighth of these states), and the number of calls.
  */
 export const PROBE_STATES = 2_048
 export const PROBE_BEAM = 8
@@ -377,8 +376,8 @@ export const SCOUT_SAMPLE = 4
 export const SCOUT_GROWTH = 16
 export const SCOUT_STATES = 2 ** 15
 /**
- * The scout keeps all states while its queue is shorter than this share of the states of all earlier rounds. Sampling
- * alone can die out within a few levels, and each round would then get only a little further than the last.
+ * The scout keeps all states while its queue is shorter than this share of the states of all earlier rounds. With
+ * sampling alone it could die out within a few levels, and each round would get only a little further than the last.
  */
 export const SCOUT_BEAM = 1 / 128
 /** The tables of dead messages are cleared at this many entries, after which every step counts as novel again. */

@@ -106,8 +106,9 @@ export class Checks {
   /** Whether a property has been decided and its predicates have yet to be removed. */
   #isDecided = false
   /**
-   * The witnesses that were found in a permuted state, with their unit of work. Trees do not cache these, so without
-   * this map a restarted unit would repeat the same proof and might never finish.
+   * The witnesses that were found in a permuted state, each with the unit of work that found it. Decision trees do not
+   * cache them. Without this map, a unit that is retried after a pause would repeat the same work, and might never
+   * finish.
    */
   readonly #permutedWitnesses = new Map<MemoizedCall, { readonly unit: number; readonly deciding: WitnessBinding }>()
 
@@ -216,8 +217,8 @@ export class Checks {
   }
 
   /**
-   * Evaluates all predicates on a state that another search has found and checked. This search will check the state's
-   * successors incrementally, so its trees must know what each predicate reads in this state.
+   * Evaluates all predicates on a state that another search has found and checked. This teaches the decision trees what
+   * each predicate reads in that state, which the incremental check of its successors relies on.
    */
   see(words: Int32Array, base: number, number: number): void {
     this.#calls.about(number, -1)
@@ -272,10 +273,7 @@ export class Checks {
     return decides
   }
 
-  /**
-   * Like {@link end}, for a reduction that is in the middle of a batch. The check is a unit of work of its own, and
-   * never pauses.
-   */
+  /** Like {@link end}, but it never pauses, so a reduction can call it in the middle of a batch. */
   endUninterrupted(record: number, kinds: number): void {
     const { slice } = this.#calls
     slice.whole(() => {
@@ -389,8 +387,9 @@ export class Checks {
   }
 
   /**
-   * Records the witness of a property. The first state or step wins, since no later path is shorter. Ties between
-   * arguments are broken by their encoding, because the order of evaluation depends on the caches.
+   * Records the witness of a property. The first state or step wins, since no later path is shorter. If several
+   * arguments fail there, the one with the smallest encoding wins, so that the result does not depend on the order of
+   * evaluation.
    */
   #decide(
     { property, sought = "counterexample" }: { readonly property: string; readonly sought?: Sought },

@@ -29,7 +29,7 @@ import { GROUP_BITS, GROUPING_COST, MANY_PREDICATES, MAX_FIELD_SETS } from "../t
 
 /** The size of a group without its table, in bytes. */
 const GROUP_BYTES = 500
-/** A sentinel in place of a tree's number: the constraint, an end predicate or the set of predicates has changed. */
+/** A sentinel in `#changed`, for any change other than the shape of a state predicate's tree. */
 const OTHER = -1
 const show = (result: number): string => (result === TRUE ? "true" : "false")
 
@@ -89,7 +89,10 @@ export const progressKinds = ({ faults, stutters }: DeadlockFree): number => {
 /** State predicates that share a look-up table. */
 export interface PredicateGroup {
   readonly predicates: ReadonlyArray<Predicate>
-  /** A cell of 1 means that no predicate is decisive. Absent if they read too many bits for a table. */
+  /**
+   * Caches a 1 for the field values at which no predicate decides its property. Absent if the group reads too many
+   * bits.
+   */
   readonly hold: LookUpTable<Uint8Array<ArrayBuffer>> | undefined
 }
 
@@ -326,7 +329,10 @@ export class Predicates implements OutcomeImageSource {
     return this.#affected.set(outcome, groups)
   }
 
-  /** Packs predicates, first fit, into groups that read few enough bits for a table. */
+  /**
+   * Packs predicates into groups that read few enough bits for a table. Each predicate joins the first group that it
+   * fits.
+   */
   #group(found: Iterable<number>): ReadonlyArray<PredicateGroup> {
     const { layout, trees } = this.#calls
     const groups: Array<{ readonly fields: Set<number>; readonly predicates: Array<Predicate> }> = []

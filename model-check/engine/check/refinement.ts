@@ -59,8 +59,8 @@ interface AbstractStep {
   /** A decision tree whose only result is `ALLOWED`. */
   readonly tree: number
   /**
-   * The abstract instances that have matched a step of this class, in order of discovery. They are tried in this order,
-   * and each tree path ends at the first match, so appending an instance leaves existing paths valid.
+   * The abstract instances that have matched a step of this class, in the order in which they are tried. A path in the
+   * tree ends at the first match, so appending an instance does not invalidate existing paths.
    */
   readonly allowing: Array<number>
   /** A table that caches the tree, if the tree has many paths and reads few bits. */
@@ -75,7 +75,7 @@ interface AbstractStep {
 const sized = (vector: Int32Array, length: number): Int32Array =>
   vector.length === length ? vector : new Int32Array(length)
 
-/** Stands for the size of a direct call's read set. It exceeds any number of fields. */
+/** The size assumed for the read set of a call that is not memoised. It exceeds any real size. */
 const ALL_FIELDS = 2 ** 32
 
 /** A concrete state and its image under the mapping, both as part numbers and as an abstract vector. */
@@ -103,7 +103,7 @@ export class Refinement implements OutcomeImageSource {
   readonly #trees: DecisionTrees
   readonly #allowed: AllowedSteps
   readonly #steps = new Map<string, AbstractStep>()
-  /** Per outcome: its step, or null if it changes nothing that the mapping reads. */
+  /** Per outcome: its class of steps, or null if it changes nothing that the mapping reads. */
   readonly #ofOutcome = new ByOutcome<AbstractStep | null>()
   /** The shape version of the trees at the last validation, and the total size of the parts' read sets then. */
   #shape = -1
@@ -126,8 +126,8 @@ export class Refinement implements OutcomeImageSource {
     const prover = symmetric && equivarianceProver(symmetric)
     this.#abstract = compile(abstract, { ...calls.onBehalf(), memory: calls.layout.memory, prover, seed })
     const { layout, calls: abstractCalls } = this.#abstract
-    // The abstract model is evaluated only when a step's tree misses, so its own miss rate is always high. An infinite
-    // state count keeps its trees from being abandoned for that.
+    // The abstract model is evaluated only after a miss in a step's tree, so its own trees miss often too. Claiming an
+    // infinite number of states prevents the cache from abandoning them as useless.
     abstractCalls.states = Infinity
     this.#initial = new Set(
       Array.from(abstract.initial.keys(), (index) => encode(layout.plain(this.#abstract.initial(abstract, index), 0))),
@@ -382,8 +382,9 @@ export class Refinement implements OutcomeImageSource {
   }
 
   /**
-   * Whether a path for this step would lack the reads of the symmetry proof, which only trees store. Such a path must
-   * not be learned: it would also match states in which the mapping or an abstract action is not symmetric.
+   * Whether the mapping or an abstract action of this step is evaluated without a tree, under symmetry reduction. Only
+   * trees record what the symmetry proof has read. A path without those reads must not be learned, because it would
+   * also match states in which the function is not symmetric.
    */
   #lacksProofReads({ allowing, parts }: AbstractStep): boolean {
     return this.#calls.prover !== undefined && (
@@ -518,7 +519,9 @@ export class Refinement implements OutcomeImageSource {
     }
   }
 
-  /** Builds the abstract vectors of states. No other abstract vectors exist, so the abstract layout may settle here. */
+  /**
+   * Builds the abstract vectors of states. It may settle the abstract layout, since no other abstract vector is in use.
+   */
   #pack(states: ReadonlyArray<Mapped>): void {
     const { layout } = this.#abstract
     layout.settle()

@@ -32,9 +32,11 @@ interface Group {
 
 /** The tables to consult for steps with one outcome. */
 interface OutcomeSteps {
-  /** Per group. */
+  /** The table for each group of predicates. */
   readonly tables: ReadonlyArray<Table>
-  /** Whether the outcome writes a field of a wide predicate (one that reads too many bits for a table). */
+  /**
+   * Whether the outcome writes a field that a *wide* predicate reads. Such a predicate reads too many bits for a table.
+   */
   readonly touches: boolean
 }
 

@@ -2,7 +2,7 @@
  * The sample of a checkpoint's states that `audit.ts` explores again. It includes the ancestors of its states, so it is
  * a subtree of the search tree.
  *
- * A state's *id* is its number, plus `REMOTE_BASE` times the runner that found it.
+ * A state's *id* is unique across a cluster: `runner · REMOTE_BASE + number`, where `runner` found the state.
  *
  * @module
  */

@@ -54,7 +54,10 @@ const changedCount = (exploration: Exploration, samples: ReadonlyArray<AuditSamp
   return stuttering === stored((of) => of.stuttering) ? undefined : "a stored state has different steps"
 }
 
-/** Replaces the stored findings, since a property may now be decided by another state or step at the same depth. */
+/**
+ * Replaces the stored findings with the audit's, since another state or step at the same depth may now decide a
+ * property.
+ */
 const adoptFindings = ({ exploration: audited, reached }: SampleSearch, sampler: Sampler): void => {
   const { exploration, exploration: { checks: { found }, transitions: { instances } } } = sampler.search
   for (const [property, finding] of audited.checks.found) {

@@ -15,7 +15,7 @@ import type { Part, RunFolder } from "./checkpoint.ts"
 import { resume, samplesOf, verifyPath } from "./resume.ts"
 import type { Suspension } from "./suspension.ts"
 
-/** A visited set that needs no vectors. */
+/** A visited set that stores only fingerprints. */
 type Fingerprints = Pick<FingerprintSet, "count" | "insert">
 
 /** The search that a driver serves. */
@@ -26,7 +26,7 @@ interface Driven {
   readonly sizes: {
     /** After a checkpoint that took `t` seconds to write, the next is due in `rest · (1 + t)` seconds. */
     readonly rest: number
-    /** The audit samples this many of the first states. */
+    /** The audit's sample starts with this many states, in the order in which they were found. */
     readonly audit?: number | undefined
   }
   /** Returns the search. It is a function because the search is created after the driver, whose visited set it uses. */
@@ -71,8 +71,8 @@ export class CheckpointDriver {
   }
 
   /**
-   * Loads and audits a checkpoint without pausing, and closes its parts. A cluster takes the same steps in
-   * `Session.resume`, with exchanges between them.
+   * Loads and audits a checkpoint without pausing, and closes its parts. `Session.resume` is the counterpart for a
+   * cluster.
    *
    * @param visited - the unwrapped set.
    * @param restore - restores the attachments of the checkpoint.

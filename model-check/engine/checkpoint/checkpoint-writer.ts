@@ -40,7 +40,7 @@ export class CheckpointWriter {
   readonly #thread: number
   readonly folder: string
   readonly #journal: Journal
-  /** The buffered fingerprints: those of the `#buffered` states that follow the `#written` states in the journal. */
+  /** The fingerprints of the `#buffered` states that are not in the journal yet. The journal has `#written` states. */
   #lanes = new Int32Array(4 * JOURNAL_BATCH)
   #buffered = 0
   #written = 0

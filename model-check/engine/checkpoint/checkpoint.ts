@@ -38,7 +38,7 @@ export interface StoredLiveness {
   /** The number of the first state of each level. */
   readonly levels: ReadonlyArray<number>
   readonly nextCheck: number
-  /** The number of arrays that are attached before the frontier's transfers: see `stored-labels.ts`. */
+  /** The number of attachments, which are stored before the frontier: see `stored-labels.ts`. */
   readonly attached: number
   readonly safety?: SafetyResults
 }
@@ -51,7 +51,10 @@ export interface PartHeader {
   readonly helpers: number
   /** In a cluster: the name of the session, shared by the checkpoints of runners that started together. */
   readonly session?: string
-  /** The number of leading frontier transfers that belong to a half-expanded level. Added in format 3. */
+  /**
+   * How many of the stored frontier's transfers, counted from the first, belong to a half-expanded level. Added in
+   * format 3.
+   */
   readonly unfinished?: number
   /** The number of states that the thread has found. */
   readonly states: number
@@ -366,8 +369,9 @@ export const latestCheckpoint = (place: RunFolder): ReadonlyArray<Part> | undefi
 }
 
 /**
- * Whether a run has completed a checkpoint, even if it is no longer readable. Parts are renamed into place, so a crash
- * never leaves a partial one. It can only leave the first checkpoint without the parts of other threads.
+ * Whether a run has ever completed a checkpoint, even if it is no longer readable. A crash cannot leave a partial file,
+ * because parts are renamed into place. So the only incomplete case is a first checkpoint that lacks some thread's
+ * part.
  */
 export const hadCheckpoint = (place: RunFolder): boolean => {
   const [hasEven, hasOdd] = [0, 1].map((parity) => node().fs.existsSync(pathOf(place, 0, parity)))

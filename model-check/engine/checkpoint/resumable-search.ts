@@ -49,7 +49,9 @@ const SIZES: ResumableSizes = { page: FRONTIER_PAGE, rest: 10 }
 
 /** A frontier that checks before each page whether the search may continue. */
 class GuardedFrontier extends LevelFrontier {
-  /** Set while a cycle check precedes the expansion of the current page, which then still counts as waiting. */
+  /**
+   * Set if a cycle check runs before the current page is expanded. The page then still counts as part of the frontier.
+   */
   isHeldBack = false
   readonly #mayTake: () => boolean
 
@@ -210,8 +212,8 @@ export class ResumableSearch implements LivenessSearch {
   #load(part: Part): void {
     const { exploration, frontier } = this.#checkpointed
     this.#checkpoints.load([part], this.#visited, (audited) => restoreLabels(exploration, part, audited))
-    // Only the cycle check is left, and it does not count the states that it expands. With a count of 0, trees would be
-    // abandoned and the kernel would never start.
+    // Only the cycle check is left, and it does not count the states that it expands. Restore the count, because at 0
+    // the cache would abandon its trees and the kernel would never start.
     if (frontier.size === 0) exploration.calls.states = part.header.states
     this.safety = part.header.liveness?.safety
   }
@@ -253,7 +255,8 @@ export class ResumableSearch implements LivenessSearch {
   report(): Report {
     const report = { ...this.#search.report(), ...this.progress() }
     const stored = this.#folder.parts?.[0]?.header.liveness?.safety
-    // Until this search has explored everything, the safety verdicts come unaudited from an earlier process.
+    // Stored safety verdicts come from an earlier process. Mark them as unaudited until this search has explored all
+    // states.
     if (stored === undefined || stored !== this.safety || report.vacuous !== undefined) return report
     return withRemarks(report, unauditedRemark({ kind: "checkpoint", states: stored.distinct, audited: 0 }))
   }

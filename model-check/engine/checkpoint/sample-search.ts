@@ -1,6 +1,7 @@
 /**
- * A search that is confined to the sample of a checkpoint. It enters each state only by the stored step. So it has the
- * stored paths and depths, and under symmetry it explores the same member of each orbit.
+ * A search that is confined to the sample of a checkpoint. It enters each state only by the step that the checkpoint
+ * stores for it. Its paths and depths are therefore the stored ones, and under symmetry it explores the same member of
+ * each orbit.
  *
  * @module
  */
@@ -47,7 +48,7 @@ class FilteredFrontier extends PagedFrontier {
   }
 }
 
-/** Explores a sample. This class is also the exploration's visited set, which is how it confines the search. */
+/** Explores a sample. This class also acts as the exploration's visited set, and reports only sampled states as new. */
 export class SampleSearch implements VisitedSet {
   readonly exploration: Exploration
   /**
@@ -131,7 +132,9 @@ export class SampleSearch implements VisitedSet {
     return this.ids.length + this.outside.hi.push(hi) - 1
   }
 
-  /** Notes a step, and returns whether it is the stored step to a sampled state. */
+  /**
+   * Records a step, and returns whether it is the step by which the checkpointed search first reached a sampled state.
+   */
   #enters(index: number, from: number, instance: number, depth: number): boolean {
     if (from >= 0 && this.exploration.liveness !== undefined) {
       this.steps.from.push(from)

@@ -1,6 +1,6 @@
 /**
- * Records under which rules of the shipped protocols a checkpoint was explored, in two entries of its identity. Release
- * 0.6.0 wrote only the first entry, and only for replicated services; earlier releases wrote neither.
+ * Records which version of the shipped protocols a checkpoint was explored with, in two entries of its identity.
+ * Release 0.6.0 wrote only the first entry, and only for replicated services. Earlier releases wrote neither.
  *
  * @module
  */

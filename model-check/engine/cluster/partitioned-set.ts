@@ -11,7 +11,7 @@ import { Paused } from "../slice.ts"
 import { type Batch, FingerprintSet, FULL, KNOWN, type VisitedSet } from "../state/visited-set.ts"
 import { BATCH } from "../thresholds.ts"
 
-/** The fingerprints for one owner: all their first lanes, followed by all their second lanes. */
+/** The fingerprints sent to one owner: all their low halves, followed by all their high halves. */
 export type Lanes = Int32Array
 
 /** One bit per fingerprint, set if it is new; `undefined` if the owner's table is full. */
@@ -57,7 +57,7 @@ export class PartitionedSet implements VisitedSet {
     this.pending = undefined
   }
 
-  /** Partitions by the first lane, because the second lane selects the slot in the owner's table. */
+  /** Partitions by the low half of a fingerprint, because the high half selects the slot in the owner's table. */
   #ownerOf(lo: number): number {
     return ((lo >>> 12) * this.#runners) >>> 20
   }

@@ -30,7 +30,7 @@ export interface ClusterSizes {
   /** The number of states that a runner expands before it starts its kernel. Default: as in a single-process search. */
   readonly kernel?: number
   /**
-   * The number of states in a probe, and the number of first states that an audit samples. Defaults: see
+   * The number of states in a probe, and the number of states with which an audit's sample starts. The defaults are in
    * `thresholds.ts`.
    */
   readonly probe?: number
@@ -43,15 +43,12 @@ class RunnerFrontier extends LevelFrontier {
   isIdle = false
   isClosed = false
   /**
-   * `suspension`: this runner's reason to suspend the search. `isHeld`: some runner has such a reason. Either one stops
-   * the frontier from taking pages.
+   * `suspension` is this runner's own reason to suspend the search, and `isHeld` is true if any runner has one. In both
+   * cases the frontier hands out no more pages.
    */
   suspension: Suspension | undefined
   isHeld = false
-  /**
-   * The depth at which the runner requests a suspension. The exploration itself would drop the states at the depth
-   * limit.
-   */
+  /** The depth limit. The runner suspends the search there, because the exploration would drop the states beyond it. */
   suspendsAt = Infinity
 
   /** @throws Paused at the end of a level. */

@@ -42,8 +42,8 @@ export interface Runners {
    */
   readonly exchange: <A>(messages: ReadonlyArray<A>) => Promise<ReadonlyArray<A>>
   /**
-   * Called after the last exchange of a search. It waits as long as another runner lacks the result of that exchange,
-   * which can happen if a third runner crashed during it.
+   * Called after the last exchange of a search. It waits until all runners have the result of that exchange, which some
+   * may lack if a runner crashed during it.
    *
    * @returns a promise that rejects, like that of an exchange, if a runner was replaced and all must roll back.
    */

@@ -299,7 +299,8 @@ export class Session {
   }
 
   #writeCheckpoint(session: string, isMidLevel = false): void {
-    // A failed runner may have lost states. By writing no part, it invalidates the others' parts of this checkpoint.
+    // A failed runner may have lost states, so it writes no part. The checkpoint then stays incomplete, and is never
+    // used.
     if (this.#runner.search.stopped !== undefined) return
     this.locally(() => this.checkpoints?.write({ isMidLevel, session }))
   }

@@ -1,6 +1,6 @@
 /**
- * Back-off from the kernel. A kernel call costs as much as a few steps in JavaScript, and makes no progress while every
- * state needs a call of a model function.
+ * Back-off from the kernel. While nearly every state needs a call of a model function, the kernel makes no progress,
+ * and each attempt still costs as much as a few steps in JavaScript.
  *
  * @module
  */

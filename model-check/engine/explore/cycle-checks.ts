@@ -21,7 +21,10 @@ import type { CycleSchedule } from "./parts.ts"
 /** The bytes that a check may take beyond the memory limit that stopped the search. */
 const ALLOWANCE = 2 ** 22
 
-/** `COUNT_LIMITS` leave time and memory for a check of the whole partial graph; `RESOURCE_LIMITS` do not. */
+/**
+ * After a stop at one of the `COUNT_LIMITS`, there is still time and memory to check the whole partial graph. After one
+ * of the `RESOURCE_LIMITS`, there is not.
+ */
 const COUNT_LIMITS: ReadonlySet<Stopped> = new Set(["max-states", "max-depth"])
 const RESOURCE_LIMITS: ReadonlySet<Stopped> = new Set(["max-seconds", "memory", "interrupted"])
 

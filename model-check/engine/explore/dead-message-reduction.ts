@@ -26,7 +26,10 @@ interface Settings {
 
 /** Removes the dead messages from all successors. */
 export class DeadMessageReduction implements Reduction {
-  /** Whether to keep only the novel states and a sample of the others: a cheap way to extend the local graphs. */
+  /**
+   * Whether to drop all but a sample of the successors, which extends the local graphs cheaply. A successor that adds
+   * an entry to the tables of the removal is always kept.
+   */
   isSampling = false
 
   readonly #search: Reducible
@@ -62,8 +65,8 @@ export class DeadMessageReduction implements Reduction {
   steps(accelerator?: Accelerator): void {
     const { checks, successors, transitions } = this.#search
     const { afterBatch, isExact, isSet } = this.#settings
-    // In a set network, the real state may still hold a removed message. Sending it again is then no change, so it must
-    // not count as a way out of a deadlock.
+    // If the network is a set, the real state may still hold a removed message, so sending it again may change nothing.
+    // Such a step must not count as a way out of a deadlock.
     const assumed = isSet && checks.predicates.ends.length > 0 ? 0 : CHANGE
     const task = { assumed, recent: this.#recent, removal: this.#removal, sample: this.isSampling ? SCOUT_SAMPLE : 1 }
     let reduced: Reduced = { end: 0, remaining: 0, kinds: assumed }

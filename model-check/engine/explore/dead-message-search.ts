@@ -41,10 +41,7 @@ export const deadMessageObstacle = (model: AnyModel): string | undefined => {
   return typeof messaging === "string" ? messaging : undefined
 }
 
-/**
- * Checking for a refutation reads all verdicts of the round, so the next check waits until the round has grown by this
- * factor.
- */
+/** A check for a refutation is expensive, so the next one waits until the round has grown by this factor. */
 const REVIEW_GROWTH = 1.125
 
 /** @throws Fallback if there is a dependence. */
@@ -75,8 +72,8 @@ export class DeadMessageSearch implements Search {
    */
   readonly #violations = new Map<string, PropertyResult>()
   /**
-   * The number of states at which the round is next checked for a refutation. Once it is refuted: the number at which
-   * it ends.
+   * The number of states at which the round is next checked for a refutation. In a refuted round, it is the number at
+   * which the round ends.
    */
   #reviewAt = 0
   /** Set once the round is refuted. From then on it proves nothing, and continues only to extend the local graphs. */
@@ -115,8 +112,8 @@ export class DeadMessageSearch implements Search {
     try {
       return this.#runRounds(milliseconds)
     } catch (error) {
-      // Report impurity immediately: it is a bug in any state, and the function may happen to behave in a second
-      // search.
+      // Report an impure function immediately. It is a bug even in an unreachable state, and a second search might not
+      // notice it.
       if (!isModelError(error) || error instanceof ImpureFunction) throw error
       // Any other error may come from an unreachable state. If it is real, the unreduced search finds it, with a real
       // trace.
@@ -206,8 +203,8 @@ export class DeadMessageSearch implements Search {
   /** Runs after each batch. */
   #review(): void {
     const { counts } = this.#search.exploration
-    // A confirmed witness is valid whatever its property reads, so the dependences of `reachable` properties can wait
-    // until the end.
+    // A confirmed witness is valid even if its property reads dead messages. So `reachable` properties are checked for
+    // such reads only at the end.
     assertNone(this.#dependences.filter(({ property }) => this.#model.properties[property!]?.sought !== "example"))
     if (counts.distinct >= this.#reviewAt) {
       if (this.#isScouting) counts.stopped ??= "max-states"

@@ -29,8 +29,8 @@ export class DeepeningSearch implements Search {
   readonly #decided = new Map<string, PropertyResult>()
   #previousTotals = { seconds: 0, userCalls: 0, peakMemoryBytes: 0 }
   /**
-   * The total number of states in earlier iterations, and the total from which the next iteration ends with a cycle
-   * check.
+   * The total number of states in earlier iterations. Once it reaches `#nextCheck`, the next iteration ends with a
+   * cycle check.
    */
   #states = 0
   #nextCheck: number

@@ -38,7 +38,7 @@ export interface Sample {
 export class DepthSamples {
   readonly #layout: Layout
   readonly #sampled: Array<{ readonly depth: number; words: Int32Array }> = []
-  /** Per sampled level and slot: how many values or elements were known. */
+  /** For each sampled level: the number of values or elements that each slot had at that level. */
   readonly #counts = new Map<number, ReadonlyArray<number>>()
   /** The deepest sampled level, and the number of its pages seen. */
   #depth = 0

@@ -47,8 +47,8 @@ export class Depths {
   }
 
   /**
-   * How to count an expansion at this depth: 1 if it is the state's first, and 0 for a repeat. It is -1 if a shorter
-   * path has been found, so that the expansion can be skipped.
+   * The weight with which an expansion at this depth is counted: 1 if the state is expanded for the first time, and 0
+   * otherwise. Returns -1 if the expansion can be skipped, because a shorter path to the state has been found.
    */
   weight(state: number, depth: number): -1 | 0 | 1 {
     const minDepth = this.#minDepths[state]

@@ -1,8 +1,8 @@
 /**
  * Provides cycle checks with expanders, which borrow the exploration's frontier, tables and kernel.
  *
- * The tables and the kernel can only list the successors of the frontier's current page. So an expander copies its
- * states to that page, even if it keeps them in a queue of its own while the frontier is not empty.
+ * The tables and the kernel can list successors only for the frontier's current page. So an expander always copies its
+ * states to that page, even when it queues them separately.
  *
  * @module
  */
@@ -47,8 +47,8 @@ export class Expanders {
   }
 
   /**
-   * The scope of a partial graph, with buffers of its own. It is for an exploration that was interrupted while its
-   * batch and tables were half updated.
+   * Like {@link partial}, but with separate buffers. Use it after an interrupt, when the exploration's own batch and
+   * tables may be half updated.
    */
   isolated(states: number): Scope {
     if (this.#isolated === undefined) {

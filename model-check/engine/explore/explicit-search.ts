@@ -101,7 +101,7 @@ export class ExplicitSearch implements LivenessSearch {
       this.#seconds += (performance.now() - startedAt) / 1000
     }
     if (this.#over || wasHurried || !isHurried()) return this.#over
-    // The search has just stopped, and the rest of the slice is for its last cycle check.
+    // The search has just stopped. Use the rest of the time slice for its last cycle check.
     return this.run(milliseconds - (performance.now() - startedAt))
   }
 

@@ -177,8 +177,8 @@ export class Exploration {
       this.#record = 0
       return true
     }
-    // A state that was cut off on a long path may have been reached later on a shorter one, so the recorded depths
-    // decide.
+    // A state that hit the depth bound on a long path may have been reached later on a shorter one. So use the minimum
+    // depths, if they are recorded.
     if (depths?.reaches(this.#maxDepth) ?? this.#hitDepthBound) counts.stopped = "max-depth"
     return false
   }
@@ -189,7 +189,7 @@ export class Exploration {
     const { current } = frontier
     const checkDepth = this.cycles?.depth ?? Infinity
     for (;;) {
-      // The safe point: no field offsets are held here, so the layout may place new values and relocate vectors.
+      // No field offsets are in use here, so the layout may safely place new fields and relocate vectors.
       if (!successors.isPaused) transitions.layout.settle()
       const isDone = counts.stopped !== undefined || this.#record === current.count
       if (this.#discovery.isPaused || successors.count >= (isDone ? 1 : batch)) {
@@ -201,7 +201,7 @@ export class Exploration {
       const record = this.#record
       const at = record * frontier.stride
       const depth = current.words[at + DEPTH]
-      // A record whose steps are already listed is finished, even if it has revealed a violation.
+      // Finish a record whose steps are already listed, even if one of them is a violation.
       if (depth >= checks.stopDepth && this.#enabled < 0) {
         counts.stopped = "violation"
         continue
@@ -241,7 +241,7 @@ export class Exploration {
   #expand(record: number, weight: 0 | 1): void {
     const { observers, checks, counts, frontier, isWalk, liveness, successors } = this.#components
     if (this.#enabled < 0) {
-      // The constraint may just have discovered an element, whose gate needs a position before the tables index it.
+      // The constraint may have discovered a new set element. Its field needs a position before the tables index it.
       if (!successors.isPaused) this.transitions.layout.settle()
       const enabled = successors.list(record, weight)
       counts.generated += enabled * weight
@@ -253,7 +253,7 @@ export class Exploration {
       this.#enabled = enabled
     }
     const { kinds } = successors
-    // A walk ends at a violating terminal state, and takes no fault from there.
+    // A walk ends at a deadlock, even if a fault could still be taken.
     if ((kinds & CHANGE) === 0 && checks.end(record, kinds) && isWalk) successors.count = 0
     this.#enabled = -1
   }

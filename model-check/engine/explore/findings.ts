@@ -40,7 +40,7 @@ export const remarksOn = (
   const { obligations = [] } = systemPartsOf(model)
   const remarks = [
     ...[...triggered, ...warnings].map((text): Remark => ({ kind: "model", text })),
-    // A definition also lists each obligation as a plain remark, which this one replaces.
+    // The model also lists each obligation as a plain remark. The typed remark replaces that one.
     ...obligations.map(({ assumed }, index): Remark => ({ kind: "obligation", text: assumed, index })),
   ]
   const assumptions = assumptionsOf(model)
@@ -195,7 +195,9 @@ export class Findings {
     return remarksOn(this.#model, milestones, open.map((text) => ({ kind: "undecided", text })))
   }
 
-  /** Adds the model's warnings to the milestones, so that they reach other threads and checkpoints the same way. */
+  /**
+   * Adds the model's warnings to the milestones, which are already passed to other threads and stored in checkpoints.
+   */
   withWarnings(milestones: ReadonlySet<string>): ReadonlySet<string> {
     return withWarnings(this.#model, milestones)
   }

@@ -17,10 +17,11 @@
  *
  * The conditions are checked as follows:
  *
- * - **(1) ignored, (2) stays obsolete:** A message of *s* may occur in no explored state. But it first became obsolete
- *   in a generated successor, and from then on its receiver took only steps that the search takes too. So
- *   `obsolete-table.ts` records every change of a local state as an edge, and checks each dropped message in all local
- *   states that are reachable from the one that dropped it. Edges and drops may be found in either order.
+ * - **(1) ignored, (2) stays obsolete:** A message of *s* may be absent from all explored states. However, it first
+ *   became obsolete in a successor that the search generated, and all later steps of its receiver are steps that the
+ *   search takes too. So `obsolete-table.ts` records every change of a local state as an edge of a graph. It checks
+ *   each dropped message in all local states that are reachable from the one in which it was dropped. Edges and drops
+ *   may be found in either order.
  * - **(3) not read:** `obsolete-readers.ts` compares the dropped messages with the reads, search patterns and `each`
  *   parameters of all functions. Only the system's own deliveries, losses and crash-stops are exempt
  *   (`src/system/compile/obsolete.ts`, which also lists the networks in which an ignored message has an effect).
@@ -80,7 +81,7 @@ export class ObsoleteReduction implements Reduction {
   }
 
   visited(set: VisitedSet): VisitedSet {
-    // A batch other than the search's own holds an initial state, whose error context is already set.
+    // Any other batch holds an initial state, and the error context for that state is already set.
     return this.#messages.byKey(set, (batch, index) => batch === this.#search.successors && this.#locate(index))
   }
 

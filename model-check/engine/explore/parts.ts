@@ -88,13 +88,13 @@ export interface Parts {
   readonly trace?: (found: Found) => Trace
   readonly reduction?: (search: Reducible) => Reduction
   /**
-   * Gives a visited set access to the step that leads to each successor. With it, no duplicate is dropped before it
-   * reaches that set.
+   * Exposes the search's components, so that a custom visited set can see the step to each successor. If it is given,
+   * duplicates are not filtered out before they reach that set.
    */
   readonly inspect?: (search: Reducible) => void
   /**
-   * Chooses a single step per state, for random walks. Properties are then evaluated even after they are decided: see
-   * `ExplicitSearch.restart`.
+   * Chooses a single step per state, for random walks. In a walk, properties are evaluated even after they are decided:
+   * see `ExplicitSearch.restart`.
    */
   readonly choice?: (transitions: Transitions) => Choice
   /** Creates an observer of the search. */

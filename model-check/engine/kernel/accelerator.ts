@@ -54,7 +54,7 @@ export class Accelerator implements StepScanner {
       if (!(error instanceof HeapFull)) throw error
       const { layout: { memory }, calls: { states } } = this.#context.transitions
       memory.give(this.#bytes)
-      // A heap fills with stale images as well as live ones. A fresh heap of the same size suffices unless this one
+      // Stale images take up space too, so a fresh heap of the same size usually suffices. Double it only if this one
       // filled quickly.
       if (HEAP_BYTES_PER_STATE * (states - this.#from) < this.#bytes) this.#bytes *= 2
       // The caller continues in JavaScript, and the next `turn` starts a new kernel.

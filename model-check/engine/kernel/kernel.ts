@@ -68,11 +68,11 @@ export interface Built {
 export interface RemovalTask {
   readonly removal: MessageRemoval
   readonly recent: Recent
-  /** The sampling rate: one in this many of the successors that are not novel is kept. */
+  /** The sampling rate: one in this many successors is kept. One that adds an entry to the tables is always kept. */
   readonly sample: number
   /**
-   * The step kinds that every state is assumed to have. It is `CHANGE`, unless a property needs to find terminal
-   * states.
+   * The step kinds that every state is assumed to have. It is `CHANGE` unless a property checks terminal states, in
+   * which case it is 0.
    */
   readonly assumed: number
 }
@@ -174,8 +174,8 @@ export class Kernel implements StepScanner {
     const fair = this.#fair.at(transitions.instances.length)
     const deepest = Math.min(depthLimit, MAX_DEPTH)
     let end: number
-    // Retry with the missing image only while no record has been listed. Adding an image can throw `HeapFull`, which
-    // would lose the counts of the listed records.
+    // Add a missing image and retry, but only if no record has been listed yet. Adding an image can throw `HeapFull`,
+    // which would lose the counts of the listed records.
     do {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
       end = this.#functions.list(search, ...tables, outcomes.address, fair, from, to, batchSize, deepest)

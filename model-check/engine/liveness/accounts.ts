@@ -21,8 +21,8 @@ const [UNSEEN, OUTSTANDING, MET] = [0n, 1n, 3n]
 const bitAt = (position: number): bigint => OUTSTANDING << BigInt(2 * position)
 
 /**
- * A step within the component: its index in the graph, its target, and the account bits that taking it and arriving
- * there set.
+ * A step within the component. `step` is its index in the graph, and `effect` has the account bits that are set by
+ * taking it and arriving at `to`.
  */
 export interface Move {
   readonly step: number

@@ -57,8 +57,8 @@ export const NOWHERE = -1
 export const UNKNOWN = -2
 
 /**
- * Offsets in a step that has no successor in the batch: the batch index before which it is reported, its source, its
- * role and its target. `INNER` is its length.
+ * Offsets in an entry of `#inner`: the batch index before which the step is reported, its source, its role and its
+ * target. `INNER` is the length of an entry.
  */
 const [INNER_INDEX, INNER_FROM, INNER_ROLE, INNER_TO, INNER] = [0, 1, 2, 3, 4]
 
@@ -69,7 +69,7 @@ export class Expander {
   /** Per successor in the batch: its role, and its outcome before the view is applied. */
   readonly #roles: Array<number> = []
   readonly #outcomes: Array<number> = []
-  /** The stuttering steps and pending obligations, at {@link INNER} words each. */
+  /** The steps that have no successor in the batch: stuttering steps, and pseudo-steps for pending obligations. */
   readonly #inner: Array<number> = []
 
   constructor(context: ExpanderContext, obligations: Obligations) {
@@ -151,7 +151,9 @@ export class Expander {
     }
   }
 
-  /** The role of a step after the look-up, which has replaced its successor by the representative. */
+  /**
+   * The role of a step, adjusted for the view: the look-up has replaced the step's successor with its representative.
+   */
   #roleOf(index: number): number {
     const { frontier: { current, stride }, successors, transitions } = this.#context
     const [role, own, represented] = [this.#roles[index], this.#outcomes[index], successors.outcomes[index]]

@@ -29,8 +29,8 @@ import type { StepGraph } from "./step-graph.ts"
 const SINGLETON = -1
 
 /**
- * A weak pseudo-obligation that is enabled in states at a bound of the model, and never fulfilled. It keeps a behaviour
- * from stopping there.
+ * An artificial weak obligation that is enabled in all states at a bound of the model, and is never fulfilled. It
+ * prevents a behaviour from counting as fair if it stops in such a state.
  */
 const BEYOND = -2
 

@@ -57,7 +57,10 @@ const ENTERED = -1
 
 /** The breadth-first tree of the states in which a violating behaviour can stay. */
 interface StemTree {
-  /** The states in order of distance from an initial state, and for each distance the index at which its states end. */
+  /**
+   * The states, sorted by their distance from an initial state. `ends[d]` is the index after the last state at distance
+   * `d`.
+   */
   readonly states: Int32Array
   readonly ends: ReadonlyArray<number>
   /** Per state: its incoming step plus 1, and its predecessor. */
@@ -77,7 +80,9 @@ export interface Explored {
   readonly isCutOff: (state: number) => boolean
   /** Whether a bound hides some of the behaviours from a state. A lasso through the state is still valid. */
   readonly isPartial: (state: number) => boolean
-  /** Whether only an exhausted process budget or stopped time prevents further steps from a state. */
+  /**
+   * Whether a state has no further steps only because a process has exhausted its budget, or because time has stopped.
+   */
   readonly isSpent: (state: number) => boolean
   /** The number of the first state at a zero-based depth; the state count if there is no such level. */
   readonly level: (depth: number) => number
@@ -150,8 +155,8 @@ export class FairCycleSearch {
   }
 
   /**
-   * Finds any cut-off. A property of the form "infinitely often" or "eventually always" could fail beyond it, and so is
-   * undecided.
+   * Finds any cut-off. If there is one, a property of the form "infinitely often" or "eventually always" is undecided,
+   * because it could fail beyond the cut-off.
    */
   cutOff(): CutOff | undefined {
     for (let state = 0; state < this.#explored.states; state++) {
@@ -189,9 +194,9 @@ export class FairCycleSearch {
     const lasso = isPossible ? yield* this.#shortest(graph, stems, components, cycles) : undefined
     let end = lasso === undefined ? stems.states.find((state) => this.#isOpen(graph.number(state))) : undefined
     if (lasso === undefined && end === undefined && stems.states.some(isSpent)) {
-      // An exhausted budget leaves a property undecided only if a behaviour violates it by staying in such states.
-      // Pending obligations are ignored here: with time stopped they can never be fulfilled, so they would rule out
-      // that behaviour.
+      // An exhausted budget leaves the property undecided only if a behaviour can violate it by staying in such states.
+      // Ignore pending obligations here. Once time has stopped they can never be fulfilled, so they would make every
+      // such behaviour unfair.
       const spent = open.filter(isSpent)
       yield* components.find(spent, isVisited, () => false, false)
       end = spent.find((state) => components.of(state) !== undefined)

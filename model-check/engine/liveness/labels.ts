@@ -1,10 +1,10 @@
 /**
- * Labels: a few bits per state. For each of some predicates, they hold its value in the state, and whether a *back
- * edge* enters the state with the predicate false at both ends.
+ * Labels: a few bits per state, for liveness. Each predicate has two bits. One is its value in the state. The other is
+ * set if a *back edge* enters the state, and the predicate is false at both ends of that edge.
  *
  * A step is a back edge if it does not lead further from the initial states, so every cycle contains one. If no back
- * edge connects two states in which a predicate is false, there is no cycle among such states. That is then known at
- * the end of the search, without further work.
+ * edge connects two states in which a predicate is false, there is no cycle among such states. In that case the labels
+ * alone rule out a cycle, and no separate cycle search is needed.
  *
  * @module
  */

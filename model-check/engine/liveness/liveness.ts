@@ -92,7 +92,9 @@ export class LivenessChecker implements Observer, Labeller {
 
   readonly #obligations: Obligations
   readonly #counts: { readonly generated: number }
-  /** The refinements that check liveness. For each, the number of the abstract state to which every state maps. */
+  /**
+   * The refinements that check liveness. For each of them, `#abstractStates` maps every state to its abstract state.
+   */
   readonly #abstract: ReadonlyArray<RefinedLiveness>
   readonly #abstractStates: ReadonlyArray<Array<number>>
 
@@ -210,8 +212,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Records a step to a known state. Steps to one state from sources with the same label class and depth have the same
-   * effect, so one of them is enough.
+   * Records a step to a known state. The caller may omit a step if it has reported another to the same target, from a
+   * source with the same label class and depth.
    */
   leads(from: number, to: number): void {
     // After the state limit is reached, the visited set contains states that the search has dropped, and that have no
@@ -339,14 +341,15 @@ export class LivenessChecker implements Observer, Labeller {
    * Compares the labels with those of another search of some of these states.
    *
    * @param numbers - for each state of the other search, its number here.
-   * @returns a function whose result differs, or "steps" if only one of the searches has a fair step out of a state.
+   * @returns the first function whose result differs. It returns "steps" if the searches disagree on whether a state
+   * has a fair step.
    */
   firstDifference(other: LivenessChecker, numbers: ReadonlyArray<number>): ModelCall | "steps" | undefined {
     const differs = (position: number): boolean =>
       numbers.some((state, there) => this.#labels.is(state, position) !== other.#labels.is(there, position))
     const predicate = this.#labelCalls.find((_, at) => differs(FIRST + at))
-    // `restore` has recomputed each abstract state from only one concrete state. Check that the other states with that
-    // abstract state still agree with it.
+    // `restore` recomputed each abstract state from a single concrete state. Check that all other concrete states with
+    // the same stored number still map to the same abstract state.
     const refinement = this.#abstract.find((_, at) => {
       const [own, others, images] = [this.#abstractStates[at], other.#abstractStates[at], new Array<number>()]
       return numbers.some((state, there) => (images[own[state]] ??= others[there]) !== others[there])
@@ -456,7 +459,8 @@ export class LivenessChecker implements Observer, Labeller {
   ): Generator<undefined, Lasso | CutOff | undefined> {
     const isDone = (state: number) => this.#labels.is(state, holds)
     const mustLast = kind === "eventuallyAlways" || kind === "leadsToAlways"
-    // A cut-off leaves `leadsToAlways` undecided only if it follows the trigger, which the labels do not record.
+    // A cut-off leaves `leadsToAlways` undecided only if it comes after the trigger, and the labels cannot tell whether
+    // it does.
     const mayViolate = this.#mayViolate(mustLast ? NEVER : holds, (state) => !isDone(state), scope) ||
       (kind === "leadsToAlways" && scope.isWhole && cycleSearch.cutOff() !== undefined)
     if (mayViolate) return yield* cycleSearch.decide(kind, isDone, (state) => this.#labels.is(state, after))

@@ -44,8 +44,8 @@ export interface Role {
 }
 
 /**
- * Why an obligation exists: for a fair `action`, for the `family` of an action under a view, or as the `supply` that
- * another step `needs`.
+ * The origin of an obligation. `action`: a fair action. `family`: the family of such an action under a view. `supply`:
+ * another step `needs` it.
  */
 type Purpose = "action" | "family" | "supply"
 
@@ -72,8 +72,8 @@ export class Obligations {
   readonly #ruleResults: Array<StepFairness> = [NO_RULE]
   readonly #resultNumbers = new Map([[encode(NO_RULE), 0]])
   /**
-   * Per instance: the memoised call of the fairness rules, and the instance's roles, keyed by the call's result and the
-   * kind of step.
+   * For each instance: the memoised call of the fairness rules (`#ruleCalls`), and the roles of its steps (`#known`).
+   * Roles are keyed by the result of that call and the kind of step.
    */
   readonly #ruleCalls = new Map<number, MemoizedCall>()
   readonly #known: Array<Map<number, number> | undefined> = []
@@ -234,8 +234,8 @@ export class Obligations {
   }
 
   /**
-   * Whether an outcome writes a counter that the view erases. Writing 0 to it looks like a stutter in the
-   * representative, but changes the real states that the representative stands for.
+   * Whether an outcome writes a counter that the view erases. In a representative the counter is already 0, so
+   * resetting it looks like a stutter, although it changes the real states.
    */
   #writesCounter(outcome: number): boolean {
     const view = this.#view

@@ -28,8 +28,8 @@ import { shouldAbandon } from "./tree-budget.ts"
 /** The number of initial calls per function that are repeated immediately, as a purity check. */
 const PURITY_CHECKS = 8
 /**
- * After the purity checks, a cheaper audit repeats calls and compares only their results. It repeats the first
- * `DENSE_AUDIT` calls of each function.
+ * After the purity checks, a cheaper audit repeats calls and compares only their results. It repeats this many of each
+ * function's first calls.
  */
 const DENSE_AUDIT = 2_000
 /**
@@ -55,7 +55,10 @@ export interface CallContext {
   readonly onCall?: ((callee: ModelCall, caller: CallCache) => void) | undefined
   /** Whether the model is the abstract model of a refinement. */
   readonly isAbstract?: boolean
-  /** For an abstract model: the insertion orders of the model that refines it, since a mapping carries them over. */
+  /**
+   * For an abstract model: the insertion orders of the concrete model. They are shared, because the mapping copies
+   * values from one to the other.
+   */
   readonly refinedBy?: InsertionOrders
   /** Builds the trace to the current state or step, for errors: see {@link CallCache.about}. */
   readonly trace?: (state: number, instance: number) => Trace
@@ -83,15 +86,15 @@ export class CallCache {
   /** The number of states evaluated so far; set by the search. */
   states = 0
   /**
-   * Set during the first call that reaches a milestone, which makes the cache repeat that call as a purity check. One
-   * action runs all handlers of a system, so checking only the action's first calls would miss most handlers.
+   * Set if the current call is the first to reach some milestone. The cache then repeats it as a purity check. This is
+   * needed because one action runs all handlers of a system, so the action's first calls miss most handlers.
    */
   isNovel = false
 
   readonly #context: CallContext
   /** By the kind and name of the function. */
   readonly #stats = new Map<string, FunctionStats>()
-  /** The trees that have learned reads which only a trial has made. */
+  /** The trees that contain reads made only by a trial, and not by the original call. */
   readonly #extended = new Set<number>()
   /** Whether the current call is in the sample of the audits, and whether trials have reproduced its result. */
   #isSampled = false
@@ -158,7 +161,10 @@ export class CallCache {
     return (this.isTrial ? undefined : this.#context.trace?.(this.#state, this.#instance)) ?? { steps: [] }
   }
 
-  /** If a property has never read any part of the state: the names of the state objects that it received. */
+  /**
+   * Detects a property that has never read the state. Returns the names of the state objects that it received, or
+   * undefined if it has read something.
+   */
   blind(property: string): string | undefined {
     const stats = this.#stats.get(`property ${property}`)
     return stats?.hasRead === false ? stats.unread : undefined
@@ -332,8 +338,8 @@ export class CallCache {
   }
 
   /**
-   * Whether to repeat this call. The shipped configurations, for which `orders.isOn` is false, are exempt because a
-   * test audits them instead.
+   * Whether to repeat this call. Shipped configurations (`orders.isOn` is false) are never repeated, because the test
+   * suite audits them.
    */
   #isAuditDue({ stats }: MemoizedCall, hasRunCallback: boolean): boolean {
     return this.layout.orders.isOn &&
@@ -386,7 +392,7 @@ export class CallCache {
     const { callee, direct, isDerived, isPartial, steps, tree } = memoized
     let partial: number | undefined
     let further: ReadonlyArray<number> = []
-    // A derived call repeats one that is audited itself, and an aborted call has no result to compare.
+    // A derived call only repeats another call, which has its own audit. An aborted call has no result to compare.
     const isAudited = isDerived !== true && isPartial?.(result) !== true
     const needsOrders = isAudited && this.orderAudit.isDue()
     const needsIdentities = isAudited && layout.orders.isOn &&
@@ -398,8 +404,8 @@ export class CallCache {
         const again = this.call(memoized)
         if (again === result) agreeing++
         if (isPartial?.(again) !== true) return again
-        // In this order the function reads an argument on which its group differs. That is no order dependence, but the
-        // group must be split, so the partial result replaces the original one.
+        // In this order, the function reads an argument that differs between the instances of its group. This is not an
+        // order dependence, but the group must be split. So return the partial result instead of the original one.
         partial = again
         return result
       }
@@ -464,8 +470,8 @@ export class CallCache {
   }
 
   /**
-   * Runs the function, and repeats the run if it both searched a set and discovered a new element. Otherwise the log
-   * would lack the read of that element, which the search did not examine.
+   * Runs the function. If it searches a set and also discovers a new element, it runs again, because the search did not
+   * examine that element and the log lacks its read.
    */
   #run(memoized: MemoizedCall): number {
     for (;;) {

@@ -45,9 +45,7 @@ export interface Reader {
   readonly mark: (search: number) => void
 }
 
-/**
- * The node at which a search ends, and at which the reads of matching elements are inserted once they are discovered.
- */
+/** The node at which a search ends. When a matching element is discovered later, its read is inserted there. */
 interface Mark {
   readonly tree: number
   readonly side: number
@@ -64,8 +62,8 @@ export class DecisionTrees {
   shape = 0
 
   /**
-   * A version number for copies of nodes and results, such as joint trees. It increases when a read is inserted at a
-   * mark, and when a tree is emptied, because the marks of an emptied tree no longer report new elements.
+   * A version number for structures that copy nodes or results, such as joint trees. It increases when a read is
+   * inserted at a mark. It also increases when a tree is emptied, since that tree no longer notices new elements.
    */
   changes = 0
 
@@ -319,7 +317,7 @@ export class DecisionTrees {
       const value = log[at + 1]
       const read = readAt(at)
       let node = skip(at, read)
-      // An earlier call returned after the same reads, but this one has read on.
+      // An earlier call returned after these reads, but this one has made more.
       if (node < 0) throw new Inconsistent()
       if (node === 0) {
         node = logged < 0 ? this.#addMark(tree, logged, steps) : this.#addNode(tree, logged, steps)
@@ -332,7 +330,7 @@ export class DecisionTrees {
       by = value
     }
     const last = skip(log.length)
-    // After the same reads, an earlier call read on, or returned another result.
+    // After the same reads, an earlier call either made more reads or returned another result.
     if (last !== 0 && last !== -1 - result) throw new Inconsistent()
     this.#setChild(tree, from, by, -1 - result)
     if (result === 0) {

@@ -55,7 +55,8 @@ export class HandlerCache implements HandlerMemo {
 
 /**
  * Copies a handler's result, since the handler may later reuse the objects in it. Returns undefined if the result must
- * not be memoised: a class instance cannot be frozen, and copying a value that is not data would hide that error.
+ * not be memoised. That applies to class instances, which cannot be frozen, and to values that are not data, for which
+ * the caller must report an error.
  */
 const immutableCopy = (result: object): object | undefined => {
   try {

@@ -1,10 +1,11 @@
 /**
  * Views of records with numeric keys, such as grids.
  *
- * V8 is slow to call a proxy trap or getter for a numeric key. So when a record is read repeatedly and reads are not
- * being recorded, the view is a proxy without that trap, in front of a copy. The prototype of the copy throws on
- * undeclared keys. The proxy hides this prototype; otherwise, code that compares prototypes would silently find the
- * view unequal to every plain object.
+ * V8 is slow to call a proxy trap or getter for a numeric key. So if a record is read repeatedly while reads are not
+ * being recorded, its values are copied, and the view is a proxy for the copy without a `get` trap.
+ *
+ * Reading an undeclared key reaches the copy's prototype, which throws. The proxy hides that prototype, because
+ * otherwise a deep comparison would find the view unequal to every plain object.
  *
  * A nested part of a copy keeps its identity until another state is loaded. All other views are new objects on each
  * access.
@@ -60,8 +61,8 @@ const copier = (getters: Getters, path: Path): () => View => {
 export const numberedView = (getters: Getters, path: Path, untrackedState: () => number): View => {
   const copy = copier(getters, path)
   /**
-   * Set once the function has read more than half as many times in one state as there are keys. From then on, copying
-   * all keys is cheaper than proxied reads.
+   * Set once the number of reads in one state exceeds half the number of keys. From then on, copying all values is
+   * cheaper than reading through the proxy.
    */
   let shouldCopy = false
   let [counted, reads] = [-1, 0]

@@ -53,7 +53,9 @@ const locationsOf = (containers: Iterable<Container>): ReadonlyArray<Location> =
 interface Spying {
   /** The containers that the call iterates in some order. */
   readonly iterated: Set<Container>
-  /** If the spying trial needs no repetition: the containers that it reversed and that the function iterated. */
+  /**
+   * The containers that the spying trial reversed and the function iterated. Undefined if that trial must be repeated.
+   */
   readonly reversed: ReadonlyArray<Container> | undefined
 }
 

@@ -1,6 +1,6 @@
 /**
- * The purity check, which the first calls of each function get. Memoisation is sound only if a function's reads
- * determine its result.
+ * The purity check, which is applied to the first calls of each function. Memoisation is sound only if a function's
+ * reads determine its result.
  *
  * @module
  */
@@ -49,8 +49,8 @@ export const checkPurity = (call: MemoizedCall, recorder: Recorder, run: () => n
     const first = logged()
     if (tracker.unread.size > 0) call.stats.unread ??= partsOf(tracker.unread)
     let replaced = tracker.unread
-    // The checker accesses a written object more often while its value is new, so the access indices of the first
-    // call may differ from those of later calls.
+    // Placeholders are assigned by access index, and the indices can shift after the first call: the checker accesses a
+    // written object more often while its value is new. So try twice.
     for (let tries = 0; tries < 2; tries++) {
       replaced = tracker.replaced = tracker.unread
       const second = withPlaceholders(logged, tracker)

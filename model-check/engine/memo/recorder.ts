@@ -136,8 +136,8 @@ export class Recorder {
    */
   readonly log: Array<number> = []
   /**
-   * The objects that one update of a sequence has written and a later update has read back, in the last run. These
-   * reads are not in the log.
+   * The objects that one update of a sequence wrote and a later update read back, during the last run. The log does not
+   * contain these reads.
    */
   readonly intermediates: Array<{ readonly key: string; readonly field: number; readonly value: object }> = []
   /** The searches that marks refer to. */
@@ -152,8 +152,8 @@ export class Recorder {
    */
   beforeRead: ((field: number) => void) | undefined
   /**
-   * During a trial of the order audit: the reordered values and elements to show in place of the interned ones, by
-   * `Input`.
+   * During a trial of the order audit: the reordered values to show instead of the interned ones. The keys are
+   * `Input`s, as in `reordered-call.ts`.
    */
   substitutes: ReadonlyMap<number | string, unknown> | undefined
   /** The comparison error thrown in this run, stored because the function may have caught it. */
@@ -360,7 +360,8 @@ export class Recorder {
   }
 
   /**
-   * Returns the number of a search like the given one, but in another slot and with its pattern mapped by `pattern`.
+   * Returns the number of a search that is derived from another: it is in `slot`, and its pattern is transformed by
+   * `pattern`.
    */
   searchLike(search: number, slot: number, pattern: (of: unknown) => unknown): number {
     const like = this.searches[search]
@@ -535,14 +536,14 @@ export class Recorder {
       const field = checkedLookup(() => layout.knownElement(slot, element))
       if (field !== undefined) return readElement(field)
       if (this.substitutes === undefined) return readElement(checkedLookup(() => layout.element(slot, element)))
-      // The element is unknown, and a trial must not intern it. Searching for it instead leaves a mark, at which the
-      // tree inserts a read if the element is discovered later.
+      // The element is unknown, and a trial must not intern it. Search for it instead. That leaves a mark, where the
+      // tree will insert a read if the element is ever discovered.
       found(element)
       return 0
     }
     return {
       has: (element: unknown) => count(element) > 0,
-      // A copy, since the caller may mutate it.
+      // Return a copy, since the caller may mutate it.
       where: (pattern: unknown) => [...values(found(pattern))],
       some: (pattern: unknown) => {
         const number = search(pattern)

@@ -40,8 +40,7 @@ export const shouldAbandon = (
   const paths = trees.paths(tree)
   // The tree has served a good share of the states, so it pays for its memory.
   if (paths <= MAX_MISS_RATE * states) return false
-  // From here on, the tree misses in most states. It survives only while it is small, since its first paths are all
-  // misses even if they recur later.
+  // The tree misses in most states. Tolerate that only while it is small, because every new tree starts with misses.
   if (bytes > FEW_BYTES || (paths > LONG_PATHS && pathLength > LONG_PATH)) return true
   if (paths <= YOUNG_PATHS && bytes <= TREE_ALLOWANCE) return false
   const allowed = Math.max(ALL_TREES_BYTES, TREE_ALLOWANCE * trees.count)

@@ -21,8 +21,9 @@ export type Path = ReadonlyArray<string | number>
 export type View<A extends object = object> = (onAccess?: () => void) => A
 
 /**
- * Creates views with this target and handler. `onAccess` wraps the handler, not the view: `console.log` bypasses only
- * the outermost proxy, and an inner one would throw on the keys that it probes.
+ * Creates views with this target and handler. `onAccess` is attached by wrapping the handler, and not with a second
+ * proxy around the view. `console.log` bypasses only the outermost proxy, so an inner one would throw on the keys that
+ * it probes.
  */
 export const viewOf = <A extends object>(target: A, handler: ProxyHandler<A>): View<A> => (onAccess) =>
   new Proxy(
@@ -75,8 +76,8 @@ export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Pa
     return viewOf(record, handler)
   }
   /**
-   * A proxy cannot hide the prototype of a frozen target. So the target is frozen only when a function asks for that,
-   * and later views get a new target.
+   * A proxy cannot hide the prototype of a frozen target. So the target is frozen only if the user's function requires
+   * it, and later views then get a new target.
    */
   const frozen = (record: object): object => {
     view = create()

@@ -25,7 +25,7 @@ interface Part {
 export class CallKeys {
   readonly #names: SymmetricNames
   readonly #memory: Memory
-  /** By list key and value. */
+  /** The cached parts, indexed by list key and then by value. */
   readonly #parts = new Map<string, Map<unknown, Part>>()
 
   constructor(names: SymmetricNames, memory: Memory) {

@@ -70,7 +70,7 @@ interface Subject {
   /** The root of its runs in the memo. */
   readonly root: number
   readonly images: Images<Subject>
-  /** If the call is equivariant by construction: the premise to prove in its place. */
+  /** If the call is equivariant by construction: its premise, which is proved instead of the call. */
   readonly premise: Subject | undefined
 }
 
@@ -97,8 +97,8 @@ class Equivariance implements Prover {
   /** The transpositions that are known to fix the result. */
   readonly #fixing = new Set<number>()
   /**
-   * The size of the read set, and the memo nodes at which runs have ended since it last grew. A node is negated if its
-   * run read only part of the read set.
+   * `#leaves` holds the memo nodes at which runs have ended since the read set reached `#size` items. A node is negated
+   * if its run read only part of the read set.
    */
   #size = 0
   readonly #leaves: Array<number> = []
@@ -158,8 +158,7 @@ class Equivariance implements Prover {
     } catch (cause) {
       throw this.#asAsymmetry(cause)
     }
-    // A run that has read the whole read set by itself determines this proof, so any state that repeats it is proved
-    // too.
+    // If one run has read the whole read set, the proof holds in any state that leads to the same run.
     for (const leaf of this.#leaves) if (leaf > 0) this.#memo.mark(leaf, PROVED)
     return result
   }
@@ -209,8 +208,8 @@ class Equivariance implements Prover {
   }
 
   /**
-   * If the read set has grown, marks the earlier runs as `DEPENDENT`, so that they never end a later proof early. The
-   * decision tree learns the longer log, and would treat a shorter log with the same prefix as impurity.
+   * If the read set has grown, marks the earlier runs as `DEPENDENT`, so that no later proof stops at them. Stopping
+   * there would give a shorter log than the decision tree has learned, which the tree would report as impurity.
    */
   #noteGrowth(): void {
     if (this.#reads.items.length === this.#size) return
@@ -361,7 +360,8 @@ class Equivariance implements Prover {
     const after = other.decoder.writes(otherResult)
     // A refinement mapping writes to the layout of the abstract model.
     const facts = decoder.layout === this.#facts.layout ? this.#facts : FactPermutation.of(decoder.layout, this.names)
-    // An unsorted list among the other result's values must be noted before any list is permuted as a set.
+    // Record the list orders in the other result first. An unsorted list there means that lists with its key are not
+    // sets.
     for (let at = 0; at < after.length; at += 2) {
       facts.noteOrder(after[at], Math.max(0, after[at + 1]))
     }

@@ -31,7 +31,10 @@ export class Images<A> {
     return image
   }
 
-  /** The images of the names as the digits of one integer, or as a text if that integer would be inexact. */
+  /**
+   * The cache key: the images of the names, as the digits of one integer. It is a string if the integer would be too
+   * large to be exact.
+   */
   #key(permutation: Permutation): number | string {
     const { names } = this
     let code = 0

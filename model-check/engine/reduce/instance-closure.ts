@@ -27,7 +27,7 @@ const ENTRY = 60
 type Domain = ReadonlyArray<unknown> | Each<unknown>
 type Domains = ReadonlyMap<string, Domain>
 
-/** An action or property, with arguments for those of its parameters that depend on no others. */
+/** An action or property, with arguments for its independent parameters. */
 interface Binding {
   readonly name: string
   readonly args: Bound
@@ -52,7 +52,10 @@ export class InstanceClosure {
   readonly #names: SymmetricNames
   readonly #kind: "action" | "property"
   readonly #definitions: Parameterised
-  /** The definitions whose independent domains were checked, and the bindings whose dependent domains were. */
+  /**
+   * What has been checked already: the independent domains of these definitions, and the dependent domains of these
+   * bindings.
+   */
   readonly #checkedNames = new Set<string>()
   readonly #checkedBindings = new Set<string>()
 

@@ -15,8 +15,8 @@ export class LazyPermutation {
   readonly images: Permutation
   readonly preimages: Permutation
   /**
-   * Per name, the first name of its class. Only one of the permutations that differ just within classes is enumerated.
-   * Absent until the classes are worth computing.
+   * For each name: the first name of its class. Of the permutations that differ only within classes, just one is
+   * enumerated. Absent until the classes are worth computing.
    */
   classes: Int32Array | undefined
   /** Whether a choice had enough options to make classes worth computing. */
@@ -103,8 +103,8 @@ export class LazyPermutation {
   }
 
   /**
-   * Chooses the images of the names in a value that was read. Names of one class are interchangeable, so they are given
-   * increasing images only.
+   * Chooses the images of the names in a value that was read. The names of one class are interchangeable, so only the
+   * assignment with ascending images is tried.
    */
   chooseImagesOfRead(names: ReadonlyArray<number>): void {
     const { classes, images } = this

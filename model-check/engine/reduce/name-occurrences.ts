@@ -84,8 +84,8 @@ export class NameOccurrences {
   #isElement = new Uint8Array(0)
   #settled = -1
   /**
-   * Per word: an id that changes whenever its value fields do, which invalidates its cached contents. New elements need
-   * no new id, because their bits are 0 in all cached contents.
+   * For each word: an ID that changes when its value fields change, which invalidates its cached contents. Adding an
+   * element keeps the ID, because the element's bits are 0 in all cached contents.
    */
   #wordIds = new Int32Array(0)
   #lastWordId = 0
@@ -101,7 +101,7 @@ export class NameOccurrences {
    * full.
    */
   #table = new Int32Array(0)
-  /** The records of the contents, by number: see {@link HEAD}. */
+  /** The record of each content, indexed by content number: see {@link HEAD} for the offsets. */
   #contents: Int32Array<ArrayBuffer>
   readonly #recordLength: number
   #lastContent = 0
@@ -343,7 +343,8 @@ export class NameOccurrences {
       }
     }
     this.#values = values
-    // A field with a single value has no bits. Such fields are left out unless a permutation changes them as a whole.
+    // A field with only one possible value has no bits. Such fields can be ignored if, taken together, they are
+    // invariant under all permutations.
     const occurrences: Array<Occurrence> = []
     for (const field of constants) this.#collectField(field, 0, occurrences)
     if (!this.#isSymmetric(occurrences)) { for (const field of constants) values[word[field]]?.push(field) }

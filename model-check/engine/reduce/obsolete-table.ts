@@ -51,7 +51,7 @@ export class ObsoleteTable {
   readonly #listener: TableListener
   /** Per column: the field of the message. */
   readonly #messages: Array<number> = []
-  /** Per local state. */
+  /** For each local state: its row of cells, and its outgoing edges. */
   readonly #rows: Array<Uint8Array> = []
   readonly #edges: Array<Array<Edge>> = []
 
@@ -170,7 +170,7 @@ export class ObsoleteTable {
     this.#reserve(local)
     const row = this.#rows[local]
     if (column >= row.length) {
-      // New messages keep appearing, so a row gets some room for them.
+      // New messages keep appearing, so allocate some spare columns.
       const length = Math.ceil(1.25 * this.#messages.length)
       this.#calls.layout.memory.take(length - row.length)
       this.#rows[local] = new Uint8Array(length)

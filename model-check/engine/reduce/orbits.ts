@@ -34,8 +34,8 @@ export class Orbits {
   #rawHi = 0
   #isFound = false
   /**
-   * Per name: the two lanes of its signature, and the number of facts that it shares with other names. The low lane
-   * usually separates all names, so the others are summed on demand.
+   * For each name: the two lanes of its signature, and the number of facts that it shares with other names. The low
+   * lane usually distinguishes all names, so the other two are computed on demand.
    */
   readonly #lo: Int32Array
   readonly #hi: Int32Array
@@ -98,7 +98,8 @@ export class Orbits {
       const first = group[0]
       for (let name = first; name < first + group.length; name++) {
         labelling[name] = first
-        // Compare all pairs. A rank counts the smaller names; the labelling also counts the tied names before it.
+        // Compare all pairs. The rank of a name is the number of smaller names. Its label also counts the tied names
+        // with a lower index.
         for (let other = first; other < name; other++) {
           const difference = this.#compare(other, name)
           if (difference > 0) {

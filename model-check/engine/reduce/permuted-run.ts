@@ -21,8 +21,8 @@ import { READS, RETURNS, type RunMemo, UNKNOWN } from "./run-memo.ts"
 const END = -1
 
 /**
- * Offsets in an entry of the trail: a read and its result, followed by the choice depth, memo node and item count after
- * it. `STEP` is the entry's length.
+ * Offsets in an entry of the trail. It has a read and its result, and then the state of the run after that read: its
+ * choice depth, memo node and item count. `STEP` is the length of an entry.
  */
 const [READ, NUMBER, DEPTH, NODE, ITEMS, STEP] = [0, 1, 2, 3, 4, 5]
 
@@ -33,8 +33,8 @@ export class PermutedRun implements StateOverride {
   /** The node of the memo that the last run reached. */
   node = 0
   /**
-   * The number of items of the read set that the last run has read; -1 if it read a field that the read set covers only
-   * as part of a search.
+   * The number of items of the read set that the last run has read. It is -1 if the run read a field that is not an
+   * item of its own, because a search covers it.
    */
   items = 0
 
@@ -47,14 +47,14 @@ export class PermutedRun implements StateOverride {
   readonly #searches: Array<Images<number> | undefined> = []
   /** Absent for the identity. */
   #permutation: LazyPermutation | undefined
-  /** Two words per read of a field: the last run that has read it, and the number that this run saw. */
+  /** Two words for each possible read: the number of the last run that made it, and the value that this run saw. */
   #shown: Int32Array<ArrayBuffer>
   #run = 0
   /** The searches of this run, as marks. */
   readonly #marks: Array<number> = []
   /**
-   * The *trail*: this run's reads of fields, up to its first search. The run for the next permutation skips the prefix
-   * that it shares.
+   * The *trail*: the reads of this run, up to its first search. The run for the next permutation uses it to skip their
+   * common prefix.
    */
   readonly #trail: Array<number> = []
   #trailLength = 0
@@ -122,7 +122,8 @@ export class PermutedRun implements StateOverride {
     if (2 * read < this.#shown.length && this.#shown[2 * read] === this.#run) {
       number = this.#shown[2 * read + 1]
     } else if (!isCovered(this.#recorder, this.#layout, this.#marks, read)) {
-      // A field that an earlier search covers needs no read: the search has shown all members, so this one is absent.
+      // If an earlier search covers this field, no read is needed. That search has already shown all members, so this
+      // element is absent.
       try {
         number = this.#read(read)
       } catch (cause) {

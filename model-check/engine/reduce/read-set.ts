@@ -35,11 +35,11 @@ export class ReadSet {
   readonly #layout: Layout
   readonly #marks: Array<number> = []
   /**
-   * Per read of a field: the number of the last proof that made it. The number is negated if a search already covered
-   * the field, so that it is not an item.
+   * For each possible read: the number of the last proof that made it. It is negated if a search had already covered
+   * the field, in which case the read is not in `items`.
    */
   #listedIn: Int32Array<ArrayBuffer>
-  /** Per read of a field: the number of the last proof that has written it to the log. */
+  /** For each possible read: the number of the last proof that wrote it to the log. */
   #loggedIn: Int32Array<ArrayBuffer>
   /** Per search and side: the fields of its members. */
   readonly #members = new Map<number, ReadonlyArray<number>>()

@@ -23,7 +23,7 @@ export const READS = 1
 export const RETURNS = 2
 /** Like `RETURNS`, and the result is proved equivariant in every state that leads here. */
 export const PROVED = 3
-/** Like `RETURNS`, and the proof of the result depends on more than the reads that lead here. */
+/** Like `RETURNS`, but the proof of the result depends on more than the reads that lead here. */
 export const DEPENDENT = 4
 
 /**
@@ -39,8 +39,8 @@ export class RunMemo {
   #nodes: Int32Array<ArrayBuffer>
   #count = 1
   /**
-   * Once set, it is never reset. A run that was left out could not be marked {@link DEPENDENT}, so it must not get a
-   * node later and become `PROVED`.
+   * Once set, it is never reset. A run that was left out has missed its {@link DEPENDENT} mark, so adding it later
+   * could wrongly mark it `PROVED`.
    */
   #isFull = false
 

@@ -22,8 +22,8 @@ const onStutter = ({ holds, parameters, sought }: StepProperty): StateProperty =
     try {
       return holds(s, s, args) === (sought === "counterexample")
     } catch {
-      // This fails the invariant, so the search without the reduction runs. It reports the error if such a step really
-      // exists.
+      // Treat an error as a violation, which starts the search without the reduction. That search reports the error if
+      // such a step really exists.
       return false
     }
   },

@@ -82,7 +82,8 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
       )
     }
   }
-  // All lists must be noted before any is permuted, because one unsorted list means that none with its key is a set.
+  // Record the order of all lists before permuting any. A single unsorted list means that no list with its key is a
+  // set.
   all.forEach((values, index) =>
     guarded(index, [], () => {
       for (const [field, number] of values) facts.noteOrder(field, number)

@@ -25,8 +25,8 @@ import { VIEW_AUDIT_DEPTH, VIEW_AUDIT_MAX, VIEW_AUDIT_MIN, VIEW_AUDIT_SHARE } fr
 import { Backtracking } from "./backtracking.ts"
 
 /**
- * The budget cost of a transition is this plus the number of slots in a state. So a wide model gets fewer transitions,
- * in about the same time.
+ * The fixed cost of a transition in the budget. The number of slots is added to it, so that the audit takes about the
+ * same time for models with large states.
  */
 const TRANSITION = 10
 
@@ -156,8 +156,8 @@ class ViewAudit {
       found = this.#behaviour(node.state)
     } catch (error) {
       if (!isModelError(error)) throw error
-      // Two errors are no evidence against the view. The search itself reports errors in a representative, and a domain
-      // only needs to contain the renumbered values.
+      // Two kinds of error do not count against the view. If the representative fails too, the search itself reports
+      // that. And a value may be outside its domain here, since domains only need to contain the renumbered values.
       if (expected === undefined || error instanceof ValueOutsideDomain || !("asked" in error)) return []
       throw this.#unsoundView(
         node,

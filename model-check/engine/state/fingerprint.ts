@@ -1,9 +1,10 @@
 /**
  * Fingerprints: 64 bits in two int32 lanes, the XOR of one key per (variable, value).
  *
- * A successor's fingerprint costs only its writes. The keys are taken from SHA-256 of the seed, the variable's name and
- * the value's canonical encoding, so they are the same in every thread and on every machine, and two different states
- * collide with probability 2⁻⁶⁴ (Zobrist, *A new hashing method with application for game playing*, 1970).
+ * The fingerprint of a successor is updated from its writes alone. Each key is the SHA-256 hash of the seed, the
+ * variable's name and the value's canonical encoding. So keys are the same in every thread and on every machine, and
+ * two different states collide with probability 2⁻⁶⁴ (Zobrist, *A new hashing method with application for game
+ * playing*, 1970).
  *
  * @module
  */

@@ -27,7 +27,10 @@ import { type Suspicion, VaryingLocations } from "./varying-locations.ts"
 /** A function whose result changes with the order of a container. */
 export type Dependence = Pick<OrderDependent, "asked" | "variable" | "orders">
 
-/** Applies once all premises vary: then `target` varies too, or `dependence` is reported as an error. */
+/**
+ * A rule takes effect once all its premises vary. It then either marks `target` as varying, or reports `dependence` as
+ * an error.
+ */
 interface Rule<L> {
   readonly premises: ReadonlyArray<L>
   readonly target?: L | undefined
@@ -80,7 +83,7 @@ export class InsertionOrders {
   readonly isOn: boolean
   /** The highest rank of any location. */
   rank = 0
-  /** The number of trials of the locations that vary. */
+  /** The number of trials that were made for varying locations. */
   trials = 0
   /** Makes the error for an ambiguous result. */
   errorOf: (dependence: Dependence) => Error = (dependence) => new OrderDependent(dependence)
@@ -290,8 +293,8 @@ export class InsertionOrders {
   }
 
   /**
-   * Visits a class instance. Converting a new instance to plain data is slow, so it is skipped unless its snapshot,
-   * visited earlier, had containers that matter.
+   * Visits a class instance. Converting an instance to plain data is slow, so a new one is visited only if earlier
+   * snapshots at this location had containers whose order may matter.
    */
   #visitInstance(location: Location, instance: object): void {
     const isSnapshot = holdsInstance(instance)

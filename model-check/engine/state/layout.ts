@@ -34,12 +34,12 @@ export type Relocate = (source: Int32Array, sourceBase: number, target: Int32Arr
 /** The estimated overhead of a field, in bytes. */
 const FIELD_BYTES = 600
 
-/** The encoding of the pair of an already encoded element and its count. */
+/** Encodes the pair `[element, copies]`, given the element's encoding. */
 const copiesOf = (element: string, copies: number): string => `a2:${element}${encode(copies)}`
 
 /**
- * Aborts a trial of the order audit that writes a new value. Interning the value would make its hypothetical order the
- * one that all functions receive.
+ * Aborts a trial of the order audit that writes a new value. If the value were interned, all functions would later
+ * receive it in the trial's artificial order.
  */
 const NEW_VALUE = new Error("a call on reordered values wrote a new value")
 
@@ -101,7 +101,8 @@ export class Layout {
    */
   readonly encode: (slot: number, value: unknown) => string
   /**
-   * Per value field: how many of its values have a fingerprint key. Per bag element: the highest count that has one.
+   * For a value field: how many of its values have a fingerprint key. For a bag element: the highest count that has
+   * one.
    */
   readonly #known: Array<number> = []
   /** Per field of an element: that element. */
@@ -330,7 +331,7 @@ export class Layout {
     const encoded = this.encode(slot, element)
     const isBag = this.slots[slot]?.kind === "bag"
     const field = this.#addField(slot, isBag ? COUNT_BITS : 1)
-    // A count may widen its field, which only sparse fields can.
+    // A growing count may need a wider field, and only sparse fields can widen.
     if (isBag) this.sparse[field] = 1
     else this.#setKey(field, 1, encoded)
     this.#elements[field] = element

@@ -63,7 +63,7 @@ export class Location {
   kind: ContainerKind | undefined
   /** Whether the same keys can occur here in different orders. */
   varies = false
-  /** Once it varies: the trials of the calls that have read it. */
+  /** The number of trials of calls that have read this location, counted from when it started to vary. */
   trials = 0
   /** The highest rank of this location and those below it. */
   rank = 0

@@ -97,13 +97,12 @@ export class SymmetricNames {
   /** Caches {@link SymmetricNames.#split}. */
   readonly #splits = new Map<string, ReadonlyArray<string | number>>()
   /**
-   * Set if the model's bipartition needs special treatment. Absent if permuting one side as an ordinary set gives the
-   * right result.
+   * The model's bipartition. Absent if permuting one of its sides as an ordinary set already gives the right result.
    */
   readonly #bipartition: Bipartition | undefined
   /**
-   * Per list key: whether its lists of names represent sets. A key is decided when a list is first found unsorted, or
-   * first has to be re-sorted.
+   * For each list key: whether its lists of names represent sets. It becomes false when an unsorted list is seen, and
+   * true when a permuted list has to be sorted again.
    */
   areSets = new Map<string, boolean>()
 
@@ -270,7 +269,7 @@ export class SymmetricNames {
       if (this.areSets.get(listKey) === false || !this.#isList(value)) return
       const isSet = new Set(value).size === value.length && this.#sorted(value).every((item, at) => item === value[at])
       if (isSet) return
-      // An earlier list with this key was re-sorted as a set, which this list shows to have been wrong.
+      // An earlier list with this key was treated as a set and sorted. This unsorted list shows that it was not one.
       if (this.areSets.get(listKey) === true) throw new OrderMatters(value)
       this.areSets.set(listKey, false)
     } else if (value instanceof Map || value instanceof Set) {
@@ -350,7 +349,10 @@ export class SymmetricNames {
       value.filter((item) => this.indices.has(item) || item.search(this.#word) >= 0).length > 1
   }
 
-  /** Sorts each group's names in declaration order, within the positions they occupy. Longer strings sort as text. */
+  /**
+   * Sorts a list of names into declaration order. Each group is sorted separately, and keeps its positions in the list.
+   * If a name occurs inside a longer string, the whole list is sorted as text instead.
+   */
   #sorted(items: ReadonlyArray<string>): ReadonlyArray<string> {
     const groupOf = (item: string) => this.group[this.indices.get(item) ?? UNASSIGNED]
     if (items.some((item) => groupOf(item) === undefined && item.search(this.#word) >= 0)) return items.toSorted()

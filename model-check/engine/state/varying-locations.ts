@@ -17,7 +17,7 @@ export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
 }
 
 /**
- * The calls that were audited without knowing that a location varies: the `earlier` calls of this search, or possibly
+ * The calls that were audited before a location was known to vary: only the `earlier` calls of this search, or possibly
  * `all` calls.
  */
 export type MissedCalls = "earlier" | "all"

@@ -51,8 +51,8 @@ const MAX_LOAD = 0.95
 /** The log₂ of the number of segments in a fingerprint set. */
 const SEGMENTS_LOG2 = 6
 /**
- * The load factors at which segments double are spread over a range of `SPREAD` from this one, so that they do not all
- * grow together.
+ * Segments double at different load factors, between this one and `SPREAD` above it, so that they do not all grow at
+ * once.
  */
 const MIN_GROWTH_LOAD = 0.65
 const SPREAD = 0.2
@@ -212,7 +212,9 @@ export class ExactSet implements VisitedSet {
   readonly #layout: Layout
   readonly #memory: Memory
   #log2 = VISITED_LOG2
-  /** Per slot: the number of the state plus 1, and a lane of its fingerprint to reject most others early. */
+  /**
+   * Two words per slot: the state's number plus 1, and half of its fingerprint, which avoids most vector comparisons.
+   */
   #table: Int32Array<ArrayBuffer>
   readonly #pages: Array<Int32Array<ArrayBuffer>> = []
 

@@ -143,8 +143,8 @@ const combinations = (
       try {
         combine(name)
       } catch (cause) {
-        // This listener runs inside the call that discovered the element. The wrapper keeps that function from being
-        // blamed.
+        // This listener runs inside the call that discovered the element. Wrap the error, so that it is not attributed
+        // to that call's function.
         throw isModelError(cause) ? new BindingFailed(cause) : cause
       }
     })

@@ -226,11 +226,11 @@ export class CompiledModel {
 
   /** Packs a state into the vector that model functions read. The vector is valid until another state is packed. */
   pack(state: CompiledState): Int32Array {
-    // A safe point: no other packed vector is live.
+    // Settling is safe here, because no other packed vector is in use.
     this.layout.settle()
     const { stride } = this.layout
-    // A new order has varied. Only a sample of the memoised calls was audited for a dependence on it, so they must all
-    // run again.
+    // Another location has started to vary. Only a sample of the memoised calls was audited for a dependence on its
+    // order, so all must run again.
     if (this.#variations < this.variations) this.transitions.calls.trees.clear()
     this.#variations = this.variations
     if (this.#words.length === stride) this.#words.fill(0)

@@ -14,8 +14,8 @@ import type { Layout } from "../state/layout.ts"
 /** Filters out the gates whose instances are all known to be disabled. */
 export interface GateFilter {
   /**
-   * The mask of the gates in a vector word that may have enabled instances. Clearing the lowest bit of a field closes
-   * the gate only in states with exactly one copy of the element.
+   * The mask of the gates in a vector word that may have enabled instances. For a bag, a cleared lowest bit closes the
+   * gate only if there is exactly one copy of the element.
    */
   open(word: number): number
 }

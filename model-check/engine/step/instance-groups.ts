@@ -44,7 +44,10 @@ export interface Group {
   readonly shared: SharedArguments
   /** Returns `2 · outcome`, or `2 · split + 1`. */
   readonly call: MemoizedCall
-  /** Per split: the part of the arguments, and its members once they are needed. */
+  /**
+   * For each split: the part of the arguments that it splits on, and the resulting members, which are computed on
+   * demand.
+   */
   readonly splits: Array<{ readonly part: Part; members?: ReadonlyArray<number> }>
   /**
    * Set once a call with shared arguments has failed. From then on, a tree miss evaluates the instances individually.
@@ -61,7 +64,7 @@ const isSplit = (result: number): boolean => result % 2 === 1
 export class InstanceGroups {
   readonly #transitions: Transitions
   readonly #groups: Array<Group> = []
-  /** Per action that has groups: the member for all its instances. */
+  /** For each action that has groups: the root group, which contains all its instances. */
   readonly #roots = new Map<number, number>()
 
   /**
@@ -215,8 +218,8 @@ export class InstanceGroups {
       return 0
     })
     if (outcome < 0 || countUnsupported() > unsupported) throw new CallFailed()
-    // If an argument was written to the state earlier, the value read back is `===` to it, but not to its stand-in. So
-    // a call that had both a stand-in and an object from the state is split too.
+    // An argument that was stored in the state earlier is `===` to the value read back, but its stand-in is not. So
+    // split the group if the call used both a stand-in and an object from the state.
     const part = use.differing ?? (use.replaced && this.#mayHaveReadObject(call) ? use.replaced : undefined)
     if (part === undefined) return 2 * outcome
     const split = splits.findIndex((known) => known.part === part)

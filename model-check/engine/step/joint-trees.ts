@@ -44,8 +44,8 @@ interface Joined {
 }
 
 /**
- * The value of a field on the path that ends by leaving the branch `last` with `value`; -1 if that path does not read
- * the field.
+ * The value that a path assigns to a field, or -1 if the path does not read it. The path leads to the branch `last`,
+ * and leaves it with `value`.
  */
 const valueOnPath = (field: number, last: Branch, value: number): number => {
   let found = value
@@ -69,14 +69,17 @@ export class JointTrees {
   readonly #transitions: Transitions
   readonly #layout: Layout
   readonly #groups: InstanceGroups
-  /** Per joint tree: its members, the number of instances in them, and its root node, or 0 if that is not built yet. */
+  /**
+   * For each joint tree: its members (`#added`), the number of instances in them (`#sizes`), and its root node
+   * (`#roots`; 0 if not built yet).
+   */
   readonly #added: Array<Array<number>> = []
   readonly #sizes: Array<number> = []
   readonly #roots: Array<number> = []
   /** The value of `DecisionTrees.changes` for which the joint trees are valid. */
   #changes = -1
   /**
-   * The number of walks that still bypass the joint trees after a reset. Rebuilding does not pay while the decision
+   * The number of walks that will bypass the joint trees after a reset. Rebuilding them is wasted while the decision
    * trees keep changing.
    */
   #cooldown = 0
@@ -277,7 +280,9 @@ export class JointTrees {
     }
   }
 
-  /** Sorts a long output. The outcomes wait in `#sorting` while the instances are sorted. */
+  /**
+   * Sorts a long output. It stores the outcomes in `#sorting`, sorts the instances, and then reads the outcomes back.
+   */
   #sortMany(count: number): void {
     const { instances, outcomes } = this
     const sorting = this.#sorting = this.#layout.memory.grown(this.#sorting, this.#transitions.instances.length)
@@ -414,7 +419,7 @@ export class JointTrees {
     this.#layout.memory.give(this.#bytes)
     this.#bytes = 0
     this.#used = NOTHING + JOINT_HEADER
-    // The more there is to rebuild, the longer the decision trees must settle first.
+    // Wait in proportion to the cost of rebuilding, since the decision trees may change again.
     this.#cooldown = REST * (this.#branches.length - 1)
     this.#branches.length = 1
     this.#children.keep(() => false)

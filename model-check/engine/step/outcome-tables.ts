@@ -5,9 +5,11 @@
  * the process does not expect the message. Instances that read the same fields share a table, with a row per
  * combination of those fields' values and a column per instance.
  *
- * A cell holds a result only if it depends on no other field. That is always true of "disabled", and it is true of
- * other outcomes if the table covers all reads of the instance. Once all instances over one element are known to be
- * disabled in a row, the element's gate is closed in that row, and scans skip it.
+ * A cell holds a result only if that result depends on no field outside the table. This always applies to "disabled",
+ * and to other outcomes if the table covers all reads of the instance.
+ *
+ * Once a row shows that all instances over some element are disabled, the element's gate is closed in that row, and
+ * scans skip it.
  *
  * @module
  */
@@ -42,9 +44,11 @@ export class OutcomeTables {
   #candidates: ReadonlyArray<number> = []
   #tables: ReadonlyArray<Table> = []
   /**
-   * The rows of all tables. A row has a mask of open gates per vector word, followed by `outcome + 1` per instance, or
-   * 0 if unknown. The row at offset 0 has all gates open, and never holds an outcome. It serves instances without a
-   * table, and all instances once the cells are full.
+   * The rows of all tables. A row starts with a mask of open gates for each vector word. It continues with one cell per
+   * instance, which is `outcome + 1`, or 0 if unknown.
+   *
+   * The *fallback row*, at offset 0, has all gates open and never holds an outcome. It is used for instances without a
+   * table, and for all new rows once the cells are full.
    */
   #cells: Int32Array<ArrayBuffer>
   #used = 1
@@ -60,7 +64,7 @@ export class OutcomeTables {
   #columnOf = new Int32Array(0)
   /** Per tabulated instance: the columns of all instances in its table that share its gate. */
   #gateColumns: Array<ReadonlyArray<number> | undefined> = []
-  /** Per word: the bits of the gates that are open in every state, since not all instances behind them are in tables. */
+  /** For each word: the bits of the gates that are open in every state, because one of their instances has no table. */
   #alwaysOpen: Int32Array<ArrayBuffer>
   /** Per instance: 1 if its table covers its whole read set, not only the reads on paths where it is disabled. */
   #isWhole = new Uint8Array(0)
@@ -102,7 +106,7 @@ export class OutcomeTables {
       else same.instances.push(number)
     }
     const tables: Array<{ readonly fields: ReadonlySet<number>; readonly instances: Array<number> }> = []
-    // Instances join a wider table that covers their fields, because every state pays for each table.
+    // Merge instances into a wider table that covers their fields, because every table costs a look-up in every state.
     const wideFirst = [...byReadSet.values()].toSorted((one, other) => other.fields.size - one.fields.size)
     for (const { fields, instances } of wideFirst) {
       const wider = tables.find((table) => fields.isSubsetOf(table.fields))
@@ -113,7 +117,7 @@ export class OutcomeTables {
     this.#rows.keep(() => false)
     memory.free(this.#cells)
     this.#tables = tables
-      // A single tree is as fast as a table.
+      // Skip tables for a single instance, whose tree is just as fast.
       .filter(({ instances }) => instances.length > 1)
       .toSorted((one, other) => other.instances.length - one.instances.length)
       .slice(0, MAX_OUTCOME_TABLES)
@@ -193,8 +197,8 @@ export class OutcomeTables {
    * @param copies - the number of copies of its element. Tables cover only a count of 1.
    */
   outcome(instance: number, copies: number): number {
-    // A row does not depend on the gate's own field, so it is valid for one count only. Instances that were added after
-    // the build have no column.
+    // Rows are not indexed by the element's count, so they apply only to a single copy. Instances that were added after
+    // the tables were built have no column.
     if (copies !== 1 || instance >= this.#tableOf.length) return -1
     const row = this.#entered[this.#tableOf[instance]]
     return this.#cells[row + this.#columnOf[instance]] - 1
@@ -256,8 +260,8 @@ export class OutcomeTables {
         for (const read of reads) if (read >> 1 !== gate && !fields.has(read >> 1)) return false
         return true
       }
-      // The guard now reads a field that the table lacks, so the instance leaves the table. Rows may have closed its
-      // gate, which is therefore opened for good.
+      // The guard now reads a field that the table lacks, so remove the instance from the table. Some rows may have
+      // closed its gate, so open the gate permanently.
       if (direct || !covers(trees.readsOfZero(tree))) {
         this.#tableOf[number] = 0
         this.#columnOf[number] = this.#stride

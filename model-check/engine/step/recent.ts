@@ -19,8 +19,8 @@ export class Recent {
   readonly #classOf: ((state: number) => number) | undefined
 
   /**
-   * @param classOf - if given, a successor counts as a duplicate only if its parent has the same class and depth as the
-   * earlier one's. Liveness needs to see the other steps.
+   * @param classOf - if given, a successor is a duplicate only if its parent has the same class and depth as the parent
+   * of the cached one. The liveness check needs to see all other steps.
    */
   constructor(memory: Memory, classOf?: (state: number) => number) {
     assertInvariant((RECENT & (RECENT - 1)) === 0, "the size of the cache is a power of two")

@@ -19,8 +19,8 @@ const IMAGE = 40
 /** The counters in one value or element. */
 interface Counters {
   /**
-   * The distinct pairs of a scale and a counter value on that scale. A scale is `2 · owner`, plus 1 if its counters
-   * have the kind `order`.
+   * The distinct counters, as pairs of a scale and a value. The *scale* is `2 · owner + 1` for a counter of the kind
+   * `order`, and `2 · owner` otherwise.
    */
   readonly numbers: ReadonlyArray<number>
   /** Whether the value contains a non-zero number that the view erases. */
@@ -37,8 +37,8 @@ const NO_COUNTERS: Counters = { numbers: [], erases: false, images: new Map() }
 const scaleOf = (scope: Scope): number => 2 * scope.requireOwner() + (scope.kind === "order" ? 1 : 0)
 
 /**
- * The counter values whose meaning changes in the representative, by owner. For the kind `order`, these are the
- * replaced or reused values; for `difference`, all values.
+ * The counter values that mean something else in the representative, by owner. For the kind `order`, these are the
+ * values that were replaced or reused. For `difference`, all values are affected.
  */
 export type Renumbered = ReadonlyArray<readonly [owner: number, number: number | "difference"]>
 
@@ -48,7 +48,7 @@ export class Representation {
   readonly #multiplesOf: number
   /** Per slot: the scope of its values or elements. */
   readonly #scopes: ReadonlyArray<Scope>
-  /** The fields that may hold a counter, among the first `#examined`. */
+  /** The fields that may hold a counter. Only the first `#examined` fields have been considered. */
   readonly #fields: Array<number> = []
   #examined = 0
   /** Per field and value number: its counters. The field of an element uses only index 0. */

@@ -50,7 +50,9 @@ type Agreement = "value" | "shape" | "none"
 export interface ArgumentUse {
   /** The first part read on which the instances differ. The function may have caught {@link ABORT}. */
   differing?: Part
-  /** The first parameter that was given as a stand-in object, for which `===` is always false. */
+  /**
+   * The first parameter for which the function received a stand-in object. A stand-in is never `===` to a real value.
+   */
   replaced?: Part
 }
 

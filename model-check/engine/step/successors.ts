@@ -91,8 +91,8 @@ export class Successors implements Batch {
    */
   isPaused = false
   /**
-   * The progress within the current record: whether its clusters are listed, and the positions reached among the
-   * ungated and the gated candidates.
+   * The progress within the current record: whether its clusters have been listed, and the index of the next ungated
+   * and the next gated candidate.
    */
   #areClustersListed = false
   #ungated = 0
@@ -168,7 +168,7 @@ export class Successors implements Batch {
   #begin(words: Int32Array, at: number, weight: 0 | 1): void {
     if (this.table.stale) this.#revalidate()
     if (this.#calls.states >= this.#rebuildAt) {
-      // The next rebuild is only for the visit counters, unless a change to the trees schedules an earlier one.
+      // Schedule a rebuild before the visit counters can overflow. A change to the trees will schedule an earlier one.
       this.#rebuildAt = this.#calls.states + MAX_VISITS
       this.table.rebuild()
     }
@@ -179,7 +179,7 @@ export class Successors implements Batch {
     this.#areClustersListed = false
     this.#ungated = this.#enabled = this.kinds = 0
     this.#walked = this.#open = -1
-    // It is cleared when `list` completes, so it stays set exactly if a call throws.
+    // `list` clears this flag when it completes, so the flag stays set only if a call throws.
     this.isPaused = true
   }
 

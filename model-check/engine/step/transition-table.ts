@@ -64,7 +64,9 @@ export class TransitionTable {
   loose: number
   /** The cached outcomes of gated instances. */
   readonly outcomes: OutcomeTables
-  /** Per instance: how often it was enabled while loose, or in a cluster that has since been dissolved. */
+  /**
+   * For each instance: how often it was enabled, apart from the counts that the current clusters and the kernel hold.
+   */
   readonly enabled: Array<number> = []
 
   /** Incremented by each revalidation. */
@@ -75,7 +77,7 @@ export class TransitionTable {
   #kernelCounts: Int32Array<ArrayBuffer>
   /** The value of `Transitions.epoch` at the last revalidation; -1 forces another. */
   #epoch = -1
-  /** The number of instances that have been placed. Later ones wait for the next revalidation. */
+  /** The number of instances that the table covers. Newer ones are added by the next revalidation. */
   #instances = 0
   /** Per instance: 1 if the loose joint tree reaches it through a group, instead of directly. */
   #isGrouped = new Uint8Array(0)
@@ -145,8 +147,8 @@ export class TransitionTable {
     const { layout, calls } = this.#transitions
     for (const cluster of this.clusters) this.#dissolve(cluster)
     /**
-     * Per set of fields: the group that the last instance with these fields joined, and the value of `changes` at that
-     * time.
+     * For each set of fields: the group that the latest instance with these fields joined, and the value of `changes`
+     * at that time.
      */
     const joined = new Map<string, readonly [group: Group, changes: number]>()
     let changes = 0
@@ -172,8 +174,8 @@ export class TransitionTable {
       const name = [...fields].toSorted((one, other) => one - other).join()
       const [last, at] = joined.get(name) ?? []
       if (last !== undefined && at === changes) {
-        // No group has changed since an instance with the same fields chose this one. Thousands of instances may have
-        // the same fields.
+        // An instance with the same fields chose this group, and no group has changed since. Reusing that choice
+        // matters, because thousands of instances may have the same fields.
         last.instances.push(number)
         return
       }
@@ -182,7 +184,7 @@ export class TransitionTable {
       for (const group of groups) {
         const union = denseBits(layout, group.fields.union(fields))
         const shared = denseBits(layout, group.fields.intersection(fields))
-        // Merging unrelated instances multiplies the number of cells to fill, so it has the lower limit.
+        // Merging unrelated instances multiplies the number of cells to fill, so it is subject to a lower limit.
         if (union <= (shared > 0 ? CLUSTER_BITS : SMALL_BITS) && shared > maxShared) {
           best = group
           maxShared = shared
@@ -264,7 +266,7 @@ export class TransitionTable {
     assertInvariant(!this.stale, "the kernel never reads a stale transition table")
     const { instances, calls: { trees } } = this.#transitions
     const { gates, joint, outcomes } = this
-    // One state needs up to two words per instance. The third leaves room for more instances.
+    // The steps of one state need up to two words per instance. Allocate three, to leave room for new instances.
     if (this.#steps.length < 2 * instances.length) this.#steps = new Int32Array(3 * instances.length)
     const clusters = this.clusters.map((cluster) => {
       cluster.lists = heap.house(cluster.lists)

@@ -248,8 +248,8 @@ export class Transitions implements OutcomeImageSource {
       // An impure function may now write a new value that does not fit the vector, so the replay cannot continue.
       if (!this.#fits(outcome, words)) return
       const reduced = this.reduced?.(outcome, words) ?? outcome
-      // The reduced outcome can write a new value only in a last step that the search has not taken yet. That step is
-      // then shown unreduced.
+      // The reduced outcome may write a new value that does not fit. That can happen only in a last step that the
+      // search has not taken yet, which is then shown unreduced.
       this.apply(this.#fits(reduced, words) ? reduced : outcome, words, 0)
       const represented = this.represented(words)
       if (!this.#fits(represented, words)) return

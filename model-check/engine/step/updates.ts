@@ -172,7 +172,7 @@ export class Updates {
     const { name } = this.#layout.slots[slot]
     if (isIterable(update)) {
       const after = this.copies(slot, update)
-      // Reading the whole set leaves a mark, so this outcome applies only to states that have none of the elements
+      // Reading the whole set leaves a mark, so this outcome is never reused in a state with an element that is
       // discovered later. It is therefore enough to clear the current members.
       for (const element of [...this.#calls.recorder.readAll(0, slot), ...writes.fields()]) {
         if (this.#layout.slotOf[element] === slot && !after.has(element)) writes.set(element, 0)

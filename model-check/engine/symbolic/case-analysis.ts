@@ -6,8 +6,8 @@
  * called.
  *
  * **A function only ever sees values that occur together in a state of the set.** Its input is a member of the
- * projection. If it reads any other field, the input is first completed to a member of the whole set. So every error
- * and milestone belongs to a reachable state.
+ * projection. If it reads any other field, the input is first extended to a full state of the set. So every error and
+ * milestone belongs to a reachable state.
  *
  * @module
  */
@@ -32,8 +32,8 @@ export interface Check {
   /** Whether the remaining cases no longer matter. */
   readonly isOver: () => boolean
   /**
-   * If present: the projection of the cases that have already passed, which are skipped. The analysis extends it, and
-   * the owner must protect it from garbage collection.
+   * The cases that have already passed, as a projection; they are skipped. The analysis adds to it, and the check's
+   * owner must protect it from garbage collection.
    */
   passed?: number
 }
@@ -73,10 +73,7 @@ export class CaseAnalysis {
   readonly #splits: Array<Split> = []
   /** Per field: its value in the current case, or `ANY`. */
   #values = new Int32Array(0)
-  /**
-   * The number of searches for a complete state during the running check, and the last state that such a search found
-   * in this set.
-   */
+  /** How often the running check has searched the set for a complete state, and the last state that was found. */
   #completions = 0
   #completed: State | undefined
 
@@ -247,15 +244,15 @@ export class CaseAnalysis {
   }
 
   /**
-   * Computes the checks' projections by repeatedly halving the list of checks, so that most projections start from a
-   * much smaller set than the whole. It uses an explicit stack, since each `yield` would pass through every level of a
-   * recursion.
+   * Computes the checks' projections by repeatedly halving the list of checks. Most projections can then start from
+   * their group's projection, which is much smaller than the whole set. The stack is explicit, because in a recursion
+   * each `yield` would pass through every level.
    */
   *#divide(all: ReadonlyArray<Planned>, set: number, again: Array<Check>): Task {
     const { diagrams } = this.#sets
     /**
-     * The groups of checks still to process, each with a projection that covers its fields, and that projection's
-     * number of levels.
+     * The groups of checks that remain. `from` is a projection that covers a group's fields, and `width` is its number
+     * of levels.
      */
     const groups = [{ planned: all, from: set, width: Infinity }]
     let projection = EMPTY

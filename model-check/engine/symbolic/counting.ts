@@ -28,8 +28,8 @@ export function* cardinality(diagrams: Diagrams, set: number): Task<bigint> {
 export const rounded = (count: bigint | number): number => Math.min(Number(count), Number.MAX_VALUE)
 
 /**
- * For each relation, counts the pairs of a member of the set and a cube that the member satisfies. The set must be
- * held, and the cubes may only test for single values. Counts are rounded above 2⁵³.
+ * For each relation, counts the pairs of a state in the set and a cube that the state satisfies. The set must be
+ * protected from garbage collection, and the cubes may only test for single values. Counts are rounded above 2⁵³.
  */
 export function* matches(
   diagrams: Diagrams,

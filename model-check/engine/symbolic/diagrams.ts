@@ -36,8 +36,8 @@ const NODE_BYTES = 256
 const UNION = 0
 const DIFFERENCE = 1
 /**
- * The edge position that stands for the implicit edge `(0, node)`, which a node has at every level above its own.
- * Advancing by one edge gives position 0, which is then the end.
+ * A pseudo-position for the implicit edge `(0, node)`, which a node has at every level above its own. It is -2, so
+ * advancing by one edge (two words) gives 0, which serves as the end position.
  */
 const IMPLICIT = -2
 const NO_VALUE = 2 ** 30
@@ -111,8 +111,8 @@ export class Diagrams {
   /**
    * Returns the unique node with the edges that were added since `base`.
    *
-   * @param likely - a node that may be the result; `alsoLikely` is another. The caller has just read them, so comparing
-   * with them is much faster than probing the unique table.
+   * @param likely - a node that may equal the result, as may `alsoLikely`. They are compared first: the caller has just
+   * read them, so this is much faster than probing the unique table.
    * @throws LimitReached
    */
   close(level: number, base: number, likely = EMPTY, alsoLikely = EMPTY): number {

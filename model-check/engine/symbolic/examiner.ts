@@ -38,7 +38,8 @@ export class TreeAbandoned extends Error {
 }
 
 /**
- * Whether an error would recur if its call were repeated. Errors such as impurity are found by sampling, and might not.
+ * Whether an error would recur if its call were repeated. Errors that are found by sampling, such as impurity, might
+ * not.
  */
 export const isRepeatable = (error: unknown): boolean =>
   isModelError(error) && "asked" in error &&
@@ -69,7 +70,10 @@ export class Examiner {
   readonly #refinements: ReadonlyArray<Refinement>
   /** The checks that depend on one tree. They persist, so that each skips the cases that it has passed. */
   readonly #checks = new Map<MemoizedCall, Check>()
-  /** Per property: the number of paths learned so far, and the number of cases in the current analysis. */
+  /**
+   * For each property: the number of paths learned so far (`#calls`), and the number of cases in the current analysis
+   * (`#caseCounts`).
+   */
   readonly #calls = new Map<string, number>()
   readonly #caseCounts = new Map<string, number>()
   /**
@@ -188,7 +192,8 @@ export class Examiner {
     const writing = (reads: (field: number) => boolean): ReadonlyArray<number> =>
       instances.filter(([, { writes }]) => writes.values().some(reads)).map(([instance]) => instance)
 
-    // A property counts as exercised once its function has run, so the first call must be for a real step.
+    // A property counts as exercised once its function has run. So evaluate it on a real step before any hypothetical
+    // stutter.
     const { steps, tested } = this.predicates
     for (const predicate of [...steps]) {
       const isOver = (): boolean => tested.has(predicate.property) || !this.isOpen(predicate.property)
@@ -197,8 +202,8 @@ export class Examiner {
       }
     }
 
-    // A predicate cannot tell a step that writes none of its fields from a stuttering step. So if it accepts stuttering
-    // in every state of the set, only the steps that write its fields need to be examined.
+    // To a predicate, a step that writes none of its fields looks like stuttering. So if it accepts stuttering in every
+    // state of the set, only the steps that write its fields need to be examined.
     const predicates = steps.filter(({ property }) => tested.has(property) && this.isOpen(property))
     const rejectStutter = new Set<Predicate>()
     yield* this.#run(set, predicates.map((predicate) => this.#stutterCheck(predicate, rejectStutter)))
@@ -360,8 +365,8 @@ export class Examiner {
   }
 
   /**
-   * Whether a stuttering step would be the first to satisfy a predicate's premise. Evaluating it would then hide that
-   * the property is vacuous.
+   * Whether a stuttering step would be the first step to satisfy a predicate's premise. Evaluating that hypothetical
+   * step would make a vacuous property look exercised.
    */
   #satisfiesPremise({ property, call }: Predicate): boolean {
     const { premises } = this.predicates

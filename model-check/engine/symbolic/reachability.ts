@@ -81,7 +81,7 @@ export class Reachability {
   /** Relations by name, with the version of the cubes from which they were built. */
   readonly #built = new Map<string, { readonly version: number; readonly relation: Relation | undefined }>()
   /**
-   * The states found so far, and the expanded states among them, whose steps are counted. Saturation sets `#expanded`
+   * `#reached` is the set of states found so far. `#expanded` is the subset whose steps are counted; saturation sets it
    * only when it ends.
    */
   #reached = EMPTY
@@ -112,8 +112,8 @@ export class Reachability {
   }
 
   /**
-   * Whether an error that is thrown now would have a shortest trace, with all violations at smaller depths already
-   * found.
+   * Whether an error that is thrown now would get a shortest trace. That also requires all violations at smaller depths
+   * to have been found.
    */
   get hasTraces(): boolean {
     return this.#isInLayer && this.examiner.postponed.size === 0
@@ -276,7 +276,8 @@ export class Reachability {
     const bounds = new Map<number, number>()
     const boundOf = (field: number): number => Math.max(bounds.get(field) ?? 1, sets.greatest[field] ?? 0)
     /**
-     * The labels of the cubes under which the states found so far are closed. Undefined if a bound has dropped a step.
+     * The labels of the cubes that have already been fired on all states found so far. Undefined if a step was dropped
+     * for exceeding a bound.
      */
     let fired: ReadonlySet<string> | undefined
     let added = EMPTY
@@ -394,8 +395,8 @@ export class Reachability {
     if (constraint === undefined) return set
     yield* this.examiner.constraint(set, constraint)
     const paths = this.#cubes.paths(constraint)
-    // The number of paths is a sufficient version: otherwise they change only by reading a new field, which drops all
-    // relations.
+    // The number of paths can serve as the version. The only other way for the paths to change is a read of a new
+    // field, and a new field drops all relations anyway.
     const relation = yield* this.#relation("constraint", () => paths.map(({ guard }) => guard), paths.length)
     return yield* image(this.diagrams, set, relation)
   }

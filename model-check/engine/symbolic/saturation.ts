@@ -38,7 +38,8 @@ class Frame {
   bound = Infinity
   overflowed = false
   /**
-   * The highest level, up to this one, at which a local cube applies to the value 0. A path must not skip such a level.
+   * The highest level, at or below this one, at which a local cube applies to the value 0. A path must not skip such a
+   * level.
    */
   unskippable = 0
 
@@ -121,7 +122,7 @@ class Firing {
   #call(set: number, relation: Relation, upTo: number, target: number): number {
     const diagrams = this.#diagrams
     const own = diagrams.level(set)
-    // Above its own level a set has only zeros, so cubes that need another value there fail without a call.
+    // A set has only zeros above its own level. So skip the cubes that need another value there.
     while (relation.level > own && !appliesToZero(relation)) {
       if (relation.rest === undefined) return EMPTY
       relation = relation.rest
@@ -168,7 +169,7 @@ class Firing {
     } else if (value !== operand) this.#defer(child, below, value)
   }
 
-  /** @param target - -1 if the step exceeds the bound. It is still fired, to learn whether it is enabled. */
+  /** @param target - -1 if the step exceeds the bound. It is fired anyway, to find out whether it is enabled. */
   #defer(set: number, relation: Relation, target: number): void {
     const call = this.#calls++
     this.#sets[call] = set

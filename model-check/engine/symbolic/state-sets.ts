@@ -82,8 +82,8 @@ export class StateSets {
     const { diagrams, fieldAt } = this
     if (set === EMPTY || pattern.subarray(this.levelOf.length).some((value) => value > 0)) return undefined
     /**
-     * Per level: the highest lower level at which the pattern is positive. An edge that skips that level would give it
-     * the value 0.
+     * For each level: the highest level below it at which the pattern is positive. An edge must not skip that level,
+     * since a skipped level has the value 0.
      */
     const required = [0]
     for (let level = 0; level < fieldAt.length; level++) {
@@ -115,8 +115,8 @@ export class StateSets {
   }
 
   /**
-   * *Admits* a set: makes room in the layout for all its values. A diagram can increment a count beyond any seen
-   * before.
+   * *Admits* a set: makes room in the layout for all its values. This is needed because saturation can produce higher
+   * counts than any call has written.
    */
   admit(set: number): void {
     const { diagrams } = this

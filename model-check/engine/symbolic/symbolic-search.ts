@@ -165,8 +165,8 @@ export class SymbolicSearch implements Search {
       this.#former = { userCalls: examiner.userCalls, peak: memory.peak }
       const again = this.#reachability = new Reachability(this.#model, this.#options)
       yield* again.run(true)
-      // The second search may rightly miss the error, if it came from a property that an earlier state has already
-      // decided.
+      // It is correct for the second search to miss the error if the error came from a property that an earlier state
+      // has already decided.
       if (again.totals.stopped === undefined && !(isRepeatable(error) && again.evidence.size > 0)) throw error
     }
   }

@@ -20,8 +20,8 @@ interface Edge {
 }
 
 /**
- * The order by process is reversed only for at least this relative gain. Unreversed, it has each local state above the
- * observed fields that the state determines, which is worth more than a small gain.
+ * The order by process is reversed only if that gains at least this share. The unreversed order puts each local state
+ * above the observed fields that it determines, which is worth more than a small gain.
  */
 const WORTH_REVERSING = 0.15
 
@@ -126,7 +126,9 @@ const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyAr
     connect(written, used)
     connect(used, written)
   }
-  /** Per cut, numbered by the position just below it: the change in the number of interacting fields on each side. */
+  /**
+   * For each cut, indexed by the position just below it: the change in the number of interacting fields on each side.
+   */
   const [below, above] = [new Int32Array(order.length), new Int32Array(order.length)]
   for (const position of order.keys()) {
     below[position]++

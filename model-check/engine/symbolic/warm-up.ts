@@ -62,7 +62,7 @@ export class WarmUp {
     const { instances, outcomes, calls } = this.#transitions
     const changing: Array<number> = []
     if (!this.#predicates.isWithin(this.#sets.settled(state), 0)) return changing
-    // The constraint may just have discovered an element, whose gate needs a position before it is indexed.
+    // The constraint may have discovered a new set element. Its field needs a position before the gates index it.
     const words = this.#sets.settled(state)
     for (; this.#gated < instances.length; this.#gated++) {
       this.#gates.add(instances[this.#gated].members[0], this.#gated)

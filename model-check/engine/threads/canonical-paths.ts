@@ -106,7 +106,7 @@ export class CanonicalPaths {
   readonly #scratch: VectorStore
   readonly #numbers = new Map<string, number>()
   #named = 0
-  /** Per depth, from 0: how many states each thread has up to that depth. */
+  /** For each depth, starting at 0: the number of states that each thread has found up to that depth. */
   readonly #ends: Array<ReadonlyArray<number>>
   readonly #fingerprint = new Int32Array(2)
   #distance: { readonly settled: number; readonly metric: Distance } | undefined
@@ -161,7 +161,7 @@ export class CanonicalPaths {
 
   /**
    * Rebuilds a batch of a thread's states, and returns the next state to rebuild. It stops at a state whose parent is
-   * not among the `known` states of the parent's thread.
+   * not available yet. `known` has the number of available states of each thread.
    */
   #rebuildRun(thread: number, from: number, known: ReadonlyArray<number>): number {
     const end = Math.min(from + REBUILD_WORK, this.#trees[thread].steps.length / 2)
@@ -232,7 +232,7 @@ export class CanonicalPaths {
     return { thread, state, distance, lo: this.#fingerprint[0], hi: this.#fingerprint[1] }
   }
 
-  /** Of these states, the one with the least fingerprint. Only their parents need to have been rebuilt. */
+  /** The state with the least fingerprint among these. It is enough that their parents have been rebuilt. */
   *#minimum(states: ReadonlyArray<StateId>): Task<Ranked | undefined> {
     let minimum: Ranked | undefined
     for (const [index, id] of states.entries()) {

@@ -37,8 +37,8 @@ export class FirstCounterexamples {
     const search = this.#search
     if (search === undefined || this.#isDone) return true
     const hasAll = () => this.#properties.every((property) => search.found.has(property))
-    // Other arguments may violate the property in the same state. The final choice is known only once the search has
-    // advanced past that state.
+    // Other arguments may violate the property in the same state, so the counterexample is final only once the search
+    // has moved past that state.
     const before = hasAll() ? search.progress().generated : Infinity
     const isOver = search.run(milliseconds)
     this.#isDone = isOver ? hasAll() : search.progress().generated > before

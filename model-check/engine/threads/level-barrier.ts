@@ -80,7 +80,9 @@ export class LevelBarrier {
     return Atomics.load(this.#words, this.#statusWord) === BUSY
   }
 
-  /** Whether this thread is idle, and has not noticed its wake-up yet. The others may already be in the next level. */
+  /**
+   * Whether this thread is idle, or has been woken without noticing yet. The others may already be in the next level.
+   */
   get isIdle(): boolean {
     return this.#isIdle
   }

@@ -137,10 +137,10 @@ export class ParallelSearch implements Search {
         this.#failed = error
       } else {
         barrier.end("error")
-        // Report impurity immediately: the function may happen to behave in a second search.
+        // Report an impure function immediately, because a second search might not notice it.
         if (error instanceof ImpureFunction) throw error
-        // While violators are collected, a violated property is still evaluated. A single-threaded search would have
-        // stopped evaluating it, and so might never hit this error.
+        // A property is still evaluated after its violation while violators are collected. A single-threaded search
+        // would have stopped evaluating it, and so might never hit this error.
         const hasViolators = (search.exploration.checks.violators?.size ?? 0) > 0
         if (this.#workers.length === 0 && !hasViolators) throw error
       }
@@ -178,7 +178,8 @@ export class ParallelSearch implements Search {
     const { alone, transferSize, page } = this.#shared.sizes
     const { expectedStates } = this.#options
     if (this.#parallel.onlyIfFaster === true) {
-      // The first levels say little about the rate of the later ones. Once one worker is worthwhile, so are the others.
+      // Early levels are a poor guide to the speed of later ones, so wait for `alone` states. Once one worker pays off,
+      // recruit all.
       return this.#recruited > 0 ||
         (queue >= transferSize * page && this.#levels.at(-1)!.found >= alone &&
           repaysLearning(this.#levels, expectedStates))

@@ -130,8 +130,8 @@ export class SearchThread {
     if (!this.#hasStarted && this.#thread > 0 && distinct > 0) throw new ModelMismatch()
     this.#hasStarted = true
     if (this.checkpoints !== undefined) this.#betweenPages(this.checkpoints)
-    // Collect violators from the first level at which workers could join. Whether they actually join depends on timing,
-    // which must not affect the counterexample.
+    // Start collecting violators at the first level at which workers could join. Whether they really join depends on
+    // timing, and must not affect the counterexample.
     if (this.#isCanonical && Atomics.load(this.#shared.words, Word.before) >= this.#shared.sizes.alone) {
       this.search.exploration.checks.violators ??= new Map()
     }

@@ -10,7 +10,7 @@ export const Word = {
   /** The current level, and the number of distinct states at its start. */
   level: 0,
   before: 1,
-  /** The numbers of participating threads, and of idle ones among them. */
+  /** The number of threads that take part, and how many of them are idle. */
   members: 2,
   resting: 3,
   /** Whether a counterexample was found, and why the search is over: one of {@link ENDINGS}. */
@@ -106,12 +106,13 @@ export interface Sizes {
    */
   readonly alone: number
   /**
-   * Whether to look for a canonical counterexample, where that applies, for a violation after the first `alone` states.
+   * Whether to look for a canonical counterexample if a violation is found after the first `alone` states: see
+   * `canonical-paths.ts`.
    */
   readonly canonical?: boolean
   /**
-   * If no canonical counterexample applies, a search of up to this many states is repeated on one thread to get a
-   * deterministic one.
+   * If there is no canonical counterexample, a search of up to this many states is repeated on one thread, to make its
+   * counterexample deterministic.
    */
   readonly again: number
   /** The number of states per frontier page. Threads transfer whole pages. */
@@ -130,7 +131,7 @@ export interface Sizes {
    */
   readonly kernel?: number
   /**
-   * The number of states in a probe, and the number of first states that an audit samples. Defaults: see
+   * The number of states in a probe, and the number of states with which an audit's sample starts. The defaults are in
    * `thresholds.ts`.
    */
   readonly probe?: number

@@ -141,8 +141,8 @@ export class Threads {
   }
 
   /**
-   * Sends a request, and blocks until its response arrives. While this thread blocks, Node cannot report that the
-   * worker has ended, hence the timeout.
+   * Sends a request, and blocks until its response arrives. It needs a timeout, because Node cannot report the worker's
+   * exit while this thread blocks.
    */
   #query<A>(thread: number, request: Request, read: (message: WorkerResponse) => A | undefined): A | undefined {
     this.#send(thread, request)

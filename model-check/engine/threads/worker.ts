@@ -31,8 +31,8 @@ const loadModel = async ({ given, model, module, rules }: ModelSource): Promise<
 }
 
 /**
- * Describes the nondeterminism that was noticed while loading a model, if any. Modules are cached, so it applies to
- * every later search too.
+ * Describes the nondeterminism that was noticed while loading a model, if any. Modules are loaded only once, so it is
+ * kept for later searches.
  */
 let nondeterminism: string | undefined
 

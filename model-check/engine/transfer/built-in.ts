@@ -11,7 +11,7 @@ const FOLDER = "model-check/engine/"
 const pathOf = (script: string): string =>
   script.startsWith("file:") ? globalThis.process.getBuiltinModule("node:url").fileURLToPath(script) : script
 
-/** Whether a script, given by its path or URL, belongs to this package. In a bundle, none is known to. */
+/** Whether a script, given by its path or URL, belongs to this package. It is always false in a bundle. */
 export const isBuiltInScript = (script: string): boolean => {
   const end = import.meta.url.lastIndexOf(FOLDER)
   if (end < 0) return false

@@ -187,7 +187,7 @@ export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): Search
  * built-in functions, and the variables and fairness of a shipped protocol.
  */
 export const differenceInProgram = (then: SearchIdentity, now: SearchIdentity): string | undefined => {
-  // An absent constraint has a digest too.
+  // A model without a constraint has the digest of the string "undefined".
   const isAbsentOrBuiltIn = (text = BUILT_IN): boolean => text.endsWith(BUILT_IN) || text === digest(String(undefined))
   const isOurs = (name: string): boolean =>
     name.startsWith(VARIABLE) || name === FAIRNESS || [then, now].every((one) => isAbsentOrBuiltIn(one[name]))

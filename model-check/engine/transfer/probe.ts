@@ -74,7 +74,7 @@ export const probe = (model: AnyModel, { onCall }: SearchOptions, states = PROBE
     })
     search.run(Infinity)
   } catch (error) {
-    // The search itself will find any other error, but an impure function may happen to behave from now on.
+    // Rethrow only impurity, which the real search might not notice. The search itself will find any other error.
     if (!isModelError(error) || error instanceof ImpureFunction) throw error
     failure = error._tag
   }

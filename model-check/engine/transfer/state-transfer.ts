@@ -113,8 +113,8 @@ interface Translation {
   /** Groups of bits that are copied unchanged: the source word, the mask, the target word, and the left rotation. */
   readonly moves: Int32Array
   /**
-   * The fields whose values have other numbers in the receiver. `bits` maps each of the sender's numbers to the local
-   * one, already shifted.
+   * The fields whose values are numbered differently in the receiver. `bits` maps each of the sender's numbers to the
+   * receiver's, shifted into position.
    */
   readonly others: ReadonlyArray<
     Pick<SentField, "word" | "shift" | "mask"> & { readonly to: number; readonly bits: Int32Array }

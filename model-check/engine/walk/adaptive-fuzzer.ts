@@ -5,9 +5,9 @@
  * On a bounded model, calls soon recur. Guided walks are then faster than direct ones, and find more. If terms or logs
  * grow without a bound, most steps are new, and memoising one costs about ten direct steps.
  *
- * The choice between the two reads no clock, so a seed always gives the same walks. It counts new outcomes, not calls,
- * so that audits do not affect it: the review of insertion orders (`check/order-review.ts`) must get the same walks
- * again.
+ * The choice between the two kinds of walk reads no clock, so a seed always gives the same walks. It is based on the
+ * number of new outcomes, which audits do not affect, unlike the number of calls. That matters because the review of
+ * insertion orders (`check/order-review.ts`) must repeat the same walks.
  *
  * @module
  */
@@ -67,8 +67,8 @@ export class AdaptiveFuzzer {
       const walk = this.profiles.walk(draw(seed, index, 2 ** 32), depth, isOpen)
       this.#credit -= depth
       if (walk.length === depth || (walk.violation !== undefined && isOpen(walk.violation.property))) return walk
-      // The direct walk ended early, so the model's bounds are within reach, and its calls will recur. The walk is not
-      // counted, so a model whose behaviours are all shorter than the depth loses none of its guided walks.
+      // The direct walk ended early, so the model's bounds are within reach, and its calls will recur. Replace it with
+      // a guided walk. A model whose behaviours are all shorter than the depth then loses none of its guided walks.
       this.#credit = 0
     }
     const { outcomes } = this.#walkers.next().transitions

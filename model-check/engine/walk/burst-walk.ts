@@ -2,9 +2,9 @@
  * Coverage-guided walks in {@link Bursts}, for systems of many replicas.
  *
  * A walk continues from the end of an earlier burst, and adds a few more bursts. The end of a burst is saved if it
- * shows some feature after fewer bursts than any saved end. A feature is a pair of marks in the state's outline, or a
- * change caused by a fault. Changes matter because a replica that has recovered into the first view looks like one that
- * never left it.
+ * reaches some feature in fewer bursts than any saved end. A *feature* is either a pair of marks in the state's outline
+ * (`counting-abstraction.ts`), or a change that a fault has caused. Changes count because a replica that has recovered
+ * into the first view looks like one that never left it.
  *
  * @module
  */
@@ -19,7 +19,10 @@ import type { ChoicePoint, Scheduler, Segments, Walk, Walker } from "./walk.ts"
 const BURSTS = 4
 /** One walk in this many starts from an initial state. */
 const RESTART_ONE_IN = 12
-/** One walk in this many starts one burst before the picked end, and may reach a similar end that leads further. */
+/**
+ * One walk in this many starts one burst before the picked end. It may then reach a similar end from which more
+ * progress is possible.
+ */
 const BACKTRACK_ONE_IN = 3
 
 /** The `draw` round of each choice that is derived from a walk's seed. */

@@ -139,8 +139,8 @@ export class Bursts {
     const isAmong = (quarters: number, hash: number): boolean => draw(seed ^ hash, ROUND.among, 4) < quarters
     const takingPart = { none: 0, some: 1 + draw(seed, ROUND.quarters, 3), all: 4 }[others]
     const recovers = kind === WHOLE && this.#faults.has(ownAction)
-    // The action that has continued the most bursts. In a system it is message delivery; timers and inputs mostly wait
-    // for a burst of their own.
+    // Find the action that has most often continued a burst. In a system, that is message delivery. Timers and inputs
+    // mostly have to wait for a burst of their own.
     const mostFrequent = this.#followed.indexOf(Math.max(...this.#followed))
     const mayContinue = this.#followed.map((_, action) =>
       action === mostFrequent || (waiting === "nothing" && action === ownAction) ||

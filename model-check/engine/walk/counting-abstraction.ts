@@ -29,8 +29,8 @@ const shapeOf = (value: unknown, depth: number): string => {
 /** The abstraction of one state. */
 export interface Outline {
   /**
-   * One *mark*, a hash, for each shape in the state. The mark of a single value's shape includes how many values have
-   * it.
+   * One hash, called a *mark*, for each shape in the state. For the shape of a single value, the mark also covers how
+   * many values have that shape.
    */
   readonly marks: ReadonlySet<number>
   /**
@@ -105,7 +105,7 @@ export class Outlines {
     const { kind, name, place } = layout.slots[layout.slotOf[field]]
     if (place === "length" || (kind !== "value" && number === 0)) return null
     const value = kind === "value" ? layout.value(field, number) : layout.elementOf(field)
-    // Only the first message of a channel counts. A list cell is an array too: one item, or empty past the end.
+    // Only the first message of a channel counts. The slot of a list item is an array too, with one item or none.
     const isSingle = kind === "value" && !Array.isArray(value)
     const shown: ReadonlyArray<unknown> = kind === "value" && Array.isArray(value) ? value : [value]
     return shown.length === 0 ? null : { hash: hashOf(shapeOf(name, 0), shapeOf(shown[0], DEPTH)), isSingle }

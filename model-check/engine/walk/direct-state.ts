@@ -200,8 +200,8 @@ export class DirectState {
         hasChanged = true
       } else if (this.#slots[slot].kind === "value") reordered.push(slot)
     }
-    // A step that changes the state keeps a new insertion order, as in plain JavaScript. A change of order alone is
-    // undone, because the compiled model could not replay it as a step.
+    // If the step changes the state, keep the new insertion order, as plain JavaScript would. If only the order has
+    // changed, undo that, because the compiled model could not replay it as a step.
     for (const slot of reordered) {
       if (hasChanged) invalidate(readers[slot])
       else values[slot] = this.#previous.values[slot]

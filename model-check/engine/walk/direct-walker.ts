@@ -30,7 +30,7 @@ export interface DirectStep extends ModelCall, CachedCall {
   writes: Writes | undefined
 }
 
-/** A property with its arguments. */
+/** A property with its arguments bound, and whether its last result is still valid. */
 interface Check extends ModelCall, CachedCall {
   readonly property: StateProperty | StepProperty
 }
@@ -59,7 +59,7 @@ const rangesOverOneSet = ({ parameters }: Action<any>): boolean => {
   return all.length === 1 && isEach(all[0])
 }
 
-/** The reason why a model cannot have direct walks, as a phrase to follow its name; undefined if it can. */
+/** The reason why a model cannot have direct walks, as a phrase such as "is not a system". Undefined if it can. */
 export const obstacleToDirectWalks = ({ actions, constraint, numbers, processes }: AnyModel): string | undefined => {
   if (processes === undefined) return "is not a system"
   if ((constraint ?? numbers) !== undefined) return "has a constraint or a view"

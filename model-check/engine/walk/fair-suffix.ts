@@ -12,8 +12,8 @@ import { NO_STEP, type Scheduler } from "./walk.ts"
 /** The suffix ends after this many consecutive steps to states that it has already visited. */
 const MAX_REVISITS = 48
 /**
- * The possible numbers of steps for which ordinary steps take priority over a timeout. They are bounded, so that no
- * timer starves.
+ * For how many steps ordinary steps take priority over a timeout; each walk picks one entry. The delay is bounded, so
+ * that no timer starves.
  */
 const TIMEOUT_DELAYS = [0, 64, 64, 64]
 /** Ties are broken by a random rank below this. */

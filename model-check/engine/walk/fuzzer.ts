@@ -22,7 +22,7 @@ import { NO_STEP, type Scheduler, type Walk, type Walker } from "./walk.ts"
 /** The share of guided walks that use bursts, and the share of the remaining walks that continue an earlier walk. */
 const BURSTS = 0.35
 const CONTINUED = 0.7
-/** For the choice of a prefix, this many steps count as one burst. */
+/** When prefixes are compared by length, this many steps count as one burst. */
 const STEPS_PER_BURST = 4
 
 /** The first steps of an earlier walk. */
@@ -45,8 +45,8 @@ export class Fuzzer {
   /** The share of walks that end in a fair suffix. */
   readonly #fairSuffixShare: number
   /**
-   * The minimum number of steps before the fair suffix. It is 0 only with liveness properties, which a walk without
-   * steps can violate by stuttering.
+   * The minimum number of steps before the fair suffix. It is 0 only if the model has liveness properties, since a
+   * behaviour that stutters from the start can violate those.
    */
   readonly #minSteps: number
 

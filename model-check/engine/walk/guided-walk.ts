@@ -62,7 +62,7 @@ const placeOf = (layout: Layout, words: Int32Array, base: number): number => {
 const MAX_CORPUS = 2 ** 16
 /** One walk in this many starts from an initial state. */
 const RESTART_ONE_IN = 8
-/** A walk continues from the least picked of this many random places. */
+/** A walk draws this many random places, and continues from the one that has been picked least often. */
 const TOURNAMENT_SIZE = 6
 
 /** The first `draw` round of the choices about slow steps. */
@@ -101,7 +101,7 @@ export class GuidedWalker {
    * @param limit - the memory limit, in bytes.
    * @param onCall - called before each call of a function of the model.
    * @param stutters - whether walks take stuttering steps.
-   * @param slows - whether half of the walks that continue an earlier one make some instances rare.
+   * @param slows - whether some instances are made rare in half of the walks that continue an earlier walk.
    * @throws a ModelError.
    */
   constructor(

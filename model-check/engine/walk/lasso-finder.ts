@@ -5,9 +5,9 @@
  * obligations can stop there. Either is a counterexample only if it is fair, and is not caused by a bound of the model.
  * A walk that merely takes long proves nothing, and is never reported.
  *
- * The search replays the walk up to three times, each time with a costlier test that fewer walks reach. It looks first
- * for repeated and idle states, then at the predicates, and then at the fairness obligations. It only proposes lassos;
- * `lasso-validation.ts` confirms them by the definition.
+ * The search replays the walk up to three times, with increasingly costly tests that fewer and fewer walks reach. It
+ * looks first for repeated and idle states, then at the predicates, and then at the fairness obligations. It only
+ * proposes lassos; `lasso-validation.ts` confirms them by the definition.
  *
  * @module
  */

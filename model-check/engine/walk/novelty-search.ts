@@ -1,7 +1,7 @@
 /**
- * Novelty search: for each feature that walks have produced, the archive keeps the *place* (a position in a walk) that
- * has the feature and is nearest to the start. Walks continue only from such places (Lipovetzky and Geffner, *Width and
- * serialization of classical planning problems*, ECAI 2012).
+ * Novelty search. For each feature that walks have produced, the archive keeps one *place* (a position in a walk): the
+ * one nearest to the start that has the feature. Walks continue only from these places (Lipovetzky and Geffner, *Width
+ * and serialization of classical planning problems*, ECAI 2012).
  *
  * @module
  */
@@ -11,7 +11,7 @@ import { draw } from "./random.ts"
  * The maximum depth, in bursts, of a picked place. Shallow places are preferred, since deep ones far outnumber them.
  */
 const MAX_DEPTH = 24
-/** The least used of this many random features is picked. */
+/** A pick draws this many random features, and takes the least used one. */
 const TOURNAMENT_SIZE = 8
 /** The maximum number of saved features. */
 const MAX_FEATURES = 2 ** 20
@@ -42,10 +42,7 @@ export class NoveltyArchive<P extends Distance> {
   /** The features by their distance in bursts, minus one. Entries that have since moved nearer are removed lazily. */
   readonly #layers: Array<Array<FeatureEntry<P>>> = []
 
-  /**
-   * Records the features of a place. On a tie the newer place wins, because the older one may be a dead end although
-   * both look the same.
-   */
+  /** Records the features of a place. On a tie the newer place wins, because the older one may be a dead end. */
   remember(place: P, features: ReadonlyArray<number>): void {
     for (const feature of features) {
       let known = this.#known.get(feature)

@@ -18,16 +18,13 @@ import { hashOf } from "./walk.ts"
 /** The action by which a model itself ends all faults, if it has one. It starts the fair suffix. */
 const STABILIZE = "stabilize"
 const RECOVERIES = ["restart", "replace", "resume", "heal", "healLink"]
-/** The possible probabilities that an input is considered. Each walk picks one of them for each kind of input. */
+/** The probability that an input is considered. Each walk picks one of these values for each kind of input. */
 const INPUT_RATES = [1, 1, 0.2, 0.01]
 /** Inputs are rare and start something new, so a crash is this many times likelier after one. */
 const CRASH_AFTER_INPUT = 4
 /** The fair suffix fires a timer after at most this many other steps. */
 const PATIENCE = 64
-/**
- * The exclusive upper bound of the offset at which a search for a step starts. It keeps offsets within V8's small
- * integers.
- */
+/** A search for a step starts at a random offset below this bound, which keeps offsets within V8's small integers. */
 const OFFSETS = 2 ** 30
 
 interface Link {

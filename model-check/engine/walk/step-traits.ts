@@ -11,7 +11,10 @@ import { hashOf } from "./walk.ts"
 
 type Parameters = { readonly [name: string]: unknown }
 
-/** The first field of one of these names in the arguments, or one level inside them (an envelope, a timer). */
+/**
+ * Finds the first field with one of these names, either among the arguments or directly inside one, such as an envelope
+ * or a timer.
+ */
 export const fieldOf = (parameters: Parameters, ...names: ReadonlyArray<string>): unknown =>
   [parameters, ...Object.values(parameters)]
     .flatMap((part) => names.map((name) => (Object(part) as Parameters)[name]))
@@ -48,8 +51,8 @@ export interface Traits {
   /** Whether it exists only while one element is in a set, as the delivery of a message does. */
   readonly isGated: boolean
   /**
-   * The number of instances that are alternatives of one choice, such as the arguments of an input. They share this
-   * object.
+   * Counts the instances that are alternatives of one choice, such as an input with different arguments. All of them
+   * share this object.
    */
   readonly alternatives: { count: number }
 }

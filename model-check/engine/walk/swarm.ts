@@ -30,8 +30,8 @@ interface Phase {
   readonly kindSeed: number
   readonly steps: number
   /**
-   * The probability that a step is a fault, and the probability that another step is a timeout although ordinary steps
-   * are enabled.
+   * `faults` is the probability that a step is a fault. `timeouts` is the probability that any other step is a timeout,
+   * although ordinary steps are enabled.
    */
   readonly faults: number
   readonly timeouts: number

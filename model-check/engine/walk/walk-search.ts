@@ -185,8 +185,8 @@ export class WalkSearch implements Search {
       ...this.#results.get(name) ?? { name, kind, verdict: "incomplete" },
       ...(sought === "example" && { reachedBy: this.#reachedBy.get(name) ?? 0 }),
     }))
-    // A violation cuts walks short, so an unmet goal is then meaningless. Skipped audits do not weaken that verdict
-    // either.
+    // A violation cuts walks short, so unmet goals mean nothing then. Nor do skipped audits, which cannot invalidate a
+    // violation.
     const gaps = this.#isDecided() ? [] : [...this.#goals.remarks(), ...this.#auditRemarks()]
     return {
       model: this.#model.name,
@@ -304,8 +304,8 @@ export class WalkSearch implements Search {
   }
 
   #replayOf(path: WalkPath, isDeadlock: boolean): ReadonlyArray<number> {
-    // Only the walks of `profiles` are independent of what the walker has cached, so only they may use the frugal
-    // search for numbers.
+    // The frugal search changes what the walker caches, so it is used only with `profiles`, whose walks do not depend
+    // on the cache.
     return this.#walkers.current.replayOf(path, isDeadlock, this.#options.scheduler === "profiles")
   }
 

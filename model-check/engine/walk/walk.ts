@@ -325,9 +325,8 @@ export class Walker {
   /**
    * The smallest numbers that reproduce a path, as one segment.
    *
-   * @param isFrugal - finds the same numbers with far fewer calls. That changes when the cache is full and the walker
-   * is replaced, on which guided walks depend. So only a run without guided walks may set it; otherwise seeds would
-   * give other walks.
+   * @param isFrugal - finds the same numbers with far fewer calls. Fewer calls fill the cache more slowly, so the
+   * walker is replaced later, and guided walks would change. Set it only in a run without guided walks.
    */
   numbers({ start, taken }: WalkPath, isFrugal = false): ReadonlyArray<number> {
     const swarmSeed = smallest((number) => this.startOf(number) === start)
@@ -366,8 +365,8 @@ export class Walker {
   }
 
   /**
-   * Finds the same number as `#numberByPicks`, with fewer calls. One enabled instance of higher rank, a *rival*, rules
-   * a number out, so a few rivals rule out most numbers.
+   * Finds the same number as `#numberByPicks`, with fewer calls. A number is ruled out by any *rival*: an enabled
+   * instance with a higher rank. A few rivals are enough to rule out most numbers.
    *
    * @param rivals - the rivals from earlier states, whose outcomes are probably memoised. New rivals are added.
    */

@@ -29,12 +29,12 @@ import {
 import { Words } from "./arrays"
 import { childOf, recordOf, results, valueOf } from "./images"
 
-/** The number of removals from the current successor, and their change to its fingerprint. */
+/** The number of carriers cleaned in the current successor, and the resulting XOR delta of its fingerprint. */
 let removed: i32 = 0
 let removedLo: i32 = 0
 let removedHi: i32 = 0
 
-/** Looks up the local states of a vector; false if one is unknown. */
+/** Looks up the ID of each process's local state in a vector. Returns false if one is not in the table. */
 function loadLocals(removal: Removal, layout: Layout, vector: Words): bool {
   const processes = removal.processes
   for (let process = 0; process < processes.length; process++) {
@@ -108,8 +108,7 @@ function cleanWritten(removal: Removal, layout: Layout, vector: Words, footprint
  * the last step of a state that may be terminal.
  *
  * @param recent - the cache of recent fingerprints, which has `slots` slots.
- * @param sample - one in this many successors is kept. The tables know every step that is processed here, so none is
- * novel.
+ * @param sample - one in this many successors is kept. None is exempt, because the kernel never adds a table entry.
  * @param assumed - the kinds of steps that every state is assumed to have.
  * @returns the index of the first unprocessed successor.
  */
@@ -152,7 +151,7 @@ export function removeDead(
     const slot = recent.from((lo & (slots - 1)) << 1)
     const isDuplicate = slot[0] == lo && slot[1] == hi
     let kinds = results.kinds
-    // A duplicate matters only while it is unknown whether its state has a step that changes something.
+    // A duplicate can be skipped once its parent is known to have a step that changes something, and so is no deadlock.
     if (isDuplicate && (kinds & CHANGE) != 0) continue
 
     removed = removedLo = removedHi = 0

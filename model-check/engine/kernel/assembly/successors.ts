@@ -89,7 +89,7 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
 /** The outcome of a gated instance, or `UNKNOWN`. */
 function gatedOutcome(search: Search, table: TransitionTable, instance: i32, copies: i32, vector: Words): i32 {
   const tables = table.outcomes
-  // Outcome tables cover only one copy of an element. Row 0 holds no outcomes.
+  // Outcome tables apply only if there is exactly one copy of the element. Row 0 means that there is no row.
   const row = copies == 1 ? tables.entered[tables.tableOf[instance]] : 0
   const cell = row == 0 ? 0 : tables.cells[row + tables.columnOf[instance]]
   if (cell > 0) return cell - 1
@@ -235,8 +235,8 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
 }
 
 /**
- * Whether the current state is known to be no deadlock: each predicate for which the state is terminal allows it to
- * end.
+ * Whether the current state is known not to be a deadlock. That requires every predicate that regards the state as
+ * terminal to accept it.
  */
 function mayEnd(search: Search, ends: List<i32>, vector: Words): bool {
   for (let at = 0; at < ends.length; at += 2) {
@@ -259,7 +259,8 @@ function listRecord(
     const within = walk(search.trees, ends.constraint[0], search.layout, vector)
     if (within == 0) results.outside++
     search.kinds[number] = UNEXPANDED
-    // A state outside the constraint is done without any successors. An unknown result (-1) is left to JavaScript.
+    // A state outside the constraint has no successors to list. If the result is unknown (-1), JavaScript handles the
+    // state.
     if (within != TRUE) return within == 0
   }
   if (!listClusters(search, table.clusters, number)) return false
@@ -323,7 +324,7 @@ function relistRecord(
   for (let index = 0; changetype<usize>(stutters) != NONE && index < table.clusters.length; index++) {
     const cluster = table.clusters[index]
     if (cluster.list == EMPTY) continue
-    // In a list, pairs of instance and outcome follow the steps that change something.
+    // A list ends with its stuttering steps, as pairs of instance and outcome.
     const list = cluster.lists.from(cluster.list)
     const pairs = list.from(FIRST + LISTED * list[CHANGING])
     for (let at = 0; at < 2 * (list[ENABLED] - list[CHANGING]); at += 2) noteStutter(number, pairs[at], pairs[at + 1])

@@ -1,6 +1,6 @@
 /**
- * Bit masks over the state vector that select the carriers from and to each process. A carrier is empty if its field is
- * 0, so the bits that remain belong to those that hold messages.
+ * Bit masks over the state vector that select each process's incoming and outgoing *carriers* (the fields that hold
+ * messages). An empty carrier is 0, so masking a vector leaves only the bits of non-empty carriers.
  *
  * @module
  */

@@ -17,7 +17,7 @@ import { kindOf } from "../../step/step-kind.ts"
 import { slotAt } from "../obsolete-messages.ts"
 import { MessageIndex } from "./message-index.ts"
 
-/** The states that one attempt may visit, per step of the trace. */
+/** The number of states that one attempt may visit, per step of the trace. */
 const EFFORT = 100
 
 /** Tests a candidate behaviour. `kinds` returns the kinds of the steps that are enabled in its last state. */
@@ -52,7 +52,8 @@ export class Concretization {
    * @throws a ModelError.
    */
   of(reduced: Trace, goal: Goal, endsInStep: boolean): Trace | undefined {
-    // Consuming late gives shorter traces. Consuming early still works if the receiver crashes or is partitioned later.
+    // Try consuming dead messages late first, which gives shorter traces. That fails if the receiver crashes or is
+    // partitioned in the meantime, so fall back to consuming them early.
     return this.#search(reduced, goal, endsInStep, "late") ?? this.#search(reduced, goal, endsInStep, "early")
   }
 
@@ -109,7 +110,9 @@ export class Concretization {
     if (consume === "late") yield* this.#consuming(parent, next?.parameters)
   }
 
-  /** The steps that consume a message: first those on the channel that the trace uses next, and faults last. */
+  /**
+   * The steps that consume a message. Steps on the channel that the trace uses next come first, and faults come last.
+   */
   #consuming(parent: Node, wanted: unknown): ReadonlyArray<Node> {
     const rank = ({ isFault, parameters }: CompiledStep) =>
       2 * Number(!isSameValue(parameters, wanted ?? null)) + Number(isFault)

@@ -71,8 +71,8 @@ export class LocalGraphs {
   readonly #facts: FactPermutation | undefined
   readonly #ids: NumberLists
   /**
-   * Work lists: the futures that were not live when created, those not yet linked to their successors, and those that
-   * have verdicts in this round.
+   * Work lists of futures. `#inert`: not live when created. `#unlinked`: not yet linked to their successors.
+   * `#consulted`: with verdicts in this round.
    */
   readonly #inert: Array<Future> = []
   readonly #unlinked: Array<Future> = []
@@ -94,7 +94,9 @@ export class LocalGraphs {
       .map((paths) => paths.map((path) => layout.valueField[slotAt(layout, path)]))
   }
 
-  /** Interns the local state that has these numbers in its fields. The array is used as scratch space beyond them. */
+  /**
+   * Interns the local state that has these numbers in its fields. It also writes to the array just past those numbers.
+   */
   local(process: number, numbers: Array<number>): LocalState {
     const { length } = this.fields[process]
     numbers[length] = process
@@ -144,7 +146,8 @@ export class LocalGraphs {
 
   /** Whether this round has removed a message that is not dead according to the current graphs and readers. */
   isRefuted(): boolean {
-    // Evaluating a future can intern a reply, which a property that ranges over messages then reads.
+    // Repeat until no more carriers are read: evaluating a future can intern a reply, which a property over all
+    // messages then reads.
     for (let read = -1; read !== this.#read.size;) {
       read = this.#read.size
       for (const future of read === 0 ? [] : this.#inert) {

@@ -1,8 +1,8 @@
 /**
  * Locates a system's messages in its layout, and presents ordered and unordered networks through one interface.
  *
- * A *carrier* is a field that holds messages from one process to another: an element of an unordered network, or a
- * channel. A message is identified by the number that its carrier has when it holds only that message.
+ * A *carrier* is a field that holds messages from one process to another: either an element of an unordered network, or
+ * a channel. A message is identified by the number that its carrier would hold if that were its only message.
  *
  * @module
  */

@@ -47,7 +47,7 @@ export class MessageReaders implements Watcher {
     this.#propertyOf = propertyOf
     this.#tainted = new Set([...messaging.tainted, ...messaging.frozen].map((path) => slotAt(layout, path)))
     recorder.watcher = this
-    // A search also reads the absence of every matching message that is sent later.
+    // A search also depends on the absence of matching messages, so it counts as reading those that are sent later.
     layout.onElement((slot, field, element) => {
       if (slot !== index.slot) return
       if (this.#searches.values().some((search) => recorder.searches[search].matches(element))) this.fields.add(field)
@@ -84,8 +84,8 @@ export class MessageReaders implements Watcher {
    */
   #watch(parameters: DependentParameters, reader: Reader): void {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
-    // Binding cannot detect a parameter over a tainted set, whose elements may never be interned. So the declarations
-    // are inspected, and a dependent parameter is assumed to range over any variable.
+    // The elements of a tainted set may never be interned, so `bind` would not reveal a parameter over it. Inspect the
+    // declarations instead, and assume that a dependent parameter may range over any variable.
     for (const slot of this.#tainted) {
       const { kind, path: [variable] } = this.#calls.layout.slots[slot]
       const mayRange = Object.values(parameters)

@@ -40,7 +40,8 @@ export class MessageRemoval {
   lo = 0
   hi = 0
   /**
-   * Counts the table entries added in this round: new local steps, and new combinations of a carrier with local states.
+   * The number of table entries added in this round: new local steps, and new combinations of a carrier with local
+   * states. A successor that adds one is called *novel*.
    */
   novelty = 0
 
