@@ -47,6 +47,6 @@ it.each([
     properties: { silent: always((s) => s.received === 0) },
   })
   for (const search of ["bfs", "dfs", "dfid", "symbolic"] as const) {
-    expect(Effect.runSync(check(probing, { search })).verdict, search).toBe("violated")
+    expect([search, Effect.runSync(check(probing, { search })).verdict]).toEqual([search, "violated"])
   }
 })
