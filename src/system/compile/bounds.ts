@@ -110,7 +110,7 @@ export const faultKindsIn = (
 ]
 
 /** An assumption that keeps the bounds that it describes. Variants of the model inherit both. */
-interface BoundsAssumption extends Assumption {
+export interface BoundsAssumption extends Assumption {
   readonly bounds: Bounds
 }
 
