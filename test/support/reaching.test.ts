@@ -25,7 +25,7 @@ it("does not count a run whose precondition fails", () => {
 
 it("fails at the cap, and names the seed and the missing cases", () => {
   const parameters = reaching<[number]>(1, { reached: 1, never: 1, misspelt: 1 }, () => ({ reached: 1, never: 0 }))
-  expect(() => fc.assert(fc.property(fc.nat(), () => true), { ...parameters, seed: 7 }))
+  expect(() => fc.assert(fc.property(fc.nat(), (n) => n >= 0), { ...parameters, seed: 7 }))
     .toThrow(/^\d+ runs with TOUCHSTONE_SEED=7 did not reach never \(0 of 1\), misspelt \(0 of 1\)\./)
 })
 
