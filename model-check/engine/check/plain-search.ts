@@ -1,9 +1,13 @@
 /**
- * A breadth-first search on plain objects: each function receives the very values that earlier steps wrote.
+ * A breadth-first search on plain objects: each function receives the original objects that earlier steps wrote, not
+ * interned copies.
  *
- * It is the reference for a model that compares objects by reference, or tells `-0` from `0`. It memoises nothing, and a
- * state includes its aliases and signs, so it suits only small searches. It decides the properties of states, steps and
- * terminal states. For the others it can show only that every function agrees with a run on the checker's copies.
+ * It is the reference for a model that compares objects by reference, or distinguishes `-0` from `0`. It memoises
+ * nothing, and states that differ only in aliasing or in the sign of a zero count as distinct, so it suits only small
+ * searches.
+ *
+ * It decides the properties of states, steps and terminal states. For other properties it can show only that their
+ * functions give the same results as on interned copies.
  *
  * @module
  */
@@ -27,7 +31,7 @@ import { compile } from "../step/transitions.ts"
 import { PlainValues, serialised, type Values } from "./plain-values.ts"
 import { memoizePredicate, type Predicate, Predicates } from "./predicates.ts"
 
-/** Where the values of a system lose their identity when it runs for real. */
+/** Describes where a deployed system serialises values, which loses their identity. */
 export interface Serialisation {
   /** Whether a slot holds messages or pending writes. */
   readonly isSerialised: (slot: Slot) => boolean
@@ -69,13 +73,13 @@ export class PlainSearch {
   readonly #labels: Array<MemoizedCall> = []
   readonly #values: PlainValues
   readonly #serialisation: Serialisation | undefined
-  /** The slots that copy a field of another slot, with the fields of both. */
+  /** The observed variables. Each `field` mirrors the property `key` of the value in the field `of`. */
   readonly #observed: ReadonlyArray<{ readonly field: number; readonly of: number; readonly key: string }>
   readonly #queue: Array<Node> = []
   readonly #visited = new Set<string>()
   /** What the latest call has written, by slot and number. */
   #written = new Map<string, unknown>()
-  /** Those of the running call. */
+  /** The substitutes of the running call. */
   #substitutes: Substitutes | undefined
 
   constructor(model: AnyModel, serialisation?: Serialisation) {
@@ -208,7 +212,7 @@ export class PlainSearch {
     recorder.load(1, this.#compiled.pack(next.state), 0)
     recorder.load(0, this.#compiled.pack(node.state), 0)
     const both = new Map([...before, ...this.#substitutesOf(next.values, 1)])
-    /** The values, with those of one side on both if the step leaves them equal. */
+    /** The substitutes for a step. Where the step leaves a value equal, both sides get the object of the given side. */
     const unified = (side: Side): Substitutes => {
       const substitutes = new Map(both)
       for (const [field, number] of node.state.entries()) {
@@ -219,8 +223,8 @@ export class PlainSearch {
     }
     const [first, second] = [unified(0), unified(1)]
     for (const predicate of this.#predicates.steps) {
-      // As in a check, `before.x === after.x` tests whether the contents have changed. Any other comparison is by
-      // reference, and shows in that it matters which of the two objects stands for both.
+      // As in a normal check, `before.x === after.x` tests whether the contents have changed. Any other comparison is
+      // by reference. It is detected because the result then depends on which side's object is used for both.
       const isByContent = this.#run(predicate.call, first) === this.#run(predicate.call, second)
       this.#check(predicate, next, isByContent ? first : both)
     }
@@ -240,7 +244,8 @@ export class PlainSearch {
   ): { readonly next: Node; readonly isFault: boolean } | undefined {
     const compiled = this.#compiled
     const after = (outcome: number) => compiled.written(node.state, compiled.writes(node.state, outcome))
-    // A guard such as `draft !== saved` often only spares a step that would change nothing.
+    // Compare the resulting states, not the outcomes: a guard such as `draft !== saved` often only avoids a step that
+    // would change nothing.
     const effectOf = (outcome: number) => outcome === FAILED ? "" : compiled.fingerprint(after(outcome))
     const outcome = this.#evaluate(call, node, substitutes, effectOf)
     if (outcome === DISABLED) return undefined
@@ -288,7 +293,10 @@ export class PlainSearch {
     return written
   }
 
-  /** The values of a state, given those of its predecessor and what two runs of the step have written. */
+  /**
+   * The values of a state. `before` has those of its predecessor; `written` and `again` are the writes of two runs of
+   * the step.
+   */
   #stored(before: Values, state: CompiledState, written: Values, again: Values, received: ReadonlySet<object>): Values {
     const values = new Map([...before, ...this.#values.retained(written, again, received)])
     for (const [field, value] of values) {
@@ -303,7 +311,9 @@ export class PlainSearch {
     return values
   }
 
-  /** Each delivery of a message gets a new copy, since the message may stay in flight. */
+  /**
+   * The values to pass to a function. Serialised ones are copied on each call, since a message may be delivered twice.
+   */
   #substitutesOf(values: Values, side: Side, isCopied = (field: number) => this.#isSerialised(field)): Substitutes {
     const substitutes: Substitutes = new Map()
     for (const [field, value] of values) {
@@ -324,7 +334,7 @@ export class PlainSearch {
     effectOf: (result: number) => unknown = (result) => result,
   ): number {
     const expected = this.divergence === undefined ? this.#run(call) : undefined
-    // The check has ended before this state, or it would have reported the error.
+    // The normal check must have ended before this state, or it would have reported this error.
     if (expected === FAILED) throw new Abandoned()
     let result = this.#run(call, substitutes)
     if (expected !== undefined && result !== expected && effectOf(result) !== effectOf(expected)) {
@@ -335,7 +345,7 @@ export class PlainSearch {
     return result
   }
 
-  /** Runs a call on the checker's copies, or else on substitutes and on the arguments that the model gave. */
+  /** Runs a call on the interned copies. With `substitutes`, runs it on those and on the model's original arguments. */
   #run(call: MemoizedCall, substitutes?: Substitutes, given = givenArguments.get(call.callee.parameters)): number {
     const { recorder } = this.#calls
     this.#written = new Map()
@@ -350,7 +360,7 @@ export class PlainSearch {
     }
   }
 
-  /** Describes a divergence, by the fewest inputs that cause it. */
+  /** Builds the error for a divergence, which names a minimal set of inputs that cause it. */
   #blame(call: MemoizedCall, node: Node, all: Substitutes, diverges: (result: number) => boolean): IdentityDependent {
     const needed: Substitutes = new Map([...all, ...Object.entries(givenArguments.get(call.callee.parameters) ?? {})])
     for (const [key, value] of [...needed]) {

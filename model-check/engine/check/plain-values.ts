@@ -8,7 +8,7 @@ import { isInstance, mapParts, objectsIn } from "../state/layer.ts"
 import type { Layout } from "../state/layout.ts"
 import { encodingOf, type Location } from "../state/location.ts"
 
-/** By field: its value or element, if that is an object or `-0`. */
+/** The value or element of each field, if it is an object or `-0`. */
 export type Values = ReadonlyMap<number, unknown>
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
@@ -26,10 +26,10 @@ const sortedParts = (value: object, { owner: { encode } }: Location): ReadonlyAr
   return sorted.flatMap(({ entry }) => value instanceof Set ? [entry[0]] : entry)
 }
 
-/** Retains written values, and tells states with equal contents apart. */
+/** Stores written values, and distinguishes states whose contents are equal but whose aliasing differs. */
 export class PlainValues {
   readonly #layout: Layout
-  /** The objects that outlive a call, which its code may therefore compare with, by their numbers. */
+  /** Numbers the constants: objects that outlive a call, so that the model's code can compare values with them. */
   readonly #constants = new Map<object, number>()
 
   constructor(layout: Layout) {
@@ -42,8 +42,8 @@ export class PlainValues {
   }
 
   /**
-   * Makes written values fit to be kept. A new object may be a view of the loaded state, so it is copied. Objects that
-   * the call has received, and constants, keep their identity.
+   * Prepares written values for storage. A new object may be a view of the loaded state, so it is copied. Constants,
+   * and objects that the call has received, keep their identity.
    *
    * @param again - what another run of the call wrote. An object that both wrote is not new.
    * @param received - the objects of the state.
@@ -71,7 +71,7 @@ export class PlainValues {
     })
   }
 
-  /** A text that two states with equal contents share if they have the same aliases, constants and signs. */
+  /** A key for the aliasing, constants and signs of zeros in a state. It distinguishes states with equal contents. */
   signatureOf(values: Values): string {
     const seen = new Map<object, number>()
     const describe = (value: unknown, at: Location): string => {

@@ -1,10 +1,14 @@
 /**
- * The identity audit: finds the functions that tell equal values apart, by reference or by the sign of a zero.
+ * The identity audit: finds functions that distinguish equal values, by reference or by the sign of a zero.
  *
- * A state records neither, so a function receives whichever copy of a value came first. The audit repeats a call on
- * three extremes: equal objects are one object; no object occurs twice; objects are the model's own constants. It also
- * negates the zeros at the locations to which `-0` has been written. A result that changes is only a *suspicion*, since
- * the model may never reach such a state. A search on plain objects decides (`check/plain-search.ts`).
+ * States record neither, so a function receives whichever copy of a value was interned first. The audit repeats a call
+ * in three extreme cases:
+ * - all equal objects are the same object;
+ * - no object occurs twice;
+ * - objects are the model's own constants, where possible.
+ *
+ * It also negates the zeros at locations to which `-0` has been written. A changed result is only a *suspicion*, since
+ * the model may never reach such a state. A search on plain objects then decides (`check/plain-search.ts`).
  *
  * @module
  */
@@ -21,13 +25,13 @@ import { type AuditedCall, runTrial } from "./trial.ts"
 /** Up to this many zeros of a call are also negated one at a time, since `Object.is` may compare two of them. */
 const SINGLE_ZEROS = 8
 
-/** This many hypothetical calls are audited. They do not belong to one function, so they have a sample of their own. */
+/** The number of hypothetical calls that are audited. They belong to no function, so they are sampled separately. */
 const HYPOTHETICAL_CALLS = 1_024
 
 /** Which of the three extremes a call is repeated on: `all`, the next `one` in turn, or `none`. */
 export type Effort = "all" | "one" | "none"
 
-/** Returns a value that equals the given one. One such function serves all inputs of a trial. */
+/** Replaces a value with an equal one. The same function is applied to all inputs of a trial. */
 type Variation = (value: unknown, at: Location) => unknown
 
 interface Input {
@@ -76,7 +80,7 @@ export class IdentityAudit {
   readonly #isAbstract: boolean
   /** The locations of arguments, by parameter. No state is written to them. */
   readonly #parameters = new Map<string, Location>()
-  /** The objects among the arguments that are known as constants. */
+  /** The objects among the arguments that have already been registered as constants. */
   readonly #arguments = new WeakSet<object>()
   #occurrences = new Map<object, ReadonlyArray<Occurrence>>()
   #cached = 0
@@ -108,7 +112,7 @@ export class IdentityAudit {
     call.inputs((key, value, at) => void (inputs.has(key) || inputs.set(key, { value, at })))
     if (inputs.size === 0) return
 
-    /** Makes a trial, unless it would change no input. Returns whether it did. */
+    /** Runs a trial, unless the variation changes no input. Returns whether it ran. */
     const attempt = (cause: Suspicion["cause"], vary: Variation, originals = NONE): boolean => {
       const substitutes = substitutesOf(inputs, vary)
       for (const name in originals) substitutes.set(name, originals[name])
@@ -139,7 +143,9 @@ export class IdentityAudit {
     }
   }
 
-  /** Finds out which extremes may differ from the inputs. For most calls none does, and this is all that they cost. */
+  /**
+   * Determines which of the extreme cases may differ from the inputs. For most calls none does, and no trial is needed.
+   */
   #survey(inputs: ReadonlyMap<unknown, Input>): { hasEqual: boolean; hasRepeated: boolean; hasConstant: boolean } {
     const [objects, keys] = [new Set<object>(), new Set<string>()]
     let [count, hasConstant] = [0, false]
@@ -170,7 +176,7 @@ export class IdentityAudit {
     return found
   }
 
-  /** Replaces each object by the constant for which it stands, if there is one. */
+  /** Replaces each object with the constant that it was copied from, if there is one. */
   readonly #restoring: Variation = (value, at) =>
     isObject(value) ? this.#orders.constants.find(value, at) ?? mapParts(value, at, this.#restoring) : value
 

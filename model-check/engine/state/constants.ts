@@ -2,8 +2,8 @@
  * The constants of a model: the objects that its code holds on to, such as `const IDLE = { _tag: "Idle" }`.
  *
  * A function receives a copy of such an object from the state, where plain JavaScript would give it the object itself.
- * The identity audit needs the originals to find out whether that matters. They are the objects of the initial states,
- * the arguments of parameters, and the objects that two runs of one call both write.
+ * The identity audit needs the originals to find out whether that matters. An object counts as a constant if it is in
+ * an initial state or an argument, or if two runs of one call both write it.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import { holdsInstance } from "./snapshot.ts"
 
 type Arguments = { readonly [name: string]: unknown }
 
-/** For the arguments of an instance: those that the model gave, by name, where the instance has copies. */
+/** Maps the copied arguments of an instance to the originals that the model supplied. */
 export const givenArguments = new WeakMap<Arguments, Arguments>()
 
 /** The tables have at most this many entries each. A model has few constants, but may be given many initial states. */
@@ -31,13 +31,13 @@ export class Constants {
   /** By encoding: the latest constant at each location, and the latest anywhere. */
   readonly #byLocation = new Map<string, Map<Location, object>>()
   readonly #latest = new Map<string, object>()
-  /** The encodings for which the audit has wanted a constant. */
+  /** The encodings for which the audit has looked for a constant. */
   readonly #sought = new Set<string>()
   /** The objects in each value that the first run of the watched call has written. */
   readonly #first: Array<ReadonlySet<object>> = []
   #runs = 0
 
-  /** @param onLate - called for a constant that equals a value on which calls were already audited without it. */
+  /** @param onLate - called when a constant is found too late: calls on an equal value have already been audited. */
   constructor(onLate: () => void) {
     this.#onLate = onLate
   }
@@ -69,13 +69,13 @@ export class Constants {
     this.#add(value, at, () => true)
   }
 
-  /** Whether a constant has this encoding. One that is found later counts as late. */
+  /** Whether a constant has this encoding. If one is found only later, `onLate` is called. */
   has(key: string): boolean {
     if (this.#sought.size < MAX_ENTRIES) this.#sought.add(key)
     return this.#latest.has(key)
   }
 
-  /** The constant for which a snapshot at a location most likely stands. */
+  /** The constant from which a snapshot at this location was most likely copied. */
   find(snapshot: object, at: Location): object | undefined {
     const key = at.owner.encode(snapshot)
     const constant = this.#byLocation.get(key)?.get(at) ?? this.#latest.get(key)

@@ -74,8 +74,8 @@ export const isInstance = (value: object): boolean =>
   !(isPlain(value) || Array.isArray(value) || value instanceof Set || value instanceof Map || value instanceof Date)
 
 /**
- * Like {@link layerOf} for an instance, but where its plain data has a copy of one of its fields, the part is the field
- * itself. Decoding copies the fields again, so they are put back afterwards.
+ * Like {@link layerOf} for a class instance. Where its plain data has a copy of one of its fields, the original field
+ * is used instead. Decoding copies the fields again, so `build` restores them afterwards.
  */
 const fieldLayer = (instance: object, at: Location): Layer => {
   const layer = layerOf(instance, at)
@@ -99,7 +99,7 @@ const fieldLayer = (instance: object, at: Location): Layer => {
 /**
  * Replaces the objects among the parts of a value. If none changes, the value keeps its identity.
  *
- * @param options - whether to replace its `zeros` too; whether it `copies` the value in any case.
+ * @param options - `zeros` also replaces zeros; `copies` copies the value even if no part changes.
  */
 export const mapParts = (
   value: object,

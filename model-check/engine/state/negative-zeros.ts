@@ -1,8 +1,9 @@
 /**
  * Finds the locations to which `-0` is written. A state stores it as `0`.
  *
- * The sign of a zero is like an insertion order: writes show where it varies, and the calls that came earlier need a
- * review. So each such location gets a companion among the locations that vary, which threads and checkpoints share.
+ * The sign of a zero is handled like an insertion order: writes reveal where it varies, and earlier calls must then be
+ * audited again. So each such location gets a *companion* entry in the set of varying locations, which threads and
+ * checkpoints already share.
  *
  * @module
  */
