@@ -59,11 +59,13 @@ export const LogMessage = Schema.TaggedUnion({
   Request: { sequence: Schema.Int, operation: Schema.Json },
   /** The response to the request with this sequence number. */
   Response: { sequence: Schema.Int, result: Schema.Json },
-  /**
-   * Phase 1a, from this slot on. For earlier slots, the candidate has the outcome or the receiver's votes. With
-   * `keepAlive`, the sender only asserts its ballot, and needs no `Promise`.
-   */
-  Prepare: { ballot: Schema.Int, slot: Schema.Int, keepAlive: Schema.optionalKey(Schema.Literal(true)) },
+  /** Phase 1a, from this slot on. For earlier slots, the candidate has the outcome or the receiver's votes. */
+  Prepare: {
+    ballot: Schema.Int,
+    slot: Schema.Int,
+    /** The sender only asserts its ballot, and needs no `Promise`. */
+    keepAlive: Schema.optionalKey(Schema.Literal(true)),
+  },
   /** Phase 1b: a server promises, and reports its latest vote in each of these slots. */
   Promise: { ballot: Schema.Int, votes: Schema.Array(SlotVote) },
   /** Phase 1b, if the votes exceed one batch: those below `slot`. Another `Prepare` requests the rest. */

@@ -26,6 +26,7 @@ const Role = Schema.TaggedUnion({
     votes: Schema.Array(SlotVote),
     /** For each server that has sent a `PartialPromise`, the slot below which all its votes have arrived. */
     reportedBelow: Schema.optionalKey(Schema.Record(Schema.String, Schema.Int)),
+    /** The peers whose alternating bit is set. */
     flipped: Flipped,
   },
   /** The proposals that are not chosen yet, each with the servers that have voted for it. */
@@ -36,6 +37,7 @@ const Role = Schema.TaggedUnion({
     proposals: Schema.Array(
       Schema.Struct({ slot: Schema.Int, entry: LogEntry, accepted: Schema.Array(Schema.String) }),
     ),
+    /** The peers whose alternating bit is set. */
     flipped: Flipped,
   },
 })
