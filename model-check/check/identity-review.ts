@@ -55,8 +55,10 @@ export function* reviewIdentities(
 ): Generator<void, Report> {
   const suspicions = audits.flatMap(({ suspicions }) => [...suspicions.values()])
   const judged = report.properties.filter(({ verdict }) => verdict !== "incomplete")
-  const isWorthwhile = suspicions.length > 0 || audits.some(({ hasLateConstant }) => hasLateConstant)
-  if (!isWorthwhile || (judged.length === 0 && report.verdict !== "holds")) return report
+  // There is no verdict to confirm, but random walks, or a search with a limit, may have missed a violation.
+  if (judged.length === 0) return withLimit(report, suspicions, 0)
+  // The trials lacked a late constant, so a short search stands in for them. It suspects nothing, and so adds no remark.
+  if (suspicions.length === 0 && !audits.some(({ hasLateConstant }) => hasLateConstant)) return report
 
   const search = new PlainSearch(model, model.processes && IN_SYSTEMS)
   /** The first copy of a value depends on the order of a search, so the review's own copies may not diverge. */
@@ -76,7 +78,9 @@ export function* reviewIdentities(
     const error = refuted && failure(search.decided.get(refuted.name)!())
     if (error !== undefined) throw error
     if (isConfirmed() && witnessed.length > 0) return report
-    if (search.states % STATES_PER_SLICE === 0) yield
+    if (search.states % STATES_PER_SLICE > 0) continue
+    if (budget.isOutOfMemory) break
+    yield
   }
 
   const isDecidable = ({ name }: { readonly name: string }) => DECIDABLE.has(model.properties[name]?.about)

@@ -34,10 +34,9 @@ const describeUnaudited = (unaudited: Unaudited): string => {
       const [subject, remedy] = unaudited.kind === "identity"
         ? ["which objects are the same", "compare an ID, or use isDeepStrictEqual"]
         : ["the sign of a zero", "write x + 0 where x may be -0"]
-      return `the result of ${
-        unaudited.functions.join(", ")
-      } can depend on ${subject}, which a state does not record, ` +
-        `and only ${count(unaudited.states)} states were checked on plain objects; ${remedy}`
+      const checked = unaudited.states === 0 ? "this was not" : `only ${count(unaudited.states)} states were`
+      return `the result of ${unaudited.functions.join(", ")} can depend on ${subject}, which a state does not ` +
+        `record, and ${checked} checked on plain objects; ${remedy}`
     }
   }
 }

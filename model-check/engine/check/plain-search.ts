@@ -15,7 +15,6 @@ import { IdentityDependent, isModelError, type ModelCall } from "../../../src/mo
 import type { AnyModel } from "../../../src/model/model.ts"
 import { orderIndependent } from "../../../src/model/reduction/order-independent.ts"
 import type { Trace } from "../../../src/model/trace.ts"
-import { encode } from "../../../src/model/values/encoding.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { DISABLED, TRUE } from "../abi.ts"
 import type { CallCache } from "../memo/call-cache.ts"
@@ -25,12 +24,11 @@ import { givenArguments } from "../state/constants.ts"
 import { objectsIn } from "../state/layer.ts"
 import type { Layout } from "../state/layout.ts"
 import { snapshot } from "../state/snapshot.ts"
-import { bind } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
 import { kindOf } from "../step/step-kind.ts"
-import { compile } from "../step/transitions.ts"
+import { labelsOf } from "./plain-labels.ts"
 import { PlainValues, serialised, type Values } from "./plain-values.ts"
-import { memoizePredicate, type Predicate, Predicates } from "./predicates.ts"
+import { type Predicate, Predicates } from "./predicates.ts"
 
 /** Describes where a deployed system serialises values, which loses their identity. */
 export interface Serialisation {
@@ -70,8 +68,7 @@ export class PlainSearch {
   readonly #calls: CallCache
   readonly #layout: Layout
   readonly #predicates: Predicates
-  /** The other functions of a state: those of liveness properties, graph properties and refinements. */
-  readonly #labels: Array<MemoizedCall> = []
+  readonly #labels: ReadonlyArray<MemoizedCall>
   readonly #values: PlainValues
   readonly #serialisation: Serialisation | undefined
   /** The observed variables. Each `field` mirrors the property `key` of the value in the field `of`. */
@@ -93,7 +90,7 @@ export class PlainSearch {
     this.#serialisation = serialisation
     this.#values = new PlainValues(layout)
     this.#predicates = new Predicates(transitions, model)
-    this.#addLabels(model)
+    this.#labels = labelsOf(this.#calls, model)
     this.#observed = layout.slots.flatMap(({ original }, slot) => {
       const of = layout.valueField[layout.slots.findIndex(({ name }) => name === original?.[0])]
       return original === undefined ? [] : [{ field: layout.valueField[slot], of, key: original[1] }]
@@ -102,6 +99,7 @@ export class PlainSearch {
       this.#written.set(`${slot} ${number}`, value)
       // A later update of the same sequence receives this value.
       const field = layout.valueField[slot]
+      // A new element gets the next field, but only after this call.
       const key = field >= 0 ? `${field} ${number}` : `${layout.elementFields[slot][number] ?? layout.fieldCount} 1`
       this.#substitutes?.set(key, value)
     }
@@ -143,40 +141,6 @@ export class PlainSearch {
     return [state, this.#writtenIn(state, state.keys())]
   }
 
-  #addLabels(model: AnyModel): void {
-    const { recorder } = this.#calls
-    const add = (callee: ModelCall, holds: (state: any, args: any) => unknown, members: ReadonlyArray<number> = []) =>
-      this.#labels.push(
-        memoizePredicate(this.#calls, callee, () => holds(recorder.view(0), recorder.argumentsOf(callee.parameters)), {
-          members,
-        }),
-      )
-    for (const [name, property] of Object.entries(model.properties)) {
-      if (property.about === "graph") {
-        for (const label of property.labels) add({ kind: "property", name, parameters: {} }, label)
-      } else if (property.about === "cycles") {
-        bind(this.#layout, `property ${name}`, property.parameters, (parameters, members) => {
-          for (const one of [property.after, property.holds]) {
-            if (one !== undefined) add({ kind: "property", name, parameters }, one, members)
-          }
-        })
-      } else if (property.about === "behaviours") {
-        const { abstract, mapping } = property
-        const target = compile(orderIndependent({ ...abstract, actions: {} }))
-        const numbers = new Map<string, number>()
-        const callee: ModelCall = { kind: "mapping", name, parameters: {} }
-        const compute = () =>
-          this.#calls.run(callee, () => {
-            const state = Object.fromEntries(Object.entries(mapping).map(([key, of]) => [key, of(recorder.view(0))]))
-            const mapped = target.layout.plain(target.initial({ ...abstract, initial: [state] }, 0), 0)
-            const key = encode(mapped)
-            return numbers.get(key) ?? numbers.set(key, numbers.size).size - 1
-          })
-        this.#labels.push(this.#calls.add({ callee, steps: false, compute, show: String }))
-      }
-    }
-  }
-
   #add(node: Node): void {
     const key = `${this.#compiled.fingerprint(node.state)} ${this.#values.signatureOf(node.values)}`
     if (this.#visited.size < this.#visited.add(key).size) this.#queue.push(node)
@@ -190,6 +154,7 @@ export class PlainSearch {
     const substitutes = this.#substitutesOf(node.values, 0)
     for (const predicate of states) this.#check(predicate, node, substitutes)
     for (const label of this.#labels) this.#evaluate(label, node, substitutes)
+    // A state outside the constraint is checked, but not expanded.
     if (constraint !== undefined && this.#evaluate(constraint, node, substitutes) !== TRUE) return
 
     const received = objectsIn(substitutes.values())
@@ -255,10 +220,11 @@ export class PlainSearch {
     if (fields.some((field) => this.#isCrash(field, state[field]))) {
       substitutes = this.#substitutesOf(node.values, 0, () => true)
       received = objectsIn(substitutes.values())
-      // The step itself, such as a handler before a crash, still ran on the objects in memory.
+      // A handler that runs before the crash must not notice the copies, which stand for the disk.
       if (this.#run(call, substitutes) !== outcome) throw new Abandoned()
     }
     const written = this.#writtenIn(state, fields)
+    // A second run shows which of the written objects are constants.
     this.#run(call, substitutes)
     // A set keeps the element that it has when an equal one is added.
     const isKept = (field: number) => this.#isElement(field) && node.state[field] > 0
@@ -376,6 +342,7 @@ export class PlainSearch {
     const fieldOf = (key: number | string) => typeof key === "number" ? key >> 1 : 0
     const copied = (copy: (value: unknown, field: number) => unknown) =>
       this.#run(call, new Map(Array.from(needed, ([key, value]) => [key, copy(value, fieldOf(key))])), {})
+    // Neither set of copies has aliases or constants, so only a sign can tell them apart.
     const withSigns = copied((value, field) => serialised(value, this.#values.locationOf(field)))
     const withoutSigns = copied((value, field) =>
       snapshot(serialised(value, this.#values.locationOf(field)), this.#slotOf(field).instances)

@@ -39,6 +39,8 @@ const DENSE_AUDIT = 2_000
 const AUDIT_INTERVAL = 61
 /** The identity audit has the same sample. This many calls per function get all its trials, and later ones get one. */
 const THOROUGH_AUDIT = 128
+/** A late call gets all of them too, if it is among the first this many of its function to read some variable. */
+const FIRST_READS = 8
 /**
  * That trial is free if it replaces the repetition. If a trial of the order audit has done so already, only one call in
  * this many gets it.
@@ -179,7 +181,8 @@ export class CallCache {
   ): MemoizedCall {
     const { compute, callee, example, isDerived, isPartial, part, decoder, show, steps } = definition
     const name = `${callee.kind} ${callee.name}`
-    const stats = this.#stats.get(name) ?? { purityChecks: 0, computed: 0, hasRead: false, unread: undefined }
+    const stats = this.#stats.get(name) ??
+      { purityChecks: 0, computed: 0, slotReads: undefined, hasRead: false, unread: undefined }
     this.#stats.set(name, stats)
     // A single object literal gives all calls the same hidden class.
     const memoized: MemoizedCall = {
@@ -395,8 +398,8 @@ export class CallCache {
     // A derived call only repeats another call, which has its own audit. An aborted call has no result to compare.
     const isAudited = isDerived !== true && isPartial?.(result) !== true
     const needsOrders = isAudited && this.orderAudit.isDue()
-    const needsIdentities = isAudited && layout.orders.isOn &&
-      (this.#isSampled || this.isNovel || layout.orders.hasNegativeZero)
+    const isNew = isAudited && layout.orders.isOn && (this.#readsNewSlot(memoized) || this.isNovel)
+    const needsIdentities = isNew || (isAudited && (this.#isSampled || layout.orders.hasNegativeZero))
     if (needsOrders || needsIdentities) {
       let [trials, agreeing] = [0, 0]
       const repeat = (): number => {
@@ -414,7 +417,7 @@ export class CallCache {
         this.orderAudit.check(call)
         further = call.finish()
       }
-      const effort = needsIdentities ? this.#effortFor(memoized, trials > 0) : "none"
+      const effort = needsIdentities ? this.#effortFor(memoized, isNew, trials > 0) : "none"
       if (effort !== "none" || layout.orders.hasNegativeZero) {
         const call = new RecordedCall(layout, recorder, callee, result, repeat)
         this.identityAudit.check(call, effort, (again) => this.#hasSameEffect(memoized, result, again))
@@ -433,10 +436,30 @@ export class CallCache {
     return partial ?? result
   }
 
-  /** The effort of the identity audit. One action runs all handlers of a system, so a handler's first call gets all. */
-  #effortFor({ stats: { computed } }: MemoizedCall, isRepeated: boolean): Effort {
+  /** Counts the reads of the logged call, and returns whether it is among the function's first to read some slot. */
+  #readsNewSlot({ stats }: MemoizedCall): boolean {
+    const { slotOf, slots } = this.layout
+    const { log } = this.recorder
+    const reads = stats.slotReads ??= new Uint8Array(slots.length)
+    let isNew = false
+    for (let at = 0; at < log.length; at += 2) {
+      if (log[at] < 0 || reads[slotOf[log[at] >> 1]] === FIRST_READS) continue
+      reads[slotOf[log[at] >> 1]]++
+      isNew = true
+    }
+    return isNew
+  }
+
+  /**
+   * The effort of the identity audit.
+   *
+   * @param isNew - whether the call seems to take a branch, or run a handler, that earlier calls have not.
+   * @param isRepeated - whether the order audit has made a trial.
+   */
+  #effortFor({ stats: { computed } }: MemoizedCall, isNew: boolean, isRepeated: boolean): Effort {
     if (this.layout.orders.isReview) return "none"
-    if (this.isNovel || computed < THOROUGH_AUDIT) return "all"
+    if (isNew || computed < THOROUGH_AUDIT) return "all"
+    // After the dense audit the sample is so sparse that all of it is affordable.
     const isDue = this.#isSampled && (!isRepeated || computed > DENSE_AUDIT || computed % COSTLY_TRIAL_INTERVAL === 0)
     return isDue ? "one" : "none"
   }

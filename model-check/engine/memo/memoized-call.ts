@@ -44,6 +44,8 @@ export interface FunctionStats {
   purityChecks: number
   /** The number of results that were computed, not looked up. */
   computed: number
+  /** Per slot: how often its calls have read it, up to a small limit. The identity audit tries the first few. */
+  slotReads: Uint8Array | undefined
   /** Whether any of its calls has read the state. */
   hasRead: boolean
   /** The names of state objects that the function received but did not read, from the first call that had any. */

@@ -64,6 +64,7 @@ export class TrialBudget {
    * account, because they are often the majority and would use up the budget.
    */
   open(name: string, isDisabled: boolean): Account {
+    // While structs or tables are tried, every value must be searched for them, even if no trial follows.
     if (this.minRank < RANKS.collection) this.#credit -= SEARCH
     let accounts = this.#accounts.get(name)
     if (accounts === undefined) this.#accounts.set(name, accounts = [new Map(), new Map()])
@@ -75,9 +76,11 @@ export class TrialBudget {
     const { kind = "struct", varies } = container.location
     const spent = account.get(keyOf(container)) ?? 0
     const limit = Math.min(BUDGETS[kind].varying, this.#pool > 0 ? Infinity : GUARANTEED)
+    // An order that has not varied rarely matters, and the review tries the call again if it ever does.
     return spent < limit && (varies || spent < BUDGETS[kind].fixed) ? limit : 0
   }
 
+  /** Charges trials to the containers whose orders they have tried, and to the shared pools. */
   spend(account: Account, containers: ReadonlyArray<Container>, trials: number): void {
     for (const key of new Set(containers.map(keyOf))) account.set(key, (account.get(key) ?? 0) + trials)
     this.#pool -= trials

@@ -36,6 +36,8 @@ export class Constants {
   /** The objects in each value that the first run of the watched call has written. */
   readonly #first: Array<ReadonlySet<object>> = []
   #runs = 0
+  /** The number of objects that initial states have added. */
+  #initial = 0
 
   /** @param onLate - called when a constant is found too late: calls on an equal value have already been audited. */
   constructor(onLate: () => void) {
@@ -56,7 +58,12 @@ export class Constants {
 
   /** Observes a value that is written. */
   observe(value: object, at: Location): void {
-    if (this.watching === "initial") return this.#add(value, at, () => true)
+    if (this.watching === "initial") {
+      // Trace validation compiles each logged state like an initial one, and must leave room for real constants.
+      if (this.#initial > MAX_ENTRIES / 2) return
+      this.#initial += objectsIn([value], isSnapshot).size
+      return this.#add(value, at, () => true)
+    }
     if (this.#runs > 2 || isSnapshot(value)) return
     const objects = objectsIn([value], isSnapshot)
     if (this.#runs < 2) return void this.#first.push(objects)

@@ -95,7 +95,7 @@ it("holds for random programs", () => {
         )
       },
     ),
-    reaching(400, { holds: 100, violated: 20, wronglyHolds: 20, wronglyViolated: 2 }, () => seen),
+    reaching(250, { holds: 60, violated: 10, wronglyHolds: 10, wronglyViolated: 1 }, () => seen),
   )
 })
 

@@ -300,6 +300,20 @@ describe("a model that is too large for plain objects", () => {
   })
 })
 
+slow("finds a comparison that only a late call makes", () => {
+  const actions = { save, tick: action((s) => s.n < 210 && { n: s.n + 1 }) }
+  for (const late of [200, 201, 202]) {
+    const properties = { p: always((s) => s.n !== late || s.draft !== s.saved) }
+    expect(outcomeOf(modelOf({ actions, properties }))).toContain(`property p ${BY_REFERENCE}`)
+  }
+})
+
+it("names the suspects if random walks find no violation", () => {
+  expect(resultOf(modelOf({ actions: { save }, properties: { dirty } }), { search: "walk", walks: 3 })).toMatchObject({
+    success: { verdict: "incomplete", unaudited: [{ kind: "identity", functions: ["property dirty"], states: 0 }] },
+  })
+})
+
 slow("finds a sign that varies only after the sampled calls", () => {
   const actions = { tick: action((s) => s.n < 3_000 ? { n: s.n + 1 } : { n: 0, x: -0 }) }
   const properties = { p: always(({ n, x }) => n !== 2_500 || 1 / x > 0) }
