@@ -524,6 +524,12 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
   },
 })
 
+/** The fields that a variant takes unchanged from its model. */
+const INHERITED = [
+  ...["goesOn", "boundOf", "assumes", "fairnessRules", "processes", "handlers"],
+  ...["numbers", "symmetric", "alike", "nameEncoding"],
+] as const
+
 /**
  * Derives a model from another by replacing actions, initial states or properties, for example to seed a bug.
  *
@@ -595,7 +601,7 @@ export const variant = <V extends Variables>(
     ...(fairness !== undefined && { fairness }),
   })
   // These describe the system's own actions, which the variant may have replaced.
-  const { mayBeUnexercised: _, warnings: __, withAliases: ___, ...system } = systemPartsOf(base)
+  const system = Struct.omit(systemPartsOf(base), ["mayBeUnexercised", "withAliases"])
   // A verdict on a system is about the system as defined, so any change to its actions is an assumption.
   const unexplained = base.processes === undefined || replaced.length === 0
     ? null
@@ -607,7 +613,7 @@ export const variant = <V extends Variables>(
   ]
   return {
     ...(base.expectsFailures ? expectingFailures(changed) : changed),
-    ...Struct.pick(base, ["goesOn", "boundOf", "assumes", "processes", "handlers", "numbers", "symmetric", "alike"]),
+    ...Struct.pick(base, INHERITED),
     ...(assumptions.length > 0 && { assumptions }),
     ...(Object.keys(system).length > 0 && { system }),
   }

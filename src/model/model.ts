@@ -96,12 +96,15 @@ export type Property = StateProperty | StepProperty | DeadlockFree | Refines | L
  */
 export type Properties = { readonly [name: string]: Property }
 
-/** The parts of a model that only a compiled system has. Read them with `systemPartsOf`. */
+/**
+ * The parts of a model that only a compiled system has. Read them with `systemPartsOf`.
+ *
+ * A model may be checked by a copy of release 0.8.0, which does not see these parts. Anything without which its verdict
+ * could be wrong must therefore be a field of {@link Model}.
+ */
 export interface SystemParts {
   /** Checks of other models that the verdict depends on: see {@link standsFor}. */
   readonly obligations?: ReadonlyArray<Obligation>
-  /** The fairness of a system, given the model as it is checked: its actions may have been replaced. */
-  readonly fairnessRules?: (model: AnyModel) => FairnessRules
   /**
    * The inputs of timing assumptions: the timer names of a system, and whether some message can be delivered in a
    * state. `canDeliver` is absent with a clock, and with unbounded duplication.
@@ -114,8 +117,6 @@ export interface SystemParts {
   readonly warnings?: () => ReadonlyArray<string>
   /** The actions and milestones of shipped components. A suite need not exercise them, since a release may add more. */
   readonly mayBeUnexercised?: ReadonlyArray<string>
-  /** Describes the parts of the state whose representation singles out a symmetric name. */
-  readonly nameEncoding?: NameEncoding
   /** The messages that the processes of a system declare obsolete. */
   readonly obsolete?: Obsolescence
   /** The messages of a system, given the model as it is checked; or the reason why its dead messages must stay. */
@@ -147,6 +148,12 @@ export interface Model<V extends Variables, A = any> {
   readonly properties: Properties
   /** Fairness assumptions for groups of actions; none by default. */
   readonly fairness?: FairGroups
+  /**
+   * The fairness of a system, given the model as it is checked: its actions may have been replaced.
+   *
+   * @internal
+   */
+  readonly fairnessRules?: (model: AnyModel) => FairnessRules
   /** Coverage goals; none by default. */
   readonly milestones?: ReadonlyArray<Milestone>
   /** Remarks for the report. One is printed if some step's update contains it, in the same way as a milestone. */
@@ -187,6 +194,12 @@ export interface Model<V extends Variables, A = any> {
   readonly symmetric?: ReadonlyArray<ReadonlyArray<string>>
   /** The sets of interchangeable processes of a system. They are used only with the option `symmetry: true`. */
   readonly alike?: ReadonlyArray<ReadonlyArray<string>>
+  /**
+   * Describes the parts of the state whose representation singles out a symmetric name.
+   *
+   * @internal
+   */
+  readonly nameEncoding?: NameEncoding
   /**
    * The actions, properties and constraint that are known not to depend on insertion order.
    *

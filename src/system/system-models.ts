@@ -75,7 +75,7 @@ export class SystemModels {
     const [definition, omission, plan] = [this.#definition, this.#omission, this.#plan]
     const { alike, handlers, mayBeUnexercised, milestones, processes, remarks } = this.#shared
     const compiled = this.#compiledFor(properties, isPatient)
-    const { actions, assumptions, bounds, initial, language, parts } = compiled
+    const { actions, assumptions, bounds, fairnessRules, initial, language, parts } = compiled
     const shipped = this.#shippedRules(compiled, () => own, properties, isPatient)
     const legacy = shipped.earlier.findLast(({ isExact, release }) => isExact && release === "0.5.0")
     const own: AnyModel = {
@@ -90,14 +90,14 @@ export class SystemModels {
       }),
       processes,
       handlers,
-      ...(alike.length > 0 && { alike }),
+      fairnessRules,
+      ...(alike.length > 0 && { alike, nameEncoding: nameEncodingOf(plan) }),
       ...bounds,
       assumptions: omission === undefined ? assumptions : [omission.assumption, ...assumptions],
       system: {
         ...parts,
         mayBeUnexercised,
         warnings: () => [...plan.warnings],
-        ...(alike.length > 0 && { nameEncoding: nameEncodingOf(plan) }),
         ...(definition.obligations?.length && { obligations: definition.obligations }),
         ...(omission?.isRestricted === false && {
           withAliases: (derived) =>

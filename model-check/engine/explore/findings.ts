@@ -185,7 +185,7 @@ export class Findings {
   remarks(milestones: ReadonlySet<string>): ReturnType<typeof remarksOn> {
     const open = Array.from(this.#undecided, ([property, { isOutside, state }]) => {
       const { boundOf } = this.#model
-      const hiddenBy = systemPartsOf(this.#model).fairnessRules?.(this.#model).hiddenBy
+      const hiddenBy = this.#model.fairnessRules?.(this.#model).hiddenBy
       const { steps } = this.#tracer.trace({ parameters: {}, state, instance: -1 })
       const bound = isOutside || boundOf === undefined
         ? "the constraint"

@@ -15,7 +15,6 @@ import type { ModelCall } from "../../../src/model/errors.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { Liveness, LivenessKind } from "../../../src/model/properties/liveness.ts"
-import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import { FAIR_STEP, STUTTER } from "../abi.ts"
 import type { Lasso } from "../check/checks.ts"
 import { memoizePredicate } from "../check/predicates.ts"
@@ -68,8 +67,8 @@ const [NEVER, EXPANDED, MUST_LEAVE, FIRST] = [0, 1, 2, 3]
 const ABSTRACT = 8
 
 const withoutRules = (model: AnyModel): AnyModel => {
-  const { fairnessRules: _, ...system } = systemPartsOf(model)
-  return { ...model, system }
+  const { fairnessRules: _, ...plain } = model
+  return plain
 }
 
 /** Observes a search, and decides the liveness properties of its model. */

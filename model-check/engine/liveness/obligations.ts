@@ -18,7 +18,6 @@ import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import { groupsOf } from "../../../src/model/properties/fair-group.ts"
 import type { FairnessRules, Obligation, StepFairness } from "../../../src/model/properties/fairness-rules.ts"
-import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import type { MemoizedCall } from "../memo/memoized-call.ts"
 import type { Renumbered } from "../step/representation.ts"
@@ -86,7 +85,7 @@ export class Obligations {
   constructor(model: AnyModel, transitions: Transitions) {
     this.#model = model
     this.#transitions = transitions
-    this.rules = systemPartsOf(model).fairnessRules?.(model)
+    this.rules = model.fairnessRules?.(model)
     if (this.rules?.objection !== undefined) throw new InvalidDefinition({ reason: this.rules.objection })
     this.#view = model.numbers && new ViewedNumbers(model, model.numbers)
   }

@@ -8,7 +8,6 @@
  */
 import { type ModelCall, NotSymmetric } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
-import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import { OutsideDomain } from "../state/layout.ts"
 import { OrderMatters, SymmetricNames } from "../state/symmetric-names.ts"
 import type { VisitedSet } from "../state/visited-set.ts"
@@ -25,7 +24,7 @@ export const symmetricGroups = (
 /** The names in these groups, if there are any. */
 export const symmetricNamesOf = (model: AnyModel, symmetry: boolean | undefined): SymmetricNames | undefined => {
   const groups = symmetricGroups(model, symmetry)
-  return groups.length === 0 ? undefined : new SymmetricNames(groups, undefined, systemPartsOf(model).nameEncoding)
+  return groups.length === 0 ? undefined : new SymmetricNames(groups, undefined, model.nameEncoding)
 }
 
 /** A visited set that stores one state per orbit. */

@@ -6,7 +6,6 @@
 import type { Action } from "../actions/action.ts"
 import type { AnyModel, Assumption } from "../model.ts"
 import type { CounterAbstraction } from "../reduction/counter-scope.ts"
-import { systemPartsOf } from "../system-parts.ts"
 import { isLiveness } from "./liveness.ts"
 
 /** The kinds of assumptions, in the order in which reports list them. */
@@ -32,7 +31,7 @@ const groupFairness = ({ fairness = {} }: AnyModel): ReadonlyArray<string> =>
   )
 
 const fairnessOf = (model: AnyModel): ReadonlyArray<string> => {
-  const { described = [], descriptions = [] } = systemPartsOf(model).fairnessRules?.(model) ?? {}
+  const { described = [], descriptions = [] } = model.fairnessRules?.(model) ?? {}
   return [
     ...descriptions,
     ...declaredFairness(Object.entries<Action<any>>(model.actions).filter(([name]) => !described.includes(name))),

@@ -40,10 +40,10 @@ export const compile = (plan: Blueprint) => {
     actions,
     redirection,
     assumptions: boundsOf(plan),
+    fairnessRules: (model: AnyModel) => fairnessRules(plan, steps, actions, model),
     parts: {
       ...(obsolete !== undefined && { obsolete }),
       messaging: (model: AnyModel) => messagingOf({ blueprint: plan, actions, initial }, model),
-      fairnessRules: (model: AnyModel) => fairnessRules(plan, steps, actions, model),
       timing: {
         timers: [...new Set([...plan.processes.values()].flatMap(({ timers }) => Object.keys(timers)))],
         ...(plan.clock === undefined && !retainsDelivered(plan.definition.network) &&

@@ -1,20 +1,21 @@
 /**
- * Derives a model with the settings of an earlier release from any model of a system: see `../process/earlier-process.ts`.
+ * Derives a model with the settings of an earlier release from any model of a system: see
+ * `../process/earlier-process.ts`.
  *
  * A derived model, such as a variant, has functions that close over the system's own actions. They cannot be rebuilt,
  * so the system's actions are redirected to their earlier counterparts while one of these functions runs.
  *
  * @module
  */
-import { Record } from "effect"
+import { Record, Struct } from "effect"
 import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
 import type { AnyModel } from "../../model/model.ts"
 import { systemPartsOf } from "../../model/system-parts.ts"
 import { isSameValue } from "../../model/values/encoding.ts"
 
-/** The fields of a model, besides its actions, that depend on the rules of its processes; and such system parts. */
-const RULE_DEPENDENT_FIELDS = ["variables", "boundOf", "goesOn", "withLoggedClocks"] as const
-const RULE_DEPENDENT_PARTS = ["fairnessRules", "timing", "messaging", "obsolete", "warnings"] as const
+/** The fields and the system parts of a model, besides its actions, that depend on the rules of its processes. */
+const RULE_DEPENDENT_FIELDS = ["variables", "boundOf", "goesOn", "fairnessRules", "withLoggedClocks"] as const
+const RULE_DEPENDENT_PARTS = ["timing", "messaging", "obsolete", "warnings"] as const
 
 /** Takes from `earlier` each of these fields that `derived` has not changed from `own`. */
 const merged = <A extends object>(fields: ReadonlyArray<keyof A>, derived: A, own: A, earlier: A): A => {
@@ -47,22 +48,18 @@ export class Redirection {
    * @param earlier - the same model, with the processes of `release`, or by default those of a deployment.
    */
   rebase(derived: AnyModel, own: AnyModel, earlier: AnyModel, release?: string): AnyModel {
-    // `legacy`, `patient`, `withProperties` and `withAliases` would lead back to the current rules.
-    const { legacy: _, patient: __, withProperties: ___, ...fields } = merged(
-      RULE_DEPENDENT_FIELDS,
-      derived,
-      own,
-      earlier,
-    )
+    const fields = merged(RULE_DEPENDENT_FIELDS, derived, own, earlier)
     const [derivedParts, ownParts, earlierParts] = [derived, own, earlier].map(systemPartsOf)
-    const { withAliases: ____, ...parts } = merged(RULE_DEPENDENT_PARTS, derivedParts, ownParts, earlierParts)
+    const parts = merged(RULE_DEPENDENT_PARTS, derivedParts, ownParts, earlierParts)
     const actions = derived.actions === own.actions ? earlier.actions : Record.map(
       derived.actions as Actions<any>,
       (action, name) => action === own.actions[name] ? earlier.actions[name] : this.#within(earlier, action),
     )
     const initial = isSameValue(derived.initial, own.initial) ? earlier.initial : derived.initial
     const shipped = release === undefined ? earlierParts.shipped! : { ...earlierParts.shipped!, earlier: [], release }
-    return { ...fields, actions, initial, system: { ...parts, shipped } }
+    // The omitted functions would lead back to the current rules.
+    const system = { ...Struct.omit(parts, ["withAliases"]), shipped }
+    return { ...Struct.omit(fields, ["legacy", "patient", "withProperties"]), actions, initial, system }
   }
 
   #within(earlier: AnyModel, action: Action<any>): Action<any> {

@@ -49,15 +49,13 @@ const modelOf = ({ doFaultsEnd, edges, goal, pending }: Graph): AnyModel => {
       actions: Object.fromEntries(actions.entries()),
       properties: { returns: infinitelyOften((s) => s.at === goal) },
     }),
-    system: {
-      fairnessRules: () => ({
-        refine: (declared) => [declared],
-        step: ({ action }) => edges[Number(action)],
-        pending: (s) => pending[s.at] ?? [],
-        described: [],
-        descriptions: [],
-      }),
-    },
+    fairnessRules: () => ({
+      refine: (declared) => [declared],
+      step: ({ action }) => edges[Number(action)],
+      pending: (s) => pending[s.at] ?? [],
+      described: [],
+      descriptions: [],
+    }),
   }
   return doFaultsEnd ? faultsEnd(ruled) : ruled
 }

@@ -11,6 +11,7 @@ import {
   subsystem,
   system,
   unordered,
+  variant,
 } from "../../../../src/index.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { capturedWarnings } from "../../../support/warnings.ts"
@@ -79,4 +80,21 @@ it("reports exactly the commands that a handler creates and does not return", ()
     }),
     reaching(200, { warned: 10, silent: 1 }, () => seen),
   )
+})
+
+it("reports a discarded command for a variant of the system", () => {
+  capturedWarnings()
+  const forgetful = process({
+    initial: { isDone: false },
+    timers: { retry: () => ignore },
+    inputs: {
+      forget: input(() => {
+        setTimer("retry")
+        return next({ isDone: true })
+      }),
+    },
+  })
+  const { model } = system({ name: "jobs", processes: [named("p", forgetful)], network: unordered() })
+  const { remarks } = Effect.runSync(check(variant(model(), "renamed", () => ({}))))
+  expect(remarks).toEqual([expect.stringContaining("p.inputs.forget creates setTimer(retry) but does not return it")])
 })
