@@ -4,8 +4,7 @@
  * @module
  */
 import { escaped } from "../../model-check/report/text/markup.ts"
-import { namesIn } from "../../model-check/suite-definition/witness.ts"
-import type { RoleFault } from "../../test/fault-matrix/cells.ts"
+import { cellName, cellNamed, type RoleFault } from "../../test/fault-matrix/cells.ts"
 import { WITNESS } from "../../test/fault-matrix/declaration.ts"
 import { type CellRecord, type Evidence, type MatrixRecord, recordsOf } from "../../test/fault-matrix/records.ts"
 import { codeMarkup, counted, folded, inline, tableMarkup } from "./markup.ts"
@@ -36,15 +35,12 @@ const MARKS: { readonly [search in CellRecord[0]]: { readonly mark: string; read
 /** A livelock repeats its steps up to a bound, so a longer counterexample is cut. */
 const MAX_STEPS = 30
 
-const labelOf = (fault: string): string => {
-  const [kind, role = ""] = fault.split(" of ")
-  return escaped(`${role} ${FAULT_LABELS[kind as RoleFault["kind"]]}`.trim())
-}
+const labelOf = ({ kind, role = "" }: RoleFault): string => escaped(`${role} ${FAULT_LABELS[kind]}`.trim())
 
 const letterOf = (assumption: number): string => String.fromCodePoint(65 + assumption)
 
 const evidenceMarkup = ({ cell, kind, property, sentences }: Evidence): string => {
-  const [network, ...faults] = namesIn(cell)
+  const { faults, network } = cellNamed(cell)
   const where = `On <code>${network}</code> (${faults.map(labelOf).join("; ") || "no fault"})`
   const name = `<code>${escaped(property)}</code>`
   if (kind === "rejected") return `<p>${where}, the constructor rejects the system: ${escaped(sentences[0])}.</p>`
@@ -59,11 +55,12 @@ const evidenceMarkup = ({ cell, kind, property, sentences }: Evidence): string =
 
 const matrixMarkup = ({ assumptions, cells, properties, title, walks }: MatrixRecord, index: number): string => {
   const all = Object.entries(cells).map(([name, [search, ...own]]) => {
-    const [network, ...faults] = namesIn(name)
+    const { faults, network } = cellNamed(name)
     // Faults are optional, so a pair has the counterexamples of each of its faults, even if its walks missed them.
-    const inherited = faults.map((fault) => cells[`${network} + ${fault}`]).flatMap(([, ...broken]) => broken)
+    const inherited = faults.map((fault) => cells[cellName({ network, faults: [fault] })])
+      .flatMap(([, ...broken]) => broken)
     const record: CellRecord = [search, ...new Set(search === "exhaustive" ? own : [...own, ...inherited])]
-    return { network, faults, record }
+    return { network, faults: faults.map(labelOf), record }
   })
   const networks = [...new Set(all.map(({ network }) => network))]
   const faults = [...new Set(all.flatMap(({ faults }) => faults))]
@@ -82,7 +79,7 @@ const matrixMarkup = ({ assumptions, cells, properties, title, walks }: MatrixRe
     [
       ["none", ...networks.map((network) => cell([], network)), ...faults.map(() => "")],
       ...faults.map((fault, row) => [
-        `${row + 1}. ${labelOf(fault)}`,
+        `${row + 1}. ${fault}`,
         ...networks.map((network) => cell([fault], network)),
         ...faults.map((other) => cell([fault, other])),
       ]),

@@ -4,12 +4,10 @@
  * @module
  */
 import type { PlainState } from "../../src/model/trace.ts"
-import type { Narration } from "../report/diagram/space-time.ts"
+import { cellText, type Narration } from "../report/diagram/space-time.ts"
 import type { Field, StateTable } from "./state-tables.ts"
 
-/** A page's `log` and `queue` list their entries with commas, or say that there are none. */
-const entriesOf = (name: string, text: string): ReadonlyArray<string> =>
-  ["log", "queue"].includes(name) && !["", "–", "empty", "none"].includes(text) ? text.split(", ") : []
+const entriesOf = (value: string | ReadonlyArray<string>): ReadonlyArray<string> => typeof value === "string" ? [] : value
 
 /** The page's fields for each lane. Those that differ from the state `before` are marked. Empty if it names none. */
 export const stateSummary = (
@@ -21,9 +19,9 @@ export const stateSummary = (
   fields === undefined ? [] : (lanes.length === 0 ? [""] : lanes).map((title) => ({
     title,
     fields: Object.entries(fields).map(([name, valueIn]): Field => {
-      const [text, oldText] = [valueIn(state, title), valueIn(before, title)]
-      const oldEntries = entriesOf(name, oldText)
-      const items = entriesOf(name, text).map((entry, at) => ({ text: entry, isChanged: entry !== oldEntries[at] }))
-      return { name, text, isChanged: text !== oldText, ...items.length > 0 && { items } }
+      const [value, oldValue] = [valueIn(state, title), valueIn(before, title)]
+      const [text, oldEntries] = [cellText(value), entriesOf(oldValue)]
+      const items = entriesOf(value).map((entry, at) => ({ text: entry, isChanged: entry !== oldEntries[at] }))
+      return { name, text, isChanged: text !== cellText(oldValue), ...items.length > 0 && { items } }
     }),
   }))

@@ -38,8 +38,8 @@ export interface ProtocolNarration {
   readonly words: Sentences
   /** The displayed status of a running process. */
   readonly look?: (state: any, process: string) => LaneStatus
-  /** At most three named rows of the state table, evaluated per process. */
-  readonly state?: { readonly [row: string]: (state: any, process: string) => string }
+  /** At most three named rows of the state table, evaluated per process. The explorer shows each entry of a list apart. */
+  readonly state?: { readonly [row: string]: (state: any, process: string) => string | ReadonlyArray<string> }
   /** Orders the processes from left to right, overriding the order that minimises the length of arrows. */
   readonly lanes?: (processes: ReadonlyArray<string>) => ReadonlyArray<string>
   /** The participants of a model without processes, such as a load balancer's backends. Each gets a lane. */

@@ -25,11 +25,22 @@ export interface Cell {
   readonly faults: ReadonlyArray<RoleFault>
 }
 
+const OF = " of "
+
 /** The name of a fault, such as `crashStop of coordinator`. */
-const faultName = ({ kind, role }: RoleFault): string => role === undefined ? kind : `${kind} of ${role}`
+const faultName = ({ kind, role }: RoleFault): string => role === undefined ? kind : kind + OF + role
 
 /** The name of a cell, such as `fifo + loss + crashStop of coordinator`. */
 export const cellName = ({ faults, network }: Cell): string => [network, ...faults.map(faultName)].join(" + ")
+
+/** The inverse of {@link cellName}. The recorded results have these names as keys. */
+export const cellNamed = (name: string): Cell => {
+  const [network, ...faults] = namesIn(name)
+  return {
+    network: network as Order,
+    faults: faults.map((fault) => fault.split(OF)).map(([kind, role]) => ({ kind, ...role && { role } }) as RoleFault),
+  }
+}
 
 /** Whether a cell has each term of a combination, as often as the combination does. */
 export const includes = ({ faults, network }: Cell, combination: string): boolean => {

@@ -278,8 +278,8 @@ export class Pool {
     const others = [...this.#members].filter((other) => other !== member && other.state !== "finishing").length
     if (member.state === "loading" && others > 0 && !this.#isInterrupted) {
       this.#size = this.#maxSize = others
-      const reason = text.replace(/^touchstone: /, "") || "it exited\n"
-      this.#printer.print({ to: "stderr", text: `touchstone: continuing with fewer workers: ${reason}` })
+      const notice = "touchstone: continuing with fewer workers, since one could not load the files\n"
+      this.#printer.print({ to: "stderr", text: notice + text })
     } else {
       this.#status = Math.max(this.#status, status)
       if (member.state !== "finishing" && !this.#isInterrupted) this.#abort(member, text)

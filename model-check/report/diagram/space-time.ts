@@ -79,7 +79,7 @@ export interface Narration {
     readonly concerned: (step: TraceStep, before: PlainState | undefined) => ReadonlyArray<string>
   }
   /** The named rows of the state table, evaluated per process. By default, all variables are shown. */
-  readonly state?: { readonly [row: string]: (state: PlainState, process: string) => string }
+  readonly state?: { readonly [row: string]: (state: PlainState, process: string) => string | ReadonlyArray<string> }
 }
 
 /** Above this number of processes, the lane order is not optimised and idle processes are omitted. */
@@ -175,6 +175,10 @@ const HOW: { readonly [how in End["how"]]: Message["how"] } = {
 const hasStopped = ({ status }: PlainState, process: string): boolean =>
   (status as { readonly [process: string]: unknown } | undefined)?.[process] === "stopped"
 
+/** The text of a cell of the state table. */
+export const cellText = (value: string | ReadonlyArray<string>): string =>
+  typeof value === "string" ? value : value.join(", ") || "empty"
+
 /** Run-length encodes the values of a cell over the rows. */
 const cellValuesOf = (values: ReadonlyArray<string>): ReadonlyArray<CellValue> =>
   values.flatMap((value, row) => row > 0 && values[row - 1] === value ? [] : [{ row, value }])
@@ -191,7 +195,7 @@ const stateOf = (
       columns,
       rows: Object.entries(shown).map(([name, show]) => ({
         name,
-        cells: columns.map((lane) => cellValuesOf(steps.map(({ state }) => show(state, lane)))),
+        cells: columns.map((lane) => cellValuesOf(steps.map(({ state }) => cellText(show(state, lane))))),
       })),
     }
   }

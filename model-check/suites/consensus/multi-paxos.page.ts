@@ -43,7 +43,7 @@ export const multiPaxosPage: ProtocolPage = {
       : "free",
   looks: { waits: "waits for a response", done: "leads" },
   state: {
-    log: (s, process) => isClient(process) ? "–" : s.state[process].log.map(entryLabel).join(", ") || "empty",
+    log: (s, process) => isClient(process) ? "–" : s.state[process].log.map(entryLabel),
     value: (s, process) => isClient(process) ? "–" : String(s.state[process].applied.object),
   },
 

@@ -38,7 +38,7 @@ export const queueLockPage: ProtocolPage = {
     lock: (s, process) => process === ENSEMBLE ? "–" : s.phase[process],
     queue: (s, process) =>
       process === ENSEMBLE
-        ? s.state.ensemble.nodes.map(({ number, session }: any) => `${number}: ${session}`).join(", ") || "empty"
+        ? s.state.ensemble.nodes.map(({ number, session }: any) => `${number}: ${session}`)
         : s.state[process].number === null
         ? "–"
         : `is ${s.state[process].number}`,

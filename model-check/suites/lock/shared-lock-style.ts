@@ -27,7 +27,7 @@ export const sharedLockStyle = {
   state: {
     process: (s, process) => s.status[process] ?? "up",
     lock: (s, process) => process === SERVER ? clientsOf(s.state.server.held) : s.phase[process],
-    queue: (s, process) => process === SERVER ? clientsOf(s.state.server.queue) : "–",
+    queue: (s, process) => process === SERVER ? s.state.server.queue.map(({ client }: any) => client) : "–",
   },
   words: {
     acquire: ({ process }) => `${process} sends a request.`,

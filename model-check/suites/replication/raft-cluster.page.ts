@@ -11,8 +11,6 @@ const isServer = (process: string): boolean => process.startsWith("s")
 const entryOf = ({ members, request, term }: RaftLogEntry): string =>
   `${request?.client ?? members?.join("+") ?? "no-op"} in ${term}`
 
-const entriesOf = (s: any, server: string): string => s.state[server].log.map(entryOf).join(", ") || "empty"
-
 /** The page of Raft. */
 export const raftClusterPage: ProtocolPage = {
   group: "replication",
@@ -45,7 +43,7 @@ export const raftClusterPage: ProtocolPage = {
     term: (s, process) =>
       isServer(process) ? `${s.state[process].currentTerm} (${s.state[process].role._tag.toLowerCase()})` : "–",
     vote: (s, process) => isServer(process) ? s.state[process].votedFor ?? "none" : "–",
-    log: (s, process) => isServer(process) ? entriesOf(s, process) : "–",
+    log: (s, process) => isServer(process) ? s.state[process].log.map(entryOf) : "–",
   },
   words: {
     start: "There is no leader.",

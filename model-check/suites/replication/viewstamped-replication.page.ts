@@ -12,9 +12,8 @@ type NarratedEvent = Parameters<typeof narrateInvocation>[0]
 const isReplica = (process: string): boolean => process.startsWith("r")
 
 /** Formats the log of a replica. */
-const logOf = (s: any, replica: string): string =>
-  s.state[replica].log.map(({ operation }: any) => operation.value ?? operation._tag.toLowerCase()).join(", ") ||
-  "empty"
+const logOf = (s: any, replica: string): ReadonlyArray<string> =>
+  s.state[replica].log.map(({ operation }: any) => String(operation.value ?? operation._tag.toLowerCase()))
 
 const leads = (s: any, replica: string): boolean => {
   const { status, view } = s.state[replica]

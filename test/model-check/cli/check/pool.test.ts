@@ -170,7 +170,7 @@ it.each(
   ] as const,
 )("drops a worker after a loading problem: %s", async (second, reason) => {
   const { lines, status } = await simulate({ kinds: twenty, workers: { most: 2, isGiven: true }, second })
-  const notice = `touchstone: continuing with fewer workers: ${reason}`
+  const notice = `touchstone: continuing with fewer workers, since one could not load the files\ntouchstone: ${reason}`
   expect(lines).toContain(notice)
   expect(lines.filter((line) => line !== notice)).toEqual((await simulate({ kinds: twenty, workers: ALONE })).lines)
   expect(status).toBe(0)
