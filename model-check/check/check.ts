@@ -21,12 +21,12 @@ import { growingIn } from "../report/diagnosis/growth.ts"
 import { CheckFailed, MemoryTooSmall, ProgressThrew } from "../report/outcome/check-failed.ts"
 import { ExitStatus } from "../report/outcome/exit-status.ts"
 import { Budget } from "./budget.ts"
-import { withStoredRules } from "./checkpoint-rules.ts"
+import { rulesOf } from "./checkpoint-rules.ts"
 import { withFewestFaults } from "./fewest-faults.ts"
 import { withObligations } from "./obligations.ts"
 import { type CheckOptions, validateOptions } from "./options.ts"
 import { OrderReview } from "./order-review.ts"
-import { planFollowUps, storedRulesIn } from "./plan.ts"
+import { planFollowUps, withRules } from "./plan.ts"
 import { usedMemory } from "./process-memory.ts"
 import { profiledSearch } from "./profiled-search.ts"
 import { modelForReplay } from "./replay-rules.ts"
@@ -212,12 +212,12 @@ export const startCheck = Effect.fnUntraced(function*(requested: AnyModel, optio
   const slice = yield* setUp(() => sliceOf(options))
   // With checkpoints every run must make progress, so the time to set up the search does not count.
   if (options.checkpoint === undefined) budget.resume()
-  const available = { ...options, memory: memory - used }
-  const limited = yield* setUp(() => withStoredRules(requested, available))
-  const planned = yield* setUp(() => modelForReplay(requested, available))
-  const model = yield* setUp(() => modelUnder(planned, storedRulesIn(limited)))
+  const limited = { ...options, memory: memory - used }
+  const rules = yield* setUp(() => rulesOf(requested, limited))
+  const planned = yield* setUp(() => modelForReplay(requested, limited))
+  const model = yield* setUp(() => modelUnder(planned, rules))
   const review = new OrderReview()
-  const search = yield* setUp(() => profiledSearch(planned, limited, review.runPlan))
+  const search = yield* setUp(() => profiledSearch(planned, withRules(limited, rules), review.runPlan))
   const next = Effect.gen(function*() {
     if (!(yield* runSlice(model, search, budget, slice))) {
       // A cluster keeps searching between slices.

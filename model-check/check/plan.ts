@@ -7,13 +7,23 @@ import { Option, Struct } from "effect"
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { AnyModel, Property } from "../../src/model/model.ts"
 import { isLiveness } from "../../src/model/properties/liveness.ts"
-import { systemPartsOf } from "../../src/model/system-parts.ts"
-import { RULES as STORED_RULES } from "../engine/checkpoint/stored-rules.ts"
+import { type EarlierSettings, RELEASES } from "../../src/model/shipped-rules.ts"
+import { earlierSettingsOf, systemPartsOf } from "../../src/model/system-parts.ts"
+import type { PartHeader } from "../engine/checkpoint/checkpoint.ts"
+import {
+  CURRENT,
+  isOutdated,
+  LATEST_RELEASE,
+  RELEASE,
+  RULES as STORED_RULES,
+  SEARCHED_AGAIN,
+} from "../engine/checkpoint/stored-rules.ts"
 import { deadMessageObstacle } from "../engine/explore/dead-message-search.ts"
 import type { Obstacle } from "../engine/explore/fallback.ts"
 import { safetyModel } from "../engine/explore/safety-model.ts"
 import { symmetricGroups } from "../engine/reduce/symmetry.ts"
 import type { Report, Stopped } from "../engine/report.ts"
+import type { SearchIdentity } from "../engine/transfer/identity.ts"
 import { type Feature, FEATURES, type Reason, RULES, type Trait } from "./features.ts"
 import type { CheckOptions } from "./options.ts"
 
@@ -23,7 +33,7 @@ export interface Phase {
   /** The model, with the properties that this phase checks. */
   readonly model: AnyModel
   readonly strategy: NonNullable<CheckOptions["search"]>
-  /** The value of {@link storedRulesIn}. */
+  /** The shipped rules that its checkpoint records: see {@link planRules}. */
   readonly rules: string | undefined
   readonly on: ReadonlySet<Feature>
   readonly off: ReadonlyMap<Feature, Reason>
@@ -69,9 +79,6 @@ const MODEL_OBSTACLES: { readonly [feature in Feature]?: (model: AnyModel) => st
   reduce: deadMessageObstacle,
 }
 
-/** The shipped rules that the checkpoint of a check records, if it has one: see `withStoredRules`. */
-export const storedRulesIn = ({ checkpoint }: CheckOptions): string | undefined => checkpoint?.given?.[STORED_RULES]
-
 const phaseOf = (
   name: Phase["name"],
   model: AnyModel,
@@ -98,7 +105,8 @@ const phaseOf = (
     off.set(feature, reason)
   }
   const on = new Set(FEATURES.filter((feature) => traits.has(feature)))
-  return { name, model, strategy: options.search ?? "bfs", rules: storedRulesIn(options), on, off }
+  const rules = options.checkpoint?.given?.[STORED_RULES]
+  return { name, model, strategy: options.search ?? "bfs", rules, on, off }
 }
 
 /** The phase without the liveness properties, and without those that prevent the removal of dead messages. */
@@ -136,6 +144,90 @@ export const uses = (model: AnyModel, options: CheckOptions, feature: Feature, p
     Option.liftThrowable(plan)(model, options),
     ({ full, safety }) => full.on.has(feature) || (phase === undefined && safety?.on.has(feature) === true),
   )
+
+/** The options of a check that follows these rules, and records them in its checkpoints. */
+export const withRules = (options: CheckOptions, rules: string | undefined): CheckOptions => {
+  const { checkpoint } = options
+  if (checkpoint === undefined || rules === undefined) return options
+  return {
+    ...options,
+    checkpoint: { ...checkpoint, given: { ...checkpoint.given, [STORED_RULES]: rules, [RELEASE]: LATEST_RELEASE } },
+  }
+}
+
+/** The releases whose settings an outdated checkpoint may have. */
+const releasesOf = (recorded: string | undefined, headers: ReadonlyArray<PartHeader>): ReadonlyArray<string> => {
+  if (recorded === CURRENT) return ["0.6.0"]
+  // Only releases up to 0.4.0 store no insertion orders.
+  return recorded === "legacy" || headers.some(({ counts }) => counts.orders === undefined) ? ["0.5.0"] : RELEASES
+}
+
+/** The values of {@link STORED_RULES} for these releases. A release without settings of its own has those of its successor. */
+const candidatesFor = (
+  earlier: ReadonlyArray<EarlierSettings<AnyModel>>,
+  releases: ReadonlyArray<string>,
+): ReadonlyArray<string> => {
+  const candidates = new Set<string>()
+  let inherited = CURRENT
+  for (const release of RELEASES) {
+    const own = earlier.filter((one) => one.isExact && one.release === release).map(({ id }) => id)
+    if (own.includes(release)) inherited = release
+    if (releases.includes(release)) { for (const id of [...own, inherited]) candidates.add(id) }
+  }
+  return [...candidates]
+}
+
+/** A checkpoint folder. Its functions read it on demand, since they may take long, or fail for files that do not matter. */
+export interface StoredSearch {
+  readonly identity: SearchIdentity | undefined
+  /** The number of states up to which an audit covers them all. */
+  readonly audited: number
+  readonly isSetAside: () => boolean
+  readonly hadAnyCheckpoint: () => boolean
+  readonly headers: () => { readonly [phase in Phase["name"]]: ReadonlyArray<PartHeader> }
+  readonly passesAudit: (phase: Phase, options: CheckOptions) => boolean
+}
+
+/**
+ * Chooses the rules with which a check resumes: those under which its checkpoint was explored. If the checkpoint is
+ * from an earlier release, and may contain a step that is no longer taken, the search starts again.
+ */
+export const planRules = (model: AnyModel, options: CheckOptions, stored: StoredSearch): string | undefined => {
+  const { identity } = stored
+  const { shipped } = systemPartsOf(model)
+  if (shipped === undefined) return identity?.[STORED_RULES]
+  if (identity === undefined) return CURRENT
+  if (!isOutdated(identity)) return identity[STORED_RULES]
+  if (stored.isSetAside()) return SEARCHED_AGAIN
+
+  const { full, safety } = stored.headers()
+  // If there was a checkpoint, it is damaged, and the search reports that.
+  if (full.length + safety.length === 0) return stored.hadAnyCheckpoint() ? CURRENT : SEARCHED_AGAIN
+
+  const earlier = earlierSettingsOf(model)
+  // Only an audit of all states shows that a checkpoint has no step that has changed. The stored verdicts of a safety
+  // phase cannot be audited at all.
+  const isSampled = options.cluster !== undefined || full[0]?.liveness?.safety !== undefined ||
+    [full, safety].some((parts) => parts.reduce((sum, { states }) => sum + states, 0) > stored.audited)
+  if (isSampled && (shipped.corrections.length > 0 || earlier.some(({ isExact }) => !isExact))) return SEARCHED_AGAIN
+
+  const fits = (rules: string): boolean => {
+    // A runner cannot audit its part alone, and all runners must decide alike.
+    if (options.cluster !== undefined) return true
+    const trial = withRules(options, rules)
+    const phases = plan(model, trial)
+    return (full.length === 0 || stored.passesAudit(phases.full, trial)) &&
+      (safety.length === 0 || phases.safety === undefined || stored.passesAudit(phases.safety, trial))
+  }
+  const [first, ...others] = candidatesFor(earlier, releasesOf(identity[STORED_RULES], [...full, ...safety])).filter(
+    fits,
+  )
+  const releaseOf = (rules: string) => earlier.find(({ id }) => id === rules)?.release
+  // If a sample fits several settings, the states outside it may fit only one. And a shipped configuration does not
+  // know which profile it had in a release.
+  const isAmbiguous = others.some((other) => isSampled || releaseOf(other) === releaseOf(first))
+  return first === undefined || isAmbiguous ? SEARCHED_AGAIN : first
+}
 
 /** The work that follows the phases of a plan. */
 export interface FollowUps {
