@@ -31,9 +31,12 @@ export const optionsFor = (
   return { ...fuzz, ...others, ...seed !== 0 && { seed }, search: "walk" }
 }
 
-/** Pinned counts are those of the default plan: with obsolete messages dropped, and with dead ones kept. */
+/**
+ * Pinned counts are those of the default plan: with obsolete messages dropped, and with dead ones kept. A run with `reduce`
+ * ignores them for every system, so that its exit status does not depend on whether the reduction applies.
+ */
 const changesCounts = (model: AnyModel, { verdict }: Expected, options: CheckOptions): boolean =>
-  (options.reduce === true && uses(model, options, "reduce")) ||
+  (options.reduce === true && model.processes !== undefined) ||
   (verdict === "holds" && uses(model, {}, "obsolete", "full") && !uses(model, options, "obsolete", "full"))
 
 /** The part of a configuration's expected result that a check with these options must reproduce. */

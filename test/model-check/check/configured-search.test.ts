@@ -1,0 +1,14 @@
+import { expect, it } from "vitest"
+import { expectedUnder } from "../../../model-check/check/configured-search.ts"
+import { TwoPhase } from "../../../spec/tla/index.ts"
+import { twoPhaseCommit } from "../../../src/commit/index.ts"
+import { unordered } from "../../../src/index.ts"
+
+const pinned = { verdict: "holds", distinct: 1 } as const
+
+it("ignores the pinned counts of a system under reduce, even if the reduction cannot apply", () => {
+  const model = twoPhaseCommit({ participants: 2, maxDecisionRequests: 1, network: unordered() }).model()
+  expect(expectedUnder(model, pinned, {})).toEqual(pinned)
+  expect(expectedUnder(model, pinned, { reduce: true, search: "symbolic" })).toEqual({ verdict: "holds" })
+  expect(expectedUnder(TwoPhase({ rms: 2 }), pinned, { reduce: true })).toEqual(pinned)
+})
