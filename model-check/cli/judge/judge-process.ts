@@ -59,6 +59,8 @@ export const judgeInProcess = async (): Promise<void> => {
   delete process.env[IS_CHILD]
   // A debugger is attached to this process, and would not see the child.
   const isDebugged = process.features.inspector && process.getBuiltinModule("node:inspector").url() !== undefined
-  if (isChild || isDebugged) await judgeHere()
+  // A child inherits only the standard streams, so it could not read the file of a shell's `<(…)`.
+  const readsDescriptor = process.argv.some((word) => /^\/(dev|proc\/self)\/fd\//.test(word))
+  if (isChild || isDebugged || readsDescriptor) await judgeHere()
   else judgeInChild()
 }

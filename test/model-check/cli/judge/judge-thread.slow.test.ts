@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process"
 import { closeSync, openSync } from "node:fs"
 import { join } from "node:path"
+import { pathToFileURL } from "node:url"
 import { expect, it } from "vitest"
 import { scratchFolder } from "../../../support/scratch-folder.ts"
 import { env, root } from "../../touchstone.ts"
@@ -38,6 +39,22 @@ it.runIf(process.platform !== "win32")("passes a signal on to the handler in the
       await new Promise((resolve) => setTimeout(resolve, 60_000))`,
   })
   expect(judged(["-", "--as", "./waits.mjs"], "", folder).status).toBe(7)
+})
+
+it.runIf(process.platform !== "win32")("reads an inherited file descriptor if --as names a file", () => {
+  const specifications = pathToFileURL(join(root, "spec/tla/index.ts")).href
+  const folder = scratchFolder({
+    "trace.jsonl": `{"action":"tmAbort"}\n`,
+    "model.mjs": `import { TwoPhase } from "${specifications}"\nexport default TwoPhase({ rms: 1 })`,
+  })
+  const file = openSync(join(folder, "trace.jsonl"), "r")
+  const { status, stderr } = spawnSync(
+    process.execPath,
+    [join(root, "model-check/main.ts"), "judge", "/dev/fd/3", "--as", "./model.mjs"],
+    { cwd: folder, encoding: "utf8", env, stdio: ["ignore", "ignore", "pipe", file] },
+  )
+  closeSync(file)
+  expect([status, stderr]).toEqual([0, ""])
 })
 
 it("reads standard input, and expands a pattern that the shell has not", () => {
