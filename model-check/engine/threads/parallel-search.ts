@@ -122,7 +122,7 @@ export class ParallelSearch implements Search {
     const { threads } = this.#parallel
     const { distinct } = search.progress()
     const { alone } = this.#shared.sizes
-    if (this.#recruited === 0 && this.#parallel.onlyIfFaster === true) this.#sampleLevel()
+    if (this.#recruited === 0 && this.#isForecast) this.#sampleLevel()
     if (this.#recruited < threads.count && this.#isDue) this.#recruit()
     this.#shared.room[0] = Memory.neighbours?.room() ?? Infinity
     if (alone === 0 && distinct === 0 && barrier.waiting < threads.count) return this.#wait()
@@ -164,6 +164,11 @@ export class ParallelSearch implements Search {
     throw new Fallback({ feature: "threads", text })
   }
 
+  /** A resumed search has no samples of its earlier levels, and taking new ones could use up most of its run. */
+  get #isForecast(): boolean {
+    return this.#parallel.onlyIfFaster === true && this.#parallel.folder?.parts === undefined
+  }
+
   #sampleLevel(): void {
     const { words } = this.#shared
     const level = words[Word.level]
@@ -177,7 +182,7 @@ export class ParallelSearch implements Search {
     const { distinct, queue } = this.#main.search.progress()
     const { alone, transferSize, page } = this.#shared.sizes
     const { expectedStates } = this.#options
-    if (this.#parallel.onlyIfFaster === true) {
+    if (this.#isForecast) {
       // Early levels are a poor guide to the speed of later ones, so wait for `alone` states. Once one worker pays off,
       // recruit all.
       return this.#recruited > 0 ||

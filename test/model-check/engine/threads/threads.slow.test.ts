@@ -1,5 +1,6 @@
 import { afterAll, expect, it, onTestFinished, vi } from "vitest"
 import { FRESH } from "../../../../model-check/engine/abi.ts"
+import { openFolder } from "../../../../model-check/engine/checkpoint/checkpoint-folder.ts"
 import { KNOWN } from "../../../../model-check/engine/state/visited-set.ts"
 import { LevelBarrier } from "../../../../model-check/engine/threads/level-barrier.ts"
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
@@ -9,6 +10,7 @@ import { SharedSet } from "../../../../model-check/engine/threads/shared-set.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { identityOf } from "../../../../model-check/engine/transfer/identity.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
+import { scratchFolder } from "../../../support/scratch-folder.ts"
 import { runToEnd, withFallback } from "./report-summary.ts"
 
 const threads = new Threads(1)
@@ -34,7 +36,8 @@ it.each([
   { onlyIfFaster: false, expectedStates: undefined, isRecruited: true },
   { onlyIfFaster: true, expectedStates: undefined, isRecruited: false },
   { onlyIfFaster: true, expectedStates: 1e12, isRecruited: true },
-])("recruits a worker unless that cannot pay: %o", ({ expectedStates, isRecruited, onlyIfFaster }) => {
+  { onlyIfFaster: true, isResumed: true, isRecruited: true },
+])("recruits a worker unless that cannot pay: %o", ({ expectedStates, isRecruited, isResumed, onlyIfFaster }) => {
   const idle = new Threads(1)
   vi.spyOn(idle, "start").mockReturnValue()
   vi.spyOn(idle, "result").mockReturnValue(undefined)
@@ -44,14 +47,17 @@ it.each([
   onTestFinished(() => clock.mockRestore())
   const help = vi.spyOn(idle, "help").mockReturnValue()
   const options = expectedStates === undefined ? {} : { expectedStates }
-  const small = { ...sizes, alone: 10, most: 16 }
-  const search = new ParallelSearch(TwoPhase({ rms: 5 }), options, {
-    threads: idle,
-    source,
-    sizes: small,
-    onlyIfFaster,
-  })
-  while (!search.run(0));
+  const small = { ...sizes, alone: 10, maxLog2: 16 }
+  const root = isResumed && scratchFolder({})
+  const searched = (limits: object) => {
+    const parallel = { threads: idle, source, sizes: small, onlyIfFaster, ...root && { folder: openFolder(root, {}) } }
+    const search = new ParallelSearch(TwoPhase({ rms: 5 }), { ...options, ...limits }, parallel)
+    while (!search.run(0));
+    search.end()
+    return search
+  }
+  if (isResumed) expect([searched({ maxStates: 100 }).report().stopped, help.mock.calls]).toEqual(["max-states", []])
+  const search = searched({})
   expect([search.report().distinct, help.mock.calls.length > 0]).toEqual([8_832, isRecruited])
 })
 
