@@ -69,7 +69,7 @@ const outcomeOf = Effect.fnUntraced(function*(
     ? yield* (yield* drawings).drawGraph(selected, flags, given)
     : given
   const lackedMemory = watchMemory(given.memory, () => shareOf("workers"))
-  const callbacks = publisher.callbacks(runningHints(selected.model, given))
+  const callbacks = publisher.callbacks((report) => runningHints(selected.model, given, report))
   const found = yield* check(selected.model, { ...checkOptions, ...callbacks }).pipe(
     Effect.map((report): Outcome => ({ ...about, report })),
     Effect.catch(({ reason, report }) => Effect.succeed<Outcome>({ ...about, report, error: reason })),

@@ -19,21 +19,16 @@ const LIMITS: ReadonlySet<Stopped | undefined> = new Set(["max-states", "max-dep
 const couldReduce = (model: AnyModel, options: CheckOptions): boolean =>
   options.reduce !== true && uses(model, { ...options, reduce: true }, "reduce")
 
-/** Returns the function that gives the hints for a search while it runs. */
-export const runningHints = (model: AnyModel, options: CheckOptions): (report: Report) => ReadonlyArray<Hint> => {
+/** The hints for a search while it runs. */
+export const runningHints = (model: AnyModel, options: CheckOptions, report: Report): ReadonlyArray<Hint> => {
+  const { bottleneck: profile, distinct } = report
+  const slow: ReadonlyArray<Hint> = profile === undefined ? [] : [{ kind: "bottleneck", profile }]
   // A configuration with pinned counts is known to end.
-  const mayBeEndless = options.expectedStates === undefined
-  let isReducible: boolean | undefined
-  return (report) => {
-    const { bottleneck: profile, distinct } = report
-    if (mayBeEndless && distinct >= LARGE_SEARCH.distinct) isReducible ??= couldReduce(model, options)
-    const retries = mayBeEndless ? retryHints(model, report) : []
-    // Neither a faster model nor a reduction ends an endless retry.
-    return retries.length > 0 ? retries : [
-      ...profile === undefined ? [] : [{ kind: "bottleneck", profile } as const],
-      ...isReducible ? [{ kind: "reduce" } as const] : [],
-    ]
-  }
+  if (options.expectedStates !== undefined) return slow
+  const retries = retryHints(model, report)
+  // Neither a faster model nor a reduction ends an endless retry.
+  if (retries.length > 0) return retries
+  return distinct >= LARGE_SEARCH.distinct && couldReduce(model, options) ? [...slow, { kind: "reduce" }] : slow
 }
 
 /**

@@ -29,8 +29,11 @@ export const retryHints = (model: AnyModel, { growing = [] }: Pick<Report, "grow
   return allowsLongTimeouts ? [{ kind: "retries" }, { kind: "timeouts" }] : [{ kind: "retries" }]
 }
 
+/** A finite model's counters rise too, if its search stops early. They rarely average more than a few requests or rounds. */
+const MIN_COUNT = 4
+
 const counterHint = (model: AnyModel, { growing = [], properties }: Report): Hint | undefined => {
-  if (!growing.some(({ how }) => how === "higher")) return undefined
+  if (!growing.some(({ how, to }) => how === "higher" && to >= MIN_COUNT)) return undefined
   if (model.numbers !== undefined) return { kind: "per" }
   const open = properties.find(({ name, verdict }) => verdict === "incomplete" && isLiveness(model.properties[name]))
   return open && { kind: "view", property: open.name }

@@ -119,7 +119,7 @@ const counting = (properties: AnyModel["properties"]): AnyModel =>
   })
 
 /** Clients that number their own requests. Each has a request outstanding, or its last one was answered. */
-const clients = (): AnyModel => {
+const clients = (requests = Infinity): AnyModel => {
   const keys = names("c", 2)
   const { action, eventually, model } = variables({
     sent: record(keys, Schema.Int),
@@ -131,7 +131,10 @@ const clients = (): AnyModel => {
     initial: { sent: () => 0, answered: () => 0, hasFailed: false },
     actions: {
       send: fair(
-        action({ c: keys }, (s, { c }) => s.sent[c] === s.answered[c] && { sent: { [c]: s.sent[c] + 1 } }),
+        action(
+          { c: keys },
+          (s, { c }) => s.sent[c] === s.answered[c] && s.sent[c] < requests && { sent: { [c]: s.sent[c] + 1 } },
+        ),
         "weak",
       ),
       answer: fair(action({ c: keys }, (s, { c }) => ({ answered: { [c]: s.sent[c] } })), "weak"),
@@ -297,10 +300,10 @@ it.each(Object.entries(FOLLOWING))("following the hint %s removes the problem", 
 
 it("gives the hint for an endless retry while a search without limits runs", () => {
   const { safe } = pair({ retries: Infinity, isAnswered: false })
-  const [controller, hintsFor] = [new AbortController(), runningHints(safe, {})]
+  const controller = new AbortController()
   let hints: ReadonlyArray<Hint> = []
   const onProgress = (_: unknown, report: () => Report): void => {
-    hints = hintsFor(report())
+    hints = runningHints(safe, {}, report())
     if (hints.length > 0) controller.abort()
   }
   // The limit only ends a test that fails.
@@ -323,6 +326,11 @@ describe("a hint that would not help", () => {
       const stopped = checked(safe, { maxStates })
       expect([stopped.hints, commandKinds(safe, stopped)]).toEqual([[], ["reduce", "fuzz"]])
     }
+  })
+
+  it("is not a view for counters that have a small bound", () => {
+    const stopped = checked(clients(3), { maxStates: 40 })
+    expect([stopped.growing?.[0].how, stopped.hints]).toEqual(["higher", []])
   })
 
   it("is not fairness for an action that is disabled in the cycle, or changes nothing", () => {
