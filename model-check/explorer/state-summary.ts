@@ -7,7 +7,8 @@ import type { PlainState } from "../../src/model/trace.ts"
 import { cellText, type Narration } from "../report/diagram/space-time.ts"
 import type { Field, StateTable } from "./state-tables.ts"
 
-const entriesOf = (value: string | ReadonlyArray<string>): ReadonlyArray<string> => typeof value === "string" ? [] : value
+const entriesOf = (value: string | ReadonlyArray<string>): ReadonlyArray<string> =>
+  typeof value === "string" ? [] : value
 
 /** The page's fields for each lane. Those that differ from the state `before` are marked. Empty if it names none. */
 export const stateSummary = (

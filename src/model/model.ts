@@ -117,6 +117,8 @@ export interface SystemParts {
   readonly warnings?: () => ReadonlyArray<string>
   /** The actions and milestones of shipped components. A suite need not exercise them, since a release may add more. */
   readonly mayBeUnexercised?: ReadonlyArray<string>
+  /** The process or message with which a milestone or a remark begins. Reports merge those that differ only in it. */
+  readonly subjects?: ReadonlyMap<string, string>
   /** The messages that the processes of a system declare obsolete. */
   readonly obsolete?: Obsolescence
   /** The messages of a system, given the model as it is checked; or the reason why its dead messages must stay. */

@@ -9,7 +9,7 @@ import { isLiveness } from "../model/properties/liveness.ts"
 import type { ShippedRules } from "../model/shipped-rules.ts"
 import { type Blueprint, blueprint, type Processes, type SystemDefinition } from "./blueprint.ts"
 import { compile, type Compiled } from "./compile/compile.ts"
-import { milestonesOf, remarksOf, shippedGoalsOf } from "./compile/coverage-goals.ts"
+import { milestonesOf, remarksOf, shippedGoalsOf, subjectsOf } from "./compile/coverage-goals.ts"
 import { handlersOf } from "./compile/handlers.ts"
 import { logged, withLoggedClocks } from "./compile/logged-clocks.ts"
 import { nameEncodingOf, symmetricSetsOf } from "./compile/symmetric-processes.ts"
@@ -25,6 +25,7 @@ const sharedParts = (plan: Blueprint) => ({
   milestones: milestonesOf(plan),
   remarks: remarksOf(plan),
   mayBeUnexercised: shippedGoalsOf(plan),
+  subjects: subjectsOf(plan),
   alike: symmetricSetsOf(plan),
   processes: plan.names,
   handlers: handlersOf(plan.definition),
@@ -73,7 +74,7 @@ export class SystemModels {
   /** @param isPatient - whether no timer fires while a message can be delivered. */
   model(properties: Properties, constraint?: AnyModel["constraint"], isPatient = false): AnyModel {
     const [definition, omission, plan] = [this.#definition, this.#omission, this.#plan]
-    const { alike, handlers, mayBeUnexercised, milestones, processes, remarks } = this.#shared
+    const { alike, handlers, mayBeUnexercised, milestones, processes, remarks, subjects } = this.#shared
     const compiled = this.#compiledFor(properties, isPatient)
     const { actions, assumptions, bounds, fairnessRules, initial, language, parts } = compiled
     const shipped = this.#shippedRules(compiled, () => own, properties, isPatient)
@@ -97,6 +98,7 @@ export class SystemModels {
       system: {
         ...parts,
         mayBeUnexercised,
+        subjects,
         warnings: () => [...plan.warnings],
         ...(definition.obligations?.length && { obligations: definition.obligations }),
         ...(omission?.isRestricted === false && {

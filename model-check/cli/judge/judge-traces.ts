@@ -5,6 +5,8 @@
  */
 import { Console, Effect } from "effect"
 import { isModelError } from "../../../src/model/errors.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
+import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import { caughtSentences } from "../../engine/remarks.ts"
 import { InvalidEvent } from "../../oracle/traces/expected-event.ts"
 import { InvalidOrder } from "../../oracle/traces/log-order.ts"
@@ -57,9 +59,11 @@ const modelNamed = Effect.fnUntraced(
   },
 )
 
-const coverageGapLines = ({ actions, milestones }: CoverageGaps): ReadonlyArray<string> => [
+const coverageGapLines = (model: AnyModel, { actions, milestones }: CoverageGaps): ReadonlyArray<string> => [
   ...(actions.length === 0 ? [] : [`Never seen: ${actions.join(", ")}`]),
-  ...(milestones.length === 0 ? [] : [`Never happened: ${grouped(milestones).join("; ")}`]),
+  ...(milestones.length === 0
+    ? []
+    : [`Never happened: ${grouped(milestones, systemPartsOf(model).subjects).join("; ")}`]),
 ]
 
 /**
@@ -165,7 +169,7 @@ export const judgeTraces = Effect.fnUntraced(
         yield* printVerdict([file], [reader], verdict, (performance.now() - startedAt) / 1_000)
       }
     }
-    const unseen = coverageGapLines(oracle.unseen)
+    const unseen = coverageGapLines(model, oracle.unseen)
     if (!json && status === ExitStatus.asExpected && unseen.length > 0) yield* Console.log(["", ...unseen].join("\n"))
     const caught = caughtSentences(oracle.caught)
     if (!json && caught.length > 0) yield* Console.log(["", ...caught].join("\n"))

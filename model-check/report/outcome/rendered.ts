@@ -4,7 +4,8 @@
  *
  * @module
  */
-import type { AnyModel } from "../../../src/model/model.ts"
+import type { AnyModel, SystemParts } from "../../../src/model/model.ts"
+import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { FairnessWitness, PropertyResult, Report } from "../../engine/report.ts"
 import type { Hint } from "../diagnosis/hint.ts"
@@ -43,6 +44,8 @@ export interface RenderedOutcome<Values, Step> extends Omit<Outcome, "model" | "
   readonly allowStutters: ReadonlyArray<string>
   /** Set if the model is a system of processes. */
   readonly isSystem?: true
+  /** The subjects of a system's milestones and remarks. */
+  readonly subjects?: SystemParts["subjects"]
   /** What may let the search finish, if it has hit a limit. */
   readonly hints?: ReadonlyArray<Hint>
   readonly error?: {
@@ -99,6 +102,7 @@ export const renderOutcome = <Values, Step>(
 ): RenderedOutcome<Values, Step> => {
   const { texts = identity } = renderer
   const { properties, ...found } = report
+  const { subjects } = systemPartsOf(model)
   return {
     ...texts({
       suite: about.suite,
@@ -119,6 +123,7 @@ export const renderOutcome = <Values, Step>(
       }),
     }),
     ...(model.processes !== undefined && { isSystem: true }),
+    ...(subjects !== undefined && { subjects }),
     report: { ...texts(found), properties: properties.map(property) },
   }
 }

@@ -8,7 +8,7 @@ import type { Vacuous } from "../../engine/report.ts"
 import { hintText } from "../diagnosis/hint.ts"
 import type { TextOutcome, TextReport } from "../outcome/rendered.ts"
 import { nameOf } from "../text/configuration.ts"
-import { count } from "../text/count.ts"
+import { count, counted } from "../text/count.ts"
 import type { Paint } from "../text/paint.ts"
 
 /** Reports the states outside the constraint. */
@@ -28,29 +28,23 @@ export const stutteringLines = (
   paint: Paint,
 ): ReadonlyArray<string> => {
   if (stuttering === 0) return []
-  const text = `${count(stuttering)} ${
-    stuttering === 1 ? "state" : "states"
-  } in which every enabled action only stutters`
+  const text = `${counted(stuttering, "state")} in which every enabled action only stutters`
   const allowing = allowStutters.join(", ")
   return [`  ${allowing === "" ? text : paint("yellow", `warning: ${text}; ${allowing} allows them`)}`]
 }
 
-/** Splits a milestone into its first word, which for a system is the process, and the rest. */
-const SUBJECT = /^(\S+?)(:?) (.*)$/
-
-/** Merges milestones that differ only in their process: `rm1, rm2 receives Abort`. */
-export const grouped = (milestones: ReadonlyArray<string>): ReadonlyArray<string> => {
-  const subjects = new Map<string, Array<string>>()
-  for (const milestone of milestones) {
-    const [, subject = milestone, colon = "", does = ""] = SUBJECT.exec(milestone) ?? []
-    const predicate = does === "" ? "" : `${colon} ${does}`
-    subjects.set(predicate, [...subjects.get(predicate) ?? [], subject])
-  }
-  return Array.from(subjects, ([predicate, of]) => `${of.join(", ")}${predicate}`)
-}
+/** Merges the milestones or remarks that differ only in their subject: `rm1, rm2 receives Abort`. */
+export const grouped = (texts: ReadonlyArray<string>, subjects?: ReadonlyMap<string, string>): ReadonlyArray<string> =>
+  Array.from(
+    Map.groupBy(texts, (text) => text.slice(subjects?.get(text)?.length)),
+    ([predicate, group]) => group.map((text) => subjects?.get(text)).join(", ") + predicate,
+  )
 
 /** Vacuity warnings: one line per property or callback, one for actions never enabled, and one for other milestones. */
-export const vacuousLines = ({ vacuous = [] }: TextReport, paint: Paint): ReadonlyArray<string> => {
+export const vacuousLines = (
+  { report: { vacuous = [] }, subjects }: TextOutcome,
+  paint: Paint,
+): ReadonlyArray<string> => {
   // Generated faults and the handlers of shipped protocols would bury the warnings about the user's own code.
   const names = (kind: Vacuous["kind"]) =>
     vacuous.flatMap((about) => about.kind === kind && !about.mayBe ? [about.name] : [])
@@ -61,7 +55,7 @@ export const vacuousLines = ({ vacuous = [] }: TextReport, paint: Paint): Readon
       callback === undefined ? [] : [`${callback} never succeeds: ${reason}`]
     ),
     ...(actions.length === 0 ? [] : [`never enabled: ${actions.join(", ")}`]),
-    ...(milestones.length === 0 ? [] : [`never happens: ${grouped(milestones).join("; ")}`]),
+    ...(milestones.length === 0 ? [] : [`never happens: ${grouped(milestones, subjects).join("; ")}`]),
   ].map((line) => `  ${paint("yellow", `warning: ${line}`)}`)
 }
 
@@ -73,8 +67,8 @@ export const unreachedLines = ({ properties, verdict }: TextReport, paint: Paint
 }
 
 /** The remarks of a report, one per line. */
-export const remarkLines = ({ remarks = [] }: TextReport): ReadonlyArray<string> =>
-  grouped(remarks).map((remark) => `  ${remark}`)
+export const remarkLines = ({ report: { remarks = [] }, subjects }: TextOutcome): ReadonlyArray<string> =>
+  grouped(remarks, subjects).map((remark) => `  ${remark}`)
 
 /** The assumptions on which the verdicts depend. */
 export const assumptionLines = ({ assumptions = [] }: TextReport): ReadonlyArray<string> =>
@@ -91,9 +85,9 @@ export const ruleLines = (report: TextReport): ReadonlyArray<string> =>
 export const renderedWarnings = (outcome: TextOutcome, paint: Paint): string | undefined => {
   const lines = [
     ...(outcome.allowStutters.length > 0 ? stutteringLines(outcome, paint) : []),
-    ...vacuousLines(outcome.report, paint),
+    ...vacuousLines(outcome, paint),
     ...unreachedLines(outcome.report, paint),
-    ...remarkLines(outcome.report),
+    ...remarkLines(outcome),
     ...(outcome.report.rules?.some(hasReducedProfile) ? ruleLines(outcome.report) : []),
     // The bounds of a system alone are no reason to single it out: its definition states them.
     ...(outcome.report.assumptions?.some(({ kind }) => kind !== "bound") ? assumptionLines(outcome.report) : []),

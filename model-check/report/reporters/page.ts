@@ -8,7 +8,7 @@ import { type SpaceTime, spaceTimeOf } from "../diagram/space-time.ts"
 import { isAsExpected } from "../outcome/judgement.ts"
 import type { Renderer, TextOutcome, TextProperty } from "../outcome/rendered.ts"
 import { nameOf, showConstants } from "../text/configuration.ts"
-import { count } from "../text/count.ts"
+import { count, counted } from "../text/count.ts"
 import { escaped } from "../text/markup.ts"
 import { plain } from "../text/paint.ts"
 import { legible, legibleData } from "../text/string.ts"
@@ -124,7 +124,7 @@ ${ARROWS}
  */
 export const page = (reported: ReadonlyArray<Reported>, untested: ReadonlyArray<string>): Generator<string> => {
   const bad = reported.filter(({ outcome }) => !isAsExpected(outcome))
-  const title = `${reported.length} ${reported.length === 1 ? "configuration" : "configurations"}: ${
+  const title = `${counted(reported.length, "configuration")}: ${
     reported.length - bad.length
   } as expected, ${bad.length} not`
   return framed(title, sections(reported, bad, untested))

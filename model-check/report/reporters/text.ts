@@ -112,9 +112,7 @@ const exploredText = (
       ...(depth > 0 ? [`depth ${depth}`] : []),
     ].join(", ")
     : walks === undefined
-    ? `${count(distinct)} distinct ${distinct === 1 ? "state" : "states"}${symmetryText(symmetric)}, ${
-      count(generated)
-    } generated, depth ${depth}`
+    ? `${counted(distinct, "distinct state")}${symmetryText(symmetric)}, ${count(generated)} generated, depth ${depth}`
     : `${counted(walks, "walk")}, ${count(generated)} steps in total, longest ${depth - 1}`
 
 /** Formats the rendered outcome of one configuration; see `outcomeText`. */
@@ -132,8 +130,8 @@ export const renderedText = (outcome: TextOutcome, paint: Paint, options: TextOp
     ...violationsFirst(report.properties).flatMap((property) => propertyLines(property, outcome, paint, options)),
     ...(isTruncated ? [`  ${hintText({ kind: "full" })}`] : []),
     `  ${exploredText(report)}, ${seconds(report.seconds)}, ${showByteSize(report.peakMemoryBytes)}, ${
-      count(report.userCalls)
-    } ${report.userCalls === 1 ? "call" : "calls"} to model functions`,
+      counted(report.userCalls, "call")
+    } to model functions`,
     ...(report.walks !== undefined || report.distinctExact !== undefined ? [] : [
       `  probability that a fingerprint collision hid a state: ${
         collisionProbability === 0 ? "0" : `at most ${collisionProbability.toExponential(1)}`
@@ -143,9 +141,9 @@ export const renderedText = (outcome: TextOutcome, paint: Paint, options: TextOp
     ...[...growingLines(report), ...hints.map(hintText)].map((line) => `  ${paint("yellow", line)}`),
     ...outsideLines(report, paint),
     ...stutteringLines(outcome, paint),
-    ...vacuousLines(report, paint),
+    ...vacuousLines(outcome, paint),
     ...unreachedLines(report, paint),
-    ...remarkLines(report),
+    ...remarkLines(outcome),
     ...ruleLines(report),
     ...assumptionLines(report),
     ...(error === undefined ? differences(report, expected) : [])

@@ -45,6 +45,14 @@ export const milestonesOf = ({ processes }: Blueprint): ReadonlyArray<Milestone>
   return [...sent.map((name) => ({ name, otherwise: "no process ever sent it" })), ...processGoals]
 }
 
+/** The process or message with which each milestone, and each remark on a process, begins. */
+export const subjectsOf = ({ processes }: Blueprint): ReadonlyMap<string, string> =>
+  new Map([...processes].flatMap(([name, { receive, timers }]) => [
+    ...[closed, takesStep, startsAgain].map((about) => [about(name), name] as const),
+    ...Object.keys(timers).map((of) => [timer(name, of), name] as const),
+    ...Object.keys(receive).flatMap((tag) => [[receives(name, tag), name], [isSent(tag), tag]] as const),
+  ]))
+
 /** The milestones and actions that concern no handler of the user's, such as those of shipped protocols. */
 export const shippedGoalsOf = ({ processes }: Blueprint): ReadonlyArray<string> => {
   // A system has these actions even if no process sends anything.

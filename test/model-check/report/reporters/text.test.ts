@@ -8,7 +8,8 @@ import { progressLine } from "../../../../model-check/report/reporters/progress.
 import { summaryText } from "../../../../model-check/report/reporters/summary.ts"
 import { plain } from "../../../../model-check/report/text/paint.ts"
 import { Consensus } from "../../../../spec/tla/index.ts"
-import { variables } from "../../../../src/index.ts"
+import { twoPhaseCommit } from "../../../../src/commit/index.ts"
+import { unordered, variables } from "../../../../src/index.ts"
 
 const { action, always, deadlockFree, model, reachable, refines } = variables({ on: Schema.Boolean })
 
@@ -111,7 +112,7 @@ describe("a report as text", () => {
   })
 
   it("warns of vacuous properties, and groups the unreached milestones of the user's own code", () => {
-    const about = ["rm1 receives Abort", "rm2 receives Abort", "tm: timer retry", "Abort is sent", "dawn"]
+    const about = ["p1 receives Abort", "p2 receives Abort", "Abort is sent", "Commit is sent", "a dawn", "no dawn"]
     const report: Report = {
       ...steady(Effect.runSync(check(lamp))),
       stuttering: 2,
@@ -122,11 +123,12 @@ describe("a report as text", () => {
         { kind: "milestone", name: "s1 receives InstallSnapshot", reason: "", mayBe: true },
       ],
     }
-    const text = outcomeText(outcome({ model: lamp, report }), plain)
+    const { system } = twoPhaseCommit({ participants: 2, maxDecisionRequests: 1, network: unordered() }).model()
+    const text = outcomeText(outcome({ model: { ...lamp, system: system! }, report }), plain)
     expect(text).toContain(`
   2 states in which every enabled action only stutters
   warning: lit is vacuous: its premise was never true
-  warning: never happens: rm1, rm2 receives Abort; tm: timer retry; Abort is sent; dawn
+  warning: never happens: p1, p2 receives Abort; Abort, Commit is sent; a dawn; no dawn
 `)
     const lenient = { ...lamp, properties: { on: deadlockFree(() => false, { stutters: "allowed" }) } }
     expect(outcomeText(outcome({ model: lenient, report: { ...report, stuttering: 1 } }), plain)).toContain(
