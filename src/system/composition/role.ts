@@ -88,7 +88,10 @@ const mergeHandlers = (all: ReadonlyArray<Handlers>): Handlers =>
  */
 export const roles = <S, M extends Tagged, T extends string, N extends string>(
   ...all: ReadonlyArray<Role<S, M, T, N>>
-): Role<S, M, T, N> & { readonly timers: { readonly [timer in T]: (state: S, context: Context) => Reaction<S> } } => {
+): Role<S, M, T, N> & {
+  /** The merged handlers of the roles' timers. */
+  readonly timers: { readonly [timer in T]: (state: S, context: Context) => Reaction<S> }
+} => {
   for (const role of all) knownOptions("roles", role, ["start", "receive", "timers", "inputs", "closed", "restart"])
   const inputs = all.flatMap((role) => Object.entries(role.inputs ?? {}))
   const duplicate = inputs.find(([name], index) => inputs.findIndex(([other]) => other === name) !== index)
