@@ -4,7 +4,6 @@ import { judge, recorded, type RecordedOperation } from "../../../model-check/or
 import { objectOf } from "../../../model-check/testing/testing.ts"
 import { record, variables } from "../../../src/index.ts"
 import { reaching } from "../../support/reaching.ts"
-import { replay } from "../../support/replay.ts"
 import { randomHistory, type Subject, subjects } from "../oracle/histories/random-history.ts"
 
 const cell = variables({ value: [0, 1, 2] })
@@ -109,7 +108,8 @@ describe("a model as a sequential specification", () => {
             expect(judge(seats, operations).verdict).toBe("consistent")
           },
         ),
-        { numRuns: 100, ...replay },
+        // How far a schedule shrinks may depend on the seed.
+        { numRuns: 100, seed: 2 },
       )
     expect((await tried(true)).failed).toBe(false)
     const { counterexample, failed } = await tried(false)

@@ -37,7 +37,8 @@ describe.each([
       commands(stopAndWait, acting),
       (sequence) => fc.asyncModelRun(() => ({ model: {}, real: { ...initial } }), sequence),
     )
-    expect((await fc.check(property, { numRuns: 3 })).failed).toBe(fails)
+    // A sequence may be too short to wrap around, and the first failure ends the runs.
+    expect((await fc.check(property, { numRuns: fails ? 200 : 3 })).failed).toBe(fails)
   })
 
   it("in commandsOf", async () => {
