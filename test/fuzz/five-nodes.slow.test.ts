@@ -6,24 +6,25 @@ import { suites } from "../../model-check/suites/index.ts"
 import { all } from "../support/replay.ts"
 import { bugsAtFiveNodes, nodesOf, PROTOCOLS, type SeededBug } from "./five-nodes.ts"
 import { search } from "./fuzz.ts"
+import { MISSED_AT_FIVE_NODES, SEED } from "./known-misses.ts"
 
 /** The names of the bugs that are not found. Only the expected property is checked, so no other can take the credit. */
 const missed = (bugs: ReadonlyArray<SeededBug>, walks: number): ReadonlyArray<string> =>
   bugs.filter(({ model, property }) => {
     const whole = model()
     const checked = { ...whole, properties: { [property]: whole.properties[property] } }
-    return search(checked, { walks, depth: 150, seed: 1 }).counterexample === undefined
+    return search(checked, { walks, depth: 150, seed: SEED }).counterexample === undefined
   }).map(({ name }) => name)
 
 describe.each(all ? ["with five nodes, the fuzzer finds"] : [])("%s", () => {
   const bugs = bugsAtFiveNodes()
 
   // A regression test of the default scheduler; `random-mutants.ts` measures unseen bugs.
-  it("half of the seeded bugs of a sample within 200 walks each", { timeout: 1_800_000 }, () => {
+  it("the seeded bugs of a sample, but for the known misses, within 200 walks each", { timeout: 1_800_000 }, () => {
     // By name, so that a new configuration does not change the rest of the sample.
     const sample = bugs.filter(({ name }) => hashOf("sample", name) % 4 === 0)
     expect(sample.length).toBeGreaterThan(50)
-    expect(missed(sample, 200)).toSatisfy((names: ReadonlyArray<string>) => names.length <= sample.length / 2)
+    expect(missed(sample, 200).toSorted()).toEqual(MISSED_AT_FIVE_NODES)
   })
 })
 

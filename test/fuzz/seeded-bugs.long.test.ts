@@ -1,22 +1,14 @@
 import { describe, expect, it } from "vitest"
 import { walks } from "../../model-check/engine/walk/walk.ts"
-import { all, replay } from "../support/replay.ts"
 import { searchGuided, shrink } from "./guided-walks.ts"
+import { MISSED, MISSED_BY_GUIDED_WALKS, SEED } from "./known-misses.ts"
 import { amongFive, find, type SeededBug, seededBugs, STEPS_AMONG_FIVE } from "./runs-to-find.ts"
 
-describe("the fuzzer finds the seeded bug", () => {
-  it("in two of three configurations within 300 walks", () => {
-    const variants = seededBugs().filter((_, index) => all || index % 8 === 0)
-    const found = variants.filter(({ model }) => find(model, replay.seed, 300, false) !== undefined)
-    expect(found.length).toBeGreaterThan(variants.length * 2 / 3)
-  })
-
-  // Not in all: some counterexamples of the balancers need dozens of particular steps in a row.
-  it("in 19 of 20 configurations within 10,000 walks", { timeout: 1_800_000 }, () => {
-    const variants = seededBugs()
-    const missed = variants.filter(({ model }) => find(model, replay.seed, 10_000, false) === undefined)
-    expect(missed.length, `${missed.map(({ name }) => name)}`).toBeLessThan(variants.length / 20)
-  })
+it("the fuzzer finds all seeded bugs but the known misses within 10,000 walks", { timeout: 1_800_000 }, () => {
+  const results = seededBugs().map(({ model, name }) => ({ name, found: find(model, SEED, 10_000, false) }))
+  expect(results.filter(({ found }) => found === undefined).map(({ name }) => name).toSorted()).toEqual(MISSED)
+  const early = results.filter(({ found }) => found !== undefined && found.runs <= 300)
+  expect(early.length, "the bugs that are found within 300 walks").toBeGreaterThan(results.length * 2 / 3)
 })
 
 describe("with five replicas, guidedWalks finds", () => {
@@ -30,17 +22,16 @@ describe("with five replicas, guidedWalks finds", () => {
     ].includes(name)
   const variants = amongFive()
 
-  // Not all: the faults that expose a bug among three replicas may be too few among five.
-  it("seven in ten seeded bugs within 3,000 walks, each of which can be replayed", { timeout: 1_800_000 }, () => {
+  it("all seeded bugs but the known misses within 3,000 walks, and replays them", { timeout: 1_800_000 }, () => {
     const missed = variants.filter((bug) => {
       const bursts = takesBursts(bug)
-      const found = searchGuided(bug.model, 3_000, STEPS_AMONG_FIVE[Number(bursts)], replay.seed, bursts)
+      const found = searchGuided(bug.model, 3_000, STEPS_AMONG_FIVE[Number(bursts)], SEED, bursts)
       expect(found === undefined || walks(bug.model)(...found.segments).violation !== undefined, `${bug.name}`).toBe(
         true,
       )
       return found === undefined
     })
-    expect(missed.length, `${missed.map(({ name }) => name)}`).toBeLessThan(0.3 * variants.length)
+    expect(missed.map(({ name }) => name).toSorted()).toEqual(MISSED_BY_GUIDED_WALKS)
   })
 })
 
