@@ -9,7 +9,6 @@
 import { IdentityDependent } from "../../src/model/errors.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import type { Trace } from "../../src/model/trace.ts"
-import { UNDELIVERED } from "../../src/system/environment/delivery-tracking.ts"
 import { PlainSearch, type Serialisation } from "../engine/check/plain-search.ts"
 import { unauditedRemark, withRemarks } from "../engine/remarks.ts"
 import type { Report } from "../engine/report.ts"
@@ -18,7 +17,7 @@ import { PLAIN_BUDGET, UNSUSPECTED_PLAIN_BUDGET } from "../engine/thresholds.ts"
 import type { Budget } from "./budget.ts"
 
 /** The variables of a system whose contents the runtime sends or stores. */
-const SERIALISED: ReadonlySet<unknown> = new Set(["network", "channels", UNDELIVERED, "unforced"])
+const SERIALISED: ReadonlySet<unknown> = new Set(["network", "channels", , "unforced"])
 
 const IN_SYSTEMS: Serialisation = {
   isSerialised: ({ path }) => SERIALISED.has(path[0]),
