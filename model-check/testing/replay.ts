@@ -7,7 +7,7 @@ import { Effect, Result, Schema, SchemaIssue, SchemaTransformation } from "effec
 import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
-import { type AppliedRules } from "../../src/model/shipped-rules.ts"
+import type { AppliedRules } from "../../src/model/shipped-rules.ts"
 import { correctionsIn, earlierSettingsOf, rulesIn } from "../../src/model/system-parts.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import { encode } from "../../src/model/values/encoding.ts"

@@ -30,7 +30,7 @@ export interface NodeParts {
 }
 
 /** A node with its instances. */
-export interface RunningNode extends NodeParts {
+export interface StartedNode extends NodeParts {
   readonly instances: Instances
 }
 

@@ -23,7 +23,7 @@ import { Instances } from "./instances.ts"
 import { notesOf, openJournal, readHeader, storedInstances } from "./journal.ts"
 import type { StoreMismatch } from "./log.ts"
 import { answerWithInstances } from "./lost-instances.ts"
-import { attempt, type NodeParts, type RunningNode } from "./node-parts.ts"
+import { attempt, type NodeParts, type StartedNode } from "./node-parts.ts"
 import { type NodeOptions, type ProcessNamed, runnableProcess, type RunnableSystem } from "./options.ts"
 import { PeerRecovery } from "./peer-recovery.ts"
 import { Environment, type ListenFailed, type Receive, Store, type StoreFailed, Transport } from "./ports.ts"
@@ -38,7 +38,7 @@ const GROUP_COMMIT_ROUNDS = 4
 
 /** Runs the node until any part of it fails. Then all of it stops, and the reason is logged. */
 const runUntilFailure = (
-  { channels, instances, journal, name, queue }: RunningNode,
+  { channels, instances, journal, name, queue }: StartedNode,
   recovery: PeerRecovery,
   transport: Transport["Service"],
   { backpressure }: Callbacks,
@@ -146,7 +146,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   const instances: Instances = yield* attempt<InvalidDefinition>()(() =>
     new Instances(definition, name, environment.inputs, world)
   )
-  const node: RunningNode = { ...parts, instances }
+  const node: StartedNode = { ...parts, instances }
   const peers = definition.processes.map(({ name }) => name).filter((peer) => peer !== name)
   const recovery = new PeerRecovery(node, transport, peers)
   const receive: Receive = receiverOf(node, recovery)

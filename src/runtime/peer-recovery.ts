@@ -7,18 +7,18 @@ import { Effect } from "effect"
 import { describeObjection, type Objection, REMEDY } from "./incarnation.ts"
 import { StoreMismatch } from "./log.ts"
 import { askForInstances } from "./lost-instances.ts"
-import { failWaiters, MAIN, type RunningNode } from "./node-parts.ts"
+import { failWaiters, MAIN, type StartedNode } from "./node-parts.ts"
 import type { Transport } from "./ports.ts"
 
 /** Reacts to peers that remember an earlier log of this node. */
 export class PeerRecovery {
-  readonly #node: RunningNode
+  readonly #node: StartedNode
   readonly #transport: Transport["Service"]
   readonly #peers: ReadonlyArray<string>
   /** The peer that has rejected the log of this run, if one has, and why. */
   rejection: readonly [peer: string, objection: Objection] | undefined
 
-  constructor(node: RunningNode, transport: Transport["Service"], peers: ReadonlyArray<string>) {
+  constructor(node: StartedNode, transport: Transport["Service"], peers: ReadonlyArray<string>) {
     this.#node = node
     this.#transport = transport
     this.#peers = peers

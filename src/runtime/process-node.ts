@@ -11,7 +11,7 @@ import type { NodeStopped } from "./event-queue.ts"
 import { invalidName } from "./frame.ts"
 import { type Instances, MessageTooLarge, type RecordedEvent } from "./instances.ts"
 import { recordedTrace } from "./journal.ts"
-import { attempt, failWaiters, MAIN, type RunningNode } from "./node-parts.ts"
+import { attempt, failWaiters, MAIN, type StartedNode } from "./node-parts.ts"
 import { Store, StoreFailed } from "./ports.ts"
 import type { InputIgnored } from "./waiters.ts"
 
@@ -75,7 +75,7 @@ const validName = (instance: string): Effect.Effect<void, InvalidDefinition> => 
   return reason === undefined ? Effect.void : new InvalidDefinition({ reason })
 }
 
-const validateInput = ({ instances, name }: RunningNode, input: string, args: unknown, instance: string) =>
+const validateInput = ({ instances, name }: StartedNode, input: string, args: unknown, instance: string) =>
   attempt<InvalidDefinition>()(() => {
     if (!instances.isForgetful && !instances.has(instance)) {
       throw new InvalidDefinition({
@@ -89,7 +89,7 @@ const validateInput = ({ instances, name }: RunningNode, input: string, args: un
 
 /** Applies an input. If the handler throws, no step is taken and the caller gets the error. */
 const applyInput = <E>(
-  { ended, instances, journal, maxInstances, name }: RunningNode,
+  { ended, instances, journal, maxInstances, name }: StartedNode,
   done: Deferred.Deferred<any, E | InvalidDefinition>,
   [instance, input, args]: Parameters<Instances["choose"]>,
 ): boolean | undefined => {
@@ -111,7 +111,7 @@ const applyInput = <E>(
 }
 
 /** The methods of a node. Those that change it run on its event queue. */
-export const processNode = (node: RunningNode, store: Store["Service"]): ProcessNode => {
+export const processNode = (node: StartedNode, store: Store["Service"]): ProcessNode => {
   const { ended, instances, isTraced, journal, name, queue, waiters } = node
   const choose: ProcessNode["choose"] = (input, args = {}, instance = MAIN) =>
     Effect.flatMap(

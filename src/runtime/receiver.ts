@@ -6,12 +6,12 @@
 import { Effect } from "effect"
 import type { Tagged } from "../system/process/process.ts"
 import { readFrame } from "./frame.ts"
-import { logDropped, type RunningNode } from "./node-parts.ts"
+import { logDropped, type StartedNode } from "./node-parts.ts"
 import type { PeerRecovery } from "./peer-recovery.ts"
 import { MalformedMessage, type Receive } from "./ports.ts"
 
 /** Delivers a message, or returns false at the instance limit. A message for an ended instance is discarded. */
-const arrive = (node: RunningNode, from: string, instance: string, message: Tagged) => (id: string): boolean => {
+const arrive = (node: StartedNode, from: string, instance: string, message: Tagged) => (id: string): boolean => {
   const { ended, instances, journal, maxInstances, name } = node
   if (ended.has(instance)) return true
   if (!instances.isForgetful && !instances.has(instance) && instances.size >= maxInstances) {
@@ -31,7 +31,7 @@ const arrive = (node: RunningNode, from: string, instance: string, message: Tagg
 }
 
 /** Validates a frame, and queues its event. */
-export const receiverOf = (node: RunningNode, recovery: PeerRecovery): Receive => (from, text) =>
+export const receiverOf = (node: StartedNode, recovery: PeerRecovery): Receive => (from, text) =>
   Effect.suspend(() => {
     const { channels, instances, journal, queue } = node
     const frame = readFrame(text)

@@ -226,8 +226,10 @@ export interface Reading {
 }
 
 /** A model with every input and rule that a deployment of it has. */
-export const deployedModel = (model: AnyModel): AnyModel =>
-  systemPartsOf(model).withAliases?.(model) ?? systemPartsOf(model).shipped?.asDeployed?.(model) ?? model
+export const deployedModel = (model: AnyModel): AnyModel => {
+  const { shipped, withAliases } = systemPartsOf(model)
+  return withAliases?.(model) ?? shipped?.asDeployed?.(model) ?? model
+}
 
 /** The variant of a model that validates traces with clock readings, if it has one. */
 export const clockedModel = (model: AnyModel): AnyModel | undefined => model.withLoggedClocks?.(model.actions)

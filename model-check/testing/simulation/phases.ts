@@ -34,18 +34,19 @@ const runCheck = async (execution: Execution, check: () => unknown): Promise<voi
 
 /** @param idleness - present if unreferenced timers kept firing. */
 const reportDeadlock = async (execution: Execution, idleness: Idleness | undefined): Promise<void> => {
+  const { agenda, arrivals, openCalls, session, watchdog } = execution
   const waiting = waitingIn(execution)
   expectStragglers()
   // A real server may break a deadlock after a timeout, but it was one all the same.
-  if (execution.isTraced && ![...execution.openCalls].some(({ connection }) => connection.remote.isReal)) {
-    for (let waited = 0; waited < GRACE;) waited += await execution.session.loop.sleep(GRACE)
+  if (execution.isTraced && ![...openCalls].some(({ connection }) => connection.remote.isReal)) {
+    for (let waited = 0; waited < GRACE;) waited += await session.loop.sleep(GRACE)
     const woken = waiting.find(({ actor }) =>
-      actor.hasEnded || [...execution.agenda.events, ...execution.arrivals].some((event) =>
+      actor.hasEnded || [...agenda.events, ...arrivals].some((event) =>
         event.actor === actor && !event.isBackground
       )
     ) ?? (execution.hasFailed ? waiting[0] : undefined)
     if (woken !== undefined) {
-      execution.watchdog.escaped(
+      watchdog.escaped(
         woken.actor,
         "waits for something outside the simulation",
         "Await it in the setup, or put it behind world.remote.",
@@ -63,35 +64,33 @@ const reportDeadlock = async (execution: Execution, idleness: Idleness | undefin
 
 /** Runs all phases before the teardown. */
 const runPhases = async (execution: Execution): Promise<Ending> => {
-  const { population } = execution
-  const { loop, scenario } = execution.session
-  const setup = await execution.realTime.unscheduled("the setup", population.scenario, () => scenario(population.world))
-  if (setup !== undefined && "error" in setup) throw execution.session.error ?? setup.error
+  const { agenda, openCalls, population, realTime, session } = execution
+  const { assumptions, loop, scenario } = session
+  const setup = await realTime.unscheduled("the setup", population.scenario, () => scenario(population.world))
+  if (setup !== undefined && "error" in setup) throw session.error ?? setup.error
   if (execution.hasFailed) return { type: "abandoned" }
   const check = setup?.value
   if (check !== undefined && typeof check !== "function") {
     throw invalid(`the scenario returns ${shown(check)}; return nothing, or a function that checks the outcome`)
   }
   population.start()
-  execution.session.assumptions.started(population)
+  assumptions.started(population)
 
-  if (execution.agenda.budgets.duplicate > 0 && population.cluster.hosts.size === 0) {
+  if (agenda.budgets.duplicate > 0 && population.cluster.hosts.size === 0) {
     throw invalid("faults.duplicate applies only to calls of nodes, and the scenario has none")
   }
   execution.isScheduling = true
   population.cluster.boot()
   const scheduler = new Scheduler(execution)
   let stop: Stop
-  while ((stop = await loop.repeat(() => scheduler.next())) === "server") {
-    await execution.realTime.servers(execution.openCalls)
-  }
+  while ((stop = await loop.repeat(() => scheduler.next())) === "server") await realTime.servers(openCalls)
   const isStuck = stop === "deadlock" || stop === "idle"
   const staleness = isStuck ? whyStale(execution) : undefined
   if (isStuck && staleness === undefined) {
     await reportDeadlock(execution, stop === "idle" ? scheduler.idleness : undefined)
   }
   if (stop === "abandoned") return { type: "abandoned" }
-  execution.session.assumptions.ended(population, execution.agenda, execution.faults)
+  assumptions.ended(population, agenda, execution.faults)
   execution.isScheduling = false
 
   if (stop === "finished" && check !== undefined) await runCheck(execution, check as () => unknown)
@@ -107,18 +106,18 @@ const runPhases = async (execution: Execution): Promise<Ending> => {
 
 /** Runs all cleanups, and returns their errors. */
 const tearDown = async (execution: Execution): Promise<Array<unknown>> => {
+  const { population, realTime, scenario, teardowns } = execution
   const errors: Array<unknown> = []
   execution.isScheduling = false
   execution.isTearingDown = true
-  // A fake that outlives the execution must not be left in the middle of a call. If it spins instead, it is
-  // abandoned.
+  // A fake that outlives the execution must not be left in the middle of a call. If it spins, it is abandoned.
   if (execution.deferTasks(({ kind }) => kind === "remote")) {
-    await execution.realTime.unscheduled("a remote", execution.scenario, () => {}).catch(() => {})
+    await realTime.unscheduled("a remote", scenario, () => {}).catch(() => {})
   }
-  for (let next; (next = execution.teardowns.pop() ?? execution.population.teardowns.pop());) {
+  for (let next; (next = teardowns.pop() ?? population.teardowns.pop());) {
     const cleanup = next
-    const outcome = await execution.realTime
-      .unscheduled("a teardown", execution.scenario, async () => performed(execution, "a teardown", await cleanup()))
+    const outcome = await realTime
+      .unscheduled("a teardown", scenario, async () => performed(execution, "a teardown", await cleanup()))
       .catch((error: unknown) => ({ error }))
     if (outcome !== undefined && "error" in outcome) errors.push(outcome.error)
   }
@@ -136,16 +135,13 @@ export const runExecution = async (execution: Execution): Promise<Ending> => {
       await tearDown(execution)
       throw error
     })
-    const violation = execution.violation
+    const { violation } = execution
     const errors = await tearDown(execution)
     if (execution.session.error !== undefined) throw execution.session.error
     // A teardown may fail because of the violation, and must not hide it.
     if (violation === undefined && errors.length > 0) throw errors[0]
-    return execution.isAbandoned
-      ? { type: "abandoned" }
-      : violation === undefined
-      ? ending
-      : { type: "violated", violation }
+    if (execution.isAbandoned) return { type: "abandoned" }
+    return violation === undefined ? ending : { type: "violated", violation }
   } finally {
     execution.isOver = true
     execution.isScheduling = false

@@ -1,5 +1,5 @@
 /**
- * The steps of an execution, one after another as its strategy chooses them.
+ * Takes the steps of an execution in the order that its strategy chooses.
  *
  * A step is one event, together with all the ticks and microtasks that follow from it.
  *
@@ -16,7 +16,7 @@ import { Idleness } from "./idleness.ts"
 /** Why there is no next step. `idle` is a deadlock with unreferenced timers; `server` lasts while a server works. */
 export type Stop = "finished" | "deadlock" | "idle" | "cut" | "abandoned" | "server"
 
-/** Takes the steps of one execution. */
+/** The scheduler of one execution. */
 export class Scheduler {
   readonly idleness = new Idleness()
   readonly #execution: Execution
@@ -38,7 +38,7 @@ export class Scheduler {
    */
   next(): Stop | undefined {
     const execution = this.#execution
-    const { agenda, population, realTime } = execution
+    const { agenda, population, realTime, sample } = execution
     if (execution.hasFailed) return "abandoned"
     if (realTime.runDeferred()) return undefined
     if (realTime.awaitsServer(execution.openCalls)) return "server"
@@ -55,9 +55,7 @@ export class Scheduler {
     if (population.startProbes()) return undefined
     const haveEnded = population.processes.every(({ hasEnded, isDaemon }) => hasEnded || isDaemon)
     // Under endless faults, some heartbeat would always be in flight.
-    if (haveEnded && execution.sample !== undefined && execution.sample.rates !== NO_FAULTS) {
-      return void execution.endFaults()
-    }
+    if (haveEnded && sample !== undefined && sample.rates !== NO_FAULTS) return void execution.endFaults()
     for (const { actor, content = 0, kind } of execution.fresh) {
       execution.signature = mix(mix(execution.signature, actor.id + kind.length), content)
     }
@@ -80,9 +78,7 @@ export class Scheduler {
     if (choices.length === 0) return "deadlock"
     this.idleness.observe(execution.step, agenda, execution.trace)
     if (execution.step >= execution.session.settings.maxSteps) {
-      return this.idleness.isDeadlock(execution.step, agenda)
-        ? "idle"
-        : "cut"
+      return this.idleness.isDeadlock(execution.step, agenda) ? "idle" : "cut"
     }
     execution.signature = mix(execution.signature, choices.length)
     const index = execution.strategy(choices, execution)

@@ -28,6 +28,6 @@ export const merged = (
     Object.keys({ ...one, ...other }).toSorted().map((name) => [name, Math.max(one[name] ?? 0, other[name] ?? 0)]),
   )
 
-/** Its crash vector, including its own recoveries. */
+/** A replica's crash vector, including its own recoveries. */
 export const crashVectorOf = ({ recovery, self }: Settings, state: State): State["crashes"] =>
   recovery === "crashVectors" ? merged(state.crashes, { [self]: state.recoveries }) : {}

@@ -64,9 +64,13 @@ export const replica = (others: ReadonlyArray<string>) =>
 /** The constructors of commands, which are the same for any peers. */
 export const constructors = replica([])
 
+/** The machine of any replica. */
 export type Replica = typeof constructors
+/** The state of a replica. */
 export type State = MachineState<Replica>
+/** The commands of a step. */
 export type Commands = ReadonlyArray<MachineCommand<Replica>>
+/** A reaction that changes the state, or issues commands. */
 export type Step = Next<State, MachineCommand<Replica>>
 
 /** Moves to a view, and with `viewOnDisk` persists its number. */

@@ -22,7 +22,7 @@ type DoViewChange = typeof ViewstampedMessage.cases.DoViewChange.Type
 const isChangeComplete = ({ status, view: own }: State, view: number): boolean =>
   view < own || (view === own && status._tag === "Normal")
 
-/** Step 1: it leaves its view, and tells the others. */
+/** Step 1: leaves the current view, and announces the next to the other replicas. */
 export const leave = (settings: Settings, state: State, view: number): Step => {
   const lastNormal = state.status._tag === "ViewChange" ? state.status.lastNormal : state.view
   return next(

@@ -154,10 +154,9 @@ export const wiring = (roles: Roles, wired: ReadonlyArray<Wired>, mayIgnore: Rea
       if (args === undefined) return []
       const [given, known] = [args, roles[role].inputs[input]?.parameters ?? {}].map((by) => Object.keys(by).toSorted())
       if (encode(given) !== encode(known)) {
-        const arguments_ = (names: ReadonlyArray<string> = []) => names.join(", ") || "no arguments"
-        const reason = `replies ${show(reply)}, and its wire calls ${role}.${input} with ${
-          arguments_(given)
-        }, but that input takes ${arguments_(known)}`
+        const [passed, taken] = [given, known].map((names) => names.join(", ") || "no arguments")
+        const reason = `replies ${show(reply)}, and its wire calls ${role}.${input} with ${passed}, ` +
+          `but that input takes ${taken}`
         throw new InvalidReaction({ process: from, reason })
       }
       return [[role, { _tag: "Input", input, args }]]

@@ -9,7 +9,7 @@ import type { EarlierProcesses } from "./system-rules.ts"
 
 /** Builds the system again with other processes. With `asDeployed`, its model omits no input and no rule. */
 type Rebuild = (processes: Processes, asDeployed: boolean) => {
-  readonly model: (properties: Properties, constraint?: (state: any) => boolean) => AnyModel
+  readonly model: (properties: Properties, constraint: AnyModel["constraint"], isPatient: boolean) => AnyModel
 }
 
 /** Builds each of these systems once, when a reader first needs it. */
@@ -26,19 +26,13 @@ export class RebuiltSystems {
   earlier({ id, processes }: EarlierProcesses, properties: Properties, isPatient: boolean): AnyModel {
     const system = this.#earlier.get(id) ?? this.#rebuild(processes(), false)
     this.#earlier.set(id, system)
-    const model = system.model(properties)
-    return isPatient ? model.patient!() : model
+    return system.model(properties, undefined, isPatient)
   }
 
   /** The counterpart of a model that has every input and rule of these processes. */
-  deployed(
-    processes: Processes,
-    { constraint, initial, name, properties }: AnyModel,
-    isPatient: boolean,
-  ): AnyModel {
+  deployed(processes: Processes, { constraint, initial, name, properties }: AnyModel, isPatient: boolean): AnyModel {
     const system = this.#deployed.get(processes) ?? this.#rebuild(processes, true)
     this.#deployed.set(processes, system)
-    const model = system.model(properties, constraint)
-    return { ...isPatient ? model.patient!() : model, name, initial }
+    return { ...system.model(properties, constraint, isPatient), name, initial }
   }
 }

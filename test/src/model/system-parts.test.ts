@@ -1,7 +1,16 @@
 import { Effect, Schema, Struct } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../model-check/check/check.ts"
-import { type AnyModel, longTimeouts, machine, named, system, unordered, variant } from "../../../src/index.ts"
+import {
+  type AnyModel,
+  InvalidDefinition,
+  longTimeouts,
+  machine,
+  named,
+  system,
+  unordered,
+  variant,
+} from "../../../src/index.ts"
 
 const { next, process, send, setTimer } = machine({
   volatile: { hasFired: Schema.Boolean },
@@ -48,5 +57,5 @@ describe("a copy of release 0.8.0, which does not see the field `system`", () =>
 it("reads the parts of a system from a copy of release 0.8.0, where they are fields of the model", () => {
   const { system, ...fields } = fires
   expect(longTimeouts({ ...fields, ...system }).assumptions).toEqual(longTimeouts(fires).assumptions)
-  expect(() => longTimeouts(fields)).toThrow()
+  expect(() => longTimeouts(fields)).toThrow(InvalidDefinition)
 })
