@@ -17,7 +17,7 @@ import { PLAIN_BUDGET, UNSUSPECTED_PLAIN_BUDGET } from "../engine/thresholds.ts"
 import type { Budget } from "./budget.ts"
 
 /** The variables of a system whose contents the runtime sends or stores. */
-const SERIALISED: ReadonlySet<unknown> = new Set(["network", "channels", , "unforced"])
+const SERIALISED: ReadonlySet<unknown> = new Set(["network", "channels", "yet to arrive", "unforced"])
 
 const IN_SYSTEMS: Serialisation = {
   isSerialised: ({ path }) => SERIALISED.has(path[0]),
