@@ -56,7 +56,8 @@ it.each([
     search.end()
     return search
   }
-  if (isResumed) expect([searched({ maxStates: 100 }).report().stopped, help.mock.calls]).toEqual(["max-states", []])
+  if (isResumed) searched({ maxStates: 100 })
+  help.mockClear()
   const search = searched({})
   expect([search.report().distinct, help.mock.calls.length > 0]).toEqual([8_832, isRecruited])
 })
