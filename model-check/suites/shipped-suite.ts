@@ -5,6 +5,7 @@
  */
 import type { AnyModel } from "../../src/model/model.ts"
 import { systemPartsOf, withSystemParts } from "../../src/model/system-parts.ts"
+import type { Expected } from "../suite-definition/expected.ts"
 import { suite as define } from "./measured-suite.ts"
 
 /**
@@ -24,6 +25,12 @@ const asShipped = (model: AnyModel): AnyModel => {
   return withSystemParts(model, { mayBeUnexercised: [], shipped })
 }
 
+/** Our numbers of walks are small, and were chosen for guided walks. So none of them is given up for a direct one. */
+const withScheduler = (expected: Expected): Expected =>
+  expected.verdict === "holds" && expected.fuzz !== undefined
+    ? { ...expected, fuzz: { scheduler: "swarm", ...expected.fuzz } }
+    : expected
+
 /** Defines a suite in which no action or milestone is exempt from coverage. */
 export const suite: typeof define = (definition) => {
   const defined = define(definition)
@@ -32,6 +39,7 @@ export const suite: typeof define = (definition) => {
     configurations: defined.configurations.map((configuration) => ({
       ...configuration,
       model: (constants) => asShipped(configuration.model(constants)),
+      expected: withScheduler(configuration.expected),
     })),
   }
 }
