@@ -39,7 +39,7 @@ const termination = from(() => import("./termination-detection.ts"))
 const tla = from(() => import("../../spec/tla/index.ts"))
 const user = from(() => import("./user-models.ts"))
 
-/** A shipped configuration, exactly as `touchstone check` finds it. */
+/** A shipped configuration, as the list of all suites has it. */
 const shipped = (name: string, distinct: number): Entry => ({
   name,
   distinct,
