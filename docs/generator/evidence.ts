@@ -58,15 +58,18 @@ export const checking = ({ configurations }: Suite, name: string): ReadonlyArray
       (isFuzzed(expected) ? isDecidedByWalks(property) : !expected.undecided?.includes(name))
   })
 
+/** The configurations that check a property, and are at least as large as one that violates it. */
+export const largeEnough = (suite: Suite, property: string): ReadonlyArray<Configuration> =>
+  checking(suite, property).filter((configuration) => violationsWithin(suite, configuration, property).length > 0)
+
 /**
  * The configurations that a page cites for a property: the strongest of those that are large enough for it to fail. If
  * nothing violates the property, that size is unknown, and only those with the most nodes are cited.
  */
 export const evidenceFor = (suite: Suite, property: string): ReadonlyArray<Evidence> => {
-  const all = checking(suite, property)
-  return violationsOf(suite, property).length > 0
-    ? strongest(suite, all.filter((configuration) => violationsWithin(suite, configuration, property).length > 0))
-    : Array.from(Map.groupBy(strongest(suite, all), ({ isFuzzed }) => isFuzzed).values(), ([largest]) => largest)
+  if (violationsOf(suite, property).length > 0) return strongest(suite, largeEnough(suite, property))
+  const bySearch = Map.groupBy(strongest(suite, checking(suite, property)), ({ isFuzzed }) => isFuzzed)
+  return Array.from(bySearch.values(), ([largest]) => largest)
 }
 
 /** The anchor of the definition of restricted schedules on a specification page. */

@@ -87,7 +87,7 @@ const sensitivity = (suite: Suite, property: string, shown: ReadonlyArray<Eviden
         FAILURE_KINDS[kindOf(suite.page, name)].label.toLowerCase()
       } <a href="../explore.html?${suite.name}/${name}"><code>${name}</code></a>`,
   )
-  return [`${badge("sensitive", "Large enough")} A model that is no larger catches ${links.join(" and ")}.`]
+  return [`${badge("sensitive", "Large enough")} A model that is no larger violates it: ${links.join(" and ")}.`]
 }
 
 const NOTATION = "A primed variable (x′) is its value after a step. ◇ means eventually, □ always, and ↝ leads to."

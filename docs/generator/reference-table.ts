@@ -10,9 +10,8 @@ import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { proofs } from "../../model-check/suites/proofs.ts"
 import { fuzzedModel, PLANS } from "../../test/fuzz/references.ts"
+import { largeEnough } from "./evidence.ts"
 import { kitOf } from "./kit-section.ts"
-import { counted } from "./markup.ts"
-import { modelOf } from "./subject.ts"
 
 /** A row: the protocol's suite, its label, and the properties that a reader would look for first. */
 export type Reference = readonly [suite: string, label: string, ...properties: ReadonlyArray<string>]
@@ -42,20 +41,19 @@ export interface Urls {
 
 const names = (properties: ReadonlyArray<string>): string => properties.map((name) => `\`${name}\``).join(", ")
 
-/** @throws unless each property holds in an exhaustive search, and a failing configuration shows that it can fail. */
-const checkedCell = ({ configurations, name }: Suite, properties: ReadonlyArray<string>): string => {
-  const explored = configurations.filter(({ expected }) => expected.verdict === "holds" && !isFuzzed(expected))
-  const violated = new Set(configurations.map(({ expected }) => expected.verdict === "violated" && expected.property))
-  for (const property of properties) {
-    if (!explored.some((one) => property in modelOf(one).properties && !one.expected.undecided?.includes(property))) {
-      throw new Error(`the reference table names ${property}, which no exhaustive configuration of ${name} checks`)
-    }
-    if (!violated.has(property)) {
-      throw new Error(`the reference table names ${property}, which no configuration of ${name} violates`)
-    }
-  }
-  return `${counted(explored.length, "configuration")}: ${names(properties)}`
-}
+/**
+ * Each property with the number of exhaustive configurations that check it, and are large enough for it to fail.
+ *
+ * @throws if a property has none.
+ */
+const checkedCell = (suite: Suite, properties: ReadonlyArray<string>): string =>
+  properties.map((property) => {
+    const { length } = largeEnough(suite, property).filter(({ expected }) => !isFuzzed(expected))
+    if (length > 0) return `\`${property}\` (${length})`
+    throw new Error(
+      `the reference table names ${property}, but ${suite.name} has no exhaustive configuration that checks it and is as large as one that violates it`,
+    )
+  }).join(", ")
 
 const fuzzedCell = (suite: Suite, properties: ReadonlyArray<string>): string => {
   const checked = fuzzedModel(suite).properties
@@ -93,7 +91,13 @@ export const referenceTable = (urls: Urls, references = REFERENCES): string => {
       kitCell(suite, urls),
     ]
   })
-  const head = ["protocol", "model checked", "fuzzed with fast-check", "proved for any size", "kit for your code"]
+  const head = [
+    "protocol",
+    "model checked (configurations)",
+    "fuzzed with fast-check",
+    "proved for any size",
+    "kit for your code",
+  ]
   const line = (cells: ReadonlyArray<string>): string => `| ${cells.join(" | ")} |`
   return [line(head), `|${"---|".repeat(head.length)}`, ...rows.map(line)].join("\n")
 }

@@ -75,7 +75,7 @@ export const failStop = (model: AnyModel): AnyModel => {
     s.cut !== null && s.cut.includes(one) !== s.cut.includes(other)
   return variant(model, `${model.name}, fail-stop`, () => ({
     assumption:
-      "fail-stop: a timer fires only if the process that it waits for is cut off, or is down and has nothing in flight to its owner",
+      "fail-stop: a timer fires only if the process that it waits for is partitioned from its owner, or is down and has nothing in flight to that owner",
     actions: Object.fromEntries(
       Object.entries(model.actions).filter(([name]) => ["timeout", "timeoutAndCrash", "timeoutAndStop"].includes(name))
         .map(([name, timeout]) => [

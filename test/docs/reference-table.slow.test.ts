@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { type Reference, referenceTable, type Urls } from "../../docs/generator/reference-table.ts"
+import { suites } from "../../model-check/suites/index.ts"
 import { proofs } from "../../model-check/suites/proofs.ts"
 
 const readme = readFileSync("README.md", "utf8")
@@ -30,17 +31,27 @@ describe("the README", () => {
 describe("the table of reference protocols", () => {
   it("claims fuzzing and proofs only for the properties that have them", () => {
     const [, checked, fuzzed, proved, kit] = cellsOf(["commit/two-phase-commit", "2PC", "agreement", "terminates"])
-    expect(checked).toMatch(/^\d+ configurations: `agreement`, `terminates`$/)
+    expect(checked).toMatch(/^`agreement` \(\d\d\), `terminates` \(\d\)$/)
     expect(fuzzed).toBe("5 participants: `agreement`")
     expect(proved).toBe("`agreement`, `validity`, `stability`, `truthful`")
     expect(kit).toBe("[`assertAtomicCommit`](docs/conformance-clusters.md#atomic-commit)")
     expect(cellsOf(["service/circuit-breaker", "Breaker", "closes"]).slice(2)).toEqual(["no", "no", "none"])
   })
 
+  it("counts only the configurations that check a property and are large enough for it to fail", () => {
+    const { configurations } = suites.find(({ name }) => name === "commit/two-phase-commit")!
+    const explored = configurations.filter(({ constants, expected, model }) =>
+      expected.verdict === "holds" && expected.fuzz === undefined && "agreement" in model(constants).properties
+    )
+    const { length } = explored.filter(({ constants }) => constants["participants"] !== 1)
+    expect(length).toBeLessThan(explored.length)
+    expect(cellsOf(["commit/two-phase-commit", "2PC", "agreement"])[1]).toBe(`\`agreement\` (${length})`)
+  })
+
   it.each<readonly [Reference, string]>([
     [["commit/one-phase-commit", "1PC"], "commit/one-phase-commit, which is not a suite"],
-    [["commit/two-phase-commit", "2PC", "fast"], "fast, which no exhaustive configuration"],
-    [["commit/two-phase-commit", "2PC", "mayCommit"], "mayCommit, which no configuration of commit/two-phase-commit"],
+    [["commit/two-phase-commit", "2PC", "fast"], "fast, but commit/two-phase-commit has no exhaustive"],
+    [["commit/two-phase-commit", "2PC", "mayCommit"], "mayCommit, but commit/two-phase-commit has no"],
     [["lock/redlock", "Redlock"], "name a configuration of lock/redlock in test/fuzz/references.ts"],
   ])("rejects the row %j", (reference, message) => {
     expect(() => cellsOf(reference)).toThrow(message)

@@ -117,7 +117,7 @@ describe("the page of a specification", () => {
     expect(badges("agreement")).toEqual(["Proved for any size", "Exhaustively checked", "Large enough"])
     expect(badges("nonBlocking")).toEqual(["Exhaustively checked", "Large enough", "Violated in these cases"])
     expect(badges("participantsWait")).toEqual(["Exhaustively checked", "No seeded bug"])
-    expect(entry("agreement")?.textContent).toContain("no larger catches the seeded bug sabotage-unlogged-commit.")
+    expect(entry("agreement")?.textContent).toContain("no larger violates it: the seeded bug sabotage-unlogged-commit.")
     expect(page.getElementById("restricted-schedules")?.parentElement?.textContent).toContain("explores only the runs")
     expect(entry("nonBlocking")?.textContent).toContain("Violated in these cases The coordinator crashes permanently.")
     for (

@@ -68,6 +68,7 @@ export const retryingPage: ProtocolPage = {
         helps: "Size the budget accordingly: at 50 % the load can double, and at 20 % it grows by at most a quarter.",
       },
     },
+    "no-budget": { fails: "Clients retry without a budget", kind: "flawed" },
     "budget-is-used": { fails: "The claim that a budget allows no retries" },
     "budget-of-all": { fails: "A retry budget of 100 %" },
   },

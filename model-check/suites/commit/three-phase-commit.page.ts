@@ -92,7 +92,7 @@ export const threePhaseCommitPage: ProtocolPage = {
     nonBlocking: "every live participant decides",
   },
   configurations: {
-    "all-faults-2": { fails: "Two participants under every kind of fault" },
+    "all-faults-2": { fails: "Two participants; crashes, recoveries and duplicated messages" },
     "all-faults-1": { fails: "One participant; crashes, recoveries and duplicated messages" },
     "two-recover-4": { fails: "Four participants; two processes crash and recover" },
     "all-faults-4": { fails: "Four participants; crashes, recoveries and duplicated messages" },
