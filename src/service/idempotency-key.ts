@@ -28,6 +28,7 @@
  * | an operation that throws gets a result too, `OperationFailed` | its client retries forever | `sabotage-failure-unanswered` |
  * | a key lives at least {@link minKeyLifetime} | it expires before the last retry, which takes effect again | `forgotten-too-soon` |
  * | no client retries later than that | a retry after a long downtime takes effect again | `client-down-too-long` |
+ * | no retry is queued for longer than the bound on message delay | it waits out an outage of the service, and takes effect again | `service-down-too-long` |
  *
  * **Liveness.** Every client that keeps retrying gets a result, if retransmitted messages eventually arrive and the
  * service does not stop permanently.
@@ -364,7 +365,8 @@ export type KeyClock = Pick<Clock, "horizon" | "late" | "rate">
  * variation in message delay, plus one tick. Returns `Infinity` if the attempts or the delay are unbounded. Every
  * rounding is upwards, so the result is also safe in continuous time.
  *
- * This assumes that the client does not crash. A restarted client retries however late it is.
+ * This assumes that the client does not crash: a restarted client retries however late it is. If requests are queued
+ * while the service is down, add the longest outage to the maximum delay.
  *
  * @param attempts - the client's retry policy.
  * @param delay - the bounds on message delay.

@@ -43,7 +43,7 @@ export const idempotencyKeyPage: ProtocolPage = {
   promises:
     "Each request takes effect at most once, despite crashes and lost, delayed or duplicated messages. No client receives another client's result. A client that keeps retrying eventually gets a result.",
   assumes:
-    "The effect and the key are written in one transaction. A client keeps its key across crashes, and stops retrying before the key expires.",
+    "The effect and the key are written in one transaction. A client keeps its key across crashes, and every retry arrives before the key expires, even after an outage of the client or the service.",
   doesNotPromise:
     "Requests are not ordered. An effect outside the database is deduplicated only if the key is passed on to the system that performs it.",
   costs:
@@ -99,6 +99,7 @@ export const idempotencyKeyPage: ProtocolPage = {
     lossy: { fails: "Messages are lost and duplicated without limit" },
     "key-reused": { fails: "Two different orders have the same key in one scope, and a process crashes" },
     "forgotten-in-time": { fails: "The key expires after the last retry" },
+    "forgotten-after-restart": { fails: "The key expires after the last retry, and the service restarts immediately" },
     "forgotten-drifting": { fails: "The key expires after the last retry, and the service's clock runs fast" },
     "sabotage-look-then-charge": {
       fails: "The service checks the key, but claims it only when the work is done",
@@ -146,13 +147,16 @@ export const idempotencyKeyPage: ProtocolPage = {
       },
     },
     "sabotage-key-forgotten": { fails: "The service loses its keys in a crash" },
+    "service-down-too-long": { fails: "A retry waits out an outage of the service, and arrives after its key expires" },
     "forgotten-too-soon": { kind: "flawed", fails: "The key expires one tick too early" },
     "forgotten-too-soon-drifting": {
       kind: "flawed",
       fails: "The key expires one tick too early, and the service's clock runs fast",
     },
     "keys-per-client": { fails: "Two unrelated clients choose the same key, and a message is lost" },
-    "all-faults-5": { fails: "Four clients and expiring keys: a service crash, two lost messages and two duplicates" },
+    "all-faults-5": {
+      fails: "Four clients and expiring keys: an immediate restart, two lost messages and two duplicates",
+    },
     "sabotage-keys-not-scoped": { fails: "Unrelated clients share one namespace of keys" },
   },
   next: {

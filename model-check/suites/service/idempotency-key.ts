@@ -18,6 +18,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { restricted } from "../restriction.ts"
 import { next, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { idempotencyKeyPage } from "./idempotency-key.page.ts"
@@ -109,6 +110,14 @@ const lossy: Scenario = {
 const exact: Time = { clock: { horizon: 9 }, delay: { min: 0, max: 1 } }
 const drifting: Time = { clock: { horizon: 5, rate: { min: 2, max: 3 }, late: 2 }, delay: { min: 1, max: 2 } }
 
+const serviceCrashes: Faults = { crashRecovery: { total: 1, of: ["service"] } }
+
+/** A retry waits in flight while the service is down, so an outage delays it beyond the bound on message delay. */
+const restartsImmediately = restricted(
+  "no time passes while the service is down",
+  (action, { status }) => action !== "tick" || status.service === "up",
+)
+
 /** The suite `service/idempotency-key`. */
 export const idempotencyKeySuite: Suite = suite({
   name: "service/idempotency-key",
@@ -147,6 +156,17 @@ export const idempotencyKeySuite: Suite = suite({
       modelWith({ loss: 1, forgotten: { ...exact, missing: 0 } }, once, timerProperties),
     ),
     holds("forgotten-drifting", singleClient, modelWith({ loss: 1, forgotten: { ...drifting, missing: 0 } }, once)),
+    holds(
+      "forgotten-after-restart",
+      { ...singleClient, attempts: 3 },
+      modelWith({
+        loss: 1,
+        duplication: 1,
+        forgotten: { ...exact, missing: 0 },
+        faults: serviceCrashes,
+        timers: restartsImmediately,
+      }, once),
+    ),
     covering(
       holds(
         "keys-per-client",
@@ -163,8 +183,9 @@ export const idempotencyKeySuite: Suite = suite({
           keyScope: "client",
           loss: 2,
           duplication: 2,
-          faults: { crashRecovery: { total: 1, of: ["service"] } },
+          faults: serviceCrashes,
           forgotten: { clock: { horizon: 12 }, delay: exact.delay, missing: 0 },
+          timers: restartsImmediately,
         },
         perClient,
         timerProperties,
@@ -188,6 +209,11 @@ export const idempotencyKeySuite: Suite = suite({
     violating("client-down-too-long", singleClient, "once", 9, {
       forgotten: { ...exact, missing: 0 },
       faults: { crashRecovery: { total: 1, of: ["c1"] } },
+    }),
+    // A retry waits for the service to recover, and arrives when its key has already expired.
+    violating("service-down-too-long", singleClient, "once", 9, {
+      forgotten: { ...exact, missing: 0 },
+      faults: serviceCrashes,
     }),
     // Check-then-act: the service checks only completed keys, and claims a key only after doing the work.
     broken("sabotage-look-then-charge", base, "once", 4, "service", {
