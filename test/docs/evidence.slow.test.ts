@@ -90,15 +90,9 @@ describe("the evidence for a property", () => {
       /^(commit|consensus|lock|balance|service)\/|redundant-workers|failover/.test(suite.name) &&
       suite.page?.claims?.[property] !== undefined && violationsOf(suite, property).length === 0
     )
-    expect(unseeded.map(({ name }) => name)).toEqual([
-      "commit/presumed-abort: nobodyElseVotes",
-      "commit/three-phase-commit: nobodyElseVotes",
-      "consensus/multi-paxos: askingTheirOwn",
-      "lock/replicated-lock: nobodyWaits",
-      "balance/consistent-hashing: everybodyHasKeys",
-      "balance/consistent-hashing: firstClockwise",
-      "service/shop: nothingIsLost",
-    ])
+    // `nobodyElseVotes` checks how a system is built. No bug in a process can add a participant.
+    expect(unseeded.map(({ name }) => name))
+      .toEqual(["commit/presumed-abort: nobodyElseVotes", "commit/three-phase-commit: nobodyElseVotes"])
   })
 
   it("says how a configuration's schedules are restricted", () => {

@@ -44,6 +44,7 @@ const { again, modelWith, violating } = balancing(
     accounted,
     onlyItsKeysMove: minimalDisruption,
     everybodyHasKeys: everyBackendHasKeys,
+    firstClockwise,
     nobodyStarves: noBackendStarves,
   }, (balanced, { percent }) => ({
     givenWithinBound: assignedWithinBound(balanced, percent),
@@ -158,5 +159,9 @@ export const consistentHashingSuite: Suite = suite({
     }),
     // The hash modulo the backend count selects the backend, with one request at a time.
     again("sabotage-remainder-1", "sabotage-remainder", { inFlight: 1, percent: 100 }, "onlyItsKeysMove", 1),
+    // The hash modulo the backend count selects the backend, and not the next point on the ring.
+    again("sabotage-remainder-off-the-ring", "sabotage-remainder-1", {}, "firstClockwise", 0),
+    // The last backend is never considered, so it owns no key.
+    again("sabotage-off-by-one-keyless", "sabotage-off-by-one", {}, "everybodyHasKeys", 0),
   ],
 })

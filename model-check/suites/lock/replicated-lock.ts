@@ -50,7 +50,13 @@ const allProperties = (system: ReturnType<typeof locks>, { clients, requests }: 
   serversEnd: endsIn(system, ["primary", "replica"], { owner: null }),
 })
 
-const { again, broken, modelWith, violating } = configurationRows(locks, [allProperties], {})
+const noClientWaits = (system: ReturnType<typeof locks>, { clients }: Constants) => ({
+  nobodyWaits: system.deadlockFree(({ phase, status }) =>
+    names("c", clients).every((client) => status[client] !== "up" || phase[client] !== "waiting")
+  ),
+})
+
+const { again, broken, modelWith, violating } = configurationRows(locks, [allProperties, noClientWaits], {})
 
 /**
  * Some processes wrongly suspect the primary, which keeps serving the others. Once the replica rejects replication, a
@@ -68,11 +74,8 @@ const restarting = modelWith(({ clients }) => ({
 }), (system, constants) => {
   // A restarted client stays in the phase `releasing`, so these two properties do not apply.
   const { clientsEnd: _, noDeadlock: __, ...properties } = allProperties(system, constants)
-  const nobodyWaits = system.deadlockFree(({ phase, status }) =>
-    names("c", constants.clients).every((client) => status[client] !== "up" || phase[client] !== "waiting")
-  )
-  return { ...properties, nobodyWaits }
-})
+  return properties
+}, noClientWaits)
 
 /** The primary loses its memory, and starts as if it were new. */
 const replaced: Scenario = {
@@ -165,5 +168,7 @@ export const replicatedLockSuite: Suite = suite({
     }),
     // A client does not repeat its request after the failover, and never finishes.
     again("sabotage-waits-for-ever-unfinished", "sabotage-waits-for-ever", {}, "clientsEnd", 6),
+    // A client does not repeat its request after the failover, and keeps waiting.
+    again("sabotage-waits-for-ever-waiting", "sabotage-waits-for-ever", {}, "nobodyWaits", 6),
   ],
 })

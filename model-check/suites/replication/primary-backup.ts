@@ -363,7 +363,7 @@ export const primaryBackupSuite: Suite = suite({
     broken("sabotage-asks-once", base, "answers", 6, "c", {
       receive: { NewView: (usual) => without(usual(), () => true) },
     }, stops()),
-    // Every server takes itself for the primary of a new view.
+    // Every server acts as the primary of a new view.
     broken(
       "sabotage-everybody-leads",
       base,

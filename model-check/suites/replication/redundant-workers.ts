@@ -111,7 +111,7 @@ export const redundantWorkersSuite: Suite = suite({
       { timers: { restart: () => ignore } },
       lossy,
     ),
-    // A worker takes a timeout for a success.
+    // A worker treats a timeout as a success.
     broken("sabotage-timeout-is-done", { ...base, workers: 1, attempts: 2 }, "doneIsDone", 1, "w", {
       timers: { restart: (_, state) => next({ ...state, isDone: true }) },
     }),

@@ -25,7 +25,7 @@ import { afterEachStep, type Change, next, sabotaged, send } from "../sabotage.t
 import { suite } from "../shipped-suite.ts"
 import { shopPage } from "./shop.page.ts"
 import { shopSabotage } from "./shop/sabotage.ts"
-import { paxosStore, throwingWhenEmpty } from "./shop/stores.ts"
+import { keepingAbortedUnits, paxosStore, throwingWhenEmpty } from "./shop/stores.ts"
 
 const constants = {
   orders: atLeast(1, "customers, each ordering one book"),
@@ -319,6 +319,10 @@ export const shopSuite: Suite = suite({
       "inventory.s",
       answersEarly,
     ),
+    // The inventory aborts a reservation, but does not return the book to the stock.
+    violating("sabotage-not-restocked", { ...base, services: 1, attempts: 1, money: 0 }, "nothingIsLost", 9, {
+      options: { inventory: keepingAbortedUnits(atomicStore) },
+    }),
     broken("sabotage-refuses-alone", base, "agree", 17, "o", shopSabotage.refusesAlone),
     broken(
       "sabotage-asks-once",

@@ -251,6 +251,25 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await get(run, "c2")
     },
   },
+  // The followers acknowledge a read, and the leader commits the write that has replaced it.
+  "replication/raft-cluster/sabotage-entry-replaced": {
+    ...store(["s1", "s1", "s2"], { change: rules.entryReplaced }),
+    script: async (run) => {
+      const hasEntryOf = (client: string) => ({ log }: any) => log.at(-1)?.request?.client === client
+      await elect(run, "s1", 1)
+      const arrive = run.hold(({ from, to }) => isServer(from) && to === "s1")
+      // With the bug, this read gets no result.
+      get(run, "c1").catch(() => {})
+      await Promise.all(["s2", "s3"].map((server) => run.until(server, hasEntryOf("c1"))))
+      const written = put(run, "c2")
+      await run.until("s1", hasEntryOf("c2"))
+      arrive()
+      await written
+      run.lose(among("s1"))
+      await elect(run, "s2", 2)
+      await get(run, "c3")
+    },
+  },
   // The first server retains a conflicting entry at the index where the others have the write.
   "replication/raft-cluster/sabotage-not-consistent": {
     ...store(["s1", "s2", "s3"], { change: rules.notConsistent }),

@@ -7,7 +7,7 @@ import { raftSabotage } from "../../../model-check/suites/replication/raft-clust
 import { basicRaft } from "../../../model-check/suites/replication/raft-cluster/service.ts"
 import { type Change, changed, type SeededChange, withBug } from "../../../model-check/suites/sabotage.ts"
 import { shopSabotage } from "../../../model-check/suites/service/shop/sabotage.ts"
-import { paxosStore, throwingWhenEmpty } from "../../../model-check/suites/service/shop/stores.ts"
+import { keepingAbortedUnits, paxosStore, throwingWhenEmpty } from "../../../model-check/suites/service/shop/stores.ts"
 import { named, names, type NondeterministicObject, unordered } from "../../../src/index.ts"
 import { raftCluster } from "../../../src/replication/index.ts"
 import { type ReplicatedStore, shop } from "../../../src/service/index.ts"
@@ -151,6 +151,15 @@ export const shopSchedules: { readonly [configuration: string]: Schedule } = {
   // The payment fails, but the book has already been taken.
   "service/shop/one-phase": {
     ...bookshop({ money: 0, mistake: { commitment: "onePhase" } }),
+    script: async (run) => {
+      await open(run)
+      await order(run, "c1")
+      await count(run)
+    },
+  },
+  // The payment fails, and the reserved book does not return to the stock.
+  "service/shop/sabotage-not-restocked": {
+    ...bookshop({ money: 0, mistake: { inventory: keepingAbortedUnits(store(1)) } }),
     script: async (run) => {
       await open(run)
       await order(run, "c1")

@@ -237,6 +237,13 @@ export const seededBugs = [
   broken("sabotage-all-awaited", fiveServers, "answers", 8, {}, {
     believes: ({ quorums, ...definition }) => ({ ...definition, quorums: unanimous(quorums.members) }),
   }),
+  // A client sends its request to every server, and not only to its contacts.
+  broken("sabotage-contacts-ignored", { ...base, servers: 2, contacts: "own" }, "askingTheirOwn", 1, {}, {
+    believes: (definition) => ({
+      ...definition,
+      contacts: definition.contacts.map(() => [...definition.quorums.members]),
+    }),
+  }),
   // A candidate ignores promises, so no server ever leads.
   broken("sabotage-promises-ignored", base, "electsLeader", 4, { receive: { Promise: () => ignore } }),
   // A follower ignores chosen entries.

@@ -226,7 +226,15 @@ export const broken = (
   const model = (constants: Constants) => {
     const definition = definitionOf(constants, quorums)
     const service = serviceOf(constants, definition, believes(definition))
-    const propertySets = [slotVotes, answering, leaderProgress, consistentRetries, acceptorsRespond, lemmas]
+    const propertySets = [
+      slotVotes,
+      answering,
+      leaderProgress,
+      consistentRetries,
+      acceptorsRespond,
+      lemmas,
+      ownContacts,
+    ]
     const model = sabotage(
       service,
       { who, change, property },

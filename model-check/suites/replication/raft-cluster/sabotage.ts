@@ -73,6 +73,16 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
             : usual(),
       },
     },
+    /** A leader replaces its last entry with a new request, unless that entry is committed. */
+    entryReplaced: {
+      receive: {
+        Request: (usual, state) => {
+          const { commitIndex, log, role, snapshot } = state
+          const isReplaced = role._tag === "Leader" && snapshot.lastIncludedIndex + log.length > commitIndex
+          return usual(isReplaced ? { ...state, log: log.slice(0, -1) } : state)
+        },
+      },
+    },
     /** A leader responds as soon as it has appended a request. */
     answeredEarly: {
       receive: {

@@ -26,3 +26,12 @@ export const throwingWhenEmpty = (store: ReplicatedStore): ReplicatedStore => ({
   }
   return store({ ...service, object: { ...object, apply } })
 }
+
+/** A seeded bug: a store that aborts a reservation without returning its unit to the stock. */
+export const keepingAbortedUnits = (store: ReplicatedStore): ReplicatedStore => ({ object, ...service }) => {
+  const apply: typeof object.apply = (state, operation) => {
+    const [after, result] = object.apply(state, operation)
+    return [operation._tag === "Abort" ? { ...after, items: state.items } : after, result]
+  }
+  return store({ ...service, object: { ...object, apply } })
+}
