@@ -35,7 +35,7 @@ export const releasedProject = (version = "0.3.0"): string => {
   for (const [name, source] of Object.entries(ENTRY_POINTS)) {
     writeFileSync(join(installed, `${name}.js`), `export * from "${pathToFileURL(join(root, source)).href}"`)
   }
-  symlinkSync(join(root, "node_modules/effect"), join(project, "node_modules/effect"))
+  symlinkSync(join(root, "node_modules/effect"), join(project, "node_modules/effect"), "junction")
   return project
 }
 

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { progressLine } from "../../model-check/report/reporters/progress.ts"
+import { slow } from "../support/slow.ts"
 import { agrees, patched, transcribe } from "./transcript.ts"
 
 const stage = () => ({ folder: mkdtempSync(join(tmpdir(), "touchstone-")) })
@@ -31,47 +32,46 @@ describe("a diff", () => {
   })
 })
 
-describe("a document", () => {
-  it("is unchanged if its outputs are accurate", async () => {
-    const document = [
-      "Some *prose*.\n\n",
-      block("console", "$ mkdir in && cd in"),
-      block("txt note.txt", "one", "two"),
-      block("diff note.txt", " one", "-two", "+three"),
-      block("console", "$ cat note.txt", "one", "three", "$ echo 1.25 s; false", "0.75 s"),
-    ].join("\n")
-    expect(await transcribe(document, stage())).toBe(document)
-  })
+// These start a POSIX shell.
+slow("a document is unchanged if its outputs are accurate", async () => {
+  const document = [
+    "Some *prose*.\n\n",
+    block("console", "$ mkdir in && cd in"),
+    block("txt note.txt", "one", "two"),
+    block("diff note.txt", " one", "-two", "+three"),
+    block("console", "$ cat note.txt", "one", "three", "$ echo 1.25 s; false", "0.75 s"),
+  ].join("\n")
+  expect(await transcribe(document, stage())).toBe(document)
+})
 
-  it("is corrected if an output differs", async () => {
-    const document = block("console", "$ echo yes", "no", "$ echo more", "…")
-    expect(await transcribe(document, stage())).toBe(block("console", "$ echo yes", "yes", "$ echo more", "…"))
-  })
+slow("a document is corrected if an output differs", async () => {
+  const document = block("console", "$ echo yes", "no", "$ echo more", "…")
+  expect(await transcribe(document, stage())).toBe(block("console", "$ echo yes", "yes", "$ echo more", "…"))
+})
 
-  it("does not depend on whether a check was slow enough to print its progress", async () => {
-    const progress = {
-      distinct: 1_234,
-      generated: 5_678,
-      depth: 3,
-      queue: 9,
-      userCalls: 1,
-      memoryBytes: 1,
-      seconds: 10,
-    }
-    const lines = [1, 7].map((chosen) =>
-      progressLine("a/b", progress, { chosen, position: 1, notAsExpected: chosen - 1, seconds: 10 })
-    )
-    const document = block("console", `$ echo a; printf '%s\\n' '${lines.join("' '")}' >&2; echo b`, "a", "b")
-    expect(await transcribe(document, stage())).toBe(document)
-  })
+slow("a document does not depend on whether a check was slow enough to print its progress", async () => {
+  const progress = {
+    distinct: 1_234,
+    generated: 5_678,
+    depth: 3,
+    queue: 9,
+    userCalls: 1,
+    memoryBytes: 1,
+    seconds: 10,
+  }
+  const lines = [1, 7].map((chosen) =>
+    progressLine("a/b", progress, { chosen, position: 1, notAsExpected: chosen - 1, seconds: 10 })
+  )
+  const document = block("console", `$ echo a; printf '%s\\n' '${lines.join("' '")}' >&2; echo b`, "a", "b")
+  expect(await transcribe(document, stage())).toBe(document)
+})
 
-  it("may have its commands replaced, or trusted", async () => {
-    const document = block("console", "$ install", "done", "$ wait", "waited")
-    const instead = new Map([["install", "echo done"], ["wait", undefined]])
-    expect(await transcribe(document, { ...stage(), instead })).toBe(document)
-  })
+slow("a document may have its commands replaced, or trusted", async () => {
+  const document = block("console", "$ install", "done", "$ wait", "waited")
+  const instead = new Map([["install", "echo done"], ["wait", undefined]])
+  expect(await transcribe(document, { ...stage(), instead })).toBe(document)
+})
 
-  it("fails if a command without shown output fails", async () => {
-    await expect(transcribe(block("console", "$ exit 3"), stage())).rejects.toThrow("exit 3 ended with 3")
-  })
+slow("a document fails if a command without shown output fails", async () => {
+  await expect(transcribe(block("console", "$ exit 3"), stage())).rejects.toThrow("exit 3 ended with 3")
 })

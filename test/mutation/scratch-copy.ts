@@ -35,7 +35,7 @@ export class ScratchCopy {
     })
     const filter = (path: string): boolean => !LEFT_OUT.has(basename(path))
     for (const name of COPIED) cpSync(ROOT + name, join(this.#folder, name), { recursive: true, filter })
-    symlinkSync(`${ROOT}node_modules`, join(this.#folder, "node_modules"))
+    symlinkSync(`${ROOT}node_modules`, join(this.#folder, "node_modules"), "junction")
   }
 
   /**

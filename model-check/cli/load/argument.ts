@@ -5,7 +5,7 @@
  */
 import { existsSync } from "node:fs"
 
-const FILE = /^(.+\.(?:[cm]?[jt]s|[jt]sx))(?:\/(.+))?$/
+const FILE = /^(.+\.(?:[cm]?[jt]s|[jt]sx))(?:[/\\](.+))?$/
 
 /**
  * Splits a target into a file path and an optional selector after it: a model, a suite or `suite/configuration`. Both

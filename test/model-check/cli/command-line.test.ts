@@ -153,13 +153,13 @@ describe("touchstone check rejects", () => {
     [
       "a file that exports a hostile proxy",
       [fixture("broken/hostile-proxy.ts")],
-      /^touchstone: .*broken\/hostile-proxy.ts: hostile\n {2}thrown in .*broken\/hostile-proxy.ts:4:\d+\n$/,
+      /^touchstone: .*broken\/hostile-proxy.ts: hostile\n {2}thrown in .*broken[/\\]hostile-proxy.ts:4:\d+\n$/,
     ],
     ["a file without a model", [fixture("no-model.ts")], /exports neither a model nor a suite/],
     [
       "a handler that throws at once",
       [fixture("broken/not-total.ts")],
-      /the process p is not total: .*it throws Error: not at all[^]*thrown in .*broken\/not-total.ts:11:\d+\n/,
+      /the process p is not total: .*it throws Error: not at all[^]*thrown in .*broken[/\\]not-total.ts:11:\d+\n/,
     ],
     [
       "a sequence of nothing",

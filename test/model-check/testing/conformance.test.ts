@@ -2,6 +2,7 @@ import { Context, Effect, Fiber, Option, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { assertConforms, conforms } from "../../../model-check/testing/testing.ts"
 import { add, type AnyModel, bag, list, names, record, remove, set, struct, variables } from "../../../src/index.ts"
+import { withSlashes } from "../../support/slashes.ts"
 
 const clients = names("c", 2)
 
@@ -128,7 +129,7 @@ describe("a system that diverges from the model", () => {
   const careless = { ...adapter, system: () => new CarelessLock() }
 
   it("is reported with a shrunk trace and the expected and observed values", async () => {
-    expect(await failureOf(conforms(lock, careless))).toBe([
+    expect(withSlashes(await failureOf(conforms(lock, careless)))).toBe([
       "lock: the system diverges from the model",
       "  0 initial state",
       "      holder = nobody",

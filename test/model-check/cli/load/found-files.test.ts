@@ -55,7 +55,7 @@ describe("model file discovery", () => {
   })
 
   it("expands glob patterns", async () => {
-    expect(await found("**/*.{ts,mts}")).toEqual(["consensus/deep/paxos.mts", "lease.ts"])
+    expect(await found("**/*.{ts,mts}")).toEqual([join("consensus/deep/paxos.mts"), "lease.ts"])
   })
 
   it("prefers a suite to a folder of the same name", async () => {

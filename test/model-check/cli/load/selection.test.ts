@@ -4,6 +4,7 @@ import { cliServices } from "../../../../model-check/cli/cli-services.ts"
 import { select } from "../../../../model-check/cli/load/selection.ts"
 import { suite } from "../../../../model-check/suite-definition/suite.ts"
 import { variables } from "../../../../src/index.ts"
+import { withSlashes } from "../../../support/slashes.ts"
 
 const { model } = variables({ n: Schema.Int })
 const build = ({ size }: { readonly size: number }) => {
@@ -174,9 +175,9 @@ describe("a constant that is set", () => {
   })
 
   it("reports an error if the model then fails to build", async () => {
-    expect(await errorOf(["sizes/small"], { size: "101" })).toBe(
+    expect(withSlashes(await errorOf(["sizes/small"], { size: "101" }))).toBe(
       "sizes/small: failed to build the model: nobody needs more than 100\n" +
-        "  thrown in test/model-check/cli/load/selection.test.ts:10:25",
+        "  thrown in test/model-check/cli/load/selection.test.ts:11:25",
     )
   })
 })

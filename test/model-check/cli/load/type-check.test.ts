@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url"
 import { describe, expect, it, vi } from "vitest"
 import { typeCheck } from "../../../../model-check/cli/load/type-check.ts"
 import { pathsOf } from "../../../../model-check/cli/load/type-settings.ts"
+import { withSlashes } from "../../../support/slashes.ts"
 
 const modules = fileURLToPath(new URL("../../../../node_modules", import.meta.url))
 
@@ -15,7 +16,7 @@ const project = (files: { readonly [name: string]: string }, compiler?: string):
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
   if (compiler !== undefined) {
     mkdirSync(join(folder, "node_modules"))
-    symlinkSync(join(modules, compiler), join(folder, "node_modules/typescript"))
+    symlinkSync(join(modules, compiler), join(folder, "node_modules/typescript"), "junction")
   }
   return folder
 }
@@ -62,7 +63,7 @@ describe("--typecheck", () => {
     }
     const folder = project(files, "@typescript/native")
     const file = join(folder, "model.ts")
-    expect(pathsOf("@lib/names", file)).toEqual([join(folder, "names")])
+    expect(pathsOf("@lib/names", file)).toEqual([withSlashes(join(folder, "names"))])
     expect(await messagesOf(file)).toEqual([
       expect.stringMatching(/model\.ts\(1,14\): error TS2322/),
       expect.stringMatching(/errors with .*tsconfig\.app\.json$/),

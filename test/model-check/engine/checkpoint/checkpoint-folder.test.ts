@@ -8,7 +8,11 @@ import { afterAll, afterEach, expect, it, vi } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { RECORD } from "../../../../model-check/engine/checkpoint/checkpoint.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
+import { withSlashes } from "../../../support/slashes.ts"
 import { releaseReservedMemory } from "./reserved-memory.ts"
+
+/** Windows has no permission bits, and cannot sync a folder. */
+const IS_WINDOWS = process.platform === "win32"
 
 const root = fs.mkdtempSync(join(tmpdir(), "touchstone-folder-"))
 afterAll(releaseReservedMemory)
@@ -23,15 +27,10 @@ const below = (folder: string) => fs.readdirSync(folder, { recursive: true, enco
 it("creates parent folders, and lets only the owner read", async () => {
   const folder = join(root, "a/b/c")
   await checked(folder)
-  const modes = ["", ...below(folder)].map((name) => [name, (fs.statSync(join(folder, name)).mode & 0o777).toString(8)])
-  expect(Object.fromEntries(modes)).toEqual({
-    "": "700",
-    "run-1": "700",
-    "run-1/0.0": "600",
-    "run-1/0.1": "600",
-    "run-1/0.states": "600",
-    "search.json": "600",
-  })
+  const names = ["", ...below(folder)]
+  expect(names.map(withSlashes)).toEqual(["", "run-1", "run-1/0.0", "run-1/0.1", "run-1/0.states", "search.json"])
+  const modes = names.map((name) => (fs.statSync(join(folder, name)).mode & 0o777).toString(8))
+  expect(modes).toEqual(IS_WINDOWS ? names.map(() => "666") : ["700", "700", "600", "600", "600", "600"])
 })
 
 it("accepts a fresh volume, but rejects a folder with other files", async () => {
@@ -56,12 +55,13 @@ it("syncs each file before it is renamed, and its folder afterwards", async () =
     renameSync(from, to)
   })
   await checked(join(root, "synced"))
-  expect(events.slice(0, 9)).toEqual([
-    `sync ${basename(root)}`,
-    ...["sync search.json.unfinished", "rename to search.json", "sync synced"],
-    "sync synced",
-    ...["sync 0.states", "sync 0.unfinished", "rename to 0.1", "sync run-1"],
-  ])
+  const folders = (...names: ReadonlyArray<string>) => IS_WINDOWS ? [] : names.map((name) => `sync ${name}`)
+  const expected = [
+    ...folders(basename(root)),
+    ...["sync search.json.unfinished", "rename to search.json", ...folders("synced", "synced")],
+    ...["sync 0.states", "sync 0.unfinished", "rename to 0.1", ...folders("run-1")],
+  ]
+  expect(events.slice(0, expected.length)).toEqual(expected)
 })
 
 it.each([

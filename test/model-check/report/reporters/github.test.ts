@@ -49,7 +49,7 @@ describe("annotations", () => {
       annotations([reported(small, "./models/small.ts", "small"), reported(throws, "models/throws.ts", "m")], []),
     )
     expect(file).toMatchObject({
-      file: resolve("models/small.ts"),
+      file: resolve("models/small.ts").replace(":", "%3A"),
       title: "./models/small.ts/small%3A verdict violated (small)%2C expected holds",
     })
     expect(thrown).toMatchObject({

@@ -19,7 +19,7 @@ it("several processes record into one file, and a killed one leaves its operatio
   const path = newFile()
   const script = `
     import { HistoryFile } from ${
-    JSON.stringify(join(import.meta.dirname, "../../../../model-check/testing/experiment/history-file.ts"))
+    JSON.stringify(new URL("../../../../model-check/testing/experiment/history-file.ts", import.meta.url))
   }
     const [path, name] = process.argv.slice(1)
     const history = new HistoryFile(path)

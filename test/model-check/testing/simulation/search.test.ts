@@ -10,6 +10,7 @@ import {
   simulate,
 } from "../../../../model-check/testing/simulation/index.ts"
 import { parseToken } from "../../../../model-check/testing/simulation/search/replay-token.ts"
+import { withSlashes } from "../../../support/slashes.ts"
 import "../../../../model-check/testing/vitest.ts"
 import { replay } from "../../../support/replay.ts"
 
@@ -57,7 +58,7 @@ describe("the exhaustive search", () => {
     const lines = readFileSync(import.meta.filename, "utf8").split("\n")
     const line = lines.findIndex((text) => text.includes("db.set(await")) + 1
     expect(result.report).toContain("with 1 deviation:")
-    expect(result.report).toMatch(new RegExp(`0 ms  p1 → db.set\\(1\\)  test/.*/search.test.ts:${line}\n`))
+    expect(withSlashes(result.report)).toMatch(new RegExp(`0 ms  p1 → db.set\\(1\\)  test/.*/search.test.ts:${line}\n`))
     expect(result.report).toContain("p0 ← db.get: 0\n")
   })
 

@@ -195,7 +195,7 @@ describe("a ghost is rejected", () => {
     expect((cause as InvalidGhost).message).toMatch(
       /^the ghost highest of p, on the event \{.*"add".*\}, throws Error: boo$/,
     )
-    expect(at).toMatch(/test\/src\/system\/process\/ghost\.test\.ts:\d+:\d+$/)
+    expect(at).toMatch(/process[/\\]ghost\.test\.ts:\d+:\d+$/)
     expect((cause as InvalidGhost).at).toBe(at)
   })
 
