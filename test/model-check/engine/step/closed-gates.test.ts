@@ -2,7 +2,7 @@ import { Effect, Schema } from "effect"
 import { expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
-import { bag, range, set, variables } from "../../../../src/index.ts"
+import { bag, fair, range, set, variables } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../support/naive-twin.ts"
 
 it("evaluates gated instances whose count field widens long after the tables were built", () => {
@@ -48,5 +48,51 @@ it.each([
   })
   for (const search of ["bfs", "dfs", "dfid", "symbolic"] as const) {
     expect([search, Effect.runSync(check(probing, { search })).verdict]).toEqual([search, "violated"])
+  }
+})
+
+const READERS = ["constraint", "guard", "always", "step", "deadlockFree", "mapping", "eventually"] as const
+
+/** A model in which one function looks for elements before they are sent. Its behaviours do not depend on which. */
+const probedBy = (reader: typeof READERS[number]) => {
+  const { action, always, deadlockFree, each, eventually, model, refines, step } = variables({
+    n: range(0, 5),
+    sent: set(Schema.Int),
+    received: range(0, 100),
+  })
+  // The first probes share a word of the vector with other fields, and later ones make the vector grow.
+  const probe = (by: typeof reader, s: { readonly n: number; readonly sent: { has(element: number): boolean } }) => {
+    if (by === reader) { for (let at = 0; at < 10; at++) s.sent.has(10 * (s.n + 1) + at) }
+    return true
+  }
+  const clock = variables({ n: range(0, 5) })
+  const tick = clock.action((s) => s.n < 5 && { n: s.n + 1 })
+  return model({
+    name: "probed",
+    initial: { n: 0, sent: [], received: 0 },
+    actions: {
+      tick: fair(action((s) => probe("guard", s) && s.n < 5 && { n: s.n + 1 }), "weak"),
+      send: fair(action((s) => s.n > 1 && s.sent.size === 0 && { sent: { add: [10 * s.n] } }), "weak"),
+      receive: fair(action({ message: each("sent") }, (_, { message }) => ({ received: message })), "weak"),
+    },
+    constraint: (s) => probe("constraint", s),
+    properties: {
+      invariant: always((s) => probe("always", s)),
+      monotonic: step((before, after) => probe("step", after) && after.n >= before.n),
+      ends: deadlockFree((s) => probe("deadlockFree", s) && s.received > 0),
+      ticks: refines(clock.model({ name: "clock", initial: { n: 0 }, actions: { tick } }), {
+        n: (s) => probe("mapping", s) ? s.n : 0,
+      }),
+      receives: eventually((s) => probe("eventually", s) && s.received > 0),
+    },
+  })
+}
+
+it.each(READERS)("finds the same states if elements are discovered by: %s", (reader) => {
+  for (const kernel of [0, Infinity]) {
+    const search = new ExplicitSearch(probedBy(reader), {}, { kernel })
+    while (!search.run(0));
+    // Six states have sent nothing. In the others, one of up to four messages was sent, and may have been received.
+    expect(search.report()).toMatchObject({ verdict: "holds", distinct: 6 + 2 * (1 + 2 + 3 + 4) })
   }
 })
