@@ -120,7 +120,7 @@ export const MAX_FIELD_SETS = 1_024
 /** The number of preceding steps from the same state that are checked for a duplicate of the current step. */
 export const LOOK_BACK = 8
 
-/** Stale joint trees are rebuilt only after a cooldown. It lasts this many states for each branch of the old trees. */
+/** Stale joint trees are rebuilt only after a cooldown of this many states per branch of the old trees. */
 export const REST = 1
 /** The maximum number of words in a joint tree. */
 export const MAX_JOINT_WORDS = 1 << 24
@@ -362,8 +362,9 @@ export const VIEW_AUDIT_DEPTH = 1_000
 /** The review of insertion orders repeats a search up to this many states, and random walks up to this many calls. */
 export const REVIEWED_STATES = 2 ** 20
 export const REVIEWED_WALK_CALLS = 2 ** 12
-/** The search on plain objects makes this many calls if a function is suspected, and otherwise this many. */
+/** The number of calls that the search on plain objects may make if the identity audit suspects a function. */
 export const PLAIN_BUDGET = 2 ** 18
+/** The number of calls that it may make if no function is suspected. */
 export const UNSUSPECTED_PLAIN_BUDGET = 2 ** 11
 /** The inference of symmetric names compares at most this many pairs. */
 export const PAIR_BUDGET = 64

@@ -226,8 +226,7 @@ export class Checks {
       const at = hold === undefined ? 0 : hold.at(words, base)
       if (hold?.cells[at] === 1) continue
       for (const predicate of predicates) this.#witnessBinding(predicate, words, base)
-      // Here a 1 only means that the trees know the results. A violation is reported by the search that found the
-      // state.
+      // Mark the cell as known even if a predicate fails. The search that found the state reports the violation.
       if (hold !== undefined) hold.cells[at] = 1
     }
     for (const refinement of this.#refinements) refinement.see(words, base)

@@ -67,7 +67,10 @@ export class StepTable implements OutcomeImageSource {
   /** Whether some predicate is evaluated directly. Its read set is unknown, so nothing can be cached. */
   #direct = false
   readonly #ofOutcome = new ByOutcome<OutcomeSteps>()
-  /** The last state in which the wide predicates are known to hold for steps that write none of their fields. */
+  /**
+   * The last state from which a step passed the wide predicates without writing their fields. All such steps from that
+   * state pass.
+   */
   #wideCheckedState = -1
 
   constructor({ outcomes, calls }: Pick<Transitions, "outcomes" | "calls">) {

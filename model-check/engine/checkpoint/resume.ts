@@ -112,7 +112,10 @@ class Resumption {
     )
   }
 
-  /** Loads the states of a part. At first, the visited set must contain the initial states and no others. */
+  /**
+   * Loads the states of a part. Before the first part is loaded, the visited set must contain exactly the initial
+   * states.
+   */
   *#loadStates(part: Part, instances: Int32Array): Generator<Batch> {
     const { traces } = this.#search
     const initial = part.thread === 0 ? traces.count : 0

@@ -37,7 +37,10 @@ export interface ViolationPattern {
   readonly isWithin: (state: number) => boolean
   readonly isEntry: (state: number) => boolean
   readonly isVisited: (state: number) => boolean
-  /** A second kind of state to visit infinitely often. If it is set, a cut-off is not a meaningful result. */
+  /**
+   * A second kind of state to visit infinitely often. With it, the caller must ignore a cut-off that the search
+   * returns.
+   */
   readonly isAlsoVisited?: (state: number) => boolean
   /** Whether a step may be taken only finitely often. Default: no step is restricted. */
   readonly avoids?: (from: number, to: number) => boolean

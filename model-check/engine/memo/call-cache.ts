@@ -37,13 +37,18 @@ const DENSE_AUDIT = 2_000
  * same instance.
  */
 const AUDIT_INTERVAL = 61
-/** The identity audit has the same sample. This many calls per function get all its trials, and later ones get one. */
+/**
+ * The identity audit examines the same calls. It makes all its trials on this many first calls of each function, and
+ * one trial on each later call.
+ */
 const THOROUGH_AUDIT = 128
-/** A late call gets all of them too, if it is among the first this many of its function to read some variable. */
+/**
+ * A later call also gets all identity trials, if it is among the function's first this many calls to read some slot.
+ */
 const FIRST_READS = 8
 /**
- * That trial is free if it replaces the repetition. If a trial of the order audit has done so already, only one call in
- * this many gets it.
+ * A single identity trial usually costs nothing, because it replaces the purity audit's repetition. If an order trial
+ * has replaced that already, only one call in this many gets an identity trial.
  */
 const COSTLY_TRIAL_INTERVAL = 8
 
@@ -311,7 +316,7 @@ export class CallCache {
   #compute(memoized: MemoizedCall): number {
     const { constants, isOn, isReview } = this.layout.orders
     if (!isOn || isReview || !isSampled(memoized.stats.computed + 1)) return this.#computeChecked(memoized)
-    // The call of an abstract model may run within that of the model which refines it.
+    // Save the outer state: a call of an abstract model can be nested in a call of the concrete model.
     const outer = constants.watching
     constants.watch("call")
     this.#isSampled = true
@@ -332,8 +337,8 @@ export class CallCache {
     // No repeat is needed if the purity check has just run, and an aborted call has no final result to compare.
     if (memoized.stats.purityChecks > purityChecks || memoized.isPartial?.(result) === true) return result
     if (!this.isNovel && !this.#isAuditDue(memoized, callbackCalls() > callbacks)) return result
-    // A trial, or the search under review, has made the repetition. It still counts as a call, since the review uses
-    // that count to find its place.
+    // The call needs no repetition if trials have reproduced its result, or if the search under review has repeated it.
+    // Count a call anyway, because the review locates its position by the number of calls.
     if (this.#isReproduced || this.layout.orders.isReview) return this.run(memoized.callee, () => result)
     const again = this.#unmemoized(() => this.#run(memoized))
     if (again !== result) throw impurityError(memoized, result, again, this.trace())

@@ -104,8 +104,9 @@ export class DecisionTrees {
   readonly #marks: Array<Array<Mark>> = []
   /** Per tree: the number of its entries outside the pool, which are marks and overflow children. */
   readonly #entriesOf: Array<number> = []
-  /** The number of entries of all trees, and how many of them belong to forgotten trees and await a sweep. */
+  /** The total number of marks and overflow children. */
   #entries = 0
+  /** How many of these entries belong to forgotten trees, and await a sweep. */
   #deadEntries = 0
   /**
    * The chunks of forgotten trees to which marks or overflow children may still refer. Reusing one before a sweep would
@@ -518,7 +519,8 @@ export class DecisionTrees {
       this.#pool[mark.node + CHILDREN] = rest
       mark.node = rest
       this.#recordRead(mark.tree, 2 * field + mark.side)
-      // Some path below the mark may end in result 0. Assuming so is safe, and cheaper than finding out.
+      // Add the read to `readsOfZero` too, in case a path below the mark ends in result 0. A surplus read is safe, and
+      // cheaper than checking.
       this.#recordZeroRead(mark.tree, 2 * field + mark.side)
     }
   }

@@ -88,10 +88,8 @@ export interface MemoizedCall {
   direct: boolean
   /** The number of learned paths that read the whole state, and so cannot be reused for another state. */
   fullPaths: number
-  /**
-   * The unit of work in which the call was last evaluated directly, and its result there. A unit that is restarted
-   * after a pause reuses that result.
-   */
+  /** The unit of work in which the call was last evaluated directly. */
   lastUnit: number
+  /** The result of that evaluation. It is reused if the unit is restarted after a pause. */
   lastResult: number
 }

@@ -96,11 +96,11 @@ class Equivariance implements Prover {
   #result = 0
   /** The transpositions that are known to fix the result. */
   readonly #fixing = new Set<number>()
-  /**
-   * `#leaves` holds the memo nodes at which runs have ended since the read set reached `#size` items. A node is negated
-   * if its run read only part of the read set.
-   */
+  /** The number of items in the read set when it last grew. */
   #size = 0
+  /**
+   * The memo nodes at which runs have ended since then. A node is negated if its run read only part of the read set.
+   */
   readonly #leaves: Array<number> = []
 
   constructor(calls: CallCache, names: SymmetricNames, actions: Actions<any>) {

@@ -19,11 +19,9 @@ export class ObsoleteMessages {
   readonly tables: ReadonlyArray<ObsoleteTable>
 
   readonly #layout: Layout
-  /**
-   * Per field of a message whose receiver declares obsolete messages: the receiver's table, and the message's column in
-   * it.
-   */
+  /** Per message field: the table of its receiver, if the receiver declares obsolete messages. */
   readonly #tableOf: Array<ObsoleteTable | undefined> = []
+  /** Per message field: its column in that table. */
   readonly #columnOf: Array<number> = []
   /**
    * Per word of a vector: the bits of those message fields. Per bit: its field. Both are valid until the layout settles
@@ -77,9 +75,9 @@ export class ObsoleteMessages {
   }
 
   /**
-   * A visited set that stores one state per key.
+   * Wraps a visited set, so that states which differ only in obsolete messages count as one.
    *
-   * @param locate - sets a state of the batch as the context for error traces.
+   * @param locate - called with a successor before a model function runs on it, so that an error gets its trace.
    */
   byKey(set: VisitedSet, locate: (batch: Batch, index: number) => void): VisitedSet {
     const layout = this.#layout

@@ -20,8 +20,9 @@ export const UNKNOWN = 0
 const LIVE = 1
 export const OBSOLETE = 2
 
-/** The bytes of a row besides its cells, and of an edge. */
+/** The estimated size of a row in bytes, without its cells. */
 const ROW = 250
+/** The estimated size of an edge, in bytes. */
 const EDGE = 40
 
 const NO_CELLS = new Uint8Array(0)

@@ -33,8 +33,8 @@ export class PermutedRun implements StateOverride {
   /** The node of the memo that the last run reached. */
   node = 0
   /**
-   * The number of items of the read set that the last run has read. It is -1 if the run read a field that is not an
-   * item of its own, because a search covers it.
+   * How many items of the read set the last run has read. It is -1 if the run read a field that is covered by a search,
+   * and so is not listed as an item.
    */
   items = 0
 

@@ -39,8 +39,8 @@ export class RunMemo {
   #nodes: Int32Array<ArrayBuffer>
   #count = 1
   /**
-   * Once set, it is never reset. A run that was left out has missed its {@link DEPENDENT} mark, so adding it later
-   * could wrongly mark it `PROVED`.
+   * Set permanently once the memo is full. A run that did not fit has missed its {@link DEPENDENT} mark, so adding that
+   * run later could wrongly mark it `PROVED`.
    */
   #isFull = false
 

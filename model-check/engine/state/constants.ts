@@ -28,12 +28,13 @@ export class Constants {
   watching: "initial" | "call" | undefined
 
   readonly #onLate: () => void
-  /** By encoding: the latest constant at each location, and the latest anywhere. */
+  /** Per encoding and location: the constant that was last seen there. */
   readonly #byLocation = new Map<string, Map<Location, object>>()
+  /** Per encoding: the constant that was last seen at any location. */
   readonly #latest = new Map<string, object>()
   /** The encodings for which the audit has looked for a constant. */
   readonly #sought = new Set<string>()
-  /** The objects in each value that the first run of the watched call has written. */
+  /** For each value that the first run of the watched call has written: the objects that it contains. */
   readonly #first: Array<ReadonlySet<object>> = []
   #runs = 0
   /** The number of objects that initial states have added. */

@@ -43,9 +43,9 @@ export interface PortableOrders {
   readonly rules: ReadonlyArray<Rule<Location["path"]>>
   /** How many locations were known to vary before the first call. Absent from the checkpoints of 0.6.0 and before. */
   readonly foreseen?: number
-  /** Absent from the checkpoints of 0.8.0 and before, like the trials of each location. */
+  /** The total number of trials. Checkpoints of 0.8.0 and before lack all trial counts. */
   readonly trials?: number
-  /** The findings of the identity audit. Absent from those checkpoints too. */
+  /** The findings of the identity audit. Absent from the checkpoints of 0.8.0 and before. */
   readonly suspicions?: ReadonlyArray<Suspicion>
   readonly hasLateConstant?: boolean
 }
@@ -168,7 +168,10 @@ export class InsertionOrders {
     this.assertUnambiguous()
   }
 
-  /** Records where a written value has `-0`. A trial counts too, since it shows where a sign can be carried. */
+  /**
+   * Records the locations of `-0` in a written value. Writes by trials count too, because they show where a `-0` can
+   * propagate.
+   */
   observeSigns(location: Location, value: unknown): void {
     for (const at of negativeZerosIn(value, location)) this.#vary(this.#signOf(at))
   }

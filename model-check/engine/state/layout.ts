@@ -101,8 +101,8 @@ export class Layout {
    */
   readonly encode: (slot: number, value: unknown) => string
   /**
-   * For a value field: how many of its values have a fingerprint key. For a bag element: the highest count that has
-   * one.
+   * Per field: how far its fingerprint keys have been computed. For a value field, this is the number of values with a
+   * key. For a bag element, it is the highest count with a key.
    */
   readonly #known: Array<number> = []
   /** Per field of an element: that element. */

@@ -22,7 +22,7 @@ export const isSignPath = ([root]: Location["path"]): boolean => root.startsWith
 /** The locations of `-0` in a value. */
 export const negativeZerosIn = (value: unknown, at: Location): ReadonlyArray<Location> => {
   if (typeof value !== "object" || value === null) return Object.is(value, -0) ? [at] : []
-  // A snapshot has none, and most of a written value consists of snapshots.
+  // Skip snapshots, which never contain `-0`. They make up most of a written value.
   if (isImmutable(value)) return []
   const { locate, parts } = layerOf(value, at)
   return parts.flatMap((part, index) =>

@@ -129,7 +129,8 @@ class Copies {
 
   /** Like {@link make} with the container's own parts, but cached. */
   reuse(reordering: Reordering, permutation: ReadonlyArray<number> | undefined, watch?: Watch): object {
-    // If the value occurs twice in one trial, the second needs a fresh copy, because a spy reports for one container.
+    // If the value occurs twice in one trial, its second occurrence gets a fresh copy. A spy can report for only one
+    // occurrence.
     const code = reordering === this.#reordering ? undefined : codeOf(permutation)
     if (code === undefined) return this.make(this.layer.parts, permutation, watch && (() => watch))
     this.#reordering = reordering

@@ -262,7 +262,7 @@ export class SymmetricNames {
   noteOrder(value: unknown, listKey: string, instances: InstanceConverter = knownInstances): void {
     if (typeof value !== "object" || value === null) return
     if (Array.isArray(value) && listKey === BIPARTITION) {
-      // Permutations act as a group only on the lists that represent a bipartition.
+      // Reject a list that is not a bipartition in canonical form, because permuting it would not be a group action.
       if (encode(this.#sides(value)[1]) !== encode(value)) throw new OrderMatters(value)
     } else if (Array.isArray(value)) {
       for (const item of value) this.noteOrder(item, listKey, instances)

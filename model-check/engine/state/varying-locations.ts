@@ -17,8 +17,8 @@ export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
 }
 
 /**
- * The calls that were audited before a location was known to vary: only the `earlier` calls of this search, or possibly
- * `all` calls.
+ * Which calls were audited too early to cover a location that now varies: only the `earlier` calls of this search, or
+ * possibly `all` calls.
  */
 export type MissedCalls = "earlier" | "all"
 
@@ -26,11 +26,11 @@ export type MissedCalls = "earlier" | "all"
 export class VaryingLocations {
   readonly paths: Array<Location["path"]>
   readonly onMissed: (calls: MissedCalls) => void
-  /** The first of each function and cause. */
+  /** The first suspicion for each combination of function and cause. */
   readonly suspicions = new Map<string, Suspicion>()
   /** Whether a constant was found only after calls on an equal value had been audited. */
   hasLateConstant = false
-  /** Set once the searches only repeat an earlier one, whose audits they need not repeat except for what varies. */
+  /** Set while a review repeats an earlier search. Calls are then audited only for the locations that vary. */
   isReview = false
   readonly #keys: Set<string>
 

@@ -21,8 +21,9 @@ import type { Bound } from "./bindings.ts"
 import { ABORT, type ArgumentUse, countUnsupported, Part, SharedArguments } from "./shared-arguments.ts"
 import type { Transitions } from "./transitions.ts"
 
-/** The bytes of a group besides its tree, and of an instance in a group or a split. */
+/** The estimated size of a group in bytes, without its decision tree. */
 const GROUP_BYTES = 1_200
+/** The estimated size in bytes of listing one instance in a group or a split. */
 const MEMBER_BYTES = 24
 
 /** A call with shared arguments threw. It is repeated with real arguments, which gives the exact error, if any. */
@@ -134,8 +135,8 @@ export class InstanceGroups {
   }
 
   /**
-   * The call whose tree has decided an instance in the state at `words[base]`: that of a group, or else the instance's
-   * own.
+   * The call that gives an instance its outcome in the state at `words[base]`. It is the call of a group, if one
+   * decides the instance, and otherwise the instance's own.
    */
   deciding(instance: number, words: Int32Array, base: number): MemoizedCall {
     const { instances, calls: { trees } } = this.#transitions
@@ -227,8 +228,8 @@ export class InstanceGroups {
   }
 
   /**
-   * Whether the last call may have obtained an object from the state. A direct call may have no log, so it is assumed
-   * to have.
+   * Whether the last call may have read an object from the state. Always true for a direct call, whose reads may not be
+   * logged.
    */
   #mayHaveReadObject({ direct }: MemoizedCall): boolean {
     const { layout, calls: { recorder: { log } } } = this.#transitions

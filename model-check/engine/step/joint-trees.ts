@@ -56,8 +56,9 @@ const valueOnPath = (field: number, last: Branch, value: number): number => {
   return -1
 }
 
-/** Estimated sizes in bytes: a branch, and each instance in it. */
+/** The estimated size of a branch, in bytes. */
 const BRANCH_BYTES = 250
+/** The estimated size of each instance in a branch, in bytes. */
 const INSTANCE_BYTES = 16
 
 /** The joint trees of one model, identified by number. */
@@ -102,7 +103,7 @@ export class JointTrees {
   readonly #undecided: Array<number> = []
   #decided = 0
   #found = 0
-  /** Per instance: its outcome while it is being sorted, and `DISABLED` (0) otherwise. */
+  /** Scratch space for `#sortMany`: the outcome of each instance. All entries are `DISABLED` (0) between calls. */
   #sorting: Int32Array<ArrayBuffer>
 
   constructor(transitions: Transitions, groups = new InstanceGroups(transitions, false)) {
@@ -382,7 +383,8 @@ export class JointTrees {
       return next !== 0
     }
     const group = this.#groups.group(member)
-    // The tree of a failed group learns no more paths, so its instances take its place.
+    // This path is not learned yet. Wait for it, unless the group has failed: its tree then never grows, so its
+    // instances are added one by one instead.
     if (next === 0 && !group.hasFailed) return false
     const decision = next === 0 ? group.instances : this.#groups.decision(group, -1 - next)
     if (typeof decision !== "number") return decision.every((below) => this.#enter(joined, below, parent, value))

@@ -54,7 +54,7 @@ export class OutcomeTables {
   #used = 1
   /** Row offsets, by table and gathered field values. */
   readonly #rows: ChildTable
-  /** Per table: the offset of the current state's row. Instances without a table use table 0 and the first row. */
+  /** Per table: the offset of the current state's row. Instances without a table use entry 0, the fallback row. */
   #entered = new Int32Array(1)
   #gather: Gather = gatherer([NO_TABLE])
   /** The layout's stride when the tables were built. */
@@ -72,8 +72,9 @@ export class OutcomeTables {
   #epoch = -1
   /** The value of `layout.moves` when the tables were built. */
   #moves = -1
-  /** The tabulated instances by tree, and those whose trees have changed since the last check. */
+  /** Maps the tree of each tabulated instance to that instance. */
   readonly #byTree = new Map<number, number>()
+  /** The tabulated instances whose trees have changed since the last check. */
   readonly #changed = new Set<number>()
   /** The number of instances that {@link #alwaysOpen} accounts for. */
   #checked = 0
@@ -208,7 +209,8 @@ export class OutcomeTables {
   learn(instance: number, copies: number, outcome: number): void {
     if (copies !== 1 || instance >= this.#tableOf.length) return
     const row = this.#entered[this.#tableOf[instance]]
-    // The fallback row is shared, so it must stay empty. An enabled outcome may depend on fields that the table lacks.
+    // Never write to the fallback row (0), which all tables share. Store an enabled outcome only if the table covers
+    // all of the instance's reads.
     if (row === 0 || (outcome !== DISABLED && this.#isWhole[instance] === 0)) return
     // The call may just have added fields to the tree's read set, which the table may not cover.
     if (this.#epoch !== this.#transitions.epoch) return

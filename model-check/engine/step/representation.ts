@@ -12,8 +12,9 @@ import type { Layout } from "../state/layout.ts"
 import { VIEW_RADIX } from "../thresholds.ts"
 import type { Writes } from "./outcomes.ts"
 
-/** The size of {@link Counters} and of one of its images, in bytes. */
+/** The estimated size of one {@link Counters} object, in bytes. */
 const COUNTERS = 300
+/** The estimated size of one entry of its `images`, in bytes. */
 const IMAGE = 40
 
 /** The counters in one value or element. */
@@ -37,8 +38,8 @@ const NO_COUNTERS: Counters = { numbers: [], erases: false, images: new Map() }
 const scaleOf = (scope: Scope): number => 2 * scope.requireOwner() + (scope.kind === "order" ? 1 : 0)
 
 /**
- * The counter values that mean something else in the representative, by owner. For the kind `order`, these are the
- * values that were replaced or reused. For `difference`, all values are affected.
+ * The counter values that a representative changes, by owner. For the kind `order`, each value that was replaced or
+ * reused is listed. For `difference`, one entry stands for all values.
  */
 export type Renumbered = ReadonlyArray<readonly [owner: number, number: number | "difference"]>
 

@@ -35,7 +35,7 @@ import type { Transitions } from "./transitions.ts"
 export interface Chosen {
   /** The instance that takes the step, or -1 if there is none. */
   readonly instance: number
-  /** The kinds of the enabled steps, as far as needed to decide whether the state is terminal. */
+  /** The kinds of the enabled steps. The scan may stop as soon as it shows that the state is not terminal. */
   readonly kinds: number
 }
 
@@ -97,11 +97,9 @@ export class Successors implements Batch {
   #areClustersListed = false
   #ungated = 0
   #gated = 0
-  /**
-   * The number of ungated candidates, and of gated ones. Each is -1 until the joint tree has been walked, or the gates
-   * scanned.
-   */
+  /** The number of ungated instances that may be enabled in the current record; -1 until the joint tree is walked. */
   #walked = -1
+  /** The number of instances that the scan of the gates has found; -1 until that scan. */
   #open = -1
   #enabled = 0
   /** The number of expanded states at which the instances are clustered again. */
@@ -250,7 +248,7 @@ export class Successors implements Batch {
     }
   }
 
-  /** Lists the following instances as long as they have the same outcome as the one that was just listed. */
+  /** Repeats the successor that was just listed for each following instance with the same outcome. */
   #listRepeats(weight: 0 | 1): void {
     const { enabled, joint } = this.table
     const { areFair } = this.#transitions
@@ -275,7 +273,10 @@ export class Successors implements Batch {
     this.#next = next
   }
 
-  /** Lists the steps of the instances whose elements are present. */
+  /**
+   * Lists the steps of the gated instances. Such an instance ranges over a set, and is evaluated only if the set
+   * contains its element.
+   */
   #listGated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     const { gates, outcomes } = this.table
     if (this.#open < 0) {

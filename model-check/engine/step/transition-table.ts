@@ -65,7 +65,8 @@ export class TransitionTable {
   /** The cached outcomes of gated instances. */
   readonly outcomes: OutcomeTables
   /**
-   * For each instance: how often it was enabled, apart from the counts that the current clusters and the kernel hold.
+   * Per instance: how often it was enabled. The current clusters and the kernel keep further counts, which {@link
+   * coverage} adds.
    */
   readonly enabled: Array<number> = []
 
@@ -146,10 +147,7 @@ export class TransitionTable {
     this.revalidate()
     const { layout, calls } = this.#transitions
     for (const cluster of this.clusters) this.#dissolve(cluster)
-    /**
-     * For each set of fields: the group that the latest instance with these fields joined, and the value of `changes`
-     * at that time.
-     */
+    /** Per set of fields: the group that was last chosen for it, and the value of `changes` at that time. */
     const joined = new Map<string, readonly [group: Group, changes: number]>()
     let changes = 0
     const groups: Array<Group> = []

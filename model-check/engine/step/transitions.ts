@@ -166,7 +166,7 @@ export class Transitions implements OutcomeImageSource {
     calls.prover?.assertClosed("action", model.actions)
   }
 
-  /** Adds these arguments to an action's sampled parameters, if the samples represent them. */
+  /** Adds these arguments to the sampled parameters of an action. A value outside a parameter's domain is ignored. */
   admit(action: string, args: Bound): void {
     for (const [name, admit] of this.#samples.get(action) ?? []) if (Object.hasOwn(args, name)) admit(args[name])
   }
@@ -314,11 +314,11 @@ export class Transitions implements OutcomeImageSource {
   /** Runs an instance on the recorder's view, and numbers its outcome. */
   #evaluate(instance: BoundInstance): number {
     const { action, members, call: { callee } } = instance
-    // The reads are recorded, so the tree knows that the instance is disabled without its elements.
+    // Read the elements through the recorder, so that the tree learns that the instance is disabled if one is absent.
     for (const field of members) {
       if (this.calls.recorder.read(0, field) === 0) return DISABLED
     }
-    // Applying the update reads returned views and calls updater functions, so it is part of the run.
+    // `run` also covers applying the update, because that can read the state and call the user's updater functions.
     const outcome = this.calls.run(
       callee,
       () => this.outcomeOfUpdate(action, callee, this.call(action, this.calls.recorder.argumentsOf(callee.parameters))),

@@ -106,8 +106,8 @@ export class Updates {
       if (typeof update === "function") {
         this.#updateSlot(callee, slot, update(this.#calls.recorder.current(slot, writes)), writes)
       } else {
-        // A plain value was computed from the state before the step, so it would discard an earlier update of the
-        // sequence.
+        // A plain value is computed from the state before the step. Writing it would silently discard an earlier update
+        // of this slot in the same sequence.
         if (written?.has(slot) && !this.#isDelta(slot, update)) {
           throw new LostUpdate({
             asked: callee,

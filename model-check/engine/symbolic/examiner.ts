@@ -70,17 +70,13 @@ export class Examiner {
   readonly #refinements: ReadonlyArray<Refinement>
   /** The checks that depend on one tree. They persist, so that each skips the cases that it has passed. */
   readonly #checks = new Map<MemoizedCall, Check>()
-  /**
-   * For each property: the number of paths learned so far (`#calls`), and the number of cases in the current analysis
-   * (`#caseCounts`).
-   */
+  /** Per property: the number of paths learned so far. */
   readonly #calls = new Map<string, number>()
+  /** Per property: the number of cases in the current analysis. */
   readonly #caseCounts = new Map<string, number>()
-  /**
-   * The number of cases of each check in the current analysis, and how many a check may have before its property is
-   * postponed.
-   */
+  /** Per check: the number of its cases in the current analysis. */
   readonly #checkCases = new Map<Check, number>()
+  /** The number of cases that a check may have before its property is postponed. */
   #allowance = FIRST_ALLOWANCE
   readonly #properties: number
   /** The initial state or the instance that is being examined, for the trace of an error. */

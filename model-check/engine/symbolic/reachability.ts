@@ -80,11 +80,9 @@ export class Reachability {
   #ordered = 0
   /** Relations by name, with the version of the cubes from which they were built. */
   readonly #built = new Map<string, { readonly version: number; readonly relation: Relation | undefined }>()
-  /**
-   * `#reached` is the set of states found so far. `#expanded` is the subset whose steps are counted; saturation sets it
-   * only when it ends.
-   */
+  /** The set of states found so far. */
   #reached = EMPTY
+  /** The subset of `#reached` whose steps are counted. Saturation sets it only when it ends. */
   #expanded = EMPTY
   /** Whether the set that is being examined is the initial states or the next layer. */
   #isInLayer = true

@@ -30,7 +30,10 @@ const fairnessText = ({ actions, assumes = "", fairness = {} }: AnyModel): strin
 const kindsText = ({ properties }: AnyModel): string =>
   encode(Object.entries(properties).flatMap(([name, { about, kind }]) => about === "cycles" ? [[name, kind]] : []))
 
-/** The fairness of a model, and what its refinements require of liveness, as named texts. */
+/**
+ * Describes a model's fairness assumptions and the liveness that its refinements require, as pairs of a name and a
+ * text.
+ */
 export const livenessTexts = (model: AnyModel): ReadonlyArray<readonly [name: string, text: string]> =>
   Object.values(model.properties).some(isLiveness)
     ? [

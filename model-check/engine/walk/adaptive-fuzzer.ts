@@ -21,11 +21,14 @@ import type { WalkerOptions } from "./walk.ts"
 
 /** Up to this many new outcomes per step, a guided walk is not much slower than a direct one. */
 const TOLERATED_MISS_RATE = 0.35
-/** The first new outcomes above that rate are free: every cache starts empty, and a short run has no time to save. */
+/**
+ * This many new outcomes above that rate are ignored at first, because every cache starts empty. A short run therefore
+ * makes no direct walks.
+ */
 const WARM_UP_MISSES = 300
 /**
- * Each further one earns this many direct steps. Even if no call ever recurs, guided walks
- * keep about a fifth of the time.
+ * After that, each new outcome above the rate adds this many steps to the budget for direct walks. Even if no call ever
+ * recurs, guided walks keep about a fifth of the time.
  */
 const STEPS_PER_MISS = 200
 /**

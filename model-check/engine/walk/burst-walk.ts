@@ -20,8 +20,8 @@ const BURSTS = 4
 /** One walk in this many starts from an initial state. */
 const RESTART_ONE_IN = 12
 /**
- * One walk in this many starts one burst before the picked end. It may then reach a similar end from which more
- * progress is possible.
+ * One walk in this many drops the last burst of the walk that it continues. It may then find a similar state from which
+ * more progress is possible.
  */
 const BACKTRACK_ONE_IN = 3
 

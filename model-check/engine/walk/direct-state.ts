@@ -98,7 +98,7 @@ export interface CachedCall {
 type Write =
   | { readonly kind: "value"; readonly slot: number; readonly value: unknown }
   | { readonly kind: "function"; readonly slot: number; readonly update: (before: unknown) => unknown }
-  /** Without `remove`, the elements replace all others. */
+  /** If `remove` is undefined, `add` replaces the whole set or bag. */
   | { readonly kind: "elements"; readonly slot: number; readonly add: Elements; readonly remove: Elements | undefined }
 
 /** An update that can be applied repeatedly. */

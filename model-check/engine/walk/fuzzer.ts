@@ -19,8 +19,9 @@ import { StepTraits } from "./step-traits.ts"
 import { swarm } from "./swarm.ts"
 import { NO_STEP, type Scheduler, type Walk, type Walker } from "./walk.ts"
 
-/** The share of guided walks that use bursts, and the share of the remaining walks that continue an earlier walk. */
+/** The share of guided walks that use bursts. */
 const BURSTS = 0.35
+/** The share of the other guided walks that continue an earlier walk. */
 const CONTINUED = 0.7
 /** When prefixes are compared by length, this many steps count as one burst. */
 const STEPS_PER_BURST = 4

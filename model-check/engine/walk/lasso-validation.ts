@@ -17,7 +17,7 @@ import type { Violation } from "./walk.ts"
 /** The verdict on a lasso. */
 export interface LassoVerdict {
   readonly violation: Violation | undefined
-  /** Why the lasso cannot repeat forever, if it cannot, and the trace entry at which that shows. */
+  /** If the lasso cannot repeat forever: the reason, and the index of the trace step that shows it. */
   readonly difference: { readonly step: number; readonly reason: string } | undefined
 }
 

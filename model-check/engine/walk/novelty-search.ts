@@ -8,7 +8,8 @@
 import { draw } from "./random.ts"
 
 /**
- * The maximum depth, in bursts, of a picked place. Shallow places are preferred, since deep ones far outnumber them.
+ * A walk continues only from places at most this many bursts from the start. Nearer places are picked more often,
+ * because distant ones would otherwise dominate by their number.
  */
 const MAX_DEPTH = 24
 /** A pick draws this many random features, and takes the least used one. */
@@ -16,7 +17,7 @@ const TOURNAMENT_SIZE = 8
 /** The maximum number of saved features. */
 const MAX_FEATURES = 2 ** 20
 
-/** The further `draw` rounds of a seed, after those of the tournament. */
+/** The rounds of `draw` for the other random choices. The tournament uses those below `TOURNAMENT_SIZE`. */
 const ROUND = { deepest: TOURNAMENT_SIZE, bursts: TOURNAMENT_SIZE + 1 }
 
 /** The distance of a place from the start, in bursts (at least one). Steps break ties. */
@@ -28,8 +29,9 @@ interface Distance {
 /** A feature that some walk has produced. */
 interface FeatureEntry<P> {
   nearest: P
-  /** How many walks have produced it, and how many have continued from it. */
+  /** The number of walks that have produced the feature. */
   found: number
+  /** The number of walks that have continued from its nearest place. */
   picked: number
 }
 

@@ -56,7 +56,7 @@ export class ProfileScheduler {
     const scheduled = new Set([STABILIZE, "deliver", "timeout", "tick", ...RECOVERIES])
     this.#walker = walker
     this.#processes = processes
-    // A timeout is a fault if it is a wrong suspicion.
+    // Timeouts are candidates too, because a timeout that wrongly suspects a process counts as a fault.
     this.#faults = names.filter((name) => actions[name].fault === "alone" || name === "timeout")
     this.#crashesInStep = names.filter((name) => actions[name].fault === "in a step")
     this.#inputs = names.filter((name) => actions[name].fault === undefined && !scheduled.has(name))

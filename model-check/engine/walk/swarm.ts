@@ -29,11 +29,9 @@ interface Phase {
    */
   readonly kindSeed: number
   readonly steps: number
-  /**
-   * `faults` is the probability that a step is a fault. `timeouts` is the probability that any other step is a timeout,
-   * although ordinary steps are enabled.
-   */
+  /** The probability that a step is a fault. */
   readonly faults: number
+  /** The probability that any other step is a timeout, even though ordinary steps are enabled. */
   readonly timeouts: number
   /** Whether the phase ends when no ordinary step is left. Otherwise a timeout follows. */
   readonly endsWhenIdle: boolean

@@ -185,8 +185,8 @@ export class WalkSearch implements Search {
       ...this.#results.get(name) ?? { name, kind, verdict: "incomplete" },
       ...(sought === "example" && { reachedBy: this.#reachedBy.get(name) ?? 0 }),
     }))
-    // A violation cuts walks short, so unmet goals mean nothing then. Nor do skipped audits, which cannot invalidate a
-    // violation.
+    // After a violation, report neither unmet goals nor skipped audits. A violation cuts walks short, which explains
+    // the former, and it is valid despite the latter.
     const gaps = this.#isDecided() ? [] : [...this.#goals.remarks(), ...this.#auditRemarks()]
     return {
       model: this.#model.name,

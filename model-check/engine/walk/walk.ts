@@ -80,7 +80,7 @@ const smallest = (matches: (number: number) => boolean): number => {
 const RARER = 4
 const RAREST = 3
 
-/** The unit of the high part of a swarm seed, which makes single instances rarer. */
+/** A swarm seed's multiples of this number form a second seed, which makes individual instances rarer. */
 export const SLOW = 2 ** 32
 
 /** The rarity that a seed gives to an action or an instance with this hash. */

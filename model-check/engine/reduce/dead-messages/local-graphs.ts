@@ -70,12 +70,11 @@ export class LocalGraphs {
   readonly #read: ReadonlySet<number>
   readonly #facts: FactPermutation | undefined
   readonly #ids: NumberLists
-  /**
-   * Work lists of futures. `#inert`: not live when created. `#unlinked`: not yet linked to their successors.
-   * `#consulted`: with verdicts in this round.
-   */
+  /** The futures that were not live when they were created. */
   readonly #inert: Array<Future> = []
+  /** The futures that are not yet linked to their successors. */
   readonly #unlinked: Array<Future> = []
+  /** The futures that have verdicts in this round. */
   #consulted: Array<Future> = []
   readonly #purityChecks = new Map<Message, number>()
 

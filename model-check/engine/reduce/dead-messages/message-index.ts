@@ -10,7 +10,7 @@ import type { Messaging, StoredMessage } from "../../../../src/model/reduction/m
 import type { Layout } from "../../state/layout.ts"
 import { slotAt } from "../obsolete-messages.ts"
 
-/** The bytes of a message, and of the contents of a carrier. */
+/** The estimated size in bytes of one entry: a message, or the contents of a carrier. */
 const ENTRY = 200
 
 /** A field that holds messages. Processes are given by their positions. */
