@@ -2,7 +2,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { growOnlySet, independentObjects, judge, type RecordedOperation } from "../../../model-check/oracle/index.ts"
 import { range } from "../../../src/index.ts"
-import { models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
 import { slow } from "../../support/slow.ts"
 
 type Recorded = RecordedOperation<any, any>
@@ -22,7 +22,7 @@ const read = (values: ReadonlyArray<number>, invoked: number, at: number): Recor
 
 it.each(["linearizable", "convergent"] as const)("agrees with the general search: %s", (consistency) => {
   const step = fc.record({ kind: fc.nat(4), value: fc.nat(4), shift: fc.nat(4), lasts: fc.nat(4) })
-  const verdicts = new Set<string>()
+  const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
   fc.assert(
     fc.property(fc.array(step, { minLength: 5, maxLength: 12 }), (steps) => {
       const history = steps.map(({ kind, lasts, shift, value }, index) => {
@@ -34,11 +34,10 @@ it.each(["linearizable", "convergent"] as const)("agrees with the general search
       const { verdict } = judge(growOnlySet(), history, { consistency, bytes: 1 })
       // The fast path does not apply to a copy.
       expect(verdict).toBe(judge({ ...growOnlySet() }, history, { consistency }).verdict)
-      verdicts.add(verdict)
+      seen[verdict]++
     }),
-    { ...replay, numRuns: models(1_500) },
+    reaching(1_500, { consistent: 1, inconsistent: 1 }, () => seen),
   )
-  expect([...verdicts]).toEqual(expect.arrayContaining(["consistent", "inconsistent"]))
 })
 
 const adds = range(1, 900).map((value) => add(value, 2 * value, value % 3 === 0 ? undefined : 2 * value + 1))

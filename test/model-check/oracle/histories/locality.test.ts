@@ -6,7 +6,6 @@ import { explain, judge, keyValueStore, type RecordedOperation } from "../../../
 import { linearizeJointly } from "../../../../src/history/joint-registers.ts"
 import { readsFrom } from "../../../../src/history/reads-from.ts"
 import { reaching } from "../../../support/reaching.ts"
-import { models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 import { bruteForce, type Subject } from "./random-history.ts"
 
@@ -82,7 +81,7 @@ it.each([{}, { time: 1 }, { versions: 2 }])("agrees with brute force on timeouts
 })
 
 it.each([0, 1])("the fast path for registers agrees with brute force, with reads stale by %i", (time) => {
-  const verdicts = new Set<boolean>()
+  const seen = { found: 0, none: 0 }
   fc.assert(
     fc.property(histories(2), (history) => {
       const inOrder = history.toSorted((one, other) => one.invoked - other.invoked)
@@ -91,11 +90,10 @@ it.each([0, 1])("the fast path for registers agrees with brute force, with reads
       fc.pre(readsFrom(store, threads.flat()) !== undefined)
       const isFound = linearizeJointly(store, threads) !== undefined
       expect(isFound).toBe(bruteForce(subject, history, { consistency: "linearizable", time }))
-      verdicts.add(isFound)
+      seen[isFound ? "found" : "none"]++
     }),
-    { ...replay, numRuns: models(1_500) },
+    reaching(1_500, { found: 1, none: 1 }, () => seen),
   )
-  expect(verdicts.size).toBe(2)
 })
 
 const storeBuffering = [
