@@ -53,7 +53,7 @@ describe("annotations", () => {
       title: "./models/small.ts/small%3A verdict violated (small)%2C expected holds",
     })
     expect(thrown).toMatchObject({
-      file: import.meta.filename,
+      file: import.meta.filename.replace(":", "%3A"),
       title: "models/throws.ts/m%3A action increment threw%3A not today",
     })
     expect(thrown?.["line"]).toMatch(/^\d+$/)
