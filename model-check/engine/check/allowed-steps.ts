@@ -9,7 +9,7 @@
 import type { Layout } from "../state/layout.ts"
 import { LookUpTable } from "../step/look-up-table.ts"
 
-/** The number of bits in a cell, and so of steps per table. */
+/** The number of steps that can share a table. Each step takes one bit of a 16-bit cell. */
 const STEPS = 16
 
 /** The table and bit that record in which states a step is allowed. */
@@ -22,14 +22,14 @@ export interface Allowed {
 /** Allocates table bits to steps. A table is garbage-collected when no step uses it. */
 export class AllowedSteps {
   readonly #layout: Layout
-  /** The most recently allocated bit, per set of fields. */
+  /** Maps each set of fields to its newest table, and to the last bit that was allocated in that table. */
   readonly #last = new Map<string, { readonly table: WeakRef<Allowed["table"]>; readonly bit: number }>()
 
   constructor(layout: Layout) {
     this.#layout = layout
   }
 
-  /** Allocates an unused bit for a step that depends on these fields, which must be dense. */
+  /** Allocates an unused table bit for a step that depends on these fields. They must be dense (of fixed width). */
   add(fields: ReadonlySet<number>): Allowed {
     const name = [...fields].toSorted((one, other) => one - other).join()
     const last = this.#last.get(name)

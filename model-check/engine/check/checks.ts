@@ -33,8 +33,8 @@ export interface CheckOptions {
 }
 
 /**
- * An infinite behaviour. It follows the search's path to `state`, then takes the instances of `stem`, and then repeats
- * those of `cycle` for ever.
+ * An infinite behaviour. It follows the search's path to `state`, then takes the action instances in `stem`, and then
+ * repeats the action instances in `cycle` for ever.
  */
 export interface Lasso {
   readonly state: number
@@ -53,7 +53,7 @@ export interface Found {
   /** If the witness is a symmetric image of `state`: the permutation that produces it. */
   readonly renaming?: ReadonlyArray<number>
   readonly state: number
-  /** The instance of the violating step out of `state`, or -1. */
+  /** The action instance of the violating step out of `state`, or -1 if no single step violates the property. */
   readonly instance: number
   /** For a liveness violation: the infinite continuation from `state`. */
   readonly lasso?: Lasso
@@ -91,24 +91,29 @@ export class Checks {
   readonly #frontier: Frontier
   readonly #successors: Successors
   readonly #stepTable: StepTable
-  /** The constraint and the labels: evaluated on states, but they decide no property directly. */
+  /**
+   * The calls that are evaluated on states but decide no property directly: the model's constraint, and the predicates
+   * with which the labellers label each state.
+   */
   readonly #auxiliaryCalls: ReadonlyArray<{ readonly call: MemoizedCall }>
   /** The checkers of graph and liveness properties, which label each state. */
   readonly #labellers: ReadonlyArray<Labeller>
   readonly #refinements: ReadonlyArray<Refinement>
   /**
-   * The progress through the batch, from which a paused check resumes. The step predicates check all steps first, and
-   * then each refinement does.
+   * Whether the step predicates have checked all steps of the current batch. The refinements check the batch after
+   * them, one by one. A paused check resumes from this flag and the two counters below.
    */
   #predicatesDone = false
+  /** The number of refinements that have checked the whole batch. */
   #refinementsDone = 0
+  /** The index of the next step to check, for the step predicates or for the current refinement. */
   #stepsDone = 0
   /** Whether a property has been decided and its predicates have yet to be removed. */
   #isDecided = false
   /**
-   * The witnesses that were found in a permuted state, each with the unit of work that found it. Decision trees do not
-   * cache them. Without this map, a unit that is retried after a pause would repeat the same work, and might never
-   * finish.
+   * The witnesses that symmetry reduction found in a permutation of the checked state, each with the unit of work that
+   * found it. Decision trees do not cache such witnesses. Without this map, a unit that is retried after a pause would
+   * repeat the same work, and might never finish.
    */
   readonly #permutedWitnesses = new Map<MemoizedCall, { readonly unit: number; readonly deciding: WitnessBinding }>()
 
@@ -160,7 +165,7 @@ export class Checks {
     return this.predicates.states.length + this.#auxiliaryCalls.length
   }
 
-  /** Whether a record of the current page is within the constraint of the model. */
+  /** Whether the model's constraint holds in the state at index `record` of the frontier's current page. */
   isWithin(record: number): boolean {
     if (this.predicates.constraint === undefined) return true
     const { current, stride } = this.#frontier
@@ -226,7 +231,8 @@ export class Checks {
       const at = hold === undefined ? 0 : hold.at(words, base)
       if (hold?.cells[at] === 1) continue
       for (const predicate of predicates) this.#witnessBinding(predicate, words, base)
-      // Mark the cell as known even if a predicate fails. The search that found the state reports the violation.
+      // Cache these field values as checked even if a predicate fails. The search that found the state reports the
+      // violation.
       if (hold !== undefined) hold.cells[at] = 1
     }
     for (const refinement of this.#refinements) refinement.see(words, base)
@@ -251,7 +257,8 @@ export class Checks {
   }
 
   /**
-   * Checks a record of the current page for deadlock. Call it only if no step other than a fault changes the state.
+   * Checks the state at index `record` of the frontier's current page for deadlock. Call it only if no step other than
+   * a fault changes the state.
    *
    * @param kinds - the kinds of the steps that are still enabled.
    * @returns whether the state decides a property.
@@ -386,9 +393,9 @@ export class Checks {
   }
 
   /**
-   * Records the witness of a property. The first state or step wins, since no later path is shorter. If several
-   * arguments fail there, the one with the smallest encoding wins, so that the result does not depend on the order of
-   * evaluation.
+   * Records the witness of a property. The first state or step that decides the property is kept, since no later path
+   * is shorter. If that state or step decides it for several argument bindings, the binding with the smallest encoding
+   * is kept, so that the result does not depend on the order of evaluation.
    */
   #decide(
     { property, sought = "counterexample" }: { readonly property: string; readonly sought?: Sought },
@@ -408,7 +415,7 @@ export class Checks {
     this.found.set(property, found)
     this.#isDecided = true
     this.#calls.slice.cut()
-    // The search ends before states at the depth of the violation are expanded.
+    // A counterexample ends the search, unless `keepGoing` is set. States at its depth are then no longer expanded.
     if (sought === "example" || this.#options.keepGoing === true) return
     this.stopDepth = this.#options.search === "dfs" ? 0 : Math.min(this.stopDepth, Math.max(depth, 1))
   }

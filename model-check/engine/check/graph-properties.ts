@@ -12,10 +12,12 @@ import type { Labeller, Observer } from "../step/observer.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { memoizePredicate } from "./predicates.ts"
 
-/** A graph property, with its `follower`, which observes the graph, and the calls that compute its labels. */
+/** A graph property that is being checked. */
 interface TrackedProperty {
   readonly name: string
+  /** The property's observer, which receives the states and steps of the search. */
   readonly follower: GraphObserver
+  /** The predicates that are evaluated on each state. The follower receives their results as the state's labels. */
   readonly labels: ReadonlyArray<MemoizedCall>
 }
 
@@ -52,7 +54,7 @@ export class GraphProperties implements Observer, Labeller {
   /**
    * Computes the labels of a new state and passes them to the followers.
    *
-   * @throws `Paused`; retrying notifies no follower twice.
+   * @throws `Paused`. The caller may retry: no follower receives the same state twice.
    */
   label(state: number, words: Int32Array, base: number): void {
     if (state < this.#labelled) return

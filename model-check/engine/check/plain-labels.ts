@@ -1,6 +1,7 @@
 /**
- * The functions of a state that a search on plain objects compares, but whose properties it cannot decide: those of
- * liveness properties, graph properties and refinements.
+ * The state functions of liveness properties, graph properties and refinements, called *labels* here. The search on
+ * plain objects (`plain-search.ts`) cannot decide these properties. It only checks that each label gives the same
+ * result on plain objects as on interned copies.
  *
  * @module
  */
@@ -13,7 +14,7 @@ import { bind } from "../step/bindings.ts"
 import { compile } from "../step/transitions.ts"
 import { memoizePredicate } from "./predicates.ts"
 
-/** A call that numbers the abstract states to which a refinement maps. */
+/** Creates a call that applies a refinement mapping, and returns a number that identifies the abstract state. */
 const mappingCall = (calls: CallCache, name: string, { abstract, mapping }: Refines): MemoizedCall => {
   const target = compile(orderIndependent({ ...abstract, actions: {} }))
   const numbers = new Map<string, number>()
@@ -29,7 +30,10 @@ const mappingCall = (calls: CallCache, name: string, { abstract, mapping }: Refi
   return calls.add({ callee, steps: false, compute: () => calls.run(callee, map), show: String })
 }
 
-/** Binds these functions. The list grows when a set that a parameter ranges over gains an element. */
+/**
+ * Creates a memoised call for each label of a model and each binding of its parameters. If a parameter ranges over a
+ * set, the returned list grows whenever a new element of that set is discovered.
+ */
 export const labelsOf = (calls: CallCache, model: AnyModel): ReadonlyArray<MemoizedCall> => {
   const { layout, recorder } = calls
   const labels: Array<MemoizedCall> = []

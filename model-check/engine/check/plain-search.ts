@@ -2,9 +2,9 @@
  * A breadth-first search on plain objects: each function receives the original objects that earlier steps wrote, not
  * interned copies.
  *
- * It is the reference for a model that compares objects by reference, or distinguishes `-0` from `0`. It memoises
- * nothing, and states that differ only in aliasing or in the sign of a zero count as distinct, so it suits only small
- * searches.
+ * This search gives the authoritative verdict for a model that compares objects by reference, or distinguishes `-0`
+ * from `0`. It memoises nothing, and states that differ only in aliasing or in the sign of a zero count as distinct, so
+ * it suits only small searches.
  *
  * It decides the properties of states, steps and terminal states. For other properties it can show only that their
  * functions give the same results as on interned copies.
@@ -52,7 +52,7 @@ type Substitutes = Map<number | string, unknown>
 /** The result of a call that has thrown. */
 const FAILED = -1
 
-/** The search cannot continue, although no function is at fault for its use of identities. */
+/** Thrown when the search cannot continue for a reason other than a function's dependence on object identity. */
 class Abandoned extends Error {}
 
 /** The search of one model. */
@@ -71,17 +71,21 @@ export class PlainSearch {
   readonly #labels: ReadonlyArray<MemoizedCall>
   readonly #values: PlainValues
   readonly #serialisation: Serialisation | undefined
-  /** The observed variables. Each `field` mirrors the property `key` of the value in the field `of`. */
+  /**
+   * The variables that copy one property of another variable, such as an observed field of a process's state. Each
+   * `field` mirrors the property `key` of the value in the field `of`.
+   */
   readonly #observed: ReadonlyArray<{ readonly field: number; readonly of: number; readonly key: string }>
   readonly #queue: Array<Node> = []
   readonly #visited = new Set<string>()
-  /** What the latest call has written, by slot and number. */
+  /** The original values that the latest call has written, keyed by their slot and their interned number. */
   #written = new Map<string, unknown>()
   /** The substitutes of the running call. */
   #substitutes: Substitutes | undefined
 
   constructor(model: AnyModel, serialisation?: Serialisation) {
-    // A view renumbers counters, which would replace the values under study.
+    // Drop the model's view (its counter abstraction). It renumbers counters, and so would replace the original objects
+    // that this search must keep.
     const { numbers: _, ...unviewed } = model
     this.#compiled = new CompiledModel(orderIndependent(unviewed))
     const { layout, transitions } = this.#compiled
@@ -97,9 +101,10 @@ export class PlainSearch {
     })
     layout.onWrite = (slot, number, value) => {
       this.#written.set(`${slot} ${number}`, value)
-      // A later update of the same sequence receives this value.
+      // If the action returns a sequence of updates, the later updates must receive this original value, so it is added
+      // to the substitutes below.
       const field = layout.valueField[slot]
-      // A new element gets the next field, but only after this call.
+      // A newly discovered element has no field until this callback returns. It will get the number `fieldCount`.
       const key = field >= 0 ? `${field} ${number}` : `${layout.elementFields[slot][number] ?? layout.fieldCount} 1`
       this.#substitutes?.set(key, value)
     }
@@ -189,8 +194,9 @@ export class PlainSearch {
     }
     const [first, second] = [unified(0), unified(1)]
     for (const predicate of this.#predicates.steps) {
-      // As in a normal check, `before.x === after.x` tests whether the contents have changed. Any other comparison is
-      // by reference. It is detected because the result then depends on which side's object is used for both.
+      // A step property may use `before.x === after.x` to test whether the contents have changed, as in a normal check.
+      // So both sides share one object if their values are equal. If the result depends on which side's object is
+      // shared, the predicate makes some other comparison by reference, and each side must keep its own object.
       const isByContent = this.#run(predicate.call, first) === this.#run(predicate.call, second)
       this.#check(predicate, next, isByContent ? first : both)
     }
@@ -220,13 +226,15 @@ export class PlainSearch {
     if (fields.some((field) => this.#isCrash(field, state[field]))) {
       substitutes = this.#substitutesOf(node.values, 0, () => true)
       received = objectsIn(substitutes.values())
-      // A handler that runs before the crash must not notice the copies, which stand for the disk.
+      // After a crash the process reads its state from disk, so the step is repeated on serialised copies. A handler
+      // that runs in the same step, before the crash, would really receive the originals. So the search gives up if the
+      // copies change the outcome.
       if (this.#run(call, substitutes) !== outcome) throw new Abandoned()
     }
     const written = this.#writtenIn(state, fields)
-    // A second run shows which of the written objects are constants.
+    // Run the call again. An object that both runs write was not allocated by the call, so it keeps its identity.
     this.#run(call, substitutes)
-    // A set keeps the element that it has when an equal one is added.
+    // Adding an element to a set that already has an equal one keeps the old object.
     const isKept = (field: number) => this.#isElement(field) && node.state[field] > 0
     const fresh = new Map(written.entries().filter(([field]) => !isKept(field)))
     const values = this.#stored(node.values, state, fresh, this.#writtenIn(state, fields), received)
@@ -261,8 +269,11 @@ export class PlainSearch {
   }
 
   /**
-   * The values of a state. `before` has those of its predecessor; `written` and `again` are the writes of two runs of
-   * the step.
+   * Computes the plain values to store with a state.
+   *
+   * @param before - the values of the predecessor state.
+   * @param written - the values that the step wrote.
+   * @param again - the values that a second run of the step wrote.
    */
   #stored(before: Values, state: CompiledState, written: Values, again: Values, received: ReadonlySet<object>): Values {
     const values = new Map([...before, ...this.#values.retained(written, again, received)])
@@ -286,7 +297,8 @@ export class PlainSearch {
     for (const [field, value] of values) {
       substitutes.set(2 * field + side, isCopied(field) ? serialised(value, this.#values.locationOf(field)) : value)
     }
-    // A system writes an observed field only when its contents change.
+    // A system writes an observed field only when its contents change, so the last object written to it may be
+    // outdated. Take the object from the process's state instead.
     for (const { field, key, of } of this.#observed) {
       substitutes.set(2 * field + side, Reflect.get(substitutes.get(2 * of + side) ?? {}, key))
     }
@@ -312,7 +324,10 @@ export class PlainSearch {
     return result
   }
 
-  /** Runs a call on the interned copies. With `substitutes`, runs it on those and on the model's original arguments. */
+  /**
+   * Runs a call, and returns its result or `FAILED`. Without `substitutes`, the function receives the interned copies.
+   * With `substitutes`, it receives these values instead, and `given`, the model's original argument objects.
+   */
   #run(call: MemoizedCall, substitutes?: Substitutes, given = givenArguments.get(call.callee.parameters)): number {
     const { recorder } = this.#calls
     this.#written = new Map()
@@ -335,14 +350,16 @@ export class PlainSearch {
       if (!diverges(this.#run(call, needed, {}))) needed.set(key, value)
     }
     if (needed.size === 0) {
-      // The function is impure, or it compares a value that it has passed to a later update of its sequence.
+      // The result diverges without any substituted input. Either the function is impure, or it returns a sequence of
+      // updates in which a later update compares an object that an earlier update wrote.
       if (diverges(this.#run(call))) throw new Abandoned()
       for (const { field } of this.#calls.recorder.intermediates) needed.set(2 * field, all.get(2 * field))
     }
     const fieldOf = (key: number | string) => typeof key === "number" ? key >> 1 : 0
     const copied = (copy: (value: unknown, field: number) => unknown) =>
       this.#run(call, new Map(Array.from(needed, ([key, value]) => [key, copy(value, fieldOf(key))])), {})
-    // Neither set of copies has aliases or constants, so only a sign can tell them apart.
+    // Run the call on two sets of fresh copies, of which only the first keeps `-0`. Neither set has shared objects or
+    // constants, so the results can differ only because of the sign of a zero.
     const withSigns = copied((value, field) => serialised(value, this.#values.locationOf(field)))
     const withoutSigns = copied((value, field) =>
       snapshot(serialised(value, this.#values.locationOf(field)), this.#slotOf(field).instances)

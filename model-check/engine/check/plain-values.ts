@@ -1,5 +1,6 @@
 /**
- * The values of a search on plain objects: those that the model's functions wrote, with their identities and signs.
+ * The values that the search on plain objects stores. They are the objects that the model's functions wrote, so they
+ * preserve object identity and the sign of each zero.
  *
  * @module
  */
@@ -8,7 +9,7 @@ import { isInstance, mapParts, objectsIn } from "../state/layer.ts"
 import type { Layout } from "../state/layout.ts"
 import { encodingOf, type Location } from "../state/location.ts"
 
-/** The value or element of each field, if it is an object or `-0`. */
+/** Maps a field to its value, or to its element if it belongs to a set or bag. Only objects and `-0` are included. */
 export type Values = ReadonlyMap<number, unknown>
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
@@ -29,7 +30,10 @@ const sortedParts = (value: object, { owner: { encode } }: Location): ReadonlyAr
 /** Stores written values, and distinguishes states whose contents are equal but whose aliasing differs. */
 export class PlainValues {
   readonly #layout: Layout
-  /** Numbers the constants: objects that outlive a call, so that the model's code can compare values with them. */
+  /**
+   * Assigns a number to each *constant*: an object that the model's code keeps between calls, and so can compare with a
+   * state's values by reference.
+   */
   readonly #constants = new Map<object, number>()
 
   constructor(layout: Layout) {
@@ -45,8 +49,8 @@ export class PlainValues {
    * Prepares written values for storage. A new object may be a view of the loaded state, so it is copied. Constants,
    * and objects that the call has received, keep their identity.
    *
-   * @param again - what another run of the call wrote. An object that both wrote is not new.
-   * @param received - the objects of the state.
+   * @param again - the values that a second run of the call wrote. An object that both runs wrote is not new.
+   * @param received - the objects in the state on which the call ran.
    */
   retained(written: Values, again: Values, received: ReadonlySet<object>): Values {
     const lasting = objectsIn(again.values())
@@ -63,7 +67,10 @@ export class PlainValues {
     return new Map(Array.from(written, ([field, value]) => [field, retain(value, this.locationOf(field))]))
   }
 
-  /** Whether the values still equal the contents of a state. A function may have reused an object that it returned. */
+  /**
+   * Whether the stored values still equal the interned contents of their state. They differ if a function has mutated
+   * an object after returning it.
+   */
   isIntact(values: Values, state: Int32Array): boolean {
     return values.entries().every(([field, value]) => {
       const at = this.locationOf(field)

@@ -29,7 +29,10 @@ import { GROUP_BITS, GROUPING_COST, MANY_PREDICATES, MAX_FIELD_SETS } from "../t
 
 /** The size of a group without its table, in bytes. */
 const GROUP_BYTES = 500
-/** A sentinel in `#changed`, for any change other than the shape of a state predicate's tree. */
+/**
+ * An entry of `#changed` that is not a tree number. It forces re-indexing after any other relevant change, for example
+ * when a property is decided.
+ */
 const OTHER = -1
 const show = (result: number): string => (result === TRUE ? "true" : "false")
 
@@ -37,8 +40,12 @@ const show = (result: number): string => (result === TRUE ? "true" : "false")
 interface PredicateOptions {
   /** Whether the predicate takes a step instead of a state. */
   readonly steps?: boolean
-  /** The fields of the set elements that must be present. If one is absent, the result is `vacuous`. */
+  /**
+   * The fields of the set elements that the predicate's arguments are bound to. The predicate runs only in states that
+   * contain all these elements.
+   */
   readonly members?: ReadonlyArray<number>
+  /** The result in a state that lacks one of the `members`. */
   readonly vacuous?: number
   /** Whether the search looks for a state that satisfies the predicate. */
   readonly isSought?: boolean
@@ -90,8 +97,9 @@ export const progressKinds = ({ faults, stutters }: DeadlockFree): number => {
 export interface PredicateGroup {
   readonly predicates: ReadonlyArray<Predicate>
   /**
-   * Caches a 1 for the field values at which no predicate decides its property. Absent if the group reads too many
-   * bits.
+   * A table indexed by the values of the fields that the group reads. A cell is 1 if these values are known to decide
+   * none of the group's properties. Absent if the predicates cannot be tabulated, for example because they read too
+   * many bits.
    */
   readonly hold: LookUpTable<Uint8Array<ArrayBuffer>> | undefined
 }
@@ -121,7 +129,10 @@ export class Predicates implements OutcomeImageSource {
   readonly #suspended: Array<() => void> = []
   /** The undecided state predicates, by tree. */
   readonly #byTree = new Map<number, Predicate>()
-  /** The predicate trees that have changed shape since they were indexed; {@link OTHER} for any other change. */
+  /**
+   * The trees of state predicates that have changed shape since they were last indexed. The set contains {@link OTHER}
+   * if something else requires re-indexing.
+   */
   readonly #changed = new Set([OTHER])
   /** Per field: the trees that read it. Decided predicates may still be among them. */
   readonly #dependents: Array<Set<number>> = []
@@ -130,13 +141,16 @@ export class Predicates implements OutcomeImageSource {
   #all: ReadonlyArray<PredicateGroup> | undefined
   #groups = new Map<string, ReadonlyArray<PredicateGroup>>()
   /**
-   * One group with all state predicates and no table. It is used while grouping is postponed, until {@link #groupAt}
-   * states have been expanded.
+   * A single group with all state predicates and no table. Grouping many predicates is costly, so it is postponed while
+   * their trees keep changing, and this group is used in the meantime.
    */
   #ungrouped: ReadonlyArray<PredicateGroup> | undefined
+  /** The number of evaluated states at which the postponed grouping is done; `Infinity` if none is postponed. */
   #groupAt = Infinity
   #isStable = false
-  /** The same groups, keyed by the fields that an outcome writes and that some predicate reads. */
+  /**
+   * Caches the affected groups by the list of fields that an outcome writes, omitting fields that no predicate reads.
+   */
   readonly #groupsByFields = new Map<string, ReadonlyArray<PredicateGroup>>()
   /** The total size of the groups. */
   #bytes = 0
@@ -255,7 +269,7 @@ export class Predicates implements OutcomeImageSource {
     this.#changed.add(OTHER)
   }
 
-  /** Evaluates the decided properties again, for a search that starts over. */
+  /** Restores the predicates of all decided properties, for a search that starts over. */
   reopen(): void {
     this.#decided.clear()
     for (const restore of this.#suspended.splice(0)) restore()

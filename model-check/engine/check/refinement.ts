@@ -2,8 +2,9 @@
  * Refinement checking: under a mapping, every step of a model must be a step or a stutter of a more abstract model.
  *
  * Whether a step with given writes is allowed is a function of its source state, so it is memoised in a decision tree
- * like any other function. The mapping is evaluated for one *part* of the abstract state at a time, and the abstract
- * actions for one instance at a time. Their own trees give their read sets.
+ * like any other function. The mapping is evaluated for one *part* of the abstract state at a time (a value, or a whole
+ * set), and the abstract actions for one instance at a time. Each part and each instance has its own decision tree,
+ * which gives its read set.
  *
  * A path in a step's tree consists of the reads that showed the step to be allowed:
  * - the reads of the parts that the step may change, both before and after it;
@@ -65,7 +66,7 @@ interface AbstractStep {
   readonly allowing: Array<number>
   /** A table that caches the tree, if the tree has many paths and reads few bits. */
   allowed: Allowed | undefined
-  /** The shape version of the trees when `allowed` was last validated. */
+  /** The `shape` version of the step trees when `allowed` was last checked against this tree's read set. */
   shape: number
   /** The number of misses to skip before the next path is learned. */
   unlearned: number
@@ -78,12 +79,14 @@ const sized = (vector: Int32Array, length: number): Int32Array =>
 /** The size assumed for the read set of a call that is not memoised. It exceeds any real size. */
 const ALL_FIELDS = 2 ** 32
 
-/** A concrete state and its image under the mapping, both as part numbers and as an abstract vector. */
+/** A concrete state and its image under the mapping. */
 interface Mapped {
   vector: Int32Array
+  /** For each part of the abstract state: the result of the call that maps it. */
   readonly parts: Array<number>
   /** Per part: the unit of work that computed it, so that a retry can reuse it. */
   readonly units: Array<number>
+  /** The abstract state as a packed vector, which `#pack` builds from `parts`. */
   abstract: Int32Array
 }
 
@@ -105,17 +108,19 @@ export class Refinement implements OutcomeImageSource {
   readonly #steps = new Map<string, AbstractStep>()
   /** Per outcome: its class of steps, or null if it changes nothing that the mapping reads. */
   readonly #ofOutcome = new ByOutcome<AbstractStep | null>()
-  /** The shape version of the trees at the last validation, and the total size of the parts' read sets then. */
+  /** The `shape` version of the concrete model's trees at the last call of `#revalidate`. */
   #shape = -1
+  /** The total size of the parts' read sets at the last call of `#revalidate`. */
   #reads = 0
   /** Incremented when outcomes are reclassified or a step gets a table. */
   #changes = 0
-  /** The number of long paths that were learned. */
+  /** The number of learned paths that read at least `LONG_PATH_SHARE` of all fields. */
   #longPaths = 0
-  /** The abstract state that an instance leads to. */
+  /** A scratch vector for the abstract state that an abstract action instance leads to. */
   #reached: Int32Array = new Int32Array(0)
-  /** The source and target of the step being checked. */
+  /** The source state of the step being checked. */
   readonly #before: Mapped = { vector: new Int32Array(0), parts: [], units: [], abstract: new Int32Array(0) }
+  /** The target state of the step being checked. */
   readonly #after: Mapped = { vector: new Int32Array(0), parts: [], units: [], abstract: new Int32Array(0) }
 
   constructor({ outcomes, calls }: Transitions, property: string, { abstract, mapping }: Refines, seed: number) {
@@ -139,7 +144,8 @@ export class Refinement implements OutcomeImageSource {
     }
     this.#parts = layout.slots.map((slot, index) => this.#part(layout, slot, index, mapping))
     this.#allParts = [...this.#parts.keys()]
-    // Separate trees, so that a change of shape invalidates no other cache.
+    // The steps get their own pool of trees, so that a change in their shape does not invalidate the caches that depend
+    // on the concrete model's trees.
     this.#trees = new DecisionTrees(calls.layout, calls.recorder)
     this.#allowed = new AllowedSteps(calls.layout)
   }
@@ -161,7 +167,10 @@ export class Refinement implements OutcomeImageSource {
     return this.#trees
   }
 
-  /** The tree of the steps with an outcome; `undefined` if they write nothing that the mapping has read. */
+  /**
+   * The decision tree for the steps that have this outcome; `undefined` if they write no field that the mapping has
+   * read.
+   */
   stepTree(outcome: number): number | undefined {
     this.#revalidate()
     return this.#stepOf(outcome)?.tree
@@ -190,7 +199,10 @@ export class Refinement implements OutcomeImageSource {
     this.#revalidate()
     const { words } = current
     const { shape } = this.#trees
-    /** The last cell loaded, with its table and state. Most steps out of one state share a cell. */
+    /**
+     * The table cell that was loaded last. It is reused while `table` and `state` stay the same, since most steps out
+     * of one state share a cell.
+     */
     let cell = 0
     let table: Allowed["table"] | undefined
     let state = -1
@@ -284,8 +296,8 @@ export class Refinement implements OutcomeImageSource {
     const { trees } = this.#calls
     if (this.#shape !== trees.shape) {
       this.#shape = trees.shape
-      // Usually only an action's read set has grown. Read sets never shrink, so their total size shows whether the
-      // mapping's has.
+      // The shape usually changes because an action's read set has grown, which does not matter here. Read sets never
+      // shrink, so the mapping's read sets have grown exactly if their total size has changed.
       const reads = this.#parts.reduce(
         (sum, { call: { direct, tree } }) => sum + (direct ? ALL_FIELDS : trees.reads(tree).size),
         0,
@@ -382,9 +394,9 @@ export class Refinement implements OutcomeImageSource {
   }
 
   /**
-   * Whether the mapping or an abstract action of this step is evaluated without a tree, under symmetry reduction. Only
-   * trees record what the symmetry proof has read. A path without those reads must not be learned, because it would
-   * also match states in which the function is not symmetric.
+   * Whether symmetry reduction is on, and the mapping or an abstract action of this step is evaluated without a tree.
+   * Only trees record the additional fields that the check for symmetry (`equivariance.ts`) has read. A path without
+   * those reads must not be learned, because it would also match states in which the function is not symmetric.
    */
   #lacksProofReads({ allowing, parts }: AbstractStep): boolean {
     return this.#calls.prover !== undefined && (
@@ -403,7 +415,10 @@ export class Refinement implements OutcomeImageSource {
     step.allowed = isWorthIt ? this.#allowed.add(fields) : undefined
   }
 
-  /** Adds the reads that proved the step allowed to its tree. `tried` is the number of abstract instances tried. */
+  /**
+   * Adds a path to the step's tree, made of the reads that proved the step allowed. `tried` is the number of abstract
+   * instances that were tried.
+   */
   #learn(step: AbstractStep, tried: number): void {
     const { allowing, parts, tree, writes } = step
     const { recorder } = this.#calls
@@ -451,7 +466,8 @@ export class Refinement implements OutcomeImageSource {
   }
 
   /**
-   * Records the reads of all parts that an abstract instance reads or writes in the recorder's log.
+   * Finds the parts of the abstract state that an abstract instance reads or writes, and logs the concrete fields that
+   * the mapping reads to compute these parts.
    *
    * @param seen - the parts that have been read already.
    */

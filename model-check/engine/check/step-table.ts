@@ -2,8 +2,9 @@
  * Step tables: a cache of the steps that are known to satisfy all step predicates.
  *
  * A step predicate's result depends only on the previous values of the fields that it reads, and on the step's writes
- * to them. So each distinct set of writes to these fields has a table, indexed by their previous values. A step that
- * writes none of them is looked up too, because a predicate may still be false for it.
+ * to those fields. So there is one table for each distinct set of such writes, and it is indexed by the fields'
+ * previous values. A step that writes none of the fields is looked up too, because a predicate may still be false for
+ * it.
  *
  * @module
  */
@@ -23,7 +24,9 @@ interface Table {
   cells: Uint8Array<ArrayBuffer>
 }
 
-/** The fields that some of the predicates read. They are few enough to index a table. */
+/**
+ * A group of predicates, represented by the fields that they read. These fields have few enough bits to index a table.
+ */
 interface Group {
   readonly fields: Set<number>
   /** One table per distinct set of writes to these fields. */
@@ -51,8 +54,9 @@ export class StepTable implements OutcomeImageSource {
   /** The predicates for which the tables were built. */
   #predicates: ReadonlyArray<Predicate> = []
   #count = -1
-  /** The trees of those predicates, and whether one of them has changed shape since the tables were built. */
+  /** The decision trees of `#predicates`. */
   #trees = new Set<number>()
+  /** Whether one of `#trees` has changed shape since the tables were built. */
   #isReshaped = false
   #moves = -1
   #isSettled = false
@@ -62,14 +66,17 @@ export class StepTable implements OutcomeImageSource {
   #indices = new Int32Array(0)
   /** The state for which the indices were computed. */
   #gathered = -1
-  /** The fields of predicates that read too much for a table; absent if there are no such predicates. */
+  /**
+   * The fields that the *wide* predicates read, which are the predicates that read too many bits for a table. Absent if
+   * no predicate is wide.
+   */
   #wide: Set<number> | undefined
   /** Whether some predicate is evaluated directly. Its read set is unknown, so nothing can be cached. */
   #direct = false
   readonly #ofOutcome = new ByOutcome<OutcomeSteps>()
   /**
-   * The last state from which a step passed the wide predicates without writing their fields. All such steps from that
-   * state pass.
+   * The last state from which a step satisfied the wide predicates (see `#wide`) without writing their fields. Every
+   * other step from that state that writes none of these fields satisfies them too.
    */
   #wideCheckedState = -1
 
@@ -146,7 +153,8 @@ export class StepTable implements OutcomeImageSource {
 
   #isStale(predicates: ReadonlyArray<Predicate>): boolean {
     const { layout } = this.#calls
-    // Fields that were unplaced when the tables were built can now be tabulated.
+    // A field gets its position only when the layout settles. If the tables were built before that, they must be
+    // rebuilt to cover such fields.
     const hasSettled = !this.#isSettled && layout.isSettled
     return hasSettled || this.#isReshaped || this.#moves !== layout.moves || this.#predicates !== predicates ||
       this.#count !== predicates.length
