@@ -52,18 +52,25 @@ export interface Components {
   readonly covered: Coverage
   readonly levels: DepthSamples
   readonly observers: Observers
-  /** The symmetric names, and the facts that mention them. Absent without symmetry reduction. */
+  /** The names that symmetry reduction permutes. Absent without symmetry reduction. */
   readonly names: SymmetricNames | undefined
+  /** Applies permutations of `names` to the fields of a state and their values. Absent without symmetry reduction. */
   readonly facts: FactPermutation | undefined
-  /** Absent unless obsolete messages are dropped. */
+  /** The reduction of dead or obsolete messages, if the search uses one. */
   readonly reduction: Reduction | undefined
-  /** Absent if every successor must reach the visited set. */
+  /**
+   * The cache of recent fingerprints, which drops most duplicate successors before they are looked up. Absent if every
+   * successor must reach the visited set.
+   */
   readonly recent: Recent | undefined
   /** The WebAssembly fast path. Absent if an observer other than the liveness checker needs every state. */
   readonly accelerator: Accelerator | undefined
   /** Absent without liveness properties. */
   readonly liveness: LivenessChecker | undefined
-  /** Present in a depth-bounded depth-first search, where a shorter path reopens a state. */
+  /**
+   * The minimum depth of each state. Present only in a depth-bounded depth-first search, which must expand a state
+   * again if it finds a shorter path to it.
+   */
   readonly depths: Depths | undefined
   /** Whether one step is taken out of each state, instead of all. */
   readonly isWalk: boolean
@@ -98,8 +105,8 @@ export const assemble = (model: AnyModel, options: SearchOptions, parts: Parts):
   const covered = new Coverage(transitions)
 
   const graphProperties = new GraphProperties(model, transitions)
-  // A walk does not know the other steps of its states, so liveness would mistake each state for a fair end of a
-  // behaviour.
+  // A walk takes only one step per state, and does not know which other steps are enabled. The liveness checker would
+  // conclude that a fair behaviour may end in any state, so it gets the model without its liveness properties.
   const liveness = new LivenessChecker(isWalk ? withoutLiveness(model) : model, transitions, search, counts)
   const isLive = !liveness.isEmpty
   const labellers = [graphProperties, liveness].filter(({ isEmpty }) => !isEmpty)

@@ -20,7 +20,7 @@ import type { Exploration } from "./exploration.ts"
 const lastStates = ({ steps }: Trace, count: 1 | 2): ReadonlyArray<PlainState> =>
   steps.slice(-count).map(({ state }) => state)
 
-/** The real traces of one exploration's findings. */
+/** Replays the counterexamples and witnesses of one exploration on the unreduced model, and caches the traces. */
 export class Confirmation {
   readonly #model: AnyModel
   readonly #exploration: Exploration

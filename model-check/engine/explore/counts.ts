@@ -7,12 +7,13 @@ import type { Stopped } from "../report.ts"
 
 /** The counters of an exploration, and its reason for stopping early, if any. */
 export class Counts {
-  /** The states found, and the steps taken to find them. */
+  /** The number of distinct states found. */
   distinct = 0
+  /** The number of states generated, including duplicates: the initial states, and one successor per step taken. */
   generated = 0
-  /** States in which actions are enabled, and none of them changes anything. */
+  /** The number of states in which some action is enabled, but no enabled action changes the state. */
   stuttering = 0
-  /** States outside the constraint. */
+  /** The number of states outside the constraint. */
   outside = 0
   /** The depth of the deepest state. */
   depth = 0

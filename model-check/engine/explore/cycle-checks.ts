@@ -21,11 +21,9 @@ import type { CycleSchedule } from "./parts.ts"
 /** The bytes that a check may take beyond the memory limit that stopped the search. */
 const ALLOWANCE = 2 ** 22
 
-/**
- * After a stop at one of the `COUNT_LIMITS`, there is still time and memory to check the whole partial graph. After one
- * of the `RESOURCE_LIMITS`, there is not.
- */
+/** The limits after which there is still time and memory to check the whole partial graph. */
 const COUNT_LIMITS: ReadonlySet<Stopped> = new Set(["max-states", "max-depth"])
+/** The limits that leave little time or memory, so that the last check may cover only a part of the graph. */
 const RESOURCE_LIMITS: ReadonlySet<Stopped> = new Set(["max-seconds", "memory", "interrupted"])
 
 /** A search for fair cycles, which yields whenever its time slice may end. */
@@ -55,7 +53,10 @@ export class CycleChecks {
     this.next = schedule.first ?? FIRST_CHECK
   }
 
-  /** The depth of the level before which a breadth-first search pauses for the next check; infinite until it is known. */
+  /**
+   * The depth at which a breadth-first search pauses for the next check, before it expands any state of that depth. It
+   * is infinite until the state with the number `next` has been found.
+   */
   get depth(): number {
     return this.#liveness.depthOf(this.next) + 1
   }
@@ -72,7 +73,7 @@ export class CycleChecks {
   }
 
   /**
-   * Checks the states that are expanded so far. A lasso stops the search, like any other counterexample.
+   * Checks the states that have been expanded so far. A lasso stops the search, like any other counterexample.
    *
    * @param expanded - the number of expanded states. None of their successors may still be in the batch.
    */
@@ -120,7 +121,10 @@ export class CycleChecks {
     yield* this.#components.findings.findLassos(this.#expanders.partial(this.#liveness.states))
   }
 
-  /** Checks growing prefixes of the states, until a lasso is found or time or memory runs out. */
+  /**
+   * Checks the first n states in the order of their discovery, for increasing n, until a lasso is found or time or
+   * memory runs out.
+   */
   *#prefixes(lacksMemory: boolean): CycleCheck {
     const { findings, frontier, memory } = this.#components
     if (lacksMemory) {

@@ -27,15 +27,19 @@ interface Settings {
 /** Removes the dead messages from all successors. */
 export class DeadMessageReduction implements Reduction {
   /**
-   * Whether to drop all but a sample of the successors, which extends the local graphs cheaply. A successor that adds
-   * an entry to the tables of the removal is always kept.
+   * Whether to drop all but a sample of the successors. This is a cheap way to discover more local steps of the
+   * processes, from which dead messages are inferred. A successor that adds an entry to the tables of `MessageRemoval`
+   * is always kept.
    */
   isSampling = false
 
   readonly #search: Reducible
   readonly #removal: MessageRemoval
   readonly #settings: Settings
-  /** Recent fingerprints, from before and after the removal. Most successors are duplicates, and need no removal. */
+  /**
+   * The fingerprints of recent successors, both with and without their dead messages. Most successors are duplicates,
+   * and this cache lets them be dropped without the cost of removing their dead messages.
+   */
   readonly #recent: Recent
   readonly #backOff = new BackOff()
 

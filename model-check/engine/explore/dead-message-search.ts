@@ -3,8 +3,8 @@
  * argument for its soundness.
  *
  * Dead messages are inferred from the steps taken so far, so a later step can refute a removal. The search then starts
- * another *round*, which keeps the local graphs and the decision trees. Only a round without a refutation proves
- * anything.
+ * another *round*, which keeps the decision trees and the *local graphs*: the local states of each process, and the
+ * steps between them. Only a round without a refutation proves anything.
  *
  * @module
  */
@@ -44,7 +44,7 @@ export const deadMessageObstacle = (model: AnyModel): string | undefined => {
 /** A check for a refutation is expensive, so the next one waits until the round has grown by this factor. */
 const REVIEW_GROWTH = 1.125
 
-/** @throws Fallback if there is a dependence. */
+/** @throws Fallback if the list is not empty, that is, if the result of some function may depend on a dead message. */
 const assertNone = (dependences: ReadonlyArray<Dependence>): void => {
   if (dependences.length === 0) return
   const general = dependences.find(({ property }) => property === undefined)
@@ -72,8 +72,8 @@ export class DeadMessageSearch implements Search {
    */
   readonly #violations = new Map<string, PropertyResult>()
   /**
-   * The number of states at which the round is next checked for a refutation. In a refuted round, it is the number at
-   * which the round ends.
+   * The number of states at which the round is next checked for a step that refutes a removal. Once the round is
+   * refuted, this is instead the number of states at which the round ends.
    */
   #reviewAt = 0
   /** Set once the round is refuted. From then on it proves nothing, and continues only to extend the local graphs. */
@@ -192,7 +192,8 @@ export class DeadMessageSearch implements Search {
     try {
       return this.#search.run(milliseconds)
     } catch (error) {
-      // After these two errors, another round would reuse wrong results or changed values.
+      // Do not start another round after `ImpureFunction` or `InputMutated`, because it would reuse wrong cached
+      // results or mutated values.
       if (!isModelError(error) || error instanceof ImpureFunction || error instanceof InputMutated) throw error
       this.#search.exploration.memory.lift()
       if (this.#graphs.isRefuted()) return true
@@ -200,7 +201,10 @@ export class DeadMessageSearch implements Search {
     }
   }
 
-  /** Runs after each batch. */
+  /**
+   * Runs after each batch. It throws `Fallback` if a verdict may depend on dead messages, and periodically checks
+   * whether a step has refuted a removal.
+   */
   #review(): void {
     const { counts } = this.#search.exploration
     // A confirmed witness is valid even if its property reads dead messages. So `reachable` properties are checked for

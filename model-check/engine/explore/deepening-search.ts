@@ -25,7 +25,10 @@ export class DeepeningSearch implements Search {
   readonly #options: DeepeningOptions
   #bound = 1
   #search: ExplicitSearch
-  /** Properties decided in earlier iterations, whose traces are therefore shortest. */
+  /**
+   * The results of the properties that earlier iterations have decided. They take precedence over later results,
+   * because the first iteration that finds a trace finds a shortest one.
+   */
   readonly #decided = new Map<string, PropertyResult>()
   #previousTotals = { seconds: 0, userCalls: 0, peakMemoryBytes: 0 }
   /**

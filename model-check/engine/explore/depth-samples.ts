@@ -19,7 +19,7 @@ const DEPTH_GROWTH = 5 / 4
 /** The number of recent values reported per slot and level. */
 const NEWEST = 32
 
-/** The values, or elements, that a slot has had up to some level. */
+/** The distinct values that a variable has taken up to some level. For a set or bag, these are its elements. */
 export interface Discovered {
   readonly count: number
   readonly newest: ReadonlyArray<unknown>
@@ -40,8 +40,9 @@ export class DepthSamples {
   readonly #sampled: Array<{ readonly depth: number; words: Int32Array }> = []
   /** For each sampled level: the number of values or elements that each slot had at that level. */
   readonly #counts = new Map<number, ReadonlyArray<number>>()
-  /** The deepest sampled level, and the number of its pages seen. */
+  /** The depth of the deepest sampled level. */
   #depth = 0
+  /** The number of pages of that level that have been seen so far. */
   #pages = 0
 
   constructor(layout: Layout) {

@@ -9,7 +9,7 @@ import type { Memory } from "../memory.ts"
 /** The minimum depth of each state. */
 export class Depths {
   readonly #memory: Memory
-  /** Per state: its minimum depth, negated once the state is expanded. */
+  /** The minimum depth of each state, indexed by state number. The entry is negated once the state is expanded. */
   #minDepths: Int32Array<ArrayBuffer>
   /** How many states there are at each depth. */
   readonly #states: Array<number> = []

@@ -1,7 +1,9 @@
 /**
- * Discovery: looks up initial states and successors in the visited set, checks the new ones, and puts them on the frontier.
+ * Discovery: looks up initial states and successors in the visited set, checks the new ones, and puts them on the
+ * frontier.
  *
- * Checking a state may throw `Paused`. The cursors here let the next call continue without counting the state twice.
+ * Checking a state may throw `Paused`. So `Discovery` remembers its position in the initial states and in the batch,
+ * and the next call continues there without counting the state twice.
  *
  * @module
  */
@@ -18,12 +20,16 @@ export class Discovery {
   readonly #components: Components
   readonly #options: SearchOptions
   readonly #kernel: KernelDriver | undefined
-  /** The next initial state, and the end of the range to process. */
+  /** The index of the next initial state to discover. */
   #initial = 0
+  /** The index after the last initial state to discover. */
   #end: number
   /** The next successor in the batch, or -1 if the batch has not been looked up. */
   #successor = -1
-  /** The depth of the most recent state if its checks were paused; otherwise 0. */
+  /**
+   * The depth of the newest state, from when it is counted until its checks have finished; otherwise 0. After a pause,
+   * a positive value means that the state must be checked again, but not counted again.
+   */
   #found = 0
   /** Scratch space for looking up one initial state. */
   readonly #single: { readonly batch: Batch; readonly fingerprint: Int32Array } = {
@@ -94,7 +100,8 @@ export class Discovery {
       this.#components.reduction?.steps(kernel && accelerator)
       if (recent !== undefined) batch.count = kernel?.drop(recent) ?? recent.drop(batch, frontier)
       representSuccessors(transitions, batch)
-      // If the visited set pauses, it fills in the batch's results before this method is called again.
+      // In a cluster, `insert` throws `Paused` to wait for the other runners. The batch's results are filled in before
+      // this method is called again, so mark the batch as looked up first.
       this.#successor = 0
       visited.insert(batch, (index) => batch.vector(index))
     }
@@ -150,7 +157,7 @@ export class Discovery {
     this.#found = 1
   }
 
-  /** The number of the state whose successor is in the batch. */
+  /** The state number of the parent of the successor at `index` in the batch. */
   #parent(index: number): number {
     const { frontier: { current, stride }, successors } = this.#components
     return current.words[successors.parents[index] * stride + NUMBER]

@@ -1,5 +1,6 @@
 /**
- * Provides cycle checks with expanders, which borrow the exploration's frontier, tables and kernel.
+ * Creates the *expanders* of cycle checks. The search stores no edges, so a cycle check uses an expander to compute the
+ * successors of known states again. Expanders borrow the exploration's frontier, tables and kernel.
  *
  * The tables and the kernel can list successors only for the frontier's current page. So an expander always copies its
  * states to that page, even when it queues them separately.
@@ -17,12 +18,17 @@ import { representSuccessors } from "./representatives.ts"
 /** How an expander lists successors. */
 type Listing = Pick<ExpanderContext, "frontier" | "queue" | "relist" | "successors" | "take">
 
-/** Creates the scopes for the cycle checks of one exploration. */
+/** Creates the `Scope` of each cycle check of an exploration: the states to check, and an expander for them. */
 export class Expanders {
   readonly #components: Components
-  /** These are created on first use, because most searches end before their first check of a partial graph. */
+  /**
+   * The queue of a check of a partial graph. This field and the next two are initialised on first use, because most
+   * searches end before their first such check.
+   */
   #queue: Frontier | undefined
+  /** Holds the exploration's current page while a check overwrites that page. */
   #parked: Frontier | undefined
+  /** The separate buffers that {@link isolated} uses. */
   #isolated: Listing | undefined
 
   constructor(components: Components) {

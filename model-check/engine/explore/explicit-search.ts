@@ -24,7 +24,8 @@ import { type SearchOptions, validate } from "./search-options.ts"
 import type { LivenessSearch } from "./search.ts"
 
 /**
- * The milliseconds allowed for the last cycle check after an interrupt. After a time limit, it gets at least this long.
+ * The milliseconds allowed for the last cycle check after an interrupt. After a time limit, the check gets at least
+ * this long.
  */
 const GRACE = 150
 /** After a time limit, the last cycle check gets this fraction of the elapsed time. */
@@ -37,7 +38,7 @@ export class ExplicitSearch implements LivenessSearch {
   readonly #exploration: Exploration
   /** The search for fair cycles that is in progress. */
   #check: CycleCheck | undefined
-  /** Whether the search is over after that check. */
+  /** Whether the search is over once `#check` has finished. */
   #isLastCheck = false
   /** The queue length when the cycle check started, saved because the check borrows the frontier. */
   #queue: number | undefined
@@ -77,7 +78,8 @@ export class ExplicitSearch implements LivenessSearch {
    * Explores until the search ends or `milliseconds` have passed. A running model function is allowed to return first.
    * The result does not depend on the time slices.
    *
-   * @param states - also return after the page at which this many states are reached, and after each cycle check.
+   * @param states - makes the method return early, at the end of the first page by which this many states have been
+   * found. The method also returns after each cycle check.
    * @returns whether the search has ended.
    * @throws a ModelError; `report` then has the results so far.
    */
@@ -110,8 +112,9 @@ export class ExplicitSearch implements LivenessSearch {
     const { counts, cycles, findings, calls: { slice } } = exploration
     while (!this.#over) {
       if (this.#check !== undefined) {
-        // A cycle check pauses only where it yields, so the deadline is cleared. Starting a new unit of work discards
-        // the cached results of direct calls.
+        // A cycle check may pause only where it yields, so clear the deadline, which would throw `Paused` anywhere.
+        // Then start a new unit of work, which discards the cached results of functions that are evaluated without a
+        // decision tree.
         slice.end()
         slice.done(0)
         const isDone = this.#check.next().done === true

@@ -1,9 +1,10 @@
 /**
  * The exploration of the reachable states of a model, in which its properties are checked.
  *
- * One loop for all orders: take states from the frontier, list their successors in a batch, and hand the batch to
- * `discovery.ts`. Breadth-first and depth-first differ in which end of the frontier is taken. A violation ends the loop
- * when the states of its level have been expanded, so the report does not depend on the order within a level.
+ * All search orders share one loop: take states from the frontier, list their successors in a batch, and hand the batch
+ * to `discovery.ts`. Breadth-first and depth-first search differ only in the end of the frontier from which they take
+ * states. A violation ends the loop when the states of its level have been expanded, so the report does not depend on
+ * the order within a level.
  *
  * @module
  */
@@ -47,8 +48,9 @@ export class Exploration {
   readonly initial: InitialStates
   /** What the audit of a loaded checkpoint has left unchecked. */
   readonly unaudited: Array<Unaudited> = []
-  /** Both are absent without liveness properties. */
+  /** Absent without liveness properties. */
   readonly liveness: LivenessChecker | undefined
+  /** Schedules and runs the searches for fair cycles. Absent without liveness properties. */
   readonly cycles: CycleChecks | undefined
 
   readonly #components: Components
@@ -59,7 +61,10 @@ export class Exploration {
   readonly #crossCheck: CrossCheck
   /** The next record of the current page, or -1 if the page is done. */
   #record = -1
-  /** Once the steps of that record are listed: the number of its enabled instances. Otherwise -1. */
+  /**
+   * The number of action instances that are enabled in the state at `#record`, or -1 if the steps of that state have
+   * not been listed yet.
+   */
   #enabled = -1
   /** Whether no state is left to expand. From then on, the liveness check borrows the frontier. */
   #isExplored = false
@@ -140,7 +145,10 @@ export class Exploration {
     return this.#isExplored
   }
 
-  /** After {@link next}: the number of states for which a periodic cycle check is due, if one is. */
+  /**
+   * If a periodic cycle check is due after a call of {@link next}, the number of states that the check covers;
+   * otherwise `undefined`.
+   */
   get dueCheck(): number | undefined {
     const { cycles, liveness } = this
     if (cycles === undefined) return undefined

@@ -19,7 +19,10 @@ import { callbackCoverage } from "../step/callback-coverage.ts"
 import { caughtIn } from "../step/caught-errors.ts"
 import { evaluator } from "../step/evaluator.ts"
 
-/** Checkpoints store warnings among the milestones, so this prefix is fixed. */
+/**
+ * The prefix that marks a warning in the set of reached milestones. Checkpoints store that set, so the prefix must not
+ * change.
+ */
 const WARNING = "warning: "
 
 const withWarnings = (model: AnyModel, milestones: ReadonlySet<string>): ReadonlySet<string> =>
@@ -40,7 +43,8 @@ export const remarksOn = (
   const { obligations = [] } = systemPartsOf(model)
   const remarks = [
     ...[...triggered, ...warnings].map((text): Remark => ({ kind: "model", text })),
-    // The model also lists each obligation as a plain remark. The typed remark replaces that one.
+    // An obligation is a check of another model on which the verdict depends. The model also lists each obligation as a
+    // plain remark, which this typed remark replaces.
     ...obligations.map(({ assumed }, index): Remark => ({ kind: "obligation", text: assumed, index })),
   ]
   const assumptions = assumptionsOf(model)
@@ -51,8 +55,8 @@ export const remarksOn = (
 }
 
 /**
- * After a complete search: the properties, actions and milestones that were never exercised, and the milestones
- * reached.
+ * Lists the milestones that a complete search has reached, and the properties, actions and milestones that it never
+ * exercised.
  *
  * @param vacuity - returns the reason why a property is vacuous, if it is.
  * @param anonymize - replaces symmetric names with a common placeholder.
@@ -105,8 +109,8 @@ export interface Tracer {
 }
 
 /**
- * How much of a search has finished: `partial` if the exploration has not, `explored` if it has, and `complete` if the
- * search for fair cycles has too.
+ * How much of a search has finished. It is `partial` while the exploration of the states is unfinished, `explored` once
+ * that has finished, and `complete` once the search for fair cycles has finished too.
  */
 export type Extent = "partial" | "explored" | "complete"
 
@@ -127,7 +131,7 @@ export class Findings {
    * behaviour off.
    */
   readonly #undecided = new Map<string, CutOff>()
-  /** Rebuilt traces, cached by witness. */
+  /** The traces that have been rebuilt so far, keyed by the finding that each leads to. */
   readonly #traces = new Map<Found, Trace>()
 
   constructor(
@@ -159,7 +163,8 @@ export class Findings {
   verdicts(extent: Extent, outside: number): Pick<Report, "properties" | "verdict"> {
     const properties = Object.entries(this.#model.properties).map(([name, property]): PropertyResult => {
       const { kind, sought } = property
-      // A refinement may have been refuted by a step.
+      // A refinement that includes liveness can be violated by a single step as well as by a lasso. The step takes
+      // precedence.
       const found = this.#checks.found.get(name) ?? this.#lassos.get(name)
       if (found === undefined) {
         const isChecked = extent === "complete" || (extent === "explored" && !isLiveness(property))
@@ -196,13 +201,17 @@ export class Findings {
   }
 
   /**
-   * Adds the model's warnings to the milestones, which are already passed to other threads and stored in checkpoints.
+   * Returns the milestones together with the model's warnings. Milestones are passed between threads and stored in
+   * checkpoints, so the warnings need no transport of their own.
    */
   withWarnings(milestones: ReadonlySet<string>): ReadonlySet<string> {
     return withWarnings(this.#model, milestones)
   }
 
-  /** After a complete exploration: the vacuous properties, actions and milestones, and the milestones reached. */
+  /**
+   * Lists the milestones that a complete exploration has reached, and the properties, actions and milestones that it
+   * never exercised.
+   */
   tested(
     coverage: ReadonlyArray<ActionCoverage>,
     milestones: ReadonlySet<string>,

@@ -14,8 +14,9 @@ import { ExplicitSearch } from "./explicit-search.ts"
 /** The model has more states than the limit. */
 export class TooLarge extends Error {}
 
-/** The memory per field of a stored state, and per stored step, in bytes. */
+/** The memory per field of a stored state, in bytes. */
 const PER_FIELD = 40
+/** The memory per stored step, in bytes. */
 const STEP = 150
 
 /** A step out of a state. */
@@ -29,7 +30,7 @@ class Graph implements Observer {
   readonly #transitions: Transitions
   readonly #limit: number
   readonly #states: Array<PlainState> = []
-  /** Per state: the steps out of it. */
+  /** The outgoing steps of each state, indexed by state number. */
   readonly #edges: Array<Array<Edge>> = []
   readonly #initial: Array<number> = []
 

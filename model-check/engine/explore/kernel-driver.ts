@@ -1,7 +1,8 @@
 /**
  * Runs the WebAssembly kernel for an exploration, and does the bookkeeping that the JavaScript loops do per state.
  *
- * Each method returns the position at which the kernel stopped. The caller handles that record or successor itself.
+ * The kernel stops at the first record or successor that it cannot handle. `expand` and `discover` return that
+ * position, and the caller handles the item there in JavaScript.
  *
  * @module
  */
@@ -13,7 +14,7 @@ import type { Recent } from "../step/recent.ts"
 import { BackOff } from "./back-off.ts"
 import type { Components } from "./components.ts"
 
-/** The kernel's counterparts of expansion and discovery. */
+/** Expands states and builds their new successors in the kernel, as `Exploration` and `Discovery` do in JavaScript. */
 export class KernelDriver {
   readonly #components: Components
   readonly #accelerator: Accelerator

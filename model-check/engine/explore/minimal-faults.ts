@@ -25,7 +25,7 @@ export interface Faults {
 /** The empty fault budget. */
 export const NO_FAULTS: Faults = { count: 0, inSteps: false }
 
-/** All smaller fault budgets, in ascending order. */
+/** All fault budgets that allow less than `faults` does, in ascending order. */
 export const smallerBudgets = (faults: Faults): ReadonlyArray<Faults> =>
   range(0, faults.count)
     .flatMap((count) => [false, true].map((inSteps) => ({ count, inSteps })))
@@ -53,7 +53,10 @@ const equalOn = (variables: Variables): (one: AnyState, other: AnyState) => bool
     })
 }
 
-/** Exempts steps that change only the fault counter from a step property: they stutter in the original model. */
+/**
+ * Makes a step property accept any step that changes only the fault counter. Such a step stutters in the original
+ * model, where the property does not apply to it.
+ */
 const ignoringCounter = (property: Property, variables: Variables): Property => {
   if (property.about !== "steps" || property.sought !== "counterexample") return property
   const isStutter = equalOn(variables)

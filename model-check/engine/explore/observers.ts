@@ -12,8 +12,9 @@ import type { Transitions } from "../step/transitions.ts"
 export class Observers {
   readonly #observers: ReadonlyArray<Observer>
   readonly #transitions: Transitions
-  /** Whether there is any observer, and whether any observes steps. */
+  /** Whether there is any observer. */
   readonly hasAny: boolean
+  /** Whether some observer must be notified of every step. */
   readonly observesSteps: boolean
 
   constructor(observers: ReadonlyArray<Observer>, transitions: Transitions) {
@@ -33,7 +34,7 @@ export class Observers {
     this.#notifyStep(from, instances[index], to, outcomes[index])
   }
 
-  /** Reports a state's stuttering steps, which the batch omits, and then that it is expanded. */
+  /** Reports the stuttering steps of a state, which the batch omits. Then reports that the state has been expanded. */
   expanded({ stutters }: Successors, state: number): void {
     for (let at = 0; at < stutters.length; at += STUTTER_WORDS) {
       this.#notifyStep(state, stutters[at], state, stutters[at + 1])

@@ -53,7 +53,7 @@ import { after, ByOutcome } from "../step/outcomes.ts"
 import { faulty } from "../step/step-kind.ts"
 import type { Reducible, Reduction } from "./parts.ts"
 
-/** The size of a list of local writes, and of each entry, in bytes. */
+/** The memory charged for a list of `LocalWrite`s, and again for each of its entries, in bytes. */
 const LOCAL_WRITE = 50
 
 /** A write to the local state of a receiver, and the last value that it was seen to replace. */
@@ -81,7 +81,8 @@ export class ObsoleteReduction implements Reduction {
   }
 
   visited(set: VisitedSet): VisitedSet {
-    // Any other batch holds an initial state, and the error context for that state is already set.
+    // Attribute any error to the step that led to the successor. A batch other than `successors` holds an initial
+    // state, to which errors are already attributed.
     return this.#messages.byKey(set, (batch, index) => batch === this.#search.successors && this.#locate(index))
   }
 
@@ -115,7 +116,7 @@ export class ObsoleteReduction implements Reduction {
     this.#verify()
   }
 
-  /** Where the vector of the state before a step starts, on the current page. */
+  /** The offset, in the current page, of the vector of the source state of the step at `index`. */
   #base(index: number): number {
     return this.#search.successors.parents[index] * this.#search.frontier.stride + HEADER
   }

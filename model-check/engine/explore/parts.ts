@@ -49,10 +49,11 @@ export interface Reducible {
   readonly counts: Counts
 }
 
-/** An equivalence of states that must see every step to stay sound. */
+/** A state-space reduction that treats some states as equivalent, and that is sound only if it sees every step. */
 export interface Reduction {
   /**
-   * Called once per batch, after its steps are checked and before any is dropped. It may remove steps, but not pause.
+   * Called once per batch, after its steps are checked and before any is dropped. It may remove steps from the batch,
+   * but must not throw `Paused`.
    *
    * @param accelerator - given while the kernel is running.
    */
@@ -79,7 +80,9 @@ export interface Parts {
    */
   readonly memory?: Memory
   readonly stores?: Stores
-  /** The number of successors per look-up batch, for a remote visited set. */
+  /**
+   * The number of successors that are looked up together. A cluster sets it, because its look-ups cross the network.
+   */
   readonly batch?: number
   /** The number of states expanded before the kernel starts. */
   readonly kernel?: number | undefined

@@ -42,7 +42,10 @@ export class Paths {
     }
   }
 
-  /** The trace to a state, extended by `instance` unless that is -1. A `state` of -1 means initial state `instance`. */
+  /**
+   * The trace to a state, extended by a step of `instance` unless that is -1. If `state` is -1, `instance` is instead
+   * the index of an initial state, and the trace consists of that state.
+   */
   to(state: number, instance: number): Trace {
     if (state < 0) return this.#initial.path(instance, [])
     const { initial, instances } = this.#path(state, instance)

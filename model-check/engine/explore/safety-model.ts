@@ -1,5 +1,6 @@
 /**
- * Models without the properties that need the whole state graph. They have the same states and steps.
+ * Derives models that omit the properties that need the whole state graph. A derived model has the same states and
+ * steps as the original.
  *
  * @module
  */

@@ -36,12 +36,18 @@ export interface Search {
   faults(property: string): Faults
 }
 
-/** The results of a safety phase. Checkpoints store them without the traces, so the field names are fixed. */
+/**
+ * The results of a safety phase, which is a separate search for the properties that do not need the whole state graph.
+ * Checkpoints store these results without their traces, so the field names must not change.
+ */
 export type SafetyResults = Pick<Report, "distinct" | "outside" | "properties" | "reached" | "symmetric" | "vacuous">
 
 /** A search with liveness properties, which can be interleaved with a safety phase. */
 export interface LivenessSearch extends Search {
-  /** @param states - also return after the page at which this many states are reached, and after each cycle check. */
+  /**
+   * @param states - makes the method return early, at the end of the first page by which this many states have been
+   * found. The method also returns after each cycle check.
+   */
   run(milliseconds: number, states?: number): boolean
   /** Why the search ended early, if it did. */
   readonly stopped: Stopped | undefined
