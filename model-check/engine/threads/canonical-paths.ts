@@ -6,9 +6,10 @@
  * canonical predecessor of a state is the one in the previous level that differs from it in the fewest fields; ties go
  * to the least fingerprint.
  *
- * This costs a fraction of a search. The levels are rebuilt from the search tree, with one step per state and no
- * look-up. The parent in that tree bounds the distance of the canonical predecessor, so few states of a level need to
- * be expanded.
+ * Finding the path costs a fraction of a search. The states of each level are rebuilt from the search tree, with one
+ * step per state and no look-up in the visited set. The canonical predecessor of a state differs from it in no more
+ * fields than its parent in that tree does, so only the few states of the level that are this close need to be
+ * expanded.
  *
  * This does not apply under symmetry reduction or a view, where a run may store any member of an equivalence class.
  *
@@ -28,8 +29,10 @@ import { VectorStore } from "./vector-store.ts"
 /** Work that yields regularly, so that it can be done in time slices. */
 type Task<A = void> = Generator<undefined, A>
 
-/** The vectors of the scratch store: the state whose predecessor is sought, and a successor of a candidate. */
-const [TARGET, TRIAL] = [0, 1]
+/** The position, in the scratch store, of the state whose predecessor is sought. */
+const TARGET = 0
+/** The position, in the scratch store, of a temporary vector, such as a successor of a candidate predecessor. */
+const TRIAL = 1
 
 /** A state with its sort key. */
 interface Ranked extends StateId {
@@ -67,8 +70,9 @@ export const confinedTo = (paths: ReadonlySet<string>, initial: number): Visited
 
 /** Counts the fields in which two vectors differ, a word at a time. */
 class Distance {
-  /** Per word: the top bit of each field, and all its other bits. */
+  /** For each word of a vector, a mask of the top bit of every field in that word. */
   readonly #top: Int32Array
+  /** For each word of a vector, a mask of the other bits of every field in that word. */
   readonly #rest: Int32Array
 
   constructor({ fieldCount, mask, shift, stride, word }: Layout) {
@@ -100,8 +104,11 @@ export class CanonicalPaths {
   readonly #exploration: Exploration
   readonly #layout: Layout
   readonly #trees: ReadonlyArray<SearchTree>
-  /** Per thread: the vectors of its states, and the local numbers of its instances, as far as they are known. */
+  /** For each thread, the vectors of the states of that thread that have been rebuilt so far. */
   readonly #vectors: ReadonlyArray<VectorStore>
+  /**
+   * For each thread, a map from that thread's instance numbers to the local ones. An entry is -1 until it is needed.
+   */
   readonly #instances: ReadonlyArray<Int32Array>
   readonly #scratch: VectorStore
   readonly #numbers = new Map<string, number>()
@@ -111,7 +118,7 @@ export class CanonicalPaths {
   readonly #fingerprint = new Int32Array(2)
   #distance: { readonly settled: number; readonly metric: Distance } | undefined
 
-  /** @param trees - by thread. */
+  /** @param trees - the search tree of each thread, indexed by thread number. */
   constructor(exploration: Exploration, trees: ReadonlyArray<SearchTree>, memory: Memory) {
     const { layout } = exploration.transitions
     this.#exploration = exploration
@@ -184,7 +191,8 @@ export class CanonicalPaths {
   }
 
   /**
-   * Translates a thread's instance number to the local one, which exists once a state that enables it has been rebuilt.
+   * Translates a thread's number for an action instance to the local number. The instance exists locally once a state
+   * that enables it has been rebuilt.
    */
   #instanceOf(thread: number, there: number): number {
     const known = this.#instances[thread]
@@ -205,7 +213,8 @@ export class CanonicalPaths {
     const { calls, transitions } = this.#exploration
     const layout = this.#layout
     const source = this.#vectors[thread]
-    // Start a new unit of work, because a direct call caches its result for the current one.
+    // Start a new unit of work. A function without a decision tree caches its result for the current unit, and that
+    // result may belong to another state.
     calls.slice.done(0)
     const outcome = transitions.outcome(instance, source.chunk(state), source.base(state))
     layout.settle()
@@ -232,7 +241,10 @@ export class CanonicalPaths {
     return { thread, state, distance, lo: this.#fingerprint[0], hi: this.#fingerprint[1] }
   }
 
-  /** The state with the least fingerprint among these. It is enough that their parents have been rebuilt. */
+  /**
+   * The state with the least fingerprint among `states`. Their parents must have been rebuilt; the states themselves
+   * need not have been.
+   */
   *#minimum(states: ReadonlyArray<StateId>): Task<Ranked | undefined> {
     let minimum: Ranked | undefined
     for (const [index, id] of states.entries()) {
@@ -244,7 +256,7 @@ export class CanonicalPaths {
     return minimum
   }
 
-  /** The canonical predecessor of a state among those at a depth, unless it is an initial state. */
+  /** The canonical predecessor of `target` among the states at `depth`; `undefined` if `target` is an initial state. */
   *#predecessor(target: StateId, depth: number): Task<Ranked | undefined> {
     const parent = parentOf(this.#trees, target)
     if (parent === undefined) return undefined
@@ -268,7 +280,7 @@ export class CanonicalPaths {
     return this.#distance.metric
   }
 
-  /** The first state in a range of a thread that is within a distance of the target. */
+  /** The first of a thread's states from `from` up to `to` that differs from the target in at most `limit` fields. */
   #nextCandidate(thread: number, from: number, to: number, limit: number): Ranked | undefined {
     const [store, metric, target] = [this.#vectors[thread], this.#metric, this.#scratch.chunk(TARGET)]
     const base = this.#scratch.base(TARGET)

@@ -1,6 +1,7 @@
 /**
  * Deterministic counterexamples. Threads may find any of several shortest counterexamples, so a single-threaded search
- * finds the ones that are reported. It follows the canonical paths if they apply, and otherwise searches all states.
+ * finds the ones that are reported. That search is confined to the paths that `canonical-paths.ts` chooses, if that
+ * method applies. Otherwise it searches all states.
  *
  * @module
  */
@@ -22,7 +23,10 @@ export class FirstCounterexamples {
   /** Whether all counterexamples have been found. */
   #isDone = false
 
-  /** @param preparing - returns a new search of these properties, or none if that would take too long. */
+  /**
+   * @param preparing - a task whose result is a new single-threaded search for these properties, or `undefined` if that
+   * search would take too long.
+   */
   constructor(properties: ReadonlyArray<string>, preparing: Iterator<undefined, ExplicitSearch | undefined>) {
     this.#properties = properties
     this.#preparing = preparing

@@ -13,10 +13,16 @@ import { Paused } from "../slice.ts"
 import { clock, type Ending, ENDINGS, type SharedMemory, Word } from "./shared-memory.ts"
 
 /**
- * The status of a thread. A positive status is the number of the level in which the thread is idle. A thread that has
- * not arrived yet counts as busy.
+ * The status of a thread that is expanding states, or that has not arrived at the barrier yet. An idle thread has a
+ * positive status instead: the number of the level in which it is idle.
  */
-const [BUSY, CLAIMED, FED, JOINING] = [0, -1, -2, -3] as const
+const BUSY = 0
+/** The status of an idle thread that another thread has reserved, in order to send it states. */
+const CLAIMED = -1
+/** The status of a claimed thread once the states are in its transfer buffer. */
+const FED = -2
+/** The status of a new worker that is waiting to be admitted. */
+const JOINING = -3
 
 /** Milliseconds after which a blocked thread wakes to check for limits and cancellation. */
 const POLL_INTERVAL = 20
@@ -26,7 +32,8 @@ export class LevelBarrier {
   readonly #words: Int32Array<SharedArrayBuffer>
   readonly #sequentialStates: number
   /**
-   * The minimum level width for admitting workers. A narrower level has no work to share, and would only add waiting.
+   * The minimum number of states in a level for admitting workers. A smaller level has no work to share, so workers
+   * would only add waiting.
    */
   readonly #minWidth: number
   readonly #hasCheckpoints: boolean
@@ -81,7 +88,8 @@ export class LevelBarrier {
   }
 
   /**
-   * Whether this thread is idle, or has been woken without noticing yet. The others may already be in the next level.
+   * Whether this thread is idle. It stays true until the thread notices that it has been woken, so the other threads
+   * may already be in the next level.
    */
   get isIdle(): boolean {
     return this.#isIdle
@@ -159,7 +167,8 @@ export class LevelBarrier {
     const words = this.#words
     const distinct = Atomics.load(words, Word.distinct)
     const width = distinct - Atomics.load(words, Word.before)
-    // Check for a suspension first: its level is unfinished, so a width of 0 does not mean that the search is complete.
+    // Check for a suspension first. A suspended search has not finished its level, so a width of 0 does not mean that
+    // the search is complete.
     if (this.suspension !== undefined) this.end("suspended")
     else if (width === 0) this.end("explored")
     else if (Atomics.load(words, Word.violated) !== 0) this.end("violation")

@@ -52,7 +52,7 @@ import type { ModelSource, Task, Threads } from "./threads.ts"
 
 /** The worker threads and the checkpoint folder of a search. */
 export interface ParallelOptions {
-  /** The pool is empty for a single-threaded search. */
+  /** The pool of worker threads. It is empty for a single-threaded search. */
   readonly threads: Threads
   /** How many threads may run now, including this one. Default: all. */
   readonly available?: (() => number) | undefined
@@ -70,8 +70,9 @@ export class ParallelSearch implements Search {
   readonly #parallel: ParallelOptions
   readonly #shared: SharedMemory
   readonly #main: SearchThread
-  /** The workers' task, created when the first one is recruited, and the number recruited so far. */
+  /** The task that is sent to the workers. It is created when the first worker is recruited. */
   #task: Task | undefined
+  /** The number of workers to which the task has been sent. */
   #recruited = 0
   /** The progress at each level that the main thread has searched alone. */
   readonly #levels: Array<LevelSample> = []
@@ -139,8 +140,9 @@ export class ParallelSearch implements Search {
         barrier.end("error")
         // Report an impure function immediately, because a second search might not notice it.
         if (error instanceof ImpureFunction) throw error
-        // A property is still evaluated after its violation while violators are collected. A single-threaded search
-        // would have stopped evaluating it, and so might never hit this error.
+        // To choose a canonical counterexample, the search keeps evaluating a violated property, and collects all
+        // states that violate it. A single-threaded search would have stopped evaluating the property, and so might
+        // never hit this error.
         const hasViolators = (search.exploration.checks.violators?.size ?? 0) > 0
         if (this.#workers.length === 0 && !hasViolators) throw error
       }
@@ -164,7 +166,10 @@ export class ParallelSearch implements Search {
     throw new Fallback({ feature: "threads", text })
   }
 
-  /** A resumed search has no samples of its earlier levels, and taking new ones could use up most of its run. */
+  /**
+   * Whether workers are recruited only if a forecast says that they will shorten the search. A resumed search makes no
+   * forecast: it has no timings of its earlier levels, and measuring new ones could use up most of its run.
+   */
   get #isForecast(): boolean {
     return this.#parallel.onlyIfFaster === true && this.#parallel.folder?.parts === undefined
   }
@@ -177,14 +182,17 @@ export class ParallelSearch implements Search {
     this.#levels.push({ level, found: words[Word.before], expanded: distinct - queue, seconds: this.#seconds })
   }
 
-  /** Whether the search is likely to be large enough for threads. They are recruited early, to load the model. */
+  /**
+   * Whether the search is likely to be large enough for threads. Workers are recruited before they are needed, so that
+   * they have time to load the model.
+   */
   get #isDue(): boolean {
     const { distinct, queue } = this.#main.search.progress()
     const { alone, transferSize, page } = this.#shared.sizes
     const { expectedStates } = this.#options
     if (this.#isForecast) {
-      // Early levels are a poor guide to the speed of later ones, so wait for `alone` states. Once one worker pays off,
-      // recruit all.
+      // Early levels are a poor guide to the speed of later ones, so make no forecast until `sizes.alone` states have
+      // been found. Once the forecast says that one worker pays off, recruit all of them.
       return this.#recruited > 0 ||
         (queue >= transferSize * page && this.#levels.at(-1)!.found >= alone &&
           repaysLearning(this.#levels, expectedStates))

@@ -40,7 +40,7 @@ export class SearchThread {
   /** Whether the search's counterexamples can be made canonical: see `canonical-paths.ts`. */
   readonly #isCanonical: boolean
   #hasStarted = false
-  /** The memory usage that it last published, in bytes. */
+  /** The memory usage that this thread last published, in bytes. */
   #held = -1
   /** The folder, until its checkpoint has been loaded. */
   #folder: OpenFolder | undefined
@@ -102,15 +102,15 @@ export class SearchThread {
     const { names, transitions } = this.search.exploration
     this.#isCanonical = shared.sizes.canonical === true && options.keepGoing !== true && checkpoints === undefined &&
       names === undefined && !transitions.hasView
-    // Fingerprints depend on which lists of names are sets, so these decisions must match those of the other threads
-    // and of the checkpoint.
+    // Symmetry reduction decides for each list of symmetric names whether its order matters. Fingerprints depend on
+    // these decisions, so they must match the decisions of the other threads and of the checkpoint.
     if (names !== undefined) names.areSets = new SharedDecisions(shared.decisions)
     for (const [key, areSets] of folder?.parts?.flatMap(({ header }) => [...header.areSets]) ?? []) {
       names?.areSets.set(key, areSets)
     }
   }
 
-  /** Whether it has visited the initial states, and loaded its checkpoint if it has one. */
+  /** Whether this thread has visited the initial states, and has loaded its checkpoint if it has one. */
   get hasStarted(): boolean {
     return this.#hasStarted
   }
@@ -130,8 +130,9 @@ export class SearchThread {
     if (!this.#hasStarted && this.#thread > 0 && distinct > 0) throw new ModelMismatch()
     this.#hasStarted = true
     if (this.checkpoints !== undefined) this.#betweenPages(this.checkpoints)
-    // Start collecting violators at the first level at which workers could join. Whether they really join depends on
-    // timing, and must not affect the counterexample.
+    // The canonical counterexample is chosen among all violating states. Start collecting these states at the first
+    // level at which workers could join, even if none does: joining depends on timing, which must not affect the
+    // counterexample.
     if (this.#isCanonical && Atomics.load(this.#shared.words, Word.before) >= this.#shared.sizes.alone) {
       this.search.exploration.checks.violators ??= new Map()
     }
@@ -192,7 +193,7 @@ export class SearchThread {
     return portableTraceTo(this.search.exploration, this.traces, state)
   }
 
-  /** The states that it has found. */
+  /** The part of the search tree that this thread has found. */
   tree(): SearchTree {
     return searchTreeOf(this.search.exploration, this.traces, this.#set.count)
   }

@@ -9,17 +9,23 @@ import { nameOf } from "../transfer/portable-trace.ts"
 
 /** The states of one thread, in the order in which it found them, and so by level. */
 export interface SearchTree {
-  /** Per state: its parent and the instance taken there; for an initial state, -1 and its index. */
+  /**
+   * Two entries for each state: the number of its parent, and the action instance that leads from the parent to the
+   * state. For an initial state, the entries are -1 and its index among the initial states.
+   */
   readonly steps: Int32Array<ArrayBuffer>
-  /** As {@link PartitionedTraceStore.origins}. */
+  /**
+   * Two entries for each state that was received from another thread: the sending thread, and the state's number in
+   * that thread.
+   */
   readonly origins: Int32Array<ArrayBuffer>
-  /** Per instance: its portable name. */
+  /** The name of each action instance. Unlike an instance's number, its name is the same in all threads. */
   readonly names: ReadonlyArray<string>
-  /** As `Checks.violators`. */
+  /** For each violated property, the numbers of the states that violate it: see `Checks.violators`. */
   readonly violators: ReadonlyMap<string, ReadonlyArray<number>>
 }
 
-/** A state, by the thread that has found it and its number there. */
+/** Identifies a state by the thread that found it, and by its number in that thread. */
 export interface StateId {
   readonly thread: number
   readonly state: number

@@ -1,6 +1,7 @@
 /**
- * Shares between threads the decisions on which lists of symmetric names represent sets (`SymmetricNames.areSets`).
- * Orbits depend on these decisions, so all threads must agree.
+ * Symmetry reduction decides, for each key under which the state stores lists of symmetric names, whether those lists
+ * represent sets (`SymmetricNames.areSets`). Orbits depend on these decisions, so this module shares them between all
+ * threads.
  *
  * The first thread to see a list decides, as a single-threaded search does. A decision is one word of shared memory:
  * the hash of the key, with the result in the lowest bit.

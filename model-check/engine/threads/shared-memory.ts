@@ -7,27 +7,35 @@ import type { RunFolder } from "../checkpoint/checkpoint.ts"
 
 /** The indices of the shared control words. */
 export const Word = {
-  /** The current level, and the number of distinct states at its start. */
+  /** The number of the current level. */
   level: 0,
+  /** The number of distinct states at the start of the current level. */
   before: 1,
-  /** The number of threads that take part, and how many of them are idle. */
+  /** The number of threads that take part. */
   members: 2,
+  /** The number of threads that are idle in the current level. */
   resting: 3,
-  /** Whether a counterexample was found, and why the search is over: one of {@link ENDINGS}. */
+  /** 1 if some thread has found a counterexample that ends the search, and otherwise 0. */
   violated: 4,
+  /** Why the search is over, as an index into {@link ENDINGS}. */
   over: 5,
   /** The number of distinct states. */
   distinct: 6,
-  /** The number of occupied or reserved table cells, and the base-2 logarithm of the capacity. */
+  /** The number of occupied or reserved cells in the fingerprint table. */
   taken: 7,
+  /** The base-2 logarithm of the capacity of the fingerprint table. */
   log2: 8,
-  /** A readers-writer lock: the number of threads using the table, and whether it is being resized. */
+  /**
+   * The number of threads that are using the fingerprint table. Together with `growing`, it is a readers-writer lock.
+   */
   inside: 9,
+  /** 1 while a thread is resizing the fingerprint table or waiting to do so, and otherwise 0. */
   growing: 10,
   /** A bit mask of the admitted workers. */
   helpers: 11,
-  /** The number of the latest requested checkpoint, and the earliest time for the next one; see {@link clock}. */
+  /** The number of the latest checkpoint that has been requested. */
   checkpoint: 12,
+  /** The earliest time for the next checkpoint, as a reading of {@link clock}. */
   due: 13,
   /** Why the search is to be suspended: the position in `SUSPENSIONS` plus 1, or 0. */
   suspension: 14,
@@ -56,7 +64,10 @@ const FIGURES = 5
 /** The maximum number of threads, since each has one bit in a word. */
 export const MAX_THREADS = 32
 
-/** The maximum number of keys that hold lists of symmetric names. */
+/**
+ * The capacity of the table of `shared-decisions.ts`, which has one entry for each key under which the state stores
+ * lists of symmetric names.
+ */
 const MAX_DECISIONS = 2 ** 12
 
 /** Extra cells after the end of the table, so that linear probing need not wrap around. */
@@ -70,7 +81,7 @@ export interface SharedMemory {
   readonly room: Float64Array<SharedArrayBuffer>
   /** The table of `shared-decisions.ts`. */
   readonly decisions: Int32Array<SharedArrayBuffer>
-  /** Per thread: the buffer in which it receives states. */
+  /** For each thread, the buffer in which that thread receives states. */
   readonly transfers: ReadonlyArray<Uint8Array<SharedArrayBuffer>>
   /**
    * The fingerprint table, reserved at its maximum size. It is a bare buffer, because a typed array this large is
@@ -78,8 +89,9 @@ export interface SharedMemory {
    */
   readonly table: SharedArrayBuffer
   readonly sizes: Sizes
-  /** The state limit, and the memory limit in bytes, for all threads together. */
+  /** The state limit, for all threads together. */
   readonly maxStates: number
+  /** The memory limit in bytes, for all threads together. */
   readonly memory: number
   /** The folder for checkpoints, if they are enabled. */
   readonly place: RunFolder | undefined
@@ -119,8 +131,9 @@ export interface Sizes {
   readonly page: number
   /** The minimum number of pages in a transfer: a few pages are faster to expand than to send. */
   readonly transferSize: number
-  /** The base-2 logarithms of the table's initial and maximum capacity. */
+  /** The base-2 logarithm of the fingerprint table's initial capacity. */
   readonly log2: number
+  /** The base-2 logarithm of the fingerprint table's maximum capacity. */
   readonly maxLog2: number
   /** The size of each thread's transfer buffer, in bytes. It uses no physical memory until it is written. */
   readonly transfer: number
@@ -131,10 +144,11 @@ export interface Sizes {
    */
   readonly kernel?: number
   /**
-   * The number of states in a probe, and the number of states with which an audit's sample starts. The defaults are in
-   * `thresholds.ts`.
+   * The number of states that are explored to check that all threads have loaded the same model: see `probe.ts`.
+   * Default: `PROBE_STATES`.
    */
   readonly probe?: number
+  /** The audit of a checkpoint samples this many of the earliest states, and some later ones. Default: `AUDITED`. */
   readonly audit?: number
 }
 

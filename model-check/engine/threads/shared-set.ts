@@ -1,9 +1,10 @@
 /**
  * The visited set of a parallel search: one table of 64-bit fingerprints in shared memory.
  *
- * A thread claims a cell by compare-and-swap on the first lane of a fingerprint, and then writes the second lane.
- * Another thread that finds the same first lane waits for the second. So two threads that insert the same fingerprint
- * concurrently agree on which was first. No thread accesses the table while it grows.
+ * A fingerprint consists of two 32-bit halves, called *lanes*. A thread claims a cell by compare-and-swap on the first
+ * lane, and then writes the second lane. Another thread that finds the same first lane waits for the second. So two
+ * threads that insert the same fingerprint concurrently agree on which was first. No thread accesses the table while it
+ * grows.
  *
  * @module
  */
@@ -29,7 +30,7 @@ export class SharedSet implements VisitedSet {
   count = 0
   readonly #shared: SharedMemory
   readonly #barrier: LevelBarrier
-  /** Per cell: the two lanes of a fingerprint, or zeros if the cell is empty. */
+  /** The hash table. Each cell holds the two 32-bit halves of a fingerprint, or two zeros if it is empty. */
   readonly #table: Int32Array<SharedArrayBuffer>
   readonly #expected: number
 
@@ -85,7 +86,7 @@ export class SharedSet implements VisitedSet {
     }
     this.#leave(count - fresh)
     const known = Atomics.add(words, Word.distinct, fresh)
-    // The limit does not apply to initial states. A search with checkpoints must drop no state: it is suspended
+    // The state limit does not apply to initial states. A search with checkpoints must drop no state: it is suspended
     // instead.
     const surplus = place !== undefined || Atomics.load(words, Word.level) === 1 ? 0 : known + fresh - maxStates
     if (surplus > 0) {
@@ -107,8 +108,8 @@ export class SharedSet implements VisitedSet {
   }
 
   /**
-   * Reserves `count` cells, growing the table if needed, and blocks resizing until `#leave`. Returns false if it is
-   * full.
+   * Reserves `count` cells, growing the table if needed, and blocks resizing until `#leave`. Returns false if the table
+   * is full.
    */
   #enter(count: number): boolean {
     const { words } = this.#shared

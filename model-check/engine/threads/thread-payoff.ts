@@ -13,15 +13,19 @@ export interface LevelSample {
   readonly level: number
   /** The number of states found before that level started. */
   readonly found: number
-  /** The number of states expanded so far, in `seconds`. */
+  /** The number of states expanded so far. */
   readonly expanded: number
+  /** The time that the search has taken so far. */
   readonly seconds: number
 }
 
 /** The time for a thread to load the engine and the model, and for V8 to optimise them. */
 const STARTUP_SECONDS = 1.5
 
-/** The ratio of remaining time to learning time at which a second thread pays off: it saves about a third. */
+/**
+ * A second thread saves about a third of the remaining time. So it pays off if the remaining time is at least this many
+ * times the time that the thread needs to load the model and fill its call cache.
+ */
 const BREAK_EVEN = 3
 
 /** Caps the forecast, as a multiple of the states found so far. Early forecasts can be far too high. */
@@ -37,9 +41,9 @@ const PATIENCE = 10
 const WINDOW = 2
 
 /**
- * Extrapolates the total number of states. The widths of the levels of a breadth-first search usually form a bell curve,
- * so the logarithm of the width is taken as quadratic in the level. The forecast at most doubles the depth. With too
- * few samples it is the number of states found.
+ * Extrapolates the total number of states. The widths of the levels of a breadth-first search usually form a bell
+ * curve, so the logarithm of the width is taken as quadratic in the level. The forecast extends only to twice the
+ * current depth. With too few samples, the result is the number of states found so far.
  */
 export const projectedStates = (samples: ReadonlyArray<LevelSample>): number => {
   const { found, level } = samples.at(-1)!
@@ -61,7 +65,7 @@ export const projectedStates = (samples: ReadonlyArray<LevelSample>): number => 
 /**
  * Whether the rest of a search is likely to repay another thread's learning.
  *
- * @param samples - of different levels, in order.
+ * @param samples - at most one sample per level, in the order of the levels.
  * @param expected - the total number of states, if it is known.
  */
 export const repaysLearning = (samples: ReadonlyArray<LevelSample>, expected?: number): boolean => {

@@ -22,7 +22,10 @@ export interface ModelSource {
   /** The name of the model. */
   readonly model: string
   readonly given?: unknown
-  /** The settings of the checkpoint that the search resumes: see `stored-rules.ts`. */
+  /**
+   * If the search resumes from a checkpoint, the settings of the shipped protocols with which that checkpoint was
+   * explored: see `stored-rules.ts`.
+   */
   readonly rules?: string | undefined
 }
 

@@ -31,8 +31,8 @@ const loadModel = async ({ given, model, module, rules }: ModelSource): Promise<
 }
 
 /**
- * Describes the nondeterminism that was noticed while loading a model, if any. Modules are loaded only once, so it is
- * kept for later searches.
+ * Describes the first read of a clock or a random source while a model was loading, if there was one. A module is
+ * evaluated only once, so a later search would not see the read again, and the description is kept.
  */
 let nondeterminism: string | undefined
 
