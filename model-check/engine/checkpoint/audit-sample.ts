@@ -20,10 +20,13 @@ import { Stored } from "./checkpoint.ts"
  */
 export type SampledState = readonly [lo: number, hi: number, parent: number, step: string]
 
-/** One search's contribution to an audit. */
+/** The part of an audit's sample that comes from one search. In a cluster, each runner contributes one part. */
 export interface AuditSample {
   readonly states: ReadonlyMap<number, SampledState>
-  /** The decided properties, each with the deciding state, or with the source of the deciding step. */
+  /**
+   * The properties that the stored search has decided. `id` is the state that decides the property or, if `isStep` is
+   * true, the source state of the step that decides it.
+   */
   readonly decided: ReadonlyArray<{ readonly property: string; readonly id: number; readonly isStep: boolean }>
   readonly counts: Pick<Counts, "coverage" | "distinct" | "outside" | "stuttering">
 }

@@ -30,7 +30,10 @@ export interface Audited {
   readonly numbers: ReadonlyArray<number>
 }
 
-/** A property that is decided by only one of the two searches, or by both at different depths. */
+/**
+ * Finds a property on which the stored search and the audit's search disagree: only one of them decides it, or they
+ * decide it at different depths.
+ */
 const changedProperty = (search: SampleSearch, samples: ReadonlyArray<AuditSample>): string | undefined => {
   const { depths, exploration: { checks: { found } }, reached } = search
   const stored = new Map<string, number>()
@@ -70,8 +73,8 @@ const adoptFindings = ({ exploration: audited, reached }: SampleSearch, sampler:
 }
 
 /**
- * Replaces the stored milestones and exercised properties with those of the audit. They are not compared, because
- * releases differ in their milestones.
+ * Replaces the stored record of reached milestones and exercised properties with the audit's record. The two records
+ * are not compared, because releases of Touchstone differ in their milestones.
  */
 const adoptExercised = (
   from: Exploration,
@@ -87,8 +90,9 @@ const adoptExercised = (
 /**
  * Audits the checkpoint that a search has loaded.
  *
- * @param samples - in a cluster: one for each runner.
- * @param unexpanded - in a cluster: the sampled states on the frontier of any runner.
+ * @param samples - the sample of each runner in a cluster. The default is this search's own sample.
+ * @param unexpanded - the ids of the sampled states that are still on a frontier. In a cluster, it covers the frontiers
+ * of all runners.
  * @returns batches of successors. The caller must look up each batch in the visited set before it takes the next.
  * @throws CheckpointFailed if the model behaves differently; a ModelError; LimitReached.
  */

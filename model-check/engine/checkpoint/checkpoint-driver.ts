@@ -1,7 +1,8 @@
 /**
- * The checkpoints of one thread or runner. The driver journals new states, resumes the search, suspends it at its
- * limits, and numbers and paces the checkpoints. Threads, runners and the liveness search differ only in how they agree
- * on when to write.
+ * The checkpoint driver of one thread or runner. It appends new states to the journal, resumes the search from a
+ * checkpoint, and suspends the search at its limits. It also numbers the checkpoints, and sets the interval between
+ * them. Threads, runners and the liveness search all use this driver, and differ only in how they agree on when to
+ * write.
  *
  * @module
  */
@@ -26,7 +27,7 @@ interface Driven {
   readonly sizes: {
     /** After a checkpoint that took `t` seconds to write, the next is due in `rest · (1 + t)` seconds. */
     readonly rest: number
-    /** The audit's sample starts with this many states, in the order in which they were found. */
+    /** The audit of a checkpoint samples this many of the earliest states, and some later ones. */
     readonly audit?: number | undefined
   }
   /** Returns the search. It is a function because the search is created after the driver, whose visited set it uses. */
@@ -34,8 +35,8 @@ interface Driven {
 }
 
 /**
- * The fraction of the memory limit at which the search is suspended early. A search that hits the limit itself loses
- * states, and cannot write a checkpoint.
+ * The search is suspended once less than this fraction of the memory limit is free. A search that hits the limit itself
+ * loses states, and cannot write a checkpoint.
  */
 const MEMORY_RESERVE = 1 / 32
 
@@ -46,8 +47,9 @@ export class CheckpointDriver {
   number = 0
   /** The seconds from the last checkpoint until the next one is due. */
   interval = 0
-  /** The seconds that earlier processes spent searching, and the seconds spent loading their checkpoint. */
+  /** The seconds that earlier processes spent on this search. */
   earlierSeconds = 0
+  /** The seconds that this process spent loading and auditing the checkpoint. */
   loading = 0
   readonly #driven: Driven
   #writtenAt = performance.now()
@@ -74,8 +76,8 @@ export class CheckpointDriver {
    * Loads and audits a checkpoint without pausing, and closes its parts. `Session.resume` is the counterpart for a
    * cluster.
    *
-   * @param visited - the unwrapped set.
-   * @param restore - restores the attachments of the checkpoint.
+   * @param visited - the visited set itself, without the wrapper from {@link journalled}.
+   * @param restore - is called after the audit, to restore the liveness labels that are attached to the checkpoint.
    */
   load(parts: ReadonlyArray<Part>, visited: Fingerprints, restore?: (audited: Audited) => void): void {
     const { model, options, sizes } = this.#driven
@@ -103,8 +105,8 @@ export class CheckpointDriver {
   }
 
   /**
-   * Writes the journal if its buffer is full, and checks the limits. The exploration must not enforce them itself: it
-   * would drop states, which a later checkpoint would then lack.
+   * Writes the journal if its buffer is full, and checks the limits. The exploration must not enforce the limits
+   * itself: it would drop states, which a later checkpoint would then lack.
    *
    * @param distinct - the number of states in all threads.
    * @returns the reason to suspend the search, if there is one.

@@ -26,10 +26,16 @@ import {
 import { isOutdated, LATEST_RELEASE, RELEASE, RULES, SEARCHED_AGAIN } from "./stored-rules.ts"
 
 /**
- * The supported formats. Format 3 can hold a half-expanded level, and identifies the search without Touchstone's own
- * source text. Format 2 is migrated to it. Format 1 is rejected, because a thread's part may lack frontier states.
+ * The oldest format that can be read. It is migrated to {@link FORMAT}. Format 1 is rejected, because in that format a
+ * thread's part may lack frontier states.
  */
-const [OLDEST_FORMAT, FORMAT] = [2, 3]
+const OLDEST_FORMAT = 2
+
+/**
+ * The format that a search without liveness properties writes. Unlike format 2, it can hold a half-expanded level, and
+ * it identifies the search without Touchstone's own source text.
+ */
+const FORMAT = 3
 
 /** Format 4 adds the labels of a search with liveness properties. Other searches still write format 3. */
 export const LIVENESS_FORMAT = 4
@@ -51,7 +57,7 @@ const HARMLESS: ReadonlySet<string> = new Set([UNFINISHED, "lost+found"])
 export interface OpenFolder {
   readonly place: RunFolder
   readonly parts: ReadonlyArray<Part> | undefined
-  /** See {@link takeFolder}. */
+  /** Upgrades `search.json` to the current format: see {@link takeFolder} for when to call it. */
   readonly upgrade: () => void
 }
 
@@ -123,7 +129,10 @@ const writeDescription = (folder: string, search: SearchIdentity, format: number
     replaceFile(join(folder, "search.json"), join(folder, UNFINISHED), (file) => file.write(bytes))
   })
 
-/** Moves a search into a subfolder. `search.json` is copied, so that after a crash the next run completes the move. */
+/**
+ * Moves the files of a search into the subfolder {@link SET_ASIDE}. `search.json` is copied instead of moved, so that
+ * after a crash the next run still finds the old search, and completes the move.
+ */
 const setAside = (folder: string): void => {
   const { fs, join } = node()
   const target = join(folder, SET_ASIDE)
@@ -137,7 +146,7 @@ const setAside = (folder: string): void => {
   syncFolder(folder)
 }
 
-/** Whether the search of an earlier release has been set aside, at least in part. */
+/** Whether any files of an earlier release's search have been moved to the subfolder {@link SET_ASIDE}. */
 export const isSetAside = (folder: string): boolean => node().fs.existsSync(node().join(folder, SET_ASIDE))
 
 /**
@@ -192,8 +201,8 @@ export const takeFolder = (folder: string, search: SearchIdentity, format = FORM
 }
 
 /**
- * Whether a complete checkpoint was ever written to a folder. If so and none can be read, the folder is damaged, and
- * starting over would destroy the evidence.
+ * Whether a complete checkpoint was ever written to a folder. If one was written but none can be read now, the folder
+ * is damaged, and starting over would destroy the evidence.
  */
 export const hadAnyCheckpoint = (folder: string): boolean =>
   withFileErrors({ folder }, () => runsIn(folder).some((run) => hadCheckpoint({ folder, run })))

@@ -40,9 +40,11 @@ export class CheckpointWriter {
   readonly #thread: number
   readonly folder: string
   readonly #journal: Journal
-  /** The fingerprints of the `#buffered` states that are not in the journal yet. The journal has `#written` states. */
+  /** The fingerprints of the states that are not in the journal yet, as two words each. */
   #lanes = new Int32Array(4 * JOURNAL_BATCH)
+  /** The number of states in `#lanes`. */
   #buffered = 0
+  /** The number of states in the journal. */
   #written = 0
 
   constructor(place: RunFolder, thread: number) {
@@ -67,7 +69,8 @@ export class CheckpointWriter {
   }
 
   /**
-   * Writes the buffered states once they fill a batch. The trace store must have all of them.
+   * Writes the buffered states once they fill a batch. Their parents are read from `traces`, which must already contain
+   * all buffered states.
    *
    * @throws CheckpointFailed
    */

@@ -1,10 +1,10 @@
 /**
  * The files of a checkpoint.
  *
- * Each process writes to a folder of its own, `run-N`. In it, thread T appends the states that it finds to `T.states`.
- * At the end of a level, and when the search is suspended, the thread writes everything else as its *part*. Parts go
- * alternately to `T.0` and `T.1`, so a crash leaves the previous one intact. A checkpoint consists of the parts with
- * the same number.
+ * Each process writes to a folder of its own, `run-N`. In it, thread T appends the states that it finds to its
+ * *journal*, `T.states`. At the end of a level, and when the search is suspended, the thread writes everything else as
+ * its *part*. Parts go alternately to `T.0` and `T.1`, so a crash leaves the previous one intact. A checkpoint consists
+ * of the parts with the same number.
  *
  * @module
  */
@@ -31,19 +31,27 @@ export const behavesDifferently = (folder: string, how: string): CheckpointFaile
 export const damaged = (folder: string): CheckpointFailed =>
   new CheckpointFailed(folder, "is damaged; delete it to start over")
 
-/** The data that a search with liveness properties stores besides its labels. The field names are stored. */
+/**
+ * The data that a search with liveness properties stores besides its labels. The field names are part of the file
+ * format.
+ */
 export interface StoredLiveness {
   /** Identifies the predicates whose results the labels hold. */
   readonly meaning: string
   /** The number of the first state of each level. */
   readonly levels: ReadonlyArray<number>
   readonly nextCheck: number
-  /** The number of attachments, which are stored before the frontier: see `stored-labels.ts`. */
+  /**
+   * The number of *attachments*: the arrays of labels and abstract state numbers that the file holds between the header
+   * and the frontier. See `stored-labels.ts`.
+   */
   readonly attached: number
   readonly safety?: SafetyResults
 }
 
-/** A thread's part of a checkpoint, apart from its states and its frontier. The field names are stored. */
+/**
+ * A thread's part of a checkpoint, apart from its states and its frontier. The field names are part of the file format.
+ */
 export interface PartHeader {
   /** The number of the checkpoint. */
   readonly number: number
@@ -52,19 +60,22 @@ export interface PartHeader {
   /** In a cluster: the name of the session, shared by the checkpoints of runners that started together. */
   readonly session?: string
   /**
-   * How many of the stored frontier's transfers, counted from the first, belong to a half-expanded level. Added in
-   * format 3.
+   * The frontier is stored as a sequence of `StateTransfer`s. The first `unfinished` of them hold the rest of a
+   * half-expanded level, and the others hold the next level. Added in format 3.
    */
   readonly unfinished?: number
   /** The number of states that the thread has found. */
   readonly states: number
   readonly counts: Counts
   readonly found: ReadonlyMap<string, Found>
-  /** For each state received from another thread: that thread, and the state's number in it. */
+  /**
+   * Two entries for each state that was received from another thread: the sending thread, and the state's number in
+   * that thread.
+   */
   readonly far: ReadonlyArray<number>
   /** The elements of sets and bags, with their slots. */
   readonly elements: ReadonlyArray<readonly [slot: number, element: unknown]>
-  /** The names of the instances, and those of their actions. */
+  /** For each action instance, in the order of this thread's numbering: the name of the instance, and of its action. */
   readonly instances: ReadonlyArray<readonly [name: string, action: string]>
   /** Under symmetry reduction: which lists of names are treated as sets. */
   readonly areSets: ReadonlyMap<string, boolean>
@@ -103,8 +114,12 @@ export const withFileErrors = <A>({ folder }: Pick<RunFolder, "folder">, work: (
   }
 }
 
-/** The sizes in bytes of one read, of a checksum, and of a value's length prefix. */
-const [CHUNK, CHECKSUM_BYTES, LENGTH_BYTES] = [2 ** 22, 4, 8]
+/** The number of bytes that are read from a file at a time. */
+const CHUNK = 2 ** 22
+/** The size of the checksum at the end of a part. */
+const CHECKSUM_BYTES = 4
+/** The size of the length prefix of a serialised value. */
+const LENGTH_BYTES = 8
 
 /** The CRC-32 residue: the checksum of any data followed by its own checksum. */
 const CRC_RESIDUE = 0x2144_df1c
@@ -207,7 +222,7 @@ export class Journal {
     this.#thread = thread
   }
 
-  /** Adds states, each as {@link RECORD} numbers. */
+  /** Appends states to the journal. Each state takes {@link RECORD} words. */
   add(states: Int32Array): void {
     withFileErrors(this.#place, () => {
       this.#states ??= new FileWriter(pathOf(this.#place, this.#thread, "states"))
@@ -241,7 +256,8 @@ export class Journal {
         file.write(new Uint8Array(Uint32Array.of(file.sum).buffer))
       })
     })
-    // All threads have now written this run's first checkpoint, so earlier runs are obsolete.
+    // The second checkpoint starts only after all threads have written the first. So this run has a complete
+    // checkpoint, and earlier runs are obsolete.
     if (this.#thread === 0 && header.number === 2) removeOtherRuns(this.#place.folder, this.#place.run)
   }
 
@@ -370,8 +386,8 @@ export const latestCheckpoint = (place: RunFolder): ReadonlyArray<Part> | undefi
 
 /**
  * Whether a run has ever completed a checkpoint, even if it is no longer readable. A crash cannot leave a partial file,
- * because parts are renamed into place. So the only incomplete case is a first checkpoint that lacks some thread's
- * part.
+ * because parts are renamed into place. So a run that has written a part is without a complete checkpoint only if it
+ * crashed during its first checkpoint, before all threads had written their parts.
  */
 export const hadCheckpoint = (place: RunFolder): boolean => {
   const [hasEven, hasOdd] = [0, 1].map((parity) => node().fs.existsSync(pathOf(place, 0, parity)))

@@ -2,9 +2,9 @@
  * A search with liveness properties and checkpoints. It runs on one thread, because liveness needs one numbering of all
  * states.
  *
- * Its checkpoints are those of a parallel search, plus the labels of the states (`stored-labels.ts`). Steps are not
- * stored: a cycle check recomputes the ones that it needs. A checkpoint is written before each cycle check, so an
- * interrupted check is repeated, but no exploration is.
+ * Its checkpoints hold the same data as the checkpoints of a parallel search, plus the labels of the states
+ * (`stored-labels.ts`). Steps are not stored: a cycle check recomputes the ones that it needs. A checkpoint is written
+ * before each cycle check, so a search that is interrupted during a check repeats only that check.
  *
  * @module
  */
@@ -38,7 +38,7 @@ import { finishSuspension, isSuspension, type Suspension } from "./suspension.ts
 interface ResumableSizes {
   /** The number of states per frontier page. */
   readonly page: number
-  /** See {@link CheckpointDriver}. */
+  /** After a checkpoint that took `t` seconds to write, the next is due in `rest · (1 + t)` seconds. */
   readonly rest: number
   readonly firstCheck?: number
   readonly kernel?: number
@@ -50,7 +50,8 @@ const SIZES: ResumableSizes = { page: FRONTIER_PAGE, rest: 10 }
 /** A frontier that checks before each page whether the search may continue. */
 class GuardedFrontier extends LevelFrontier {
   /**
-   * Set if a cycle check runs before the current page is expanded. The page then still counts as part of the frontier.
+   * Set while the checkpoint before a cycle check is written. The current page has been taken but not expanded by then,
+   * so the checkpoint must store that page as part of the frontier.
    */
   isHeldBack = false
   readonly #mayTake: () => boolean
@@ -100,11 +101,12 @@ export class ResumableSearch implements LivenessSearch {
     const visited = this.#visited = new FingerprintSet(memory, true, options.expectedStates)
     const search = () => this.#checkpointed
     const checkpoints = this.#checkpoints = new CheckpointDriver(folder.place, 0, { model, options, sizes, search })
-    // A short search needs only the checkpoint before its cycle check.
+    // Wait a full interval before the first periodic checkpoint. A short search then writes only the checkpoint that
+    // precedes its cycle check.
     checkpoints.interval = sizes.rest
     const see: StateVisitor = (words, base, state) => this.#search.exploration.checks.see(words, base, state)
-    // The exploration would enforce these limits by dropping states or stopping within a page. Instead, they suspend
-    // the search between two pages.
+    // Withhold the depth limit and the state limit from the exploration, which would enforce them by dropping states or
+    // stopping within a page. Instead, `#mayTake` suspends the search between two pages.
     const { maxDepth: _, maxStates: __, ...others } = options
     this.#search = new ExplicitSearch(model, others, {
       memory,
@@ -212,15 +214,16 @@ export class ResumableSearch implements LivenessSearch {
   #load(part: Part): void {
     const { exploration, frontier } = this.#checkpointed
     this.#checkpoints.load([part], this.#visited, (audited) => restoreLabels(exploration, part, audited))
-    // Only the cycle check is left, and it does not count the states that it expands. Restore the count, because at 0
-    // the cache would abandon its trees and the kernel would never start.
+    // With an empty frontier, only the cycle check is left, and it does not count the states that it expands. So
+    // restore the count of expanded states. If the count stayed at 0, the call cache would abandon its decision trees,
+    // and the kernel would never start.
     if (frontier.size === 0) exploration.calls.states = part.header.states
     this.safety = part.header.liveness?.safety
   }
 
   /**
-   * Replays the paths to new findings, so that the layout has room for their values. An earlier process may have
-   * explored these paths.
+   * Replays the paths to new findings, so that the layout has room for the values along them. This process may never
+   * have seen those values, if an earlier process explored the path.
    */
   #replayFound(): void {
     const { exploration } = this.#search

@@ -65,7 +65,8 @@ class Resumption {
   *all(): Generator<Batch> {
     const { exploration, frontier } = this.#search
     const { checks: { found }, calls, transitions: { layout } } = exploration
-    // Register the elements first, because they create action instances.
+    // Register the elements of sets and bags first. New elements create action instances, to which the stored steps
+    // refer.
     for (const { header } of this.#parts) {
       for (const [slot, element] of header.elements) {
         layout.element(slot, revived(element, layout.slots[slot]))
@@ -190,7 +191,7 @@ export function* resume(
   }
 }
 
-/** A frontier state, and the lanes of its fingerprint. */
+/** The number of a frontier state, and the two halves of its fingerprint. */
 export interface FrontierState {
   readonly state: number
   readonly lo: number
@@ -209,8 +210,8 @@ export const samplesOf = ({ coming, stride, waiting }: LevelFrontier): ReadonlyA
 }
 
 /**
- * Checks that the stored path to a frontier state still leads to that state. The audit does not check the frontier's
- * vectors.
+ * Checks that the stored path to a frontier state still leads to that state. This is needed because `audit.ts` does not
+ * check the states that are stored with the frontier.
  *
  * @param path - the path to a state; `undefined` if one of its steps no longer exists.
  * @throws CheckpointFailed if the path leads elsewhere.

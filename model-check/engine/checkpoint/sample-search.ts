@@ -18,7 +18,7 @@ import { type Batch, FingerprintSet, KNOWN, type VisitedSet } from "../state/vis
 import { nameOf } from "../transfer/portable-trace.ts"
 import type { AuditSample, SampledState } from "./audit-sample.ts"
 
-/** A batch of fingerprints, given their lanes. */
+/** Builds a batch from the low and high halves of some fingerprints. */
 export const batchOf = (lo: ReadonlyArray<number>, hi: ReadonlyArray<number>): Batch => ({
   count: lo.length,
   lo: Int32Array.from(lo),
@@ -52,22 +52,25 @@ class FilteredFrontier extends PagedFrontier {
 export class SampleSearch implements VisitedSet {
   readonly exploration: Exploration
   /**
-   * The ids of the sampled states. A state's *index* is its position here; the indices of `outside` continue after
-   * these.
+   * The ids of the sampled states. The *index* of a sampled state is its position in this array. The index of a
+   * successor outside the sample is `ids.length` plus its position in `outside`.
    */
   readonly ids: ReadonlyArray<number>
   /** The fingerprints of the successors that are not in the sample. */
   readonly outside = { lo: new Array<number>(), hi: new Array<number>() }
-  /** Per state number in this search: the state's id. */
+  /** The id of each state that this search has entered, indexed by the state's number in this search. */
   readonly reached: Array<number> = []
-  /** By id: the minimum depth at which a step has reached a sampled state. */
+  /** Maps the id of a sampled state to the minimum depth at which this search has reached the state. */
   readonly depths = new Map<number, number>()
-  /** With liveness properties: the id of the source of each step, and the index of its target. */
+  /**
+   * The steps that this search has taken, recorded only if the model has liveness properties. `from` holds the id of
+   * each step's source, and `to` holds the index of its target (see `ids`).
+   */
   readonly steps = { from: new Array<number>(), to: new Array<number>() }
   /** Whether some state has a shorter path than the stored one. */
   hasShortcut = false
 
-  /** By index: the sampled states that are not reached yet. */
+  /** The sampled states, in the order of `ids`. An entry is cleared once the search has entered its state. */
   readonly #pending: Array<SampledState | undefined>
   readonly #indices = new FingerprintSet(new Memory(), true)
   readonly #names: Array<string> = []

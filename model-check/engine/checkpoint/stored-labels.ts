@@ -1,9 +1,10 @@
 /**
- * The labels of a liveness search in a checkpoint. They are attachments of its part: first the chunks of `labels.ts`,
- * and then the abstract state numbers of each refinement that checks liveness.
+ * Stores and restores the labels of a liveness search: the values of the liveness predicates in each state. A
+ * checkpoint holds them as a sequence of arrays, its *attachments*. The chunks of `labels.ts` come first, followed by
+ * the abstract state numbers of each refinement that checks liveness.
  *
- * Labels are not recomputed on resuming, so a sample of them is compared with the model. A function may depend on a
- * value that its source text does not show.
+ * A resumed search does not recompute all labels. But a predicate may have changed although its source text has not, so
+ * a sample of the labels is recomputed and compared.
  *
  * @module
  */
@@ -57,7 +58,10 @@ const differenceInSample = (checker: LivenessChecker, { numbers, search }: Audit
   return isKnown ? undefined : "a stored state has a new step to an earlier state"
 }
 
-/** Compares the first state of each label class with the model, since the sample may lack a rare class. */
+/**
+ * States with equal labels form a class, and the audit's sample may lack a rare class. So this function recomputes the
+ * label of the first state of each class, and describes the first difference from the stored label.
+ */
 const differenceInClasses = (checker: LivenessChecker, { paths }: Exploration): string | undefined => {
   const classes = new Set<number>()
   for (let state = 0, steps = 0; state < checker.states && steps <= AUDITED_STEPS; state++) {

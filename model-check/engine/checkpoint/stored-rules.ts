@@ -9,8 +9,9 @@ import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { SearchIdentity } from "../transfer/identity.ts"
 
 /**
- * The identity entry for the protocols' settings. Its value is {@link CURRENT}, {@link SEARCHED_AGAIN}, or the `id` of
- * earlier settings. Release 0.6.0 wrote `legacy` for the settings of 0.5.0, and `unconfirmed` if it could not tell.
+ * The key of the identity entry for the settings of the shipped protocols. Its value is {@link CURRENT},
+ * {@link SEARCHED_AGAIN}, or the `id` of earlier settings. Release 0.6.0 wrote `legacy` for the settings of 0.5.0, and
+ * `unconfirmed` if it could not tell.
  */
 export const RULES = "the profile of the shipped protocols"
 
@@ -23,7 +24,10 @@ export const CURRENT = "current"
  */
 export const SEARCHED_AGAIN = "current, searched again"
 
-/** The identity entry for the last release whose corrections to the shipped protocols the checkpoint includes. */
+/**
+ * The key of the identity entry that names a release: the last one whose corrections to the shipped protocols were in
+ * effect when the checkpoint was explored.
+ */
 export const RELEASE = "the release of the shipped protocols"
 
 /** The last release that changed a step of a shipped protocol. */
