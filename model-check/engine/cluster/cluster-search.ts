@@ -80,8 +80,9 @@ export class ClusterSearch implements Search {
   readonly #startedAt = performance.now()
   readonly #upgrade: (() => void) | undefined
   #phase: "greeting" | "loading" | "exploring" | "concluding" = "greeting"
-  /** The seconds spent on finished loads of checkpoints, and the start of the latest load. */
+  /** The seconds spent on loads of checkpoints that have finished. */
   #loaded = 0
+  /** When the latest load of a checkpoint started, in seconds since the start of the search. */
   #loadingSince = 0
   /** The time at which a departing runner stops waiting for a last checkpoint. */
   #leavesAt = Infinity
@@ -201,8 +202,8 @@ export class ClusterSearch implements Search {
       "the depth limit": String(maxDepth),
       "the state limit": String(maxStates),
       "the checkpoint folder": checkpoint === undefined ? "not given" : "given",
-      // Each runner takes the protocols' settings from its own checkpoint folder. The probe may not reach a state in
-      // which they differ, so they are compared explicitly.
+      // Each runner takes the settings of the shipped protocols from its own checkpoint folder. The probe explores only
+      // a few states, and may reach none in which different settings matter. So the settings are compared explicitly.
       "the release of the checkpoint's settings": systemPartsOf(this.#model).shipped?.release ?? "current",
     })
     const searched = { ...identity, ...probe(this.#model, this.#options, this.#cluster.sizes.probe) }
@@ -269,8 +270,8 @@ export class ClusterSearch implements Search {
   }
 
   /**
-   * Ends the search, after writing a last checkpoint if it has a folder. A memory limit stops all runners. For any
-   * other reason, only this runner leaves, and the others wait for it to return.
+   * Ends the search, after writing a last checkpoint if there is a checkpoint folder. A memory limit stops all runners.
+   * For any other reason, only this runner leaves, and the others wait for it to return.
    */
   stop(why: Stopped): void {
     const canSuspend = this.#cluster.checkpoint !== undefined && this.#phase === "exploring"

@@ -1,6 +1,6 @@
 /**
- * The visited set of a cluster, partitioned by fingerprint prefix. A look-up sends eight bytes to the owner, and one
- * bit comes back.
+ * The visited set of a cluster, partitioned by fingerprint prefix. A look-up sends the eight bytes of a fingerprint to
+ * the runner that owns it, and receives one bit: whether the fingerprint is new.
  *
  * @module
  */
@@ -62,7 +62,7 @@ export class PartitionedSet implements VisitedSet {
     return ((lo >>> 12) * this.#runners) >>> 20
   }
 
-  /** The fingerprints of a batch, by their owners. */
+  /** Splits the fingerprints of a batch into one array for each runner, which holds the fingerprints that it owns. */
   split({ count, hi, lo }: Batch): ReadonlyArray<Lanes> {
     const [counts, filled] = [new Int32Array(this.#runners), new Int32Array(this.#runners)]
     for (let index = 0; index < count; index++) counts[this.#ownerOf(lo[index])]++

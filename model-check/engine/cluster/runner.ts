@@ -20,8 +20,9 @@ import type { Runners } from "./runners.ts"
 
 /** Batch sizes and intervals of a cluster. Tests shrink them, so that small models are distributed too. */
 export interface ClusterSizes {
-  /** The maximum numbers of states expanded (`page`) and of successors generated (`batch`) between two exchanges. */
+  /** The maximum number of states that a runner expands between two exchanges. */
   readonly page: number
+  /** The number of successors that a runner collects before it looks them up in an exchange. */
   readonly batch: number
   /** The minimum and maximum number of states in one transfer between runners. */
   readonly transferSize: readonly [min: number, max: number]
@@ -30,23 +31,29 @@ export interface ClusterSizes {
   /** The number of states that a runner expands before it starts its kernel. Default: as in a single-process search. */
   readonly kernel?: number
   /**
-   * The number of states in a probe, and the number of states with which an audit's sample starts. The defaults are in
-   * `thresholds.ts`.
+   * The number of states that are explored to check that all runners have loaded the same model: see `probe.ts`.
+   * Default: `PROBE_STATES`.
    */
   readonly probe?: number
+  /**
+   * The audit of a checkpoint samples this many of the earliest states, divided among the runners, and some later ones.
+   * Default: `AUDITED`.
+   */
   readonly audit?: number
 }
 
 /** The unexpanded states that a runner has found or received. */
 class RunnerFrontier extends LevelFrontier {
-  /** `isIdle`: this runner has nothing left to expand in this level. `isClosed`: all runners have stopped exploring. */
+  /** Whether this runner has nothing left to expand in the current level. */
   isIdle = false
+  /** Whether all runners have stopped exploring. */
   isClosed = false
-  /**
-   * `suspension` is this runner's own reason to suspend the search, and `isHeld` is true if any runner has one. In both
-   * cases the frontier hands out no more pages.
-   */
+  /** This runner's own reason to suspend the search, if it has one. The frontier then hands out no more pages. */
   suspension: Suspension | undefined
+  /**
+   * Whether the whole cluster is being suspended, because some runner has asked for that or the state limit is
+   * exceeded. The frontier then hands out no more pages.
+   */
   isHeld = false
   /** The depth limit. The runner suspends the search there, because the exploration would drop the states beyond it. */
   suspendsAt = Infinity
@@ -123,7 +130,7 @@ export class Runner implements CheckpointedSearch {
   /**
    * Explores for at most one time slice.
    *
-   * @returns whether it needs an exchange to make progress.
+   * @returns whether the runner must exchange messages with the others before it can continue.
    * @throws a ModelError.
    */
   run(milliseconds: number): boolean {

@@ -6,7 +6,7 @@
  */
 import type { SearchIdentity } from "../transfer/identity.ts"
 
-/** A runner crashed and was replaced. All runners restart, and exchanges are numbered from the start. */
+/** A runner crashed and was replaced. All runners start a new session, and number their exchanges from 0 again. */
 export class ViewChanged extends Error {}
 
 /**

@@ -58,7 +58,10 @@ export const isLeaving = (why: Stopped | undefined): boolean => why === "max-sec
 export class Session {
   /** The status of each runner in the last round. */
   statuses: ReadonlyArray<RunnerStatus> = []
-  /** The first local error, and the state and action instance that were being evaluated. */
+  /**
+   * The first error on this runner. `subject` is the state and the action instance that were being evaluated when the
+   * error was thrown.
+   */
   failure: { readonly error: unknown; readonly subject: readonly [state: number, instance: number] } | undefined
   /** Absent without a checkpoint folder. */
   checkpoints: CheckpointDriver | undefined
@@ -77,7 +80,8 @@ export class Session {
   }
 
   /**
-   * Runs work that may fail on this runner only. A failure stops its search; the others learn of it in the next round.
+   * Runs work that may fail on this runner while it succeeds on the others. An error is recorded instead of thrown, and
+   * stops this runner's search. The other runners learn of the failure in the next round.
    */
   locally<A>(work: () => A): A | undefined {
     const { exploration, search } = this.#runner
@@ -122,7 +126,7 @@ export class Session {
     this.locally(() => samples.forEach((one, at) => verifyPath(exploration, writer, one, this.#retraced(paths[at]))))
   }
 
-  /** Whether no runner has failed so far. */
+  /** Exchanges statuses with the other runners, and returns whether none has failed so far. */
   async isSound(): Promise<boolean> {
     await this.#round(undefined)
     return this.#stopped === undefined
@@ -207,7 +211,8 @@ export class Session {
       frontier.isHeld = isBeyondLimit || suspensions.length > 0
       if (hadLookUps) continue
       if (frontier.isHeld) {
-        // A counterexample that ends the search is never stored.
+        // A counterexample that ends the search is never stored in a checkpoint: a resumed search finds it again, and
+        // stops there too.
         if (!this.statuses.some((status) => status.isViolated)) this.#writeCheckpoint(name, true)
         const why = isBeyondLimit
           ? "max-states"
@@ -230,7 +235,8 @@ export class Session {
   }
 
   /**
-   * Runs a round that looks up `batch`, if given. Returns whether some runner had a batch and no runner has stopped.
+   * Runs one round: exchanges statuses with all runners, and looks up `batch` if it is given. Returns true if some
+   * runner had a batch to look up and no runner has stopped.
    */
   async #round(batch: Batch | undefined): Promise<boolean> {
     const { exploration: { checks, names }, frontier, search, set } = this.#runner
@@ -248,8 +254,8 @@ export class Session {
     if (this.#stopped !== undefined) return false
     this.locally(() => this.#learnSets())
     if (!this.statuses.some(({ asks }) => asks)) return false
-    // If two runners find a state in the same round, the runner that is served first keeps it. Rotate the order to
-    // spread the load.
+    // If two runners find a state in the same round, the state is new only to the runner whose request is processed
+    // first, which then has to expand it. Rotate the order of the requests to spread that load.
     const first = this.#rounds++ % requests.length
     const responses = requests.map((): Fresh => undefined)
     for (const turn of requests.keys()) {
