@@ -5,13 +5,16 @@
  * @module
  */
 
-/** The package's root is the parent of this folder. */
+/** The path of the engine's folder, relative to the root of the package. */
 const FOLDER = "model-check/engine/"
 
 const pathOf = (script: string): string =>
   script.startsWith("file:") ? globalThis.process.getBuiltinModule("node:url").fileURLToPath(script) : script
 
-/** Whether a script, given by its path or URL, belongs to this package. It is always false in a bundle. */
+/**
+ * Whether a script, given by its path or URL, belongs to this package. The result is always false if the package has
+ * been bundled, because its root cannot be located then.
+ */
 export const isBuiltInScript = (script: string): boolean => {
   const end = import.meta.url.lastIndexOf(FOLDER)
   if (end < 0) return false
@@ -22,7 +25,10 @@ export const isBuiltInScript = (script: string): boolean => {
 /** The global variable through which a function is handed to the inspector, which can only evaluate expressions. */
 const HANDLE = "$touchstoneFunction"
 
-/** The URLs of scripts, by their ids. Listing them takes tens of milliseconds. */
+/**
+ * A cache of the URL of each script, keyed by the inspector's script id. Listing the scripts takes tens of
+ * milliseconds.
+ */
 const scripts = new Map<string, string>()
 
 /**

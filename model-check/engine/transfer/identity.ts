@@ -65,7 +65,10 @@ const FIELDS: ReadonlySet<string> = new Set([
 /** The suffix of the digest of an action or a property whose function is Touchstone's own. */
 const BUILT_IN = " built in"
 
-/** The digest of an action or a property. For a built-in one, it covers only the options, not the source text. */
+/**
+ * The digest of an action or a property. If its function is Touchstone's own, the digest covers only its options, and
+ * not the function's source text.
+ */
 const digestOf = (part: Action<any> | Property, builtIn: ReadonlySet<unknown>): string => {
   const fields = Object.entries(part).filter(([name]) => FIELDS.has(name))
   if (fields.some(([, value]) => builtIn.has(value))) {
@@ -149,7 +152,7 @@ const identity = (
 }
 
 /**
- * The identity that threads and runners compare. It excludes limits.
+ * The identity that threads and runners compare. It does not include the limits of the search.
  *
  * @param given - further inputs of the search.
  */
@@ -158,7 +161,10 @@ export const identityOf = (model: AnyModel, options: SearchOptions, given: Searc
   ...identity(model, options, given, new Set()),
 })
 
-/** The identity that a checkpoint stores. It leaves out Touchstone's version and source text, so it survives upgrades. */
+/**
+ * The identity that a checkpoint stores. It leaves out Touchstone's version and source text, so that a checkpoint stays
+ * valid after an upgrade.
+ */
 export const storedIdentityOf = (
   model: AnyModel,
   options: SearchOptions,
@@ -170,8 +176,10 @@ export const storedIdentityOf = (
 }
 
 /**
- * Migrates an identity of format 2. Its version and its digests of built-in functions are no longer compared. It lacks
- * the inner functions, so only the audit can detect a change in those.
+ * Migrates an identity that was stored in checkpoint format 2, so that it can be compared with `now`. The stored
+ * version of Touchstone and the stored digests of built-in functions are ignored. Format 2 has no entries for the
+ * {@link innerFunctions}, so these entries are copied from `now`, and only the audit can detect a change in those
+ * functions.
  */
 export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): SearchIdentity => ({
   ...Object.fromEntries(Object.entries(stored).filter(([name]) => name !== VERSION)),
@@ -183,8 +191,8 @@ export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): Search
 })
 
 /**
- * Describes the first difference in the inputs that only a user changes. It ignores those that an upgrade may change:
- * built-in functions, and the variables and fairness of a shipped protocol.
+ * Describes the first difference in the inputs that only a user changes. It ignores the inputs that an upgrade of
+ * Touchstone may change: built-in functions, and the variables and fairness of a shipped protocol.
  */
 export const differenceInProgram = (then: SearchIdentity, now: SearchIdentity): string | undefined => {
   // A model without a constraint has the digest of the string "undefined".

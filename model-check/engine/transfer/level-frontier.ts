@@ -52,12 +52,12 @@ export abstract class LevelFrontier implements Frontier {
     ;[this.now, this.next] = [this.next, this.now]
   }
 
-  /**
-   * The unexpanded pages of this level; {@link coming} has those of the next. They are valid until the layout settles.
-   */
+  /** The unexpanded pages of the current level. They are valid until the layout settles. */
   get waiting(): ReadonlyArray<Page> {
     return this.now.waiting
   }
+
+  /** The pages of the next level. They are valid until the layout settles. */
   get coming(): ReadonlyArray<Page> {
     return this.next.waiting
   }

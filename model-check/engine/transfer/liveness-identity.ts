@@ -9,7 +9,7 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import { isLiveness } from "../../../src/model/properties/liveness.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 
-/** The entry for the fairness of the model. */
+/** The key of the identity entry for the model's fairness assumptions. */
 export const FAIRNESS = "the fairness of the model"
 
 /** The abstract models of the refinements that check liveness, by the name of the refinement. */
@@ -45,7 +45,9 @@ export const livenessTexts = (model: AnyModel): ReadonlyArray<readonly [name: st
     : []
 
 /**
- * The triggers of a model's liveness properties, and the predicates of the liveness properties of its abstract models.
+ * The liveness functions that the identity hashes separately, each with a name. These are the triggers of the model's
+ * `leadsTo` and `leadsToAlways` properties. For a refinement that checks liveness, they also include the triggers and
+ * goals of the abstract model's liveness properties.
  */
 export const livenessFunctions = (model: AnyModel): ReadonlyArray<readonly [string, Function]> => {
   const predicates = (prefix: string, { properties }: AnyModel, part: "after" | "holds") =>

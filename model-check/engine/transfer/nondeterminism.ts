@@ -11,7 +11,10 @@ const FRAMES = 30
 
 const EFFECT = /[/\\]node_modules[/\\]effect[/\\]/
 
-/** The location in user code of the current read. Effect's own reads, for spans and hash codes, are ignored. */
+/**
+ * The file and line of the user code that is now reading a clock or a random source; `undefined` if the read is not the
+ * user's. Effect's own reads, for spans and hash codes, are ignored.
+ */
 const userLocation = (): string | undefined => {
   const { getCallSites } = globalThis.process.getBuiltinModule("node:util")
   const frames = getCallSites(FRAMES).filter(({ scriptName }) => scriptName !== "" && scriptName !== import.meta.url)

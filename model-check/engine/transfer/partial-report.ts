@@ -22,7 +22,10 @@ export interface Counts
   readonly milestones: ReadonlySet<string>
   readonly tested: ReadonlySet<string>
   readonly premises: ReadonlyMap<string, boolean>
-  /** Absent from the checkpoints of 0.4.0 and before. */
+  /**
+   * The insertion orders that the search has observed, and what it knows about the functions that depend on them.
+   * Absent from checkpoints that release 0.4.0 or an earlier one wrote.
+   */
   readonly orders?: PortableOrders
 }
 
@@ -68,7 +71,8 @@ export const partialReportOf = (
 })
 
 /**
- * Converts the property arguments in a partial report: with `portable` before sending, and `revived` on receipt.
+ * Converts the property arguments in the findings of a partial report. Pass `portable` as `convert` before sending the
+ * report, and `revived` after receiving it.
  *
  * @throws NotPortable
  */

@@ -1,5 +1,5 @@
 /**
- * The trace store of one thread or runner, in which a path may start at a state that another one found.
+ * The trace store of one thread or runner. A path in it may start at a state that another thread or runner found.
  *
  * @module
  */
@@ -16,7 +16,10 @@ export interface TraceSegment {
 
 /** The parent pointers of one thread's states. */
 export class PartitionedTraceStore extends ChunkedTraceStore {
-  /** For each state received from another thread: that thread, and the state's number in it. */
+  /**
+   * Two entries for each state that was received from another thread: the sending thread, and the state's number in
+   * that thread.
+   */
   readonly origins: Array<number> = []
 
   /** Allocates a local number for a state of another thread. */
@@ -48,8 +51,8 @@ export class PartitionedTraceStore extends ChunkedTraceStore {
   }
 
   /**
-   * The path to a state. If it starts in another thread, it is returned as empty, because threads are not queried
-   * during the search.
+   * The path to a state. If a part of the path is stored in another thread, the result is an empty path, because other
+   * threads are not queried during the search.
    */
   override path(state: number): { readonly initial: number; readonly instances: ReadonlyArray<number> } {
     const { instances, start } = this.segment(state)

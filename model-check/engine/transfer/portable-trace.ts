@@ -14,7 +14,7 @@ export interface PortableTrace {
   readonly steps: ReadonlyArray<string>
 }
 
-/** The name of an instance of an action. */
+/** The name of an action instance: an encoding of the action's name and arguments, which is the same in all threads. */
 export const nameOf = ({ transitions }: Exploration, instance: number): string => {
   const { name = "", parameters = {} } = transitions.instances[instance]?.call.callee ?? {}
   return encode([name, parameters])

@@ -14,7 +14,10 @@ export class NotPortable extends Error {}
 /** Encodes and decodes the class instances in a slot. */
 type InstanceCodec = Pick<Slot, "instances" | "revival">
 
-/** The codec for instances outside any slot, such as property arguments. It uses the first slot that accepts each. */
+/**
+ * The codec for class instances that are not stored in a slot, such as property arguments. It encodes each instance
+ * with the codec of the first slot that can also decode it.
+ */
 export const instanceCodecOf = (slots: ReadonlyArray<InstanceCodec>): InstanceCodec => ({
   instances: (instance) => {
     for (const [at, slot] of slots.entries()) {

@@ -2,9 +2,9 @@
  * The probe: a digest of a model's behaviour, with which threads and runners check that they have loaded the same
  * model. Source text cannot show that, because it omits the values that functions close over.
  *
- * The probe is a deterministic beam search: it keeps all of the first states, and after that only a few per level, so
- * that it also reaches deep states. It hashes every successor, every read of every function, and the properties that
- * are decided. The digest depends on the engine's version, so it is never stored.
+ * The probe is a deterministic beam search. At first it keeps every state that it finds. Later it keeps only a few
+ * states per level, so that it also reaches deep states. It hashes every successor, every read of every function, and
+ * the properties that are decided. The digest depends on the engine's version, so it is never stored.
  *
  * @module
  */
@@ -74,7 +74,8 @@ export const probe = (model: AnyModel, { onCall }: SearchOptions, states = PROBE
     })
     search.run(Infinity)
   } catch (error) {
-    // Rethrow only impurity, which the real search might not notice. The search itself will find any other error.
+    // Of the model's errors, rethrow only `ImpureFunction`, which the real search might not notice. The real search
+    // will find any other error itself.
     if (!isModelError(error) || error instanceof ImpureFunction) throw error
     failure = error._tag
   }

@@ -34,7 +34,7 @@ export interface StateTransfer {
   readonly hasInstances: boolean
 }
 
-/** The numbers that a field has in any of the records. */
+/** The distinct value numbers that one field holds in the records. */
 const numbersIn = (
   records: Int32Array,
   stride: number,
@@ -64,7 +64,7 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
     records.set(words.subarray(0, count * stride), end)
     end += count * stride
   }
-  /** Per word: the bitwise OR over all states. */
+  /** For each word of a record, the bitwise OR of that word over all records. */
   const bits = new Int32Array(stride)
   for (let at = 0; at < end; at += stride) {
     for (let word = HEADER; word < stride; word++) bits[word] |= records[at + word]
@@ -105,12 +105,17 @@ export type StateVisitor = (words: Int32Array, base: number, state: number) => v
 /** Maps another thread's state number to a local one. */
 export type StateNumbering = (thread: number, state: number) => number
 
-/** Offsets in an entry of `moves`, and its size. */
-const [MOVE_FROM, MOVE_MASK, MOVE_TO, MOVE_ROTATION, MOVE] = [0, 1, 2, 3, 4]
+/** The offsets of the four words in an entry of `Translation.moves`. */
+const [MOVE_FROM, MOVE_MASK, MOVE_TO, MOVE_ROTATION] = [0, 1, 2, 3]
+/** The number of words in an entry of `Translation.moves`. */
+const MOVE = 4
 
-/** How the vectors of a transfer become vectors of a layout. */
+/** Describes how to convert vectors from the sender's layout to the receiver's. */
 interface Translation {
-  /** Groups of bits that are copied unchanged: the source word, the mask, the target word, and the left rotation. */
+  /**
+   * The groups of bits that are copied without translation. Each group has four entries: the index of the source word,
+   * the mask of the bits in that word, the index of the target word, and the number of bits by which to rotate left.
+   */
   readonly moves: Int32Array
   /**
    * The fields whose values are numbered differently in the receiver. `bits` maps each of the sender's numbers to the
