@@ -29,9 +29,10 @@ export type Bound = { readonly [name: string]: unknown }
 
 type Domain = ReadonlyArray<unknown> | Each<unknown>
 
-/** One argument: its value and, if it is a set element, its field; otherwise -1. */
+/** One argument of a binding. */
 interface Argument {
   readonly value: unknown
+  /** The field of the set or bag element that is the argument, or -1 if the parameter ranges over no set or bag. */
   readonly field: number
   /** The value that the model gave, if `value` is a copy of it. */
   readonly given?: unknown
@@ -42,11 +43,14 @@ type Row = ReadonlyArray<Argument>
 
 /** Information about the arguments that {@link bind} has bound so far. */
 export interface Bindings {
-  /** Whether every object in them is a new copy, and so identical to no other argument or constant. */
+  /** Whether every object in the arguments is a new copy, and so is not `===` to any other argument or constant. */
   readonly areCopies: boolean
 }
 
-/** The `members` of a binding that has no parameter over a set. */
+/**
+ * The `members` of a binding that has no parameter over a set. Members are the fields of the elements that a binding
+ * takes as arguments.
+ */
 const NO_MEMBERS: ReadonlyArray<number> = []
 
 /** No action or property has more bindings than this. */
@@ -83,7 +87,10 @@ const combinations = (
 ): boolean => {
   let areCopies = true
   const domains: Array<readonly [name: string, values: Array<Argument>]> = []
-  /** Enumerates all combinations. With `latest`, enumerates only those in which that parameter has its newest value. */
+  /**
+   * Enumerates all combinations of arguments. If `latest` names a parameter, enumerates only the combinations in which
+   * that parameter has its newest value.
+   */
   const combine = (latest?: string): void => {
     const chosen = domains.map(([name, values]) => values.slice(name === latest ? -1 : 0))
     const row: Array<Argument> = []
@@ -227,7 +234,7 @@ export const domainOf: typeof listedDomain = (of, name, dependent, others) => {
 /**
  * Submits the call of a dependent parameter's function to the order audit.
  *
- * @param row - the arguments in `callee`.
+ * @param row - the arguments of the independent parameters, which `callee.parameters` holds by name.
  */
 const auditDomain = (
   layout: Layout,
@@ -264,7 +271,8 @@ const auditDomain = (
  * Dependent parameters are bound last, for each combination of the independent ones. An empty domain yields no binding.
  *
  * @param of - the owner of the parameters, for errors.
- * @param onBinding - called for each binding, with the fields of the elements that must be members.
+ * @param onBinding - called for each binding, with its arguments and the fields of those arguments that are set or bag
+ * elements. The binding applies only in states that contain these elements.
  * @param onSampled - called for each sampled parameter, with a function that adds values to it.
  * @throws {@link DomainNotEnumerable}, {@link InvalidDefinition}
  */

@@ -7,11 +7,15 @@
 import type { Attempt } from "../../../src/model/caught-error.ts"
 import type { Report, Vacuous } from "../report.ts"
 
-/** Checkpoints store these milestones, so their form is fixed: a prefix, and the name of the callback. */
+/**
+ * The prefix of the milestone that records a callback's success. The callback's name follows it. Checkpoints store
+ * these milestones, so their form must not change.
+ */
 const SUCCEEDED = "touchstone/succeeded "
+/** The prefix of the milestone that records a callback's rejection of a request. It must not change either. */
 const REJECTED = "touchstone/rejected "
 
-/** The milestone that records an attempt. */
+/** The milestone that records whether one call of a callback succeeded or rejected its request. */
 export const milestoneOf = ({ callback, hasSucceeded }: Attempt): string =>
   (hasSucceeded ? SUCCEEDED : REJECTED) + callback
 

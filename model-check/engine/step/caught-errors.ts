@@ -17,7 +17,8 @@ import { milestoneOf } from "./callback-coverage.ts"
 const PREFIX = "touchstone/caught "
 
 /**
- * Adds the caught errors and the attempts of an enabled step to the milestones.
+ * Adds milestones for the errors that an enabled step has caught, and for the successes and rejections of its
+ * callbacks.
  *
  * @throws CallbackFailed for an unexpected programming error; the original error if a callback mutated the state.
  */

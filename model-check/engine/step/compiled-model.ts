@@ -71,9 +71,9 @@ export class CompiledModel {
   readonly #gates: Gates
   /** The number of instances that have been added to `#gates` and `#instances`. */
   #bound = 0
-  /** The number of locations that varied when the decision trees were last emptied. */
+  /** The number of locations whose insertion order was known to vary when the decision trees were last emptied. */
   #variations = 0
-  /** Per action and arguments, the instance. */
+  /** Maps the encoding of an action's name and arguments to the number of that instance. */
   readonly #instances = new Map<string, number>()
   /** The current state, packed for model functions. */
   #words = new Int32Array(0)
@@ -154,8 +154,8 @@ export class CompiledModel {
   }
 
   /**
-   * Adds an action instance with these arguments. A parameter that has only samples admits any value that they
-   * represent.
+   * Adds an action instance with these arguments. This matters for a sampled parameter, whose listed values are only
+   * samples of a larger domain: any other value of that domain is added to the list.
    */
   admit(action: string, parameters: CompiledStep["parameters"]): void {
     this.transitions.admit(action, parameters)

@@ -1,5 +1,6 @@
 /**
- * Gates: select the action instances to evaluate in a state.
+ * Gates select the action instances to evaluate in a state. If an instance takes an element of a set or a bag as an
+ * argument, the field of the first such element is the instance's *gate*.
  *
  * A set of messages may have thousands of possible elements, of which a state contains a few. An instance whose element
  * is absent is disabled, so instead of evaluating each instance, the vector is scanned for the elements that are
@@ -27,7 +28,7 @@ export class Gates {
   ungated = 0
   /** Per field: the instances behind its gate. */
   readonly #behind: Array<Array<number> | undefined> = []
-  /** Per word: the bits of all gates. */
+  /** For each vector word: the mask of the bits that belong to gates. */
   #masks: Int32Array<ArrayBuffer>
   /** Per bit of the vector: the field of the gate that it belongs to. */
   #fields: Int32Array<ArrayBuffer>
@@ -35,8 +36,9 @@ export class Gates {
   #added: Array<number> = []
   /** The value of `layout.moves` when the gates were last indexed; -1 forces a new index. */
   #moves = -1
-  /** The output of {@link scan}. The two arrays always have the same length. */
+  /** The instances that the last {@link scan} found. */
   #open: Int32Array<ArrayBuffer>
+  /** For each entry of `#open`: the number of copies of the instance's element. It is always as long as `#open`. */
   #copies: Int32Array<ArrayBuffer>
 
   constructor(layout: Layout) {
@@ -47,7 +49,7 @@ export class Gates {
     this.#copies = layout.memory.words(64)
   }
 
-  /** Adds an instance, gated by an element's field, or ungated. */
+  /** Adds an instance behind the gate of an element's field. If `field` is undefined, the instance has no gate. */
   add(field: number | undefined, instance: number): void {
     if (field === undefined) {
       if (this.ungated === this.#open.length) this.#grow()

@@ -8,7 +8,8 @@ import { assertInvariant } from "../assert-invariant.ts"
 import type { Layout } from "../state/layout.ts"
 
 /**
- * The total width of these fields in bits, including sparse ones, which may move; `Infinity` if one has no position.
+ * The total width of these fields in bits, or `Infinity` if one of them has no position yet. Unlike `denseBits`, it
+ * accepts sparse fields, although they may move.
  */
 export const bitsOf = (layout: Layout, fields: Iterable<number>): number => {
   let bits = 0
@@ -17,7 +18,8 @@ export const bitsOf = (layout: Layout, fields: Iterable<number>): number => {
 }
 
 /**
- * One `[word, shift, mask, position]` per run of adjacent bits: its source in the vector, and its gathered position.
+ * Runs of adjacent bits, as `[word, shift, mask, position]` for each run. The first three numbers locate the bits in
+ * the vector, and `position` is where they go in the gathered integer.
  */
 export type Runs = Int32Array
 

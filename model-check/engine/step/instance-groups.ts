@@ -33,17 +33,17 @@ class CallFailed extends Error {}
 interface Family {
   readonly action: number
   readonly root: Part
-  /** The remaining budget for splits, counted in instances. */
+  /** The remaining budget for splits. Splitting a group costs its number of instances. */
   room: number
 }
 
 /** Instances of one action that are evaluated together. */
 export interface Group {
   readonly family: Family
-  /** In ascending order. */
+  /** The numbers of the instances, in ascending order. */
   readonly instances: ReadonlyArray<number>
   readonly shared: SharedArguments
-  /** Returns `2 · outcome`, or `2 · split + 1`. */
+  /** The memoised call of the action. Its result is `2 · outcome`, or `2 · index + 1` for an index into `splits`. */
   readonly call: MemoizedCall
   /**
    * For each split: the part of the arguments that it splits on, and the resulting members, which are computed on
@@ -164,8 +164,8 @@ export class InstanceGroups {
   }
 
   /**
-   * Whether an instance must be evaluated on its own. A shared call would neither check its class instances for
-   * mutation, nor audit the insertion orders of its arguments.
+   * Whether an instance must be evaluated on its own. This is the case if its arguments contain class instances, or
+   * have insertion orders to audit, because a shared call neither checks for mutation nor audits orders.
    */
   #needsOwnCall(instance: number): boolean {
     const args = this.#argumentsOf(instance)

@@ -30,14 +30,15 @@ interface Branch {
   readonly members: Array<number>
   /** Per member: the node of its own tree that reads the field. */
   readonly nodes: Array<number>
-  /** The parent branch, and the value that leads from it to this one. */
+  /** The branch that precedes this one on the path from the root. */
   readonly parent: Branch | undefined
+  /** The value of the parent's field that leads from the parent to this branch. */
   readonly value: number
 }
 
 /** The contents of a node while it is built. */
 interface Joined {
-  /** Instances, each followed by its outcome. */
+  /** The enabled instances, each followed by its outcome. */
   readonly enabled: Array<number>
   readonly directs: Array<number>
   readonly branches: Map<number, Branch>
@@ -63,19 +64,19 @@ const INSTANCE_BYTES = 16
 
 /** The joint trees of one model, identified by number. */
 export class JointTrees {
-  /** The output of {@link walk}: instances in ascending order, and their outcomes, or -1 if they must be evaluated. */
+  /** The instances that the last {@link walk} found, in ascending order. */
   instances: Int32Array<ArrayBuffer>
+  /** For each entry of `instances`: the instance's outcome, or -1 if the caller must evaluate the instance. */
   outcomes: Int32Array<ArrayBuffer>
 
   readonly #transitions: Transitions
   readonly #layout: Layout
   readonly #groups: InstanceGroups
-  /**
-   * For each joint tree: its members (`#added`), the number of instances in them (`#sizes`), and its root node
-   * (`#roots`; 0 if not built yet).
-   */
+  /** For each joint tree: its members, which are instances and groups. */
   readonly #added: Array<Array<number>> = []
+  /** For each joint tree: the number of instances in its members. */
   readonly #sizes: Array<number> = []
+  /** For each joint tree: its root node, or 0 if the root is not built yet. */
   readonly #roots: Array<number> = []
   /** The value of `DecisionTrees.changes` for which the joint trees are valid. */
   #changes = -1
@@ -91,17 +92,19 @@ export class JointTrees {
   readonly #branches: Array<Branch | undefined> = [undefined]
   /** Per branch: its field. */
   #fields: Int32Array<ArrayBuffer>
-  /** The nodes to which branches lead, by the value of the field. */
+  /** Maps a branch and a value of its field to the node that follows. */
   readonly #children: ChildTable
   #bytes = 0
-  /** The stack of nodes that the current walk has yet to visit. They hold disjoint instances, which bounds its size. */
-  #waiting: Int32Array<ArrayBuffer>
   /**
-   * The state of the last walk: the groups that must be evaluated, how many of them are done, and the number of
-   * instances found so far.
+   * The stack of nodes that the current walk has yet to visit. No two of them share an instance, so the number of
+   * instances bounds the size of the stack.
    */
+  #waiting: Int32Array<ArrayBuffer>
+  /** The groups that the last walk could not decide from the joint tree, and that {@link decide} must evaluate. */
   readonly #undecided: Array<number> = []
+  /** The number of groups in `#undecided` that have been evaluated. */
   #decided = 0
+  /** The number of instances that the last walk has found so far. */
   #found = 0
   /** Scratch space for `#sortMany`: the outcome of each instance. All entries are `DISABLED` (0) between calls. */
   #sorting: Int32Array<ArrayBuffer>
@@ -151,7 +154,8 @@ export class JointTrees {
   /**
    * Looks for the instances of a tree that are, or may be, enabled in the state at `words[base]`.
    *
-   * @returns their count. If it {@link isUndecided}, there may be more: call {@link decide}.
+   * @returns the number of instances found. If {@link isUndecided} is true afterwards, there may be more, and the
+   * caller must call {@link decide}.
    */
   walk(tree: number, words: Int32Array, base: number): number {
     // Discard the groups of an earlier walk that was paused and never completed.
@@ -309,7 +313,7 @@ export class JointTrees {
 
   #buildRoot(tree: number): number {
     const members = this.#added[tree]
-    // The members' node 0 stands for the root of their decision trees.
+    // For each member, node 0 stands for the root of its decision tree.
     const start: Branch = { field: -1, members, nodes: members.map(() => 0), parent: undefined, value: 0 }
     return this.#roots[tree] = this.#join(start, 0)
   }

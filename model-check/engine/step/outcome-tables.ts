@@ -31,7 +31,7 @@ interface Table {
   readonly fields: ReadonlySet<number>
 }
 
-/** The runs of the one-cell dummy table for instances that have no table. */
+/** The runs of bits for table 0, a dummy table with no fields. It stands for the instances that have no table. */
 const NO_TABLE = new Int32Array(0)
 
 /** The length of a table's rows, in words. */
@@ -59,8 +59,9 @@ export class OutcomeTables {
   #gather: Gather = gatherer([NO_TABLE])
   /** The layout's stride when the tables were built. */
   #stride = 0
-  /** Per instance: its table, and its column there. */
+  /** For each instance: the number of its table, counted from 1, or 0 if it has none. */
   #tableOf = new Int32Array(0)
+  /** For each instance: the offset of its cell within a row of its table. */
   #columnOf = new Int32Array(0)
   /** Per tabulated instance: the columns of all instances in its table that share its gate. */
   #gateColumns: Array<ReadonlyArray<number> | undefined> = []
@@ -97,7 +98,8 @@ export class OutcomeTables {
     const byReadSet = new Map<string, { readonly fields: ReadonlySet<number>; readonly instances: Array<number> }>()
     for (const number of candidates) {
       const guardFields = this.#guardFields(number)
-      // A table must at least cover the guard. Covering the value fields too lets it store enabled outcomes as well.
+      // A table must at least cover the guard fields, which the instance reads when it is disabled. If it also covers
+      // the value fields that the instance reads, it can store enabled outcomes as well.
       if (instances[number].call.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
       const all = guardFields.union(this.#values(number))
       const fields = bitsOf(layout, all) > OUTCOME_BITS ? guardFields : all

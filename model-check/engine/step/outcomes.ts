@@ -7,8 +7,9 @@ import { NumberLists } from "../../../src/model/values/number-lists.ts"
 import { assertInvariant } from "../assert-invariant.ts"
 import type { Memory } from "../memory.ts"
 
-/** Estimated sizes in bytes: an outcome, and each number in it. */
+/** The estimated size of an outcome in bytes, without its writes. */
 const OUTCOME_BYTES = 60
+/** The estimated size in bytes of each number in an outcome's writes. */
 const NUMBER_BYTES = 8
 
 /**
@@ -80,7 +81,10 @@ const isSorted = (list: Written, length: number): boolean => {
 
 /** A cache with one lazily computed value per outcome. */
 export class ByOutcome<A> {
-  /** Padded to avoid holes, because JavaScript engines turn sparse arrays into hash tables. */
+  /**
+   * The values, indexed by outcome. Gaps are filled with `undefined`, because JavaScript engines turn arrays with holes
+   * into hash tables.
+   */
   #known: Array<A | undefined> = []
 
   get(outcome: number): A | undefined {

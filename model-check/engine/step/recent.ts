@@ -14,13 +14,14 @@ import type { Successors } from "./successors.ts"
 
 /** A direct-mapped cache of recently listed fingerprints. */
 export class Recent {
-  /** The two lanes of each fingerprint, at `2 · (lo mod RECENT)`. */
+  /** The cached fingerprints. The two 32-bit halves (*lanes*) of a fingerprint start at index `2 · (lo mod RECENT)`. */
   #lanes: Int32Array<ArrayBuffer>
   readonly #classOf: ((state: number) => number) | undefined
 
   /**
-   * @param classOf - if given, a successor is a duplicate only if its parent has the same class and depth as the parent
-   * of the cached one. The liveness check needs to see all other steps.
+   * @param classOf - gives the class of a state's liveness label. If it is given, a successor counts as a duplicate
+   * only if its parent has the same class and depth as the parent of the cached successor. The liveness check needs to
+   * see all other steps.
    */
   constructor(memory: Memory, classOf?: (state: number) => number) {
     assertInvariant((RECENT & (RECENT - 1)) === 0, "the size of the cache is a power of two")

@@ -20,8 +20,9 @@ const IMAGE = 40
 /** The counters in one value or element. */
 interface Counters {
   /**
-   * The distinct counters, as pairs of a scale and a value. The *scale* is `2 · owner + 1` for a counter of the kind
-   * `order`, and `2 · owner` otherwise.
+   * The distinct counters, as pairs of a scale and a value. A *scale* identifies counters that are renumbered together.
+   * It is `2 · owner + 1` for a counter of the kind `order`, and `2 · owner` for the kind `difference`. The *owner* is
+   * the process that the counter belongs to, counted from 1, or 0 for a shared counter.
    */
   readonly numbers: ReadonlyArray<number>
   /** Whether the value contains a non-zero number that the view erases. */
@@ -38,8 +39,9 @@ const NO_COUNTERS: Counters = { numbers: [], erases: false, images: new Map() }
 const scaleOf = (scope: Scope): number => 2 * scope.requireOwner() + (scope.kind === "order" ? 1 : 0)
 
 /**
- * The counter values that a representative changes, by owner. For the kind `order`, each value that was replaced or
- * reused is listed. For `difference`, one entry stands for all values.
+ * The counter values that differ between a state and its representative, as pairs of an owner and a value. For counters
+ * of the kind `order`, both the old and the new value of each changed counter are listed. For the kind `difference`,
+ * the single entry `"difference"` stands for all values of that owner.
  */
 export type Renumbered = ReadonlyArray<readonly [owner: number, number: number | "difference"]>
 
@@ -52,18 +54,19 @@ export class Representation {
   /** The fields that may hold a counter. Only the first `#examined` fields have been considered. */
   readonly #fields: Array<number> = []
   #examined = 0
-  /** Per field and value number: its counters. The field of an element uses only index 0. */
+  /**
+   * Caches the counters in each value, by field and then by value number. The field of an element uses only index 0.
+   */
   readonly #counters: Array<Array<Counters | undefined>> = []
 
-  /** The fields of the loaded state that hold counters, and those counters. */
+  /** The fields that hold counters in the state that `#load` read last. Only the first `#count` entries are valid. */
   readonly #held: Array<number> = []
+  /** For each entry of `#held`: the counters in that field. */
   readonly #heldCounters: Array<Counters> = []
   #count = 0
-  /**
-   * Per owner: the amount by which its `difference` counters are lowered, and the values of its `order` counters,
-   * ascending.
-   */
+  /** For each owner: the amount by which its `difference` counters are lowered in the loaded state. */
   readonly #surplus: Float64Array
+  /** For each owner: the distinct values of its `order` counters in the loaded state, in ascending order. */
   readonly #ordered: ReadonlyArray<Array<number>>
 
   constructor(layout: Layout, root: Scope) {

@@ -1,5 +1,6 @@
 /**
- * Shared arguments: stand-ins for the arguments of several action instances, which expose only what all agree on.
+ * Shared arguments: stand-ins for the arguments of several action instances. A stand-in exposes only the data on which
+ * all these instances agree.
  *
  * A *part* of the arguments is a parameter, or an element or property within one. If all instances agree on a part, the
  * function receives its real value. If they have arrays or plain objects of the same shape, it receives a proxy.
@@ -48,7 +49,10 @@ type Agreement = "value" | "shape" | "none"
 
 /** Records how one call has used its shared arguments. */
 export interface ArgumentUse {
-  /** The first part read on which the instances differ. The function may have caught {@link ABORT}. */
+  /**
+   * The first part that the call read and on which the instances differ. It is recorded here because the function may
+   * catch {@link ABORT}.
+   */
   differing?: Part
   /**
    * The first parameter for which the function received a stand-in object. A stand-in is never `===` to a real value.
@@ -70,8 +74,8 @@ const unsupported = (): never => {
 }
 
 /**
- * Creates the target of a stand-in. `util.inspect` bypasses a proxy's traps, and would print the empty target. It
- * always reads the target's tag first, so that getter reports the use as unsupported.
+ * Creates the proxy target of a stand-in. `util.inspect` bypasses a proxy's traps, and would print the empty target.
+ * But it always reads the target's `Symbol.toStringTag` first, so a getter for that tag reports the use as unsupported.
  */
 const targetOf = (empty: object): Container =>
   Object.defineProperty(empty, Symbol.toStringTag, { configurable: true, get: unsupported }) as Container
@@ -96,8 +100,8 @@ export class SharedArguments {
   }
 
   /**
-   * Creates the arguments for one call. They are new objects each time, because `Equal` caches by identity and would
-   * otherwise skip its reads.
+   * Creates the arguments for one call. They are new objects each time, because Effect's `Equal` caches its results by
+   * object identity, and would not read the parts of a stand-in that it has seen before.
    */
   standIn(use: ArgumentUse): Bound {
     return this.#standIn(this.#root, this.#all[0], use)

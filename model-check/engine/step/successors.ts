@@ -42,7 +42,7 @@ export interface Chosen {
 /**
  * Selects one step from the state at `words[base]`, so that the other instances need not be evaluated.
  *
- * @param open - the instances that may be enabled: the first `count` of them.
+ * @param open - its first `count` entries are the instances that may be enabled.
  */
 export type Choice = (open: Int32Array, count: number, words: Int32Array, base: number) => Chosen
 
@@ -83,19 +83,21 @@ export class Successors implements Batch {
   readonly #recordsStutters: boolean
   readonly #choice: Choice | undefined
   #scratch: Int32Array
-  /** The index of the next successor. `count` advances only once a record is fully listed. */
+  /**
+   * The batch index at which the next successor is written. It runs ahead of `count`, which advances only once all
+   * successors of a record are listed.
+   */
   #next = 0
   /**
    * Whether a record is partly listed, because the time slice ended during a call. The layout must not settle until the
    * record is finished.
    */
   isPaused = false
-  /**
-   * The progress within the current record: whether its clusters have been listed, and the index of the next ungated
-   * and the next gated candidate.
-   */
+  /** Whether the successors from the clusters have been listed for the current record. */
   #areClustersListed = false
+  /** The index of the next ungated candidate to list for the current record. */
   #ungated = 0
+  /** The index of the next gated candidate to list for the current record. */
   #gated = 0
   /** The number of ungated instances that may be enabled in the current record; -1 until the joint tree is walked. */
   #walked = -1
@@ -333,7 +335,10 @@ export class Successors implements Batch {
     return this.table.fill(cluster, place, found, current.words, record * stride + HEADER)
   }
 
-  /** Lists the successor that an outcome gives, unless it stutters. */
+  /**
+   * Lists the successor of an enabled instance that is in no cluster. A stuttering step is counted, but enters the
+   * batch only if a `Choice` selected it.
+   */
   #listLoose(instance: number, outcome: number, record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     this.#enabled++
     this.table.enabled[instance] += weight

@@ -25,7 +25,10 @@ import { after } from "./outcomes.ts"
 import { kindOf } from "./step-kind.ts"
 import { type Instance, type Transitions } from "./transitions.ts"
 
-/** The words per stuttering step (instance and outcome). In a list, these follow the successors. */
+/**
+ * The size in words of a stuttering step: its instance and its outcome. In a successor list, the stuttering steps
+ * follow the steps that change the state.
+ */
 export const STUTTER_WORDS = 2
 
 /** Instances that are looked up together. */
@@ -33,7 +36,9 @@ export interface Cluster {
   readonly instances: ReadonlyArray<number>
   /** The joint tree that finds the enabled instances on a table miss. */
   readonly tree: number
-  /** Per combination of values: the offset of its successor list, or 0 if unknown. */
+  /**
+   * Maps each combination of the values of the cluster's fields to the offset of a successor list, or to 0 if unknown.
+   */
   readonly table: LookUpTable
   /** The pool of successor lists. They are contiguous, from just after the list `EMPTY` up to `used`. */
   lists: Int32Array<ArrayBuffer>
@@ -50,7 +55,7 @@ interface Group {
 export class TransitionTable {
   /** Every instance is in exactly one cluster, or else in {@link gates}. */
   clusters: ReadonlyArray<Cluster> = []
-  /** Per cluster: the cell index from the last call of {@link TransitionTable.gather}. */
+  /** For each cluster: the index of its table cell, as computed by the last call of {@link TransitionTable.gather}. */
   places: Int32Array<ArrayBuffer>
   gather: Gather = gatherer([])
   /** The loose instances, indexed by gate. */
@@ -82,7 +87,7 @@ export class TransitionTable {
   #instances = 0
   /** Per instance: 1 if the loose joint tree reaches it through a group, instead of directly. */
   #isGrouped = new Uint8Array(0)
-  /** The clustered instances, by tree. */
+  /** Maps the decision tree of each clustered instance to that instance and its cluster. */
   readonly #clustered = new Map<number, { readonly cluster: Cluster; readonly instance: number }>()
   /** The trees of clustered instances whose read or write sets may have grown since the last revalidation. */
   readonly #changed = new Set<number>()
@@ -142,12 +147,17 @@ export class TransitionTable {
     this.outcomes.revalidate()
   }
 
-  /** Reclusters all instances, greedily by the number of shared bits. */
+  /**
+   * Clusters all instances anew. Each instance greedily joins the cluster with whose fields it shares the most bits.
+   */
   rebuild(): void {
     this.revalidate()
     const { layout, calls } = this.#transitions
     for (const cluster of this.clusters) this.#dissolve(cluster)
-    /** Per set of fields: the group that was last chosen for it, and the value of `changes` at that time. */
+    /**
+     * Maps a set of fields to the group that an instance with these fields last joined, and to the value of `changes`
+     * at that time.
+     */
     const joined = new Map<string, readonly [group: Group, changes: number]>()
     let changes = 0
     const groups: Array<Group> = []
@@ -306,7 +316,8 @@ export class TransitionTable {
   }
 
   /**
-   * The fields that an instance reads or writes. Writes count because the fingerprint change depends on the old value.
+   * The fields that an instance reads or writes. Written fields are included because the change of the fingerprint
+   * depends on their old values.
    */
   #fields({ call, writes }: Instance): Set<number> {
     const fields = new Set(writes)

@@ -38,7 +38,10 @@ export interface Instance {
   readonly call: MemoizedCall
   /** The fields of the elements that its parameters range over. It is disabled if any of them is absent. */
   readonly members: ReadonlyArray<number>
-  /** The fields that its outcomes have written so far. It is not updated once the call is direct. */
+  /**
+   * The fields that its outcomes have written so far. The set is no longer updated once the call has lost its decision
+   * tree and is evaluated directly.
+   */
   readonly writes: ReadonlySet<number>
   /** The index of its action in the model. */
   readonly action: number
@@ -108,9 +111,15 @@ export class Transitions implements OutcomeImageSource {
   readonly outcomes: ReadonlyArray<Written>
   /** Per outcome: whether the step is a fault. */
   readonly faults: ReadonlyArray<boolean>
-  /** The milestones that steps have reached. Memoisation loses none, since each distinct path runs at least once. */
+  /**
+   * The milestones that steps have reached. Memoisation loses no milestone, because the action runs at least once for
+   * each path of its decision tree.
+   */
   readonly milestones = new Set<string>()
-  /** Set by a reduction that changes the outcomes of steps. It applies the same change when a path is rebuilt. */
+  /**
+   * Set by a reduction that changes the outcomes of steps. It maps an outcome to its reduced form, so that replaying a
+   * path yields the same states as the search.
+   */
   reduced: ((outcome: number, words: Int32Array) => number) | undefined
 
   /** Per action: whether every object in its arguments is a copy that nothing else refers to. */
@@ -118,7 +127,10 @@ export class Transitions implements OutcomeImageSource {
 
   /** Translates the return values of the model's functions into writes. */
   readonly updates: Updates
-  /** Per action and sampled parameter: the function that adds a value. */
+  /**
+   * Maps an action's name, and then the name of a sampled parameter, to the function that adds a value to that
+   * parameter.
+   */
   readonly #samples = new Map<string, Map<string, Admit>>()
   readonly #outcomes: Outcomes
   readonly #writes = new Writes()
@@ -194,7 +206,7 @@ export class Transitions implements OutcomeImageSource {
     return writes.length === 0 ? DISABLED : this.#outcomes.number(writes, false)
   }
 
-  /** The numbers that differ between a state and its representative. */
+  /** The counter values that differ between a state and its representative. */
   renumbered(words: Int32Array): Renumbered {
     return this.#view?.renumbered(words) ?? []
   }
@@ -265,7 +277,7 @@ export class Transitions implements OutcomeImageSource {
     return words
   }
 
-  /** The trace that takes these instances from `start`. {@link wrong} lists its faults. */
+  /** Builds the trace that takes these instances from `start`. {@link wrong} lists the faults on the same path. */
   trace(start: Int32Array, taken: ReadonlyArray<number>): Trace {
     const words = start.slice()
     const steps: Array<TraceStep> = [{ action: null, parameters: {}, state: this.layout.plain(words, 0) }]

@@ -25,10 +25,11 @@ import type { Writes } from "./outcomes.ts"
  */
 interface Shape {
   readonly kind: "slot" | "list" | "record"
-  /** The path to this part, and its last key with the declared type: a number or a string. */
+  /** The keys that lead to this part, as strings. */
   readonly path: ReadonlyArray<string>
+  /** The last key of the path, as the model declared it: a number or a string. */
   readonly key: string | number
-  /** The single slot, or the slots of a list, starting with its length. */
+  /** For a slot: its index. For a list: the indices of its slots, starting with the slot that holds its length. */
   readonly slots: Array<number>
   readonly parts: Map<string, Shape>
 }
@@ -58,7 +59,7 @@ const isObject = (value: unknown): value is { readonly [key: string]: unknown } 
 
 const isIterable = (value: unknown): value is Iterable<unknown> => isObject(value) && Symbol.iterator in value
 
-/** No copies of any element. */
+/** The element counts of an absent `add` or `remove`. */
 const NONE: ReadonlyMap<number, number> = new Map()
 const NO_ELEMENTS: ReadonlyArray<unknown> = []
 
@@ -172,8 +173,9 @@ export class Updates {
     const { name } = this.#layout.slots[slot]
     if (isIterable(update)) {
       const after = this.copies(slot, update)
-      // Reading the whole set leaves a mark, so this outcome is never reused in a state with an element that is
-      // discovered later. It is therefore enough to clear the current members.
+      // Reading the whole set leaves a mark in the decision tree, where a read is inserted for each element that is
+      // discovered later. So this outcome is never reused in a state that contains such an element, and it is enough to
+      // clear the current members.
       for (const element of [...this.#calls.recorder.readAll(0, slot), ...writes.fields()]) {
         if (this.#layout.slotOf[element] === slot && !after.has(element)) writes.set(element, 0)
       }
@@ -210,10 +212,14 @@ export class Updates {
     return this.#layout.slots[slot]?.kind === "set"
   }
 
-  /** The number to write for a bag element. The old count is read only if copies are removed. */
+  /**
+   * The number to write for a bag element when `less` copies are removed and `more` are added. The old count is read
+   * only if copies are removed.
+   */
   #countAfter(element: number, less: number, more: number, writes: Writes): number {
     const written = writes.get(element)
-    // Adding copies is written as an increment, which is negative, unless an earlier update has set the count.
+    // An increment by `n` is written as `−n`. If an earlier update has set the count itself, the new count is written
+    // instead.
     if (less === 0) {
       return written === undefined
         ? -more
@@ -227,7 +233,7 @@ export class Updates {
   /**
    * Maps the field of each given element to the number of times that it occurs, which is at most 1 for a set.
    *
-   * @throws OutsideDomain when they are not iterable, or one of them is outside the slot's domain.
+   * @throws OutsideDomain if `elements` is not iterable, or an element is outside the slot's domain.
    */
   copies(slot: number, elements: unknown, given = elements): ReadonlyMap<number, number> {
     if (!isIterable(elements)) throw this.#noElements(slot, given)
