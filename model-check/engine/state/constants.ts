@@ -17,7 +17,10 @@ type Arguments = { readonly [name: string]: unknown }
 /** Maps the copied arguments of an instance to the originals that the model supplied. */
 export const givenArguments = new WeakMap<Arguments, Arguments>()
 
-/** The tables have at most this many entries each. A model has few constants, but may be given many initial states. */
+/**
+ * Each table of constants has at most this many entries. A model has few constants, but the objects in initial states
+ * count as constants, and a caller may supply many initial states.
+ */
 const MAX_ENTRIES = 4_096
 
 const isSnapshot = (value: object): boolean => isImmutable(value) || holdsInstance(value)
@@ -28,9 +31,9 @@ export class Constants {
   watching: "initial" | "call" | undefined
 
   readonly #onLate: () => void
-  /** Per encoding and location: the constant that was last seen there. */
+  /** Maps the encoding of a value, and then a location, to the constant with that encoding that was last seen there. */
   readonly #byLocation = new Map<string, Map<Location, object>>()
-  /** Per encoding: the constant that was last seen at any location. */
+  /** Maps the encoding of a value to the constant with that encoding that was last seen at any location. */
   readonly #latest = new Map<string, object>()
   /** The encodings for which the audit has looked for a constant. */
   readonly #sought = new Set<string>()
@@ -77,7 +80,7 @@ export class Constants {
     this.#add(value, at, () => true)
   }
 
-  /** Whether a constant has this encoding. If one is found only later, `onLate` is called. */
+  /** Whether a known constant has this encoding. If such a constant is found only later, `onLate` is called. */
   has(key: string): boolean {
     if (this.#sought.size < MAX_ENTRIES) this.#sought.add(key)
     return this.#latest.has(key)

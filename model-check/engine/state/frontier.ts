@@ -19,7 +19,7 @@ export interface Page {
 
 /** A queue or a stack of states. Implementations must relocate their vectors when the layout changes. */
 export interface Frontier {
-  /** The number of states, excluding those on the current page. */
+  /** The number of queued states, excluding those on the current page. */
   readonly size: number
   /** The page being expanded. */
   readonly current: Page
@@ -29,7 +29,7 @@ export interface Frontier {
   push(): Page
   /** Appends the first `count` of the given records. */
   pushAll(records: Int32Array, count: number): void
-  /** Takes states to expand, onto the current page; false if there are none. */
+  /** Moves the next states to expand onto the current page. Returns false if the frontier is empty. */
   take(): boolean
 }
 

@@ -41,7 +41,10 @@ interface Rule<L> {
 export interface PortableOrders {
   readonly locations: ReadonlyArray<Pick<Location, "path" | "varies" | "orders"> & { readonly trials?: number }>
   readonly rules: ReadonlyArray<Rule<Location["path"]>>
-  /** How many locations were known to vary before the first call. Absent from the checkpoints of 0.6.0 and before. */
+  /**
+   * How many locations were known to vary before the search's first call. Absent from the checkpoints of 0.6.0 and
+   * before.
+   */
   readonly foreseen?: number
   /** The total number of trials. Checkpoints of 0.8.0 and before lack all trial counts. */
   readonly trials?: number
@@ -81,23 +84,26 @@ export class InsertionOrders {
   reordered: Set<Location> | undefined
   /** False for a model that is known not to depend on insertion order. */
   readonly isOn: boolean
-  /** The highest rank of any location. */
+  /** The highest rank of any location. A rank is a location's priority for trials: see `RANKS`. */
   rank = 0
   /** The number of trials that were made for varying locations. */
   trials = 0
   /** Makes the error for an ambiguous result. */
   errorOf: (dependence: Dependence) => Error = (dependence) => new OrderDependent(dependence)
-  /** The argument values that may stand for several insertion orders, each with its location. */
+  /** The object arguments that may stand for equal values with other insertion orders, each mapped to its location. */
   readonly parameters = new Map<unknown, Location>()
   /** Whether `-0` has been written anywhere. */
   hasNegativeZero: boolean
   readonly constants = new Constants(() => this.#varying.hasLateConstant = true)
 
   readonly #memory: Memory
-  /** The companions of locations that hold zeros: see `negative-zeros.ts`. */
+  /**
+   * Maps a location that holds zeros to its *companion*: an artificial location that is marked as varying once `-0` has
+   * been written to the real one. See `negative-zeros.ts`.
+   */
   readonly #signs = new Map<Location, Location>()
   readonly #roots = new Map<string, Location>()
-  /** The rules with a premise that does not vary yet. */
+  /** The pending rules: each has a premise that does not vary yet. */
   readonly #rules = new Map<string, Rule<Location>>()
   readonly #instances = new Map<string, InstanceConverter>()
   readonly #varying: VaryingLocations
@@ -113,7 +119,7 @@ export class InsertionOrders {
     this.hasNegativeZero = isOn && varying.paths.some(isSignPath)
   }
 
-  /** Whether some location has a collection, or varies. */
+  /** Whether any location varies, or holds a collection: a `Set`, a `Map`, or an object whose keys change. */
   get isWatching(): boolean {
     return this.rank === RANKS.collection
   }

@@ -65,8 +65,9 @@ export const slotEncoder = (slots: ReadonlyArray<Slot>): (slot: number, value: u
 /** The interned values of one slot. */
 interface SlotValues {
   readonly values: Array<unknown>
-  /** The numbers of objects, by hash-consing ID, and of primitives, by value. */
+  /** Maps the hash-consing ID of each object to the object's number. */
   readonly objects: Map<number, number>
+  /** Maps each primitive value to its number. */
   readonly primitives: Map<unknown, number>
 }
 
@@ -110,8 +111,8 @@ export class LocalInterner implements Interner {
   }
 
   /**
-   * Snapshots and validates a new value. The snapshot must have the value's ID; it differs only if the value changes
-   * between reads.
+   * Snapshots and validates a new value. The snapshot must have the same hash-consing ID as the value, which is `name`.
+   * The IDs differ only if the value changes between reads.
    */
   #snapshot(index: number, value: unknown, name: number): unknown {
     const slot = this.#slots[index]

@@ -20,7 +20,7 @@ export const permuted = <A>(entries: ReadonlyArray<A>, permutation: ReadonlyArra
 /** The top level of a value. */
 export interface Layer {
   readonly location: Location
-  /** The number of entries that can move. */
+  /** The number of entries whose order can be changed. Array items and integer keys have a fixed order. */
   readonly size: number
   readonly parts: ReadonlyArray<unknown>
   readonly locate: (part: number) => Location
@@ -74,8 +74,9 @@ export const isInstance = (value: object): boolean =>
   !(isPlain(value) || Array.isArray(value) || value instanceof Set || value instanceof Map || value instanceof Date)
 
 /**
- * Like {@link layerOf} for a class instance. Where its plain data has a copy of one of its fields, the original field
- * is used instead. Decoding copies the fields again, so `build` restores them afterwards.
+ * Like {@link layerOf} for a class instance, but the parts are the entries of the instance's plain data. If such an
+ * entry is a copy of a field of the instance, the field itself is the part. Reviving an instance copies its fields
+ * again, so `build` assigns the given parts to those fields afterwards.
  */
 const fieldLayer = (instance: object, at: Location): Layer => {
   const layer = layerOf(instance, at)
@@ -99,7 +100,8 @@ const fieldLayer = (instance: object, at: Location): Layer => {
 /**
  * Replaces the objects among the parts of a value. If none changes, the value keeps its identity.
  *
- * @param options - `zeros` also replaces zeros; `copies` copies the value even if no part changes.
+ * @param options - with `zeros`, parts that are zero are replaced too. With `copies`, the value is copied even if no
+ * part changes.
  */
 export const mapParts = (
   value: object,
@@ -114,7 +116,9 @@ export const mapParts = (
   return copies || replaced.some((part, index) => !Object.is(part, parts[index])) ? build(replaced) : value
 }
 
-/** All objects in some values, at any depth, except those that are skipped and their parts. */
+/**
+ * All objects in the values, at any depth. An object for which `isSkipped` is true is neither included nor searched.
+ */
 export const objectsIn = (values: Iterable<unknown>, isSkipped?: (object: object) => boolean): ReadonlySet<object> => {
   const found = new Set<object>()
   const add = (parts: Iterable<unknown>): void => {

@@ -62,21 +62,26 @@ export class Layout {
   moves = 0
   /** The number of times the layout has settled. The format of vectors does not change in between. */
   settled = 0
-  /**
-   * Per field: the index of its word, the position of its lowest bit, the mask of its width, and whether it is sparse.
-   * A field that has no position yet has the mask 0, and so reads as 0 in every vector.
-   */
+  /** For each field: the index of the vector word that holds it. */
   word: Int32Array<ArrayBuffer>
+  /** For each field: the position of its lowest bit in its word. */
   shift: Int32Array<ArrayBuffer>
+  /**
+   * For each field: the mask of its width. A field that has no position yet has the mask 0, and so reads as 0 in every
+   * vector.
+   */
   mask: Int32Array<ArrayBuffer>
+  /** For each field: 1 if it is *sparse*, which means that it is wide or may widen, and otherwise 0 (*dense*). */
   sparse: Int32Array<ArrayBuffer>
-  /** Per field and value: the two lanes of the fingerprint's key, at `keyBase[field] + value`. */
+  /** For each field: where its fingerprint keys start in `keyLo` and `keyHi`. */
   keyBase: Int32Array<ArrayBuffer>
+  /** The low lanes of the fingerprint keys. The key of a field that holds `number` is at `keyBase[field] + number`. */
   keyLo: Int32Array<ArrayBuffer>
+  /** The high lanes of the fingerprint keys, indexed like `keyLo`. */
   keyHi: Int32Array<ArrayBuffer>
   /** Per field: its slot. */
   readonly slotOf: Array<number> = []
-  /** Per value slot: its field; per set or bag: -1. */
+  /** For each slot: the field that holds its value, or -1 if the slot is a set or a bag. */
   readonly valueField: Array<number> = []
   /** Per set or bag: the fields of its elements, in the order of discovery. */
   readonly elementFields: Array<Array<number>> = []
@@ -105,15 +110,17 @@ export class Layout {
    * key. For a bag element, it is the highest count with a key.
    */
   readonly #known: Array<number> = []
-  /** Per field of an element: that element. */
+  /** For each field that belongs to an element of a set or a bag: that element. */
   readonly #elements: Array<unknown> = []
   /** Per set or bag: the fields of its elements, sorted by the elements' encodings. */
   readonly #sorted: Array<Array<number>> = []
-  /** Per element field: its encoding, and its rank in that order. Ranks are computed lazily. */
+  /** For each field of an element: the element's encoding. */
   readonly #encodings: Array<string> = []
+  /** For each field of an element: its index in `#sorted`. These ranks are computed lazily. */
   readonly #ranks: Array<number> = []
+  /** For each slot: whether the ranks of its elements are up to date. */
   readonly #isRanked: Array<boolean> = []
-  /** Per field: the bits that it has once the layout has settled. */
+  /** For each field: its width in bits once the layout has settled. */
   readonly #bits: Array<number> = []
   /** The fields that have no position yet, or have become too narrow. */
   readonly #unsettled = new Set<number>()
@@ -261,7 +268,10 @@ export class Layout {
     return key(this.#seed, path, kind === "bag" ? copiesOf(encoded, copies) : encoded)
   }
 
-  /** Makes room for the next value of a field, and its key. */
+  /**
+   * Registers the next interned value of a field: widens the field if necessary, and computes the value's fingerprint
+   * key.
+   */
   #learn(slot: number, field: number): void {
     const number = this.#known[field]
     const value = this.#interner.value(slot, number)

@@ -29,10 +29,14 @@ export const ITEM = "[]"
 const VARIANT = "#"
 
 /**
- * Keys beyond `MAX_CHILDREN`, and levels beyond `MAX_DEPTH`, share one location. This bounds the number of locations in
- * large and recursive values.
+ * A location has at most this many children for keys. Further keys share one child, which bounds the number of
+ * locations in large values.
  */
 const MAX_CHILDREN = 64
+/**
+ * The maximum length of a location's path. Deeper parts share the location at this depth, which bounds the number of
+ * locations in recursive values.
+ */
 const MAX_DEPTH = 12
 
 /** The size of a location, in bytes. */
@@ -53,9 +57,9 @@ export const nameOfPath = (path: ReadonlyArray<string>): string =>
 
 /** One path into the values of a slot or a parameter. */
 export class Location {
-  /** Unique in this thread. */
+  /** An ID that is unique within this thread. */
   readonly id = ++locations
-  /** The same in every thread. */
+  /** The path that identifies this location. Unlike `id`, it is the same in every thread. */
   readonly path: ReadonlyArray<string>
   readonly parent: Location | undefined
   readonly owner: Owner
@@ -69,8 +73,9 @@ export class Location {
   rank = 0
   /** Whether a container with several keys has been seen at some location below this one. */
   hasNested = false
-  /** The keys of the last container seen here, and whether the number of keys has ever changed. */
+  /** The keys of the last container that was seen here. */
   lastKeys: ReadonlyArray<string> | undefined
+  /** Whether containers with different numbers of keys have been seen here. */
   keysChange = false
   /** Maps each set of keys to the order in which it was seen. Cleared once the location varies. */
   readonly orders = new Map<string, string>()

@@ -16,7 +16,7 @@ const SIGN = "#sign of "
 /** The path of the companion that varies once `-0` has been written to a location. */
 export const signPathOf = ({ path }: Location): Location["path"] => [SIGN + JSON.stringify(path)]
 
-/** Whether a path is that of such a companion. */
+/** Whether a path belongs to a companion, as opposed to a real location. */
 export const isSignPath = ([root]: Location["path"]): boolean => root.startsWith(SIGN)
 
 /** The locations of `-0` in a value. */

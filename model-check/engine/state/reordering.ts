@@ -11,9 +11,12 @@ import type { Location } from "./location.ts"
 export interface Container {
   readonly location: Location
   readonly value: object
-  /** The number of entries that can move. */
+  /** The number of entries whose order can be changed. */
   readonly size: number
-  /** The look-ups that spies have observed. Undefined for objects, and after more than `MAX_LOOK_UPS` look-ups. */
+  /**
+   * The look-ups that were made in this container while a proxy watched it (a *spy*: see {@link Reorder}). Undefined
+   * for plain objects, and after more than `MAX_LOOK_UPS` look-ups.
+   */
   lookUps: Array<LookUp> | undefined
 }
 
@@ -24,7 +27,7 @@ export interface LookUp {
   readonly answer: unknown
 }
 
-/** A permutation of the entries for each of some containers. */
+/** Maps each container that is to be reordered to a permutation of its entries. */
 export type Reordering = ReadonlyMap<Container, ReadonlyArray<number>>
 
 /**
@@ -45,7 +48,7 @@ interface Watch {
   readonly iterated: Set<Container>
 }
 
-/** A call with more distinct look-ups than this is unlikely to recur. */
+/** At most this many distinct look-ups are recorded for a container. A call that makes more is unlikely to recur. */
 const MAX_LOOK_UPS = 16
 
 const INSPECT = Symbol.for("nodejs.util.inspect.custom")
@@ -117,7 +120,9 @@ class Copies {
     this.layer = layerOf(value, at)
   }
 
-  /** A copy with other parts, or in another order. */
+  /**
+   * Builds a copy of the container from these parts, in the order of `permutation`. With `watch`, returns a spy on it.
+   */
   make(parts: Layer["parts"], permutation: ReadonlyArray<number> | undefined, watch?: () => Watch): object {
     const built = this.layer.build(parts, permutation)
     const copy = watch === undefined ? built : spyOn(built, watch)
@@ -143,7 +148,7 @@ class Copies {
 
 /** Selects and collects containers. */
 export interface Finder {
-  /** Locations of a lower rank are skipped. */
+  /** Locations whose rank is lower than this are skipped. */
   readonly minRank: number
   readonly isWanted: (container: Container) => boolean
   readonly found: Array<Container>

@@ -17,17 +17,21 @@ import { type InstanceConverter, knownInstances } from "../../../src/model/value
 import { SPLIT_LENGTH, SPLIT_TEXTS } from "../thresholds.ts"
 import { define } from "./snapshot.ts"
 
-/** Per name, the index of its image; {@link UNASSIGNED} where a partial permutation has none yet. */
+/**
+ * Maps the index of each name to the index of its image. In a partial permutation, a name that has no image yet maps to
+ * {@link UNASSIGNED}.
+ */
 export type Permutation = Int32Array<ArrayBuffer>
 
 /** The image of a name that a partial permutation does not map yet. */
 export const UNASSIGNED = -1
 
 /**
- * Prefixes of the placeholders in a signature: one for the name that is being described, and one for all other names.
- * The first index of the name's group follows.
+ * In a signature, this placeholder replaces the name that is being described. It is followed by the index of the first
+ * name in that name's group.
  */
 const SELF = "\u0000self "
+/** In a signature, this placeholder replaces every other name. It is followed by a group's first index, like `SELF`. */
 const OTHER = "\u0000other "
 
 /** The list key of a {@link Bipartition}. No variable or parameter has this name. */
@@ -88,7 +92,7 @@ export class SymmetricNames {
   /** All names, group by group. Elsewhere a name is identified by its index here. */
   readonly names: ReadonlyArray<string>
   readonly indices: ReadonlyMap<string, number>
-  /** Per name: the indices of its group. */
+  /** For each name: the indices of all names in its group. */
   readonly group: ReadonlyArray<ReadonlyArray<number>>
   /** The transpositions of adjacent names, which generate all permutations. */
   readonly generators: ReadonlyArray<{ readonly pair: ReadonlyArray<string>; readonly transposition: Permutation }>

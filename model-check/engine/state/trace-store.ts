@@ -19,20 +19,21 @@ export interface TraceStore {
   path(state: number): { readonly initial: number; readonly instances: ReadonlyArray<number> }
 }
 
-/** The parents in memory, in chunks, so that growing copies nothing. */
+/** A trace store in memory. It is divided into chunks, so that growing copies nothing. */
 export class ChunkedTraceStore implements TraceStore {
   readonly #chunks: Array<Int32Array | undefined> = []
   readonly #memory: Memory
   #count = 0
-  /** The number of spilled chunks, and the function that reads their entries. */
+  /** The number of leading chunks that {@link spill} has freed. */
   #spilled = 0
+  /** Reads the entry of a state whose chunk has been freed. */
   #readSpilled: ((state: number) => Step) | undefined
 
   constructor(memory: Memory) {
     this.#memory = memory
   }
 
-  /** Forgets all states, and keeps the chunks. None may have been spilled. */
+  /** Forgets all states, but keeps the chunks for reuse. It must not be called after a chunk has been spilled. */
   clear(): void {
     this.#count = 0
   }
@@ -63,7 +64,10 @@ export class ChunkedTraceStore implements TraceStore {
     return [chunk[at], chunk[at + 1]]
   }
 
-  /** The parent and the instance of each of the first `count` states, in one array. None may have been spilled. */
+  /**
+   * The parent and the instance of each of the first `count` states, in one array. It must not be called after a chunk
+   * has been spilled.
+   */
   steps(count: number): Int32Array<ArrayBuffer> {
     const steps = new Int32Array(2 * count)
     for (let at = 0; at < count; at += 1 << TRACE_CHUNK_LOG2) {

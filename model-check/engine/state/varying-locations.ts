@@ -17,8 +17,9 @@ export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
 }
 
 /**
- * Which calls were audited too early to cover a location that now varies: only the `earlier` calls of this search, or
- * possibly `all` calls.
+ * When a location is found to vary, some calls have already run without a full audit of its order. This type says which
+ * calls may be affected: only the `earlier` calls of this search, or `all` calls, as after merging the findings of
+ * another search.
  */
 export type MissedCalls = "earlier" | "all"
 

@@ -50,11 +50,12 @@ const MAX_LOAD = 0.95
 
 /** The log₂ of the number of segments in a fingerprint set. */
 const SEGMENTS_LOG2 = 6
-/**
- * Segments double at different load factors, between this one and `SPREAD` above it, so that they do not all grow at
- * once.
- */
+/** The lowest load factor at which a segment doubles. */
 const MIN_GROWTH_LOAD = 0.65
+/**
+ * The load factors at which segments double are spread over a range of this width, above `MIN_GROWTH_LOAD`, so that the
+ * segments do not all grow at the same time.
+ */
 const SPREAD = 0.2
 
 /** An independently resized table for the fingerprints with the same top bits. */
@@ -213,7 +214,8 @@ export class ExactSet implements VisitedSet {
   readonly #memory: Memory
   #log2 = VISITED_LOG2
   /**
-   * Two words per slot: the state's number plus 1, and half of its fingerprint, which avoids most vector comparisons.
+   * The hash table. Each slot has two words: the state's number plus 1, and the low half of the state's fingerprint.
+   * Comparing that half first avoids most comparisons of vectors.
    */
   #table: Int32Array<ArrayBuffer>
   readonly #pages: Array<Int32Array<ArrayBuffer>> = []
