@@ -15,11 +15,14 @@ import { Kernel, type KernelContext } from "./kernel.ts"
 export class Accelerator implements StepScanner {
   readonly #context: KernelContext
   #kernel: Kernel | undefined
-  /** The number of expanded states at which the kernel starts, or at which the current kernel started. */
+  /**
+   * While there is no kernel: the number of expanded states from which one may start. Otherwise: the number at which
+   * the current kernel started.
+   */
   #from: number
   #bytes = SMALLEST_HEAP
 
-  /** @param after - the states that are expanded without a kernel. */
+  /** @param after - the number of states to expand before the kernel starts. */
   constructor(context: KernelContext, after: number) {
     this.#context = context
     this.#from = after

@@ -19,8 +19,11 @@ interface Change {
   readonly text: string
 }
 
-/** The paths of the AssemblyScript sources and of the module compiled from them. */
-export const [ASSEMBLY, BINARY] = ["model-check/engine/kernel/assembly/", "model-check/engine/kernel/binary.ts"]
+/** The folder of the AssemblyScript sources. */
+export const ASSEMBLY = "model-check/engine/kernel/assembly/"
+
+/** The path of the module that is compiled from the AssemblyScript sources. */
+export const BINARY = "model-check/engine/kernel/binary.ts"
 
 /** The generated AssemblyScript module. */
 export const ABI = `${ASSEMBLY}abi.ts`

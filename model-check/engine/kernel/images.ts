@@ -1,5 +1,6 @@
 /**
- * A cache of images, each kept until it is invalidated.
+ * Caches of *images*: the descriptions of the engine's tables that the kernel reads from its heap. Each image is kept
+ * until its table changes.
  *
  * @module
  */
@@ -23,7 +24,7 @@ export class Image {
    */
   at(version: number): Address {
     if (version === this.#version) return this.#address
-    // Callers pass sums of counters. If one of them could decrease, two different states could have the same sum.
+    // Callers pass sums of counters. If a counter could decrease, two versions of the data could have the same sum.
     assertInvariant(version > this.#version, "the version of an image never decreases")
     this.#address = this.#make()
     this.#version = version

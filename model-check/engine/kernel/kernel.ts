@@ -29,7 +29,10 @@ export interface KernelContext {
   readonly frontier: Frontier
   readonly successors: Successors
   readonly checks: Checks
-  /** The liveness checker's state predicates and state classes. Absent without liveness properties. */
+  /**
+   * Provides the liveness checker's state predicates, and the class of each state's label. Absent without liveness
+   * properties.
+   */
   readonly labeller: { readonly memoizedCalls: ReadonlyArray<MemoizedCall>; classOf(state: number): number } | undefined
 }
 
@@ -40,7 +43,7 @@ export interface Listed {
   readonly generated: number
   readonly stuttering: number
   readonly outside: number
-  /** Per record of the page: the kinds of its steps, or `UNEXPANDED`. */
+  /** For each record of the page: the kinds of its steps, or `UNEXPANDED` if it is outside the constraint. */
   readonly kinds: Int32Array
 }
 
@@ -58,7 +61,7 @@ export interface Built {
   readonly end: number
   readonly count: number
   readonly records: Int32Array
-  /** Per state: the number of its parent, followed by the instance. */
+  /** Two words for each built state: the number of its parent, and the instance that leads to it. */
   readonly steps: Int32Array
   /** Per state: the results of the labeller's predicates. */
   readonly labelResults: Int32Array
@@ -68,7 +71,10 @@ export interface Built {
 export interface RemovalTask {
   readonly removal: MessageRemoval
   readonly recent: Recent
-  /** The sampling rate: one in this many successors is kept. One that adds an entry to the tables is always kept. */
+  /**
+   * The sampling rate: one in this many successors is kept. A successor that adds an entry to the tables of dead
+   * messages is always kept.
+   */
   readonly sample: number
   /**
    * The step kinds that every state is assumed to have. It is `CHANGE` unless a property checks terminal states, in
@@ -105,11 +111,9 @@ export class Kernel implements StepScanner {
   readonly #labels: ReadonlyArray<MemoizedCall>
   readonly #byOutcome = new Map<OutcomeImageSource, OutcomeImages>()
   readonly #images = new Map<StepTable | Refinement | MessageRemoval, Image>()
-  /**
-   * A copy of the current frontier page in the heap, and the value of `layout.settled` when it was copied. `#copied` is
-   * -1 if the copy is of an earlier page.
-   */
+  /** A copy of the current frontier page in the heap. */
   #page = new Int32Array(0)
+  /** The value of `layout.settled` when `#page` was copied, or -1 if `#page` holds an earlier page. */
   #copied = -1
   #records = new Int32Array(0)
   #steps = new Int32Array(0)
@@ -222,7 +226,7 @@ export class Kernel implements StepScanner {
     return this.#firstUnknown(this.#functions.firstUnknownRefined, refinement, from)
   }
 
-  /** Removes dead messages from the batch, as far as the tables know them. */
+  /** Removes dead messages from the batch, until it reaches a successor for which the tables lack an entry. */
   removeDead({ assumed, recent, removal, sample }: RemovalTask, { end, remaining }: Reduced): Reduced {
     const { successors: { count }, transitions: { layout } } = this.#context
     const results = this.#heap.words
@@ -237,7 +241,7 @@ export class Kernel implements StepScanner {
     }
   }
 
-  /** As {@link Recent.drop}. */
+  /** Does the work of {@link Recent.drop} in the kernel, and returns the number of successors that remain. */
   drop(recent: Recent): number {
     const { frontier: { current, stride }, labeller, successors } = this.#context
     const search = this.#current()
@@ -252,7 +256,8 @@ export class Kernel implements StepScanner {
   }
 
   /**
-   * Builds the new states of the batch, starting at index `from`, while they are known not to decide a property.
+   * Builds the records of the batch's new states, starting at index `from`. It stops before a state that may decide a
+   * property.
    *
    * @param first - the number of the first new state.
    */

@@ -58,7 +58,7 @@ export function walk(trees: Trees, root: i32, layout: Layout, vector: Words): i3
   while (child > 0) {
     const node = trees.pool.from(child)
     const field = node[FIELD]
-    // A negative field is a mark, which reads nothing and has one child.
+    // A node with a negative field marks the end of a search through a set. It reads nothing, and has one child.
     const value = field < 0 ? 0 : valueOf(layout, vector, field)
     child = value < node[ARITY] ? node[CHILDREN + value] : childOf(trees.others, child, value)
   }

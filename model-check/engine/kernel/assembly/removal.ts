@@ -29,9 +29,13 @@ import {
 import { Words } from "./arrays"
 import { childOf, recordOf, results, valueOf } from "./images"
 
-/** The number of carriers cleaned in the current successor, and the resulting XOR delta of its fingerprint. */
+/**
+ * The number of carriers (fields that hold messages) from which the current successor has had dead messages removed.
+ */
 let removed: i32 = 0
+/** The value to XOR into the low lane of the successor's fingerprint for these removals. */
 let removedLo: i32 = 0
+/** The value to XOR into the high lane of the successor's fingerprint for these removals. */
 let removedHi: i32 = 0
 
 /** Looks up the ID of each process's local state in a vector. Returns false if one is not in the table. */
@@ -65,7 +69,10 @@ function clean(removal: Removal, layout: Layout, field: i32, number: i32, from: 
   return true
 }
 
-/** Removes dead messages from the carriers from and to a process, except for the carriers that the step writes. */
+/**
+ * Removes dead messages from the carriers whose sender or receiver is `process`, except for the carriers that the step
+ * writes. Returns false on a table miss.
+ */
 function cleanOwn(removal: Removal, layout: Layout, vector: Words, stride: i32, footprint: i32, process: i32): bool {
   const pool = removal.footprints.pool
   const carriers = removal.carriers
@@ -108,7 +115,8 @@ function cleanWritten(removal: Removal, layout: Layout, vector: Words, footprint
  * the last step of a state that may be terminal.
  *
  * @param recent - the cache of recent fingerprints, which has `slots` slots.
- * @param sample - one in this many successors is kept. None is exempt, because the kernel never adds a table entry.
+ * @param sample - one in this many successors is kept. JavaScript also keeps every successor that adds a table entry,
+ * but the kernel never adds one.
  * @param assumed - the kinds of steps that every state is assumed to have.
  * @returns the index of the first unprocessed successor.
  */
@@ -140,7 +148,8 @@ export function removeDead(
     let outcome = search.outcomes[index]
     const footprint = outcome < footprints.count ? footprints.offsets[outcome] : 0
     if (footprint == 0) return index
-    // Look up the edge before dropping a duplicate: its local step may be new, and JavaScript must then record it.
+    // Look up the process's next local state before dropping a duplicate. Even a duplicate may take a new local step,
+    // which JavaScript must then record.
     const process = footprints.pool[footprint + FOOTPRINT_PROCESS]
     const before = process < 0 ? 0 : locals[process]
     const next = process < 0 ? 0 : childOf(removal.edges, outcome, before) - 1

@@ -1,5 +1,5 @@
 /**
- * Builds the records of a batch's new states, as long as they are known not to decide a property.
+ * Builds the records of a batch's new states, and stops before a state that may decide a property.
  *
  * @module
  */
@@ -56,9 +56,9 @@ function apply(search: Search, outcome: Outcome, vector: Words): bool {
  * Builds the records of the new successors in the batch, starting at index `from`.
  *
  * @param built - the output buffer, for up to `capacity` records.
- * @param steps - per record: the number of its parent, followed by the instance.
+ * @param steps - receives two words for each record: the number of its parent, and the instance that leads to it.
  * @param roots - the trees of the predicates that liveness evaluates on every state.
- * @param labels - per record: the results of those predicates.
+ * @param labels - receives the results of those predicates for each record.
  * @param first - the state number of the first new record.
  * @returns the index of the first unprocessed successor.
  */

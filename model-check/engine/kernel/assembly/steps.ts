@@ -1,5 +1,5 @@
 /**
- * Filters the steps of a batch: those known to be allowed, and those listed recently.
+ * Skips the steps of a batch that are known to be allowed, and drops the successors that were listed recently.
  *
  * @module
  */
@@ -48,9 +48,11 @@ export function firstUnknownRefined(
   from: i32,
   count: i32,
 ): i32 {
-  /** The last cell used, with its table and state: most steps from one state share a cell. */
+  /** The address of the last table cell that was used. It is cached because most steps from one state share a cell. */
   let cell = 0
+  /** The address of the table that contains `cell`. */
   let cells = 0
+  /** The record for whose state `cell` was computed. */
   let record = -1
   for (let index = from; index < count; index++) {
     const outcome = search.outcomes[index]
@@ -61,7 +63,8 @@ export function firstUnknownRefined(
     const step = steps.get(outcome)
     if (changetype<usize>(step) == usize(INVISIBLE_STEP)) continue
     const vector = recordOf(search, search.parents[index]).from(HEADER)
-    // Steps that share a table each have one bit of its 16-bit cells. The bit caches that the step is allowed.
+    // Several abstract steps share a table, and each owns one bit of every 16-bit cell. A set bit caches that the step
+    // is allowed.
     if (step.bit != 0) {
       if (step.cells != cells || search.parents[index] != record) {
         cells = step.cells
@@ -79,8 +82,8 @@ export function firstUnknownRefined(
 /**
  * The counterpart of `step/recent.ts`. Returns how many successors are left.
  *
- * @param isSalted - whether a successor counts as a duplicate only if its parent has the same class and depth as the
- * earlier one's.
+ * @param isSalted - whether a successor counts as a duplicate only if its parent has the same label class and depth as
+ * the parent of the cached successor.
  */
 export function dropRecent(search: Search, lanes: Words, slots: i32, count: i32, isSalted: bool): i32 {
   const instances = search.instances

@@ -134,17 +134,17 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
   return count
 }
 
-/**
- * Accumulators for the current state: the batch index of its next successor, the number of its enabled instances, and
- * the kinds of its steps.
- */
+/** The batch index at which the next successor of the current state is written. */
 let next = 0
+/** The number of enabled instances in the current state so far. */
 let enabled = 0
+/** The kinds of the current state's steps so far. */
 let kinds = 0
 /** Per instance: `FAIR_STEP` if its action is fair, else 0. Absent without liveness properties. */
 let fairSteps = changetype<Words>(NONE)
-/** The optional output buffer for stuttering steps, and the number of words used in it. */
+/** The output buffer for stuttering steps; null if they are not needed. */
 let stutters = changetype<Words>(NONE)
+/** The number of words that have been written to `stutters`. */
 let noted = 0
 
 function noteStutter(number: i32, instance: i32, outcome: i32): void {
@@ -235,8 +235,8 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
 }
 
 /**
- * Whether the current state is known not to be a deadlock. That requires every predicate that regards the state as
- * terminal to accept it.
+ * Whether the current state is known not to be a deadlock. Each predicate in `ends` lists the step kinds that make a
+ * state non-terminal. If the state has no step of these kinds, the predicate must be known to be true.
  */
 function mayEnd(search: Search, ends: List<i32>, vector: Words): bool {
   for (let at = 0; at < ends.length; at += 2) {
