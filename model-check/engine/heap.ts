@@ -77,7 +77,7 @@ export class Heap {
     return address
   }
 
-  /** A struct of `abi.ts`, with its fields in the order that the kernel expects. */
+  /** Writes a struct of `abi.ts` to the heap, with its fields in the order that the kernel expects. */
   struct<Name extends StructName>(name: Name, fields: Struct<Name>): Address {
     return this.copy(Object.keys(STRUCTS[name]).map((field) => fields[field as keyof Struct<Name>]))
   }

@@ -46,7 +46,7 @@ export class Memory {
   /** The number of arrays that have been freed in the kernel's heap. When it grows, cached addresses may be stale. */
   released = 0
 
-  /** The usage allowed before the pool must be checked again. */
+  /** The usage in bytes up to which this exploration may grow before it must check the memory pool again. */
   #granted = 0
   readonly #maxEntries: number
   readonly #maxLength: number

@@ -16,12 +16,14 @@ export class Paused extends Error {}
 /** A shared instance, because capturing a stack trace costs more than many calls do. */
 const PAUSED = new Paused()
 
-/**
- * Reading the clock costs as much as a short call. So after `QUICK_STREAK` consecutive readings less than `QUICK`
- * milliseconds apart, the next `UNWATCHED` calls skip it.
- */
+/** Two readings of the clock are *quick* if they are less than this many milliseconds apart. */
 const QUICK = 0.02
+/**
+ * After this many consecutive quick readings, calls start to skip the clock, because reading it costs as much as a
+ * short call.
+ */
 const QUICK_STREAK = 64
+/** The number of calls that then skip the clock after each reading. */
 const UNWATCHED = 7
 
 /** The current time slice of one exploration. */
@@ -29,12 +31,17 @@ export class Slice {
   /** The number of the current unit of work; negative without time slicing, in which case no unit is restarted. */
   unit = -1
   #deadline = Infinity
-  /** The number of calls and completed units in this slice. The first is always allowed, which guarantees progress. */
+  /**
+   * The number of calls and completed units in this slice. A call is never paused while this is 0, so that every slice
+   * makes progress.
+   */
   #done = 0
   #work = 0
-  /** The last clock reading before a call, the streak of quick readings, and the calls left until the next reading. */
+  /** The time of the last clock reading that was made before a call. */
   #checkedAt = 0
+  /** The number of consecutive quick readings so far. */
   #streak = 0
+  /** The number of calls that may still skip the clock. */
   #unwatched = 0
 
   /** Whether `unit` is the current unit of work. A restarted unit keeps its number. */
@@ -74,7 +81,7 @@ export class Slice {
   }
 
   /**
-   * A user's function is about to be called.
+   * Call this before each call of a user's function. It ends the slice if the deadline has passed.
    *
    * @throws {@link Paused}
    */
