@@ -2,8 +2,8 @@
  * The *account* of a path within a fair component records which fairness obligations the path has incurred, and which
  * it has met.
  *
- * An account has two bits per obligation. They are chosen so that a step only ever sets bits, so the effect of a step
- * is a single mask.
+ * An account has two bits per obligation: the lower bit says that the obligation was incurred, and the upper bit that
+ * it was met. A step only ever sets bits, so the effect of a step is a single mask.
  *
  * @module
  */
@@ -12,11 +12,15 @@ import type { FairComponents } from "./fair-components.ts"
 import type { Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
+/** The two bits of an obligation that is not incurred yet. A strong obligation starts with this value. */
+const UNSEEN = 0n
 /**
- * The states of an obligation. A weak one starts as `OUTSTANDING`. A strong one starts as `UNSEEN`, and becomes
- * outstanding once its action is enabled.
+ * The two bits of an obligation that is incurred but not met. A weak obligation starts with this value, and a strong
+ * obligation gets it once its action is enabled.
  */
-const [UNSEEN, OUTSTANDING, MET] = [0n, 1n, 3n]
+const OUTSTANDING = 1n
+/** The two bits of an obligation that is met. Multiplying a mask of lower bits by it sets both bits of each pair. */
+const MET = 3n
 
 const bitAt = (position: number): bigint => OUTSTANDING << BigInt(2 * position)
 
@@ -39,7 +43,7 @@ export class Accounts {
   readonly #obligations: Obligations
   readonly #components: FairComponents
   readonly #visits: ReadonlyArray<(state: number) => boolean>
-  /** Per obligation: the mask of the lower of its two bits. */
+  /** Maps each obligation to the mask of the lower of its two bits. */
   readonly #bits = new Map<number, bigint>()
   readonly #empty: bigint
   /** The lower bits of the weak obligations. */
@@ -49,8 +53,8 @@ export class Accounts {
   #cached = 0
 
   /**
-   * @param visits - the kinds of states that a cycle must visit. Each is tracked like an obligation, in the lowest
-   * bits.
+   * @param visits - predicates on states. For each predicate, a cycle must visit a state that satisfies it. These
+   * requirements are tracked like obligations, in the lowest bits of an account.
    */
   constructor(
     graph: StepGraph,

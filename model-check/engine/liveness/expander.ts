@@ -31,7 +31,10 @@ export interface ExpanderContext {
   /** Makes the next page of the queue the current page of `frontier`; false if there is none. */
   readonly take: () => boolean
   readonly frontier: Pick<Frontier, "current" | "stride">
-  /** Lets the kernel list the records of the current page, starting at `from`. Returns `undefined` if it lists none. */
+  /**
+   * Asks the kernel to list the successors of the current page's records, starting at record `from`. Returns
+   * `undefined` if the kernel lists no record.
+   */
   readonly relist: (
     from: number,
     notesStutters: boolean,
@@ -47,27 +50,36 @@ export interface ExpanderContext {
 
 /**
  * Receives a step and its role, and returns whether to expand the successor too. `to` is {@link UNKNOWN} if the search
- * has not found the successor, and {@link NOWHERE} for pending obligations.
+ * has not found the successor. It is {@link NOWHERE} for a pseudo-step.
  */
 export type Follow = (from: number, role: number, to: number) => boolean
 
-/** The target of the pseudo-step that represents pending obligations. */
+/**
+ * The target of a pseudo-step. Such a step is not a step of the model: it only carries the obligations that are pending
+ * in its source state although their actions are disabled.
+ */
 export const NOWHERE = -1
 /** A successor that is not among the known states. */
 export const UNKNOWN = -2
 
-/**
- * Offsets in an entry of `#inner`: the batch index before which the step is reported, its source, its role and its
- * target. `INNER` is the length of an entry.
- */
-const [INNER_INDEX, INNER_FROM, INNER_ROLE, INNER_TO, INNER] = [0, 1, 2, 3, 4]
+/** The offset, in an entry of `#inner`, of a batch index. The step is reported just before that successor. */
+const INNER_INDEX = 0
+/** The offset of the step's source state. */
+const INNER_FROM = 1
+/** The offset of the step's role. */
+const INNER_ROLE = 2
+/** The offset of the step's target state. */
+const INNER_TO = 3
+/** The length of an entry of `#inner`. */
+const INNER = 4
 
 /** Expands states of a search again. */
 export class Expander {
   readonly #context: ExpanderContext
   readonly #obligations: Obligations
-  /** Per successor in the batch: its role, and its outcome before the view is applied. */
+  /** The role of the step that leads to each successor in the batch. */
   readonly #roles: Array<number> = []
+  /** The outcome of the step that leads to each successor in the batch, before the view is applied. */
   readonly #outcomes: Array<number> = []
   /** The steps that have no successor in the batch: stuttering steps, and pseudo-steps for pending obligations. */
   readonly #inner: Array<number> = []
@@ -123,8 +135,8 @@ export class Expander {
   }
 
   /**
-   * Computes the roles of the steps, and the pending obligations, of the records from `from` to `end`. Their successors
-   * start at batch index `first`.
+   * For the records from `from` up to `end`, computes the role of each step, and the obligations that are pending in
+   * each state. The successors of these records start at batch index `first`.
    */
   #assignRoles(from: number, end: number, first: number, stutters: ArrayLike<number>): void {
     const { frontier, successors, transitions: { instances, layout, calls: { slice } } } = this.#context
@@ -152,7 +164,8 @@ export class Expander {
   }
 
   /**
-   * The role of a step, adjusted for the view: the look-up has replaced the step's successor with its representative.
+   * The role of the step at a batch index. Under a view, the look-up in the visited set may have replaced the successor
+   * with its representative, and the role then also records that renumbering.
    */
   #roleOf(index: number): number {
     const { frontier: { current, stride }, successors, transitions } = this.#context

@@ -39,24 +39,29 @@ export class FairComponents {
   readonly #graph: StepGraph
   readonly #obligations: Obligations
   /**
-   * Per state: the number of its *part*, the set of states in which it is currently being decomposed; 0 if it is in
-   * none.
+   * For each state, the number of its *part*, or 0 if it is in no part. A part is a set of states that are decomposed
+   * into components together. Each component that is found becomes a new part.
    */
   readonly #part: Int32Array<ArrayBuffer>
-  /** Tarjan's discovery index (from 1) and low-link of each state. */
+  /** The discovery index of each state in Tarjan's algorithm, counted from 1. It is 0 for an unvisited state. */
   readonly #index: Int32Array<ArrayBuffer>
+  /** The low-link of each state in Tarjan's algorithm. */
   readonly #low: Int32Array<ArrayBuffer>
-  /** The depth-first stack, and the next step to try from each state on it. */
+  /** The stack of the depth-first search. */
   readonly #path: Int32Array<ArrayBuffer>
+  /** For each state on the depth-first stack, the next outgoing step to try. */
   readonly #next: Int32Array<ArrayBuffer>
-  /** States whose component is not known yet. */
+  /** Tarjan's stack: the visited states whose component is not known yet. */
   readonly #open: Int32Array<ArrayBuffer>
-  /** A bit per step: whether it needs an obligation that its component does not fulfil. */
+  /**
+   * One bit per step. It is set if the step was removed, because it needs an obligation that its component does not
+   * fulfil.
+   */
   readonly #removed: Int32Array<ArrayBuffer>
   readonly #memory: Memory
   #isTruncated: (state: number) => boolean = () => false
   #countsPending = true
-  /** The fair components that were found, by their part. */
+  /** The fair components that were found, keyed by their part numbers. */
   readonly #fair = new Map<number, Int32Array>()
   #parts = 0
   #work = 0
@@ -82,7 +87,7 @@ export class FairComponents {
     }
   }
 
-  /** Whether two states are in the same part; after {@link find}, in the same component. */
+  /** Whether two states are in the same part. After {@link find}, that means that they are in the same component. */
   isTogether(one: number, other: number): boolean {
     return this.#part[one] === this.#part[other]
   }
@@ -224,7 +229,7 @@ export class FairComponents {
    * @returns the remaining states, or `undefined` if the component is already fair.
    */
   #pruneUnfair(component: Int32Array): Int32Array | undefined {
-    /** Per obligation: the number of states in which it is enabled. */
+    /** Maps each obligation to the number of the component's states in which it is enabled. */
     const enabled = new Map<number, number>()
     const roles = new Set<number>()
     const conditional: Array<number> = []

@@ -38,16 +38,17 @@ export interface ViolationPattern {
   readonly isEntry: (state: number) => boolean
   readonly isVisited: (state: number) => boolean
   /**
-   * A second kind of state to visit infinitely often. With it, the caller must ignore a cut-off that the search
-   * returns.
+   * Selects a second kind of state that the behaviour must visit infinitely often. If this predicate is given, only a
+   * lasso is a valid result: the caller must ignore a cut-off that the search returns.
    */
   readonly isAlsoVisited?: (state: number) => boolean
   /** Whether a step may be taken only finitely often. Default: no step is restricted. */
   readonly avoids?: (from: number, to: number) => boolean
 }
 
-/** Peak memory per state and per step while the graph is built, in bytes. */
+/** The peak memory per state while the graph is built, in bytes. */
 const PER_STATE = 64
+/** The peak memory per step while the graph is built, in bytes. */
 const PER_STEP = 24
 
 /** The bytes that a fair-cycle search may need in a graph of this size. */
@@ -58,20 +59,25 @@ const always = () => true
 const NOT_REACHED = 0
 const ENTERED = -1
 
-/** The breadth-first tree of the states in which a violating behaviour can stay. */
+/**
+ * A breadth-first tree over the states in which a violating behaviour can stay. It gives the shortest *stem* to each
+ * state. The stem is the part of a lasso before its cycle.
+ */
 interface StemTree {
-  /**
-   * The states, sorted by their distance from an initial state. `ends[d]` is the index after the last state at distance
-   * `d`.
-   */
+  /** The states, sorted by their distance from an initial state. */
   readonly states: Int32Array
+  /** For each distance, the index in `states` after the last state at that distance. */
   readonly ends: ReadonlyArray<number>
-  /** Per state: its incoming step plus 1, and its predecessor. */
+  /**
+   * For each state, the index of the step that reaches it, plus 1. The value is `ENTERED` for a root of the tree, and
+   * `NOT_REACHED` for a state outside the tree.
+   */
   readonly step: Int32Array<ArrayBuffer>
+  /** The parent of each state in the tree. */
   readonly before: Int32Array<ArrayBuffer>
 }
 
-/** A view of a search's states, or of a prefix of them. */
+/** The states of a search that the fair-cycle search examines: all states, or those numbered below `states`. */
 export interface Explored {
   readonly states: number
   /** An upper bound on the number of steps out of these states. */
@@ -101,8 +107,9 @@ export class FairCycleSearch {
   readonly #obligations: Obligations
   readonly #transitions: Transitions
   readonly #explored: Explored
-  /** The number of subgraphs requested, and the whole graph once it is worth caching. */
+  /** The number of times that `#graph` was asked to build a subgraph. */
   #subgraphs = 0
+  /** The graph of all states. It is built and cached only after more than `MAX_SUBGRAPHS` subgraphs were requested. */
   #all: StepGraph | undefined
   /** Whether every successor encountered is a known state. */
   #isWhole = true
@@ -197,9 +204,9 @@ export class FairCycleSearch {
     const lasso = isPossible ? yield* this.#shortest(graph, stems, components, cycles) : undefined
     let end = lasso === undefined ? stems.states.find((state) => this.#isOpen(graph.number(state))) : undefined
     if (lasso === undefined && end === undefined && stems.states.some(isSpent)) {
-      // An exhausted budget leaves the property undecided only if a behaviour can violate it by staying in such states.
-      // Ignore pending obligations here. Once time has stopped they can never be fulfilled, so they would make every
-      // such behaviour unfair.
+      // Some states are at the end of a budget or of the clock. They leave the property undecided only if a behaviour
+      // can violate it by staying in such states. This search ignores pending obligations: once time has stopped they
+      // can never be fulfilled, so they would make every such behaviour unfair.
       const spent = open.filter(isSpent)
       yield* components.find(spent, isVisited, () => false, false)
       end = spent.find((state) => components.of(state) !== undefined)
@@ -300,8 +307,8 @@ export class FairCycleSearch {
   }
 
   /**
-   * Finds the shortest lasso that ends in a fair component. It reports some lasso before it first pauses, so that no
-   * limit can lose the violation.
+   * Finds the shortest lasso that ends in a fair component. Before the generator first yields, it passes some lasso to
+   * `onLasso`. So the violation is not lost if a limit ends the search at that point.
    */
   *#shortest(
     graph: StepGraph,

@@ -1,6 +1,7 @@
 /**
- * Labels: a few bits per state, for liveness. Each predicate has two bits. One is its value in the state. The other is
- * set if a *back edge* enters the state, and the predicate is false at both ends of that edge.
+ * Labels: a few bits per state, for liveness. A *label* belongs to one predicate, and has two bits. The first bit is
+ * the predicate's value in the state. The second bit is set if a *back edge* enters the state, and the predicate is
+ * false at both ends of that edge.
  *
  * A step is a back edge if it does not lead further from the initial states, so every cycle contains one. If no back
  * edge connects two states in which a predicate is false, there is no cycle among such states. In that case the labels
@@ -10,7 +11,7 @@
  */
 import type { Memory } from "../memory.ts"
 
-/** The number of labels per word. They take the lower 16 bits; the upper 16 hold their back-edge bits. */
+/** The number of labels per word. The lower 16 bits hold their values, and the upper 16 bits their back-edge bits. */
 const LABELS_PER_WORD = 16
 const LABEL_MASK = 2 ** LABELS_PER_WORD - 1
 
@@ -30,7 +31,7 @@ export class Labels {
   readonly #next: Int32Array
   /** The chunks, each of which is filled before the next one is made. */
   readonly #chunks: Array<Int32Array<ArrayBuffer>> = []
-  /** Class numbers for label combinations that span several words. */
+  /** The numbers that {@link classOf} has given to combinations of labels. Used only if a state has several words. */
   readonly #classes = new Map<string, number>()
 
   /** @param count - the number of labels per state. */
@@ -67,7 +68,9 @@ export class Labels {
     return this.#chunks.map((chunk, at) => chunk.subarray(0, (this.states - (at << LOG2)) * this.#width))
   }
 
-  /** Replaces the labels by those of a checkpoint with this many states. */
+  /**
+   * Replaces the labels with the labels of `states` states from a checkpoint. Each call of `next` returns one chunk.
+   */
   restore(states: number, next: () => Int32Array): void {
     for (let at = 0; at << LOG2 < states; at++) {
       ;(this.#chunks[at] ??= this.#memory.words(this.#width << LOG2)).set(next())

@@ -2,9 +2,9 @@
  * Lassos: a path to a fair cycle, followed by the cycle.
  *
  * A fair cycle could visit its whole component, but a counterexample should be short. The shortest cycle is found by
- * breadth-first search over pairs of a state and the obligations met so far. That space grows with the number of
- * obligations, so the search can pause and has a budget. Until it ends, a greedy cycle is reported, which repeatedly
- * moves to the nearest state that meets another obligation.
+ * breadth-first search over pairs of a state and the obligations met so far. The number of such pairs grows with the
+ * number of obligations, so the search can pause and has a budget. Until the search ends, a *greedy* cycle is reported
+ * instead. That cycle is built by repeatedly moving to the nearest state that meets another obligation.
  *
  * @module
  */
@@ -52,11 +52,12 @@ export class Cycles {
   readonly #components: FairComponents
   readonly #isVisited: (state: number) => boolean
   readonly #isAlsoVisited: (state: number) => boolean
-  /** Per component: whether it has an `isAlsoVisited` state. */
+  /** Caches, for each component, whether it has an `isAlsoVisited` state. */
   readonly #possible = new Map<Int32Array, boolean>()
   readonly #accounts = new Map<Int32Array, Accounts>()
-  /** The total nodes and steps examined by all shortest-cycle searches. */
+  /** The number of nodes that all shortest-cycle searches together have created. `LASSO_BUDGET` limits it. */
   #nodes = 0
+  /** The number of steps that these searches have examined. They yield after every `LASSO_WORK` steps. */
   #work = 0
 
   /**
@@ -77,14 +78,14 @@ export class Cycles {
     this.#isAlsoVisited = isAlsoVisited
   }
 
-  /** Whether a fair component has a cycle through both kinds of states. */
+  /** Whether a fair component has a cycle through both an `isVisited` state and an `isAlsoVisited` state. */
   isPossibleIn(component: Int32Array): boolean {
     if (component.length === 1) return this.#isAlsoVisited(component[0])
     if (!this.#possible.has(component)) this.#possible.set(component, component.some(this.#isAlsoVisited))
     return this.#possible.get(component)!
   }
 
-  /** Whether some of the budget is left. */
+  /** Whether the searches for a shortest cycle may still create nodes. */
   get hasBudget(): boolean {
     return this.#nodes < LASSO_BUDGET
   }

@@ -34,8 +34,9 @@ interface BoundProperty {
   readonly name: string
   readonly kind: LivenessKind
   readonly parameters: { readonly [name: string]: unknown }
-  /** The label positions of the goal and of the trigger (-1 without a trigger). */
+  /** The position of the label for the property's goal. */
   readonly holds: number
+  /** The position of the label for the property's trigger, or -1 if it has no trigger. */
   readonly after: number
 }
 
@@ -57,13 +58,16 @@ export interface Scope {
   readonly expander: (obligations: Obligations) => Expander
 }
 
-/**
- * Label positions. `NEVER` is always false, `EXPANDED` is set once the state is expanded, and `MUST_LEAVE` if fairness
- * forces a step out of it. The predicates start at `FIRST`.
- */
-const [NEVER, EXPANDED, MUST_LEAVE, FIRST] = [0, 1, 2, 3]
+/** The position of a label that is false in every state. */
+const NEVER = 0
+/** The position of the label that is set once the state is expanded. */
+const EXPANDED = 1
+/** The position of the label that is set if fairness forces a step out of the state. */
+const MUST_LEAVE = 2
+/** The position of the first label that a predicate of the model computes. */
+const FIRST = 3
 
-/** The memory per state and refinement, in bytes. */
+/** The bytes needed to store the abstract state of one state under one refinement. */
 const ABSTRACT = 8
 
 const withoutRules = (model: AnyModel): AnyModel => {
@@ -77,8 +81,9 @@ export class LivenessChecker implements Observer, Labeller {
   readonly #properties: Array<BoundProperty> = []
   readonly #labelCalls: Array<MemoizedCall> = []
   readonly #labels: Labels
-  /** Whether states are found level by level, and the number of the first state of each level. */
+  /** Whether states are found level by level, as in breadth-first search. */
   readonly #isLevelled: boolean
+  /** The number of the first state of each level. */
   readonly #levels: Array<number> = [0]
   /** The position of the label for states with successors that the model omits; `NEVER` if it omits none. */
   readonly #isTruncated: number
@@ -91,10 +96,9 @@ export class LivenessChecker implements Observer, Labeller {
 
   readonly #obligations: Obligations
   readonly #counts: { readonly generated: number }
-  /**
-   * The refinements that check liveness. For each of them, `#abstractStates` maps every state to its abstract state.
-   */
+  /** The refinements that check liveness. */
   readonly #abstract: ReadonlyArray<RefinedLiveness>
+  /** For each of these refinements, an array that maps each state to the number of its abstract state. */
   readonly #abstractStates: ReadonlyArray<Array<number>>
 
   /**
@@ -156,7 +160,7 @@ export class LivenessChecker implements Observer, Labeller {
     return low
   }
 
-  /** The number of the first state at a depth. */
+  /** The number of the first state at a depth. The initial states have depth 1. */
   firstAt(depth: number): number {
     return this.#levels[depth - 1] ?? this.states
   }
@@ -211,8 +215,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Records a step to a known state. The caller may omit a step if it has reported another to the same target, from a
-   * source with the same label class and depth.
+   * Records a step to a known state. The caller may omit the step if it has already reported another step to the same
+   * target, whose source has the same depth and the same {@link classOf}.
    */
   leads(from: number, to: number): void {
     // After the state limit is reached, the visited set contains states that the search has dropped, and that have no
@@ -222,7 +226,7 @@ export class LivenessChecker implements Observer, Labeller {
     if (this.#isLevelled ? from >= last || to < last : to <= from) this.#labels.addBackEdge(from, to)
   }
 
-  /** The label class of a state; see {@link leads}. */
+  /** A number that two states share exactly if their labels are equal. See {@link leads} for its use. */
   classOf(state: number): number {
     return this.#labels.classOf(state)
   }
@@ -239,7 +243,7 @@ export class LivenessChecker implements Observer, Labeller {
    * Searches for fair cycles, yielding periodically.
    *
    * @param isWanted - selects the properties.
-   * @param report - receives each result that is shorter than the last one for its property.
+   * @param report - receives the first finding for each property, and then every finding with a shorter lasso.
    */
   *check(
     scope: Scope,
@@ -305,15 +309,16 @@ export class LivenessChecker implements Observer, Labeller {
   ): void {
     const labelled = this.states
     this.#labels.restore(states, () => chunks.next().value)
-    // Keep the old count until the end. If the rest fails, a last cycle check must not see states that lack levels or
-    // abstract states.
+    // Keep the old number of labelled states until the end of this method. If the rest of the method throws, a final
+    // cycle check must not see states that lack their levels or abstract states.
     this.#labels.states = labelled
     this.#levels.length = 0
     for (const first of levels) this.#levels.push(first)
     this.#transitions.layout.memory.take(ABSTRACT * this.#abstract.length * (states - labelled))
     this.#abstract.forEach(({ call }, refinement) => {
       const abstractStates = this.#abstractStates[refinement]
-      // Abstract state numbers depend on discovery order, so recompute each from the first state that maps to it.
+      // Abstract states are numbered in the order of discovery, so the stored numbers may not be valid in this run.
+      // Translate each stored number by evaluating the mapping on the first state that has this number.
       const numbers: Array<number> = []
       for (let state = 0; state < states;) {
         for (const stored of chunks.next().value as Int32Array) {
@@ -325,7 +330,10 @@ export class LivenessChecker implements Observer, Labeller {
     this.#labels.states = states
   }
 
-  /** The first function whose result in a state differs from its label. */
+  /**
+   * Evaluates the predicates and refinement mappings on a state again. Returns the first function whose result differs
+   * from the recorded result.
+   */
   firstChanged(state: number, words: Int32Array): ModelCall | undefined {
     const predicate = this.#labelCalls.find((call, at) =>
       (this.#evaluate(call, words) !== 0) !== this.#labels.is(state, FIRST + at)
@@ -337,7 +345,7 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Compares the labels with those of another search of some of these states.
+   * Compares this checker's labels with the labels of another search, which has explored some of the same states.
    *
    * @param numbers - for each state of the other search, its number here.
    * @returns the first function whose result differs. It returns "steps" if the searches disagree on whether a state
@@ -368,7 +376,10 @@ export class LivenessChecker implements Observer, Labeller {
     return isNoted(NEVER) && this.#labelCalls.every((_, at) => isNoted(FIRST + at))
   }
 
-  /** Evaluates a call in a new unit of work, because direct results are reused within a unit. */
+  /**
+   * Evaluates a call on a state. It first starts a new unit of work: a call without a decision tree reuses its last
+   * result within one unit, and that result may belong to another state.
+   */
   #evaluate(call: MemoizedCall, words: Int32Array): number {
     const { calls } = this.#transitions
     calls.slice.done(1)
@@ -416,8 +427,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Adds a label for a predicate that says whether a state is at one of the model's bounds. Returns `NEVER` if there is
-   * none.
+   * Adds a label for a predicate that says whether a state is at one of the model's bounds, and returns the label's
+   * position. Returns `NEVER` if the predicate is absent, or if the model has no liveness properties.
    */
   #addBoundLabel(model: AnyModel, is: ((state: AnyState) => boolean) | undefined): number {
     if (this.isEmpty || is === undefined) return NEVER

@@ -1,15 +1,18 @@
 /**
- * Obligations: what fairness requires of a behaviour, and the role that each step plays for it.
+ * Obligations: the requirements that fairness puts on a behaviour. The *role* of a step says which obligations the step
+ * enables, fulfils and needs.
  *
  * This is the only place that interprets `fair`, fair groups, a model's fairness rules, `faultsEnd` and views. The
  * search for fair cycles, the refinement of liveness and the replay of lassos all work with the numbers assigned here.
  *
- * **Under a view**, an obligation is named by the renumbered arguments of its action. A step that renumbers these
- * arguments transfers the obligation to another name, and so counts as fulfilling it under the old one. Numbers only
- * decrease, so every real obligation eventually has a fixed name, under which it is enforced.
+ * **Under a view**, an obligation is identified by its action and that action's arguments, as the view has renumbered
+ * them. A step that renumbers these arguments moves the obligation to another identity, and so counts as fulfilling it
+ * under the old identity. Renumbering only lowers numbers, so every real obligation eventually keeps one identity,
+ * under which it is enforced.
  *
- * A strong obligation also has a *family* obligation: the same action must be taken with the same or lower numbers.
- * This is how a request that is resent with ever higher ballots eventually crosses a lossy network.
+ * A strong obligation whose arguments can be renumbered also has a *family* obligation. Renumbering does not fulfil the
+ * family obligation: the same action must be taken, with the same or lower numbers. This ensures that a request which
+ * is resent with ever higher ballots eventually crosses a lossy network.
  *
  * @module
  */
@@ -29,7 +32,7 @@ export type Fulfilment = "taken" | "reset" | "renumbered"
 
 /** The effect of a step on fairness obligations, which are identified by number. */
 export interface Role {
-  /** The instance that takes the step; -1 for the pending obligations of a state, which belong to no step. */
+  /** The instance that takes the step. It is -1 in the role that stands for a state's pending obligations. */
   readonly instance: number
   /** The obligations that this step enables in its source state. */
   readonly enables: ReadonlyArray<number>
@@ -43,8 +46,10 @@ export interface Role {
 }
 
 /**
- * The origin of an obligation. `action`: a fair action. `family`: the family of such an action under a view. `supply`:
- * another step `needs` it.
+ * The reason why an obligation exists.
+ * - `action`: it is the obligation of a fair action.
+ * - `family`: it is the family obligation of a fair action under a view (see the top of this file).
+ * - `supply`: it is a condition that some steps `need`, and that other steps supply.
  */
 type Purpose = "action" | "family" | "supply"
 
@@ -67,17 +72,21 @@ export class Obligations {
   readonly #view: ViewedNumbers | undefined
   readonly #numbers = new Map<string, number>()
   readonly #roleNumbers = new Map<string, number>()
-  /** The distinct results of the fairness rules for steps. */
+  /** The distinct results that the `step` function of the fairness rules has returned. */
   readonly #ruleResults: Array<StepFairness> = [NO_RULE]
   readonly #resultNumbers = new Map([[encode(NO_RULE), 0]])
-  /**
-   * For each instance: the memoised call of the fairness rules (`#ruleCalls`), and the roles of its steps (`#known`).
-   * Roles are keyed by the result of that call and the kind of step.
-   */
+  /** For each instance, the memoised call that applies the fairness rules to its steps. */
   readonly #ruleCalls = new Map<number, MemoizedCall>()
+  /**
+   * For each instance, the cached roles of its steps. The key combines the result of the fairness rules with three
+   * flags of the step: see {@link roleOf}.
+   */
   readonly #known: Array<Map<number, number> | undefined> = []
   #pending: MemoizedCall | undefined
-  /** Per role: the obligations that it fulfils. Under a view, these grow as obligations are discovered. */
+  /**
+   * Caches the obligations that each role fulfils. Under a view, a role may also fulfil obligations that are discovered
+   * later, so each new obligation empties the cache.
+   */
   readonly #fulfilled = new Map<number, ReadonlyMap<number, Fulfilment>>()
   #cachedCount = 0
 
@@ -103,7 +112,7 @@ export class Obligations {
   /**
    * The role of an enabled step out of the state at `words[base]`; {@link NO_ROLE} for a stutter that fulfils nothing.
    *
-   * @param changes - whether it changes the state, before the view is applied.
+   * @param changes - whether the step changes the state, before the view is applied.
    * @throws a ModelError.
    */
   roleOf(instance: number, outcome: number, changes: boolean, words: Int32Array, base: number): number {
@@ -201,7 +210,8 @@ export class Obligations {
     return [...this.all.keys()].filter((number) => {
       const { action, parameters, purpose } = this.all[number]
       if (purpose === "action") return view.isAffected(parameters, renumbered)
-      // A supplying step precedes the step that needs it, so the view may have lowered its numbers in between.
+      // The step that supplies a condition comes before the step that needs it, and the view may lower the condition's
+      // numbers in between. So for a supply, `becomes` is tested in the opposite direction.
       return taken.some((one) =>
         one.purpose === purpose && one.action === action &&
         (purpose === "family" ? view.becomes(parameters, one.parameters) : view.becomes(one.parameters, parameters))

@@ -12,7 +12,7 @@ const OUTSIDE = -1
 
 /** Adjacency arrays for a subset of states. */
 export class StepGraph {
-  /** Per step: its target state, or `OUTSIDE`. */
+  /** The target state of each step, or `OUTSIDE`. */
   to: Int32Array<ArrayBuffer>
   /** The number of states. */
   states = 0
@@ -21,16 +21,22 @@ export class StepGraph {
   /** Whether a step may be taken infinitely often. Set by the cycle search. */
   mayRecur: (from: number, step: number) => boolean = () => true
   #steps = 0
-  /** The number of source states so far. Until {@link order} is called, they are stored in insertion order. */
+  /**
+   * The number of states that have an outgoing step so far. Until {@link order} is called, `#numbers` and `#first` list
+   * only these states, in the order in which their steps were added.
+   */
   #sources = 0
-  /** Per step: the number of its role. */
+  /** The number of each step's role. */
   #roles: Int32Array<ArrayBuffer>
-  /** A membership bit per state of the search, and the prefix count per word, for rank queries. */
+  /** One bit per state of the search, which is set if the state is in this graph. */
   readonly #members: Int32Array<ArrayBuffer>
+  /** For each word of `#members`, the number of bits that are set in all earlier words. `#rank` uses these counts. */
   readonly #prefixCounts: Int32Array<ArrayBuffer>
-  /** Per state: its number in the search, and the start and end of its steps. */
+  /** For each state of this graph, its number in the search. */
   #numbers: Int32Array<ArrayBuffer>
+  /** The index of the first step out of each state. */
   #first: Int32Array<ArrayBuffer>
+  /** The index after the last step out of each state. */
   #end: Int32Array<ArrayBuffer>
 
   /** @param all - how many states the search has. */

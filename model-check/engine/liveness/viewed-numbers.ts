@@ -13,7 +13,7 @@ import type { Renumbered } from "../step/representation.ts"
 export class ViewedNumbers {
   /** Whether the view lowers numbers. */
   readonly renumbers: boolean
-  /** Whether the view erases some numbers. */
+  /** Whether the view erases some numbers entirely: the counters of the kind `nothing`. */
   readonly hasCounters: boolean
   /** Whether renumbering can turn one value into another. */
   readonly becomes: (before: unknown, after: unknown) => boolean
@@ -38,7 +38,10 @@ export class ViewedNumbers {
     return someNumber(value, (_, { kind }) => kind !== "nothing", this.#root)
   }
 
-  /** Whether a value contains a renumbered number. A number without a named owner matches any owner. */
+  /**
+   * Whether a value contains one of the numbers that `renumbered` lists as changed. A number that has no owner in the
+   * value matches the entries of every owner.
+   */
   isAffected(value: unknown, renumbered: Renumbered): boolean {
     return someNumber(
       value,
