@@ -6,11 +6,13 @@
 
 /** Traverses the tree of choices depth-first, one run per leaf, or samples runs at random. */
 export class Backtracking {
-  /** Per depth: the option that the current run takes, and the number of options there. */
+  /** For each choice of the current run, the index of the option that the run takes. */
   readonly #path: Array<number> = []
+  /** For each choice of the current run, the number of its options. */
   readonly #widths: Array<number> = []
-  /** The number of choices in `#path`, and the number that the current run has made so far. */
+  /** The number of valid entries in `#path`. */
   #length = 0
+  /** The number of choices that the current run has made so far. */
   #depth = 0
   #shared = -1
   /** The number of random runs left; 0 in an exhaustive enumeration. */
@@ -34,7 +36,7 @@ export class Backtracking {
     return this.#depth
   }
 
-  /** The number of choices that the current run shares with the one before; −1 if it is the first. */
+  /** The number of leading choices that the current run shares with the previous run; −1 in the first run. */
   get shared(): number {
     return this.#shared
   }

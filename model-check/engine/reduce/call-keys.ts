@@ -1,6 +1,6 @@
 /**
- * Identifies memoised calls by their kind, name and arguments, so that the image of one under a permutation can be
- * found.
+ * Identifies each memoised call by a key that consists of its kind, name and arguments. The keys are used to find the
+ * call to which a permutation maps another call.
  *
  * @module
  */
@@ -25,7 +25,7 @@ interface Part {
 export class CallKeys {
   readonly #names: SymmetricNames
   readonly #memory: Memory
-  /** The cached parts, indexed by list key and then by value. */
+  /** The cached parts, indexed by list key (see `symmetric-names.ts`) and then by value. */
   readonly #parts = new Map<string, Map<unknown, Part>>()
 
   constructor(names: SymmetricNames, memory: Memory) {

@@ -12,20 +12,21 @@
  *
  * So each result is checked against the results in `π s`. Nothing is sampled. Four techniques reduce the work:
  *
- * - *Lazy permutations.* The function reads `π s` through a reader that extends a partial permutation whenever a name
- *   occurs in a field or value. One call covers all completions of it, provided that its writes are invariant under
- *   permutations of the unassigned names.
- * - *Automorphism pruning.* If a transposition `τ` fixes everything that was read, `π τ s` is indistinguishable from `π
- *   s`. Then (1) holds for both or for neither, provided that `τ f(a)(s) = f(a)(s)`. The read set grows during the
- *   check, which is repeated until it reaches a fixed point.
+ * - *Lazy permutations.* The function reads `π s` through a reader that starts with an empty permutation, and extends
+ *   it whenever a name occurs in a field or value. One call covers all completions of the resulting partial
+ *   permutation, provided that the call's writes are invariant under permutations of the unassigned names.
+ * - *Automorphism pruning.* If a transposition `τ` fixes everything that was read, the function cannot distinguish
+ *   `π τ s` from `π s`. Then (1) holds for both permutations or for neither, provided that `τ f(a)(s) = f(a)(s)`. The
+ *   read set grows during the check, so the check is repeated until the read set stops growing.
  * - *Memoisation by read set.* Everything read from `s` under any `π` is added to the log from which the decision tree
- *   learns, so the tree has results only for states in which (1) was proved. If one run reads that whole set by itself,
- *   its result is proved in every state that leads to the same run. A later proof that reaches this run can stop there.
+ *   learns, so the tree has results only for states in which (1) was proved. A *run* is one evaluation of the
+ *   function, identified by its reads and their values. If a single run makes all reads of the proof, its result is
+ *   proved in every state that leads to the same run. A later proof that reaches this run can stop there.
  * - *Memoisation of runs.* A function is called once per distinct run (`run-memo.ts`). So the proof makes about as many
  *   calls as a search without the reduction, and no proof for opaque functions can make fewer.
  *
- * A library action may be equivariant by construction, provided that a *premise* is symmetric. Then only the premise is
- * proved.
+ * A library action may be equivariant by construction, provided that its *premise* is symmetric. The premise is a
+ * predicate that contains all user-defined code of the action (`equivariant.ts`). Then only the premise is proved.
  *
  * A `reachable` predicate need not be symmetric. If it is true in `s`, there is nothing to prove; if it is true only in
  * some `π s`, that state is the witness.
@@ -67,7 +68,7 @@ export class TooManyPermutations extends NotSymmetric {
 /** A memoised call, with its proof data. */
 interface Subject {
   readonly call: MemoizedCall
-  /** The root of its runs in the memo. */
+  /** The root node of the call's runs in the `RunMemo`. */
   readonly root: number
   readonly images: Images<Subject>
   /** If the call is equivariant by construction: its premise, which is proved instead of the call. */
@@ -91,15 +92,17 @@ class Equivariance implements Prover {
   readonly #permutation: LazyPermutation
   readonly #swap: Permutation
 
-  /** The call being proved, and its result. */
+  /** The call whose result is being proved. */
   #call: MemoizedCall | undefined
+  /** The result that is being proved. */
   #result = 0
   /** The transpositions that are known to fix the result. */
   readonly #fixing = new Set<number>()
   /** The number of items in the read set when it last grew. */
   #size = 0
   /**
-   * The memo nodes at which runs have ended since then. A node is negated if its run read only part of the read set.
+   * The memo nodes at which runs have ended since the read set last grew. A node is stored negated if its run read only
+   * part of the read set.
    */
   readonly #leaves: Array<number> = []
 
@@ -137,7 +140,7 @@ class Equivariance implements Prover {
     let result = this.#proved(subject.premise ?? subject)
     // Only the premise was proved, so the action itself has yet to run. Its reads join those of the premise.
     if (subject.premise !== undefined) result = this.#run.evaluate(call, UNRECORDED)
-    // A direct call has no tree, so only the audits need its log.
+    // A direct call has no decision tree that could learn from the log of reads, so only an audit needs that log.
     if (!call.direct || this.#calls.isAuditing) this.#reads.log()
     return result
   }
@@ -146,7 +149,8 @@ class Equivariance implements Prover {
   #proved(subject: Subject): number {
     const { call, root } = subject
     const result = this.#run.evaluate(call, root)
-    // An example needs no proof: the state is a witness whether or not the predicate is symmetric.
+    // This result makes the state an example of the property. It needs no proof: the state is a witness whether or not
+    // the predicate is symmetric.
     if (result === call.example || this.#memo.kind(this.#run.node) === PROVED) return result
     this.#call = call
     this.#result = result
@@ -181,7 +185,8 @@ class Equivariance implements Prover {
       // Equation (1) holds in a whole orbit if it holds in one of its states.
       if (this.#memo.kind(this.#run.node) === PROVED) return
       const { classes: known, isWide } = permutation
-      // Classes are first computed when a choice has many options, and again whenever the read set has grown.
+      // Classes of interchangeable names are first computed when the permutation meets a choice with many options.
+      // After that, they are computed again whenever the read set has grown.
       if (known === undefined ? isWide : this.#size > classifiedAt) {
         const classes = this.#classify(subject)
         this.#noteGrowth()
@@ -208,8 +213,9 @@ class Equivariance implements Prover {
   }
 
   /**
-   * If the read set has grown, marks the earlier runs as `DEPENDENT`, so that no later proof stops at them. Stopping
-   * there would give a shorter log than the decision tree has learned, which the tree would report as impurity.
+   * If the read set has grown, marks the earlier runs of this proof as `DEPENDENT`, so that no later proof stops at
+   * them. A proof that stopped there would log fewer reads than the decision tree has already learned, and the tree
+   * would report the function as impure.
    */
   #noteGrowth(): void {
     if (this.#reads.items.length === this.#size) return
@@ -252,8 +258,9 @@ class Equivariance implements Prover {
     if (known !== undefined) return known
     const { layout } = this.#facts
     const key = this.#keys.of(call, permutation)
-    // An instance over a set's members exists only once its element has a field. Permuting the element's field creates
-    // both.
+    // An instance that ranges over the members of a set exists only once its element has a field in the layout. So the
+    // image of the call may not exist yet. Permuting the element's field creates the permuted field, and with it the
+    // instance.
     if (!this.#byKey.has(key)) {
       const given = new Set(Object.values(call.callee.parameters))
       for (const field of layout.elementFields.flat()) {
@@ -360,8 +367,8 @@ class Equivariance implements Prover {
     const after = other.decoder.writes(otherResult)
     // A refinement mapping writes to the layout of the abstract model.
     const facts = decoder.layout === this.#facts.layout ? this.#facts : FactPermutation.of(decoder.layout, this.names)
-    // Record the list orders in the other result first. An unsorted list there means that lists with its key are not
-    // sets.
+    // First record the order of the lists in the other result. If one of them is unsorted, then no list with the same
+    // list key is a set, and permuting must not sort such lists (see `symmetric-names.ts`).
     for (let at = 0; at < after.length; at += 2) {
       facts.noteOrder(after[at], Math.max(0, after[at + 1]))
     }
@@ -404,6 +411,9 @@ class Equivariance implements Prover {
   }
 }
 
-/** Makes a compiled model prove each result equivariant under these names. A call that is not throws `NotSymmetric`. */
+/**
+ * Makes a compiled model prove that each result is equivariant under permutations of these names. A call whose result
+ * is not equivariant throws `NotSymmetric`.
+ */
 export const equivarianceProver = (names: SymmetricNames): ProverFactory => (calls, actions) =>
   new Equivariance(calls, names, actions)

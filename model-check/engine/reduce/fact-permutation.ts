@@ -1,6 +1,6 @@
 /**
- * The action of permutations on facts. A *fact* is a field of the layout with its number: a variable has a value, or a
- * set or bag contains an element.
+ * The action of permutations on facts. A *fact* is a field of the layout together with the number that the field holds.
+ * It says that a variable has a certain value, or that a set or bag contains a certain element.
  *
  * @module
  */
@@ -30,12 +30,16 @@ export class FactPermutation {
   readonly names: SymmetricNames
   readonly layout: Layout
   readonly #slots: ReadonlyMap<string, number>
-  /** Per slot: its path as strings, and its images. */
+  /** The path of each slot, as strings. */
   readonly #paths: ReadonlyArray<ReadonlyArray<string>>
+  /** The cached images of each slot. */
   readonly #slotImages: Array<Images<number> | undefined> = []
-  /** Per field: its images. They depend on the names in its path and, for a set or bag, in its element. */
+  /**
+   * The cached images of each field. They depend on the names in the field's path and, for a set or bag, on the names
+   * in the field's element.
+   */
   readonly #fields: Array<Images<number> | undefined> = []
-  /** Per value field and number: the images of that value. */
+  /** The cached images of values, indexed by field and then by the value's number. */
   readonly #values: Array<Array<ValueImages | undefined>> = []
 
   /** Returns the instance for a layout. All callers share it, and so share its memoised images. */
@@ -79,7 +83,10 @@ export class FactPermutation {
     return this.#isValue(field) ? this.#valueEntry(field, number).inValue : NONE
   }
 
-  /** All names that a fact depends on. A bipartition lists only one side, but depends on the names on both. */
+  /**
+   * All names that a fact depends on. The value of a bipartition lists only the names on one side, but it also
+   * determines the other side, so it depends on every name.
+   */
   namesInFact(field: number, number: number): ReadonlyArray<number> {
     const [inField, inValue] = [this.namesInField(field), this.namesInValue(field, number)]
     if (inValue.length > 0 && this.#listKey(this.layout.slotOf[field]) === BIPARTITION) {
@@ -154,8 +161,8 @@ export class FactPermutation {
   }
 
   /**
-   * Ensures that a bag element's field can hold a count, and returns the count. Negative numbers are increments, and
-   * need no room.
+   * Ensures that the field of a bag element is wide enough for a count, and returns the count. A negative number is a
+   * write that adds copies, not a count, so it needs no room.
    */
   #copies(field: number, number: number): number {
     const isBag = this.layout.slots[this.layout.slotOf[field]]?.kind === "bag"

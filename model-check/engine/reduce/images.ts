@@ -10,7 +10,7 @@ import type { Permutation } from "../state/symmetric-names.ts"
 /** The size of an entry, in bytes. */
 const ENTRY = 40
 
-/** The images of one object, by the images of its names. */
+/** The images of one object, keyed by the images of the names that occur in it. */
 export class Images<A> {
   /** The names that occur in the object. A permutation must assign all of them. */
   readonly names: ReadonlyArray<number>

@@ -53,10 +53,11 @@ export class InstanceClosure {
   readonly #kind: "action" | "property"
   readonly #definitions: Parameterised
   /**
-   * What has been checked already: the independent domains of these definitions, and the dependent domains of these
-   * bindings.
+   * The actions or properties whose independent parameters have been checked. A parameter is *independent* if its
+   * domain does not depend on other arguments.
    */
   readonly #checkedNames = new Set<string>()
+  /** The encoded bindings whose dependent parameters have been checked. */
   readonly #checkedBindings = new Set<string>()
 
   constructor(layout: Layout, names: SymmetricNames, kind: "action" | "property", definitions: Parameterised) {

@@ -11,12 +11,13 @@ import { Backtracking } from "./backtracking.ts"
 
 /** A partial permutation that grows during a run, and backtracks between runs. */
 export class LazyPermutation {
-  /** The partial permutation, and its inverse. */
+  /** The partial permutation: the image of each name, or `UNASSIGNED`. */
   readonly images: Permutation
+  /** The inverse of {@link images}. */
   readonly preimages: Permutation
   /**
-   * For each name: the first name of its class. Of the permutations that differ only within classes, just one is
-   * enumerated. Absent until the classes are worth computing.
+   * The classes of interchangeable names, which map each name to the first name of its class. Of the permutations that
+   * differ only within classes, just one is enumerated. Absent until the caller passes classes to {@link start}.
    */
   classes: Int32Array | undefined
   /** Whether a choice had enough options to make classes worth computing. */
@@ -25,7 +26,7 @@ export class LazyPermutation {
   readonly #group: SymmetricNames["group"]
   readonly #backtracking = new Backtracking()
   readonly #options: Int32Array
-  /** Per depth: the name and the image that were chosen there most recently. */
+  /** For each depth of the backtracking, two words: the name and the image that were most recently chosen there. */
   readonly #chosen: Int32Array
 
   constructor({ group }: SymmetricNames) {
@@ -51,7 +52,7 @@ export class LazyPermutation {
     this.#clear()
   }
 
-  /** Backtracks, and empties the permutation for the next run. Returns false if there is none. */
+  /** Backtracks, and empties the permutation for the next run. Returns false if all runs have been enumerated. */
   next(): boolean {
     this.#clear()
     return this.#backtracking.next()
@@ -62,7 +63,7 @@ export class LazyPermutation {
     return this.#backtracking.depth
   }
 
-  /** The number of choices that this run shares with the one before; −1 if it is the first. */
+  /** The number of leading choices that this run shares with the previous run; −1 in the first run. */
   get shared(): number {
     return this.#backtracking.shared
   }
@@ -117,8 +118,8 @@ export class LazyPermutation {
       const first = classes[names[at]]
       let left = 0
       for (let later = at; later < names.length; later++) if (this.#isOpen(names[later], first)) left++
-      // Assign all names of a class together. Otherwise another class could take the higher images that this one has
-      // reserved.
+      // Assign all names of a class before any name of another class. Each choice leaves some higher images free for
+      // the rest of its class, and another class could otherwise take these images.
       for (let later = at, last = UNASSIGNED; left > 0; later++) {
         if (this.#isOpen(names[later], first)) last = this.#chooseImage(names[later], last, --left)
       }

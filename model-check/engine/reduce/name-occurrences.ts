@@ -1,9 +1,9 @@
 /**
- * Occurrences of names in a state: the signature of each name, and the change of the fingerprint under a permutation.
+ * Occurrences of names in a state. From them, this file computes the *signature* of each name, which is a hash of the
+ * name's roles in the state, and the *delta* of a permutation, which is the change that it makes to the fingerprint.
  *
- * One word of a state vector takes few distinct values, compared with the number of states. So signatures and
- * fingerprint changes are computed word by word, and memoised. The cache key is a *content*: a word's id together with
- * its value.
+ * One word of a state vector takes few distinct values, compared with the number of states. So signatures and deltas
+ * are computed word by word, and memoised. The cache key is a *content*: a word's id together with its value.
  *
  * @module
  */
@@ -14,43 +14,62 @@ import type { Permutation } from "../state/symmetric-names.ts"
 import { DELTA_CACHE, DENSE_IMAGES, MAX_PERMUTATION_CODE, SIGNATURE_CACHE } from "../thresholds.ts"
 import type { FactPermutation } from "./fact-permutation.ts"
 
-/** Entries of `#numberOf`: `NEUTRAL` for a fact without names, and `UNKNOWN` for a fact that has not been examined. */
+/** The entry of `#numberOf` for a fact in which no name occurs. */
 const NEUTRAL = -1
+/** The entry of `#numberOf` for a fact that has not been examined yet. */
 const UNKNOWN = 0
 /** The size of an occurrence without its `dense` array, in bytes. */
 const OCCURRENCE = 400
-/**
- * Offsets in a content's record: the word's id, and its value. From `HEAD` on, each {@link Sum} has an array indexed by
- * name.
- */
-const [WORD_ID, WORD_VALUE, HEAD] = [0, 1, 2]
+/** The offset of the word's id in a content's record. */
+const WORD_ID = 0
+/** The offset of the word's value in a content's record. */
+const WORD_VALUE = 1
+/** The offset at which the sums start in a content's record. Each {@link Sum} has one array, indexed by name. */
+const HEAD = 2
 
-/** The sums per name: the two lanes of its signatures, and the number of facts that it shares with other names. */
-export const [SUM_LO, SUM_HI, SUM_SHARED] = [0, 1, 2] as const
+/** Selects the sum of the low 32 bits of a name's signatures in all facts. */
+export const SUM_LO = 0
+/** Selects the sum of the high 32 bits of a name's signatures in all facts. */
+export const SUM_HI = 1
+/** Selects the number of facts in which a name occurs together with other names. */
+export const SUM_SHARED = 2
 type Sum = typeof SUM_LO | typeof SUM_HI | typeof SUM_SHARED
 const SUMS = 3
-/**
- * Offsets in an entry of the delta cache: the content's number, the permutation's code, and both lanes of the delta.
- * `DELTA` is the entry's length.
- */
-const [DELTA_CONTENT, DELTA_CODE, DELTA_LO, DELTA_HI, DELTA] = [0, 1, 2, 3, 4]
+/** The offset of the content's number in an entry of the delta cache. */
+const DELTA_CONTENT = 0
+/** The offset of the integer that encodes the permutation. */
+const DELTA_CODE = 1
+/** The offset of the low 32 bits of the delta. */
+const DELTA_LO = 2
+/** The offset of the high 32 bits of the delta. */
+const DELTA_HI = 3
+/** The length of an entry of the delta cache. */
+const DELTA = 4
 
-/** Offsets in an entry of `Occurrence.dense`: 1 if it is filled, and both lanes of the delta. `DENSE` is its length. */
-const [DENSE_FILLED, DENSE_LO, DENSE_HI, DENSE] = [0, 1, 2, 3]
+/** The offset, in an entry of `Occurrence.dense`, of a flag that is 1 once the delta has been computed. */
+const DENSE_FILLED = 0
+/** The offset of the low 32 bits of the delta. */
+const DENSE_LO = 1
+/** The offset of the high 32 bits of the delta. */
+const DENSE_HI = 2
+/** The length of an entry of `Occurrence.dense`. */
+const DENSE = 3
 
 /** A fact in which names occur. */
 export interface Occurrence {
   readonly field: number
   readonly number: number
   readonly names: ReadonlyArray<number>
-  /** Per name, the 64-bit signature of its role in the fact. */
+  /** For each of `names`, the low 32 bits of the signature of its role in this fact. */
   readonly lo: ReadonlyArray<number>
+  /** The high 32 bits of the same signatures. */
   readonly hi: ReadonlyArray<number>
   /**
-   * The fingerprint deltas, keyed by the images of the names: in an array if there are few combinations, and otherwise
-   * in a map.
+   * The cached deltas of this fact, indexed by the images of its names. Absent if there are more than `DENSE_IMAGES`
+   * combinations of images.
    */
   readonly dense: Int32Array | undefined
+  /** The cached deltas if `dense` is absent, keyed by the images of the names. */
   readonly sparse: Map<string, readonly [lo: number, hi: number]>
 }
 
@@ -61,25 +80,32 @@ const mix = (one: number, other: number): number => {
 
 /** Finds the occurrences of names in the states of one layout. */
 export class NameOccurrences {
-  /** The result of the last call of {@link delta}. */
+  /** The low 32 bits of the result of the last call of {@link delta}. */
   lo = 0
+  /** The high 32 bits of that result. */
   hi = 0
 
   readonly #layout: Layout
   readonly #facts: FactPermutation
   readonly #groups: ReadonlyArray<ReadonlyArray<number>>
   readonly #count: number
-  /** Per name: the first index of its group, and the group's size. */
+  /** For each name, the index of the first name of its group. */
   readonly #firsts: Int32Array
+  /** For each name, the size of its group. */
   readonly #sizes: Int32Array
-  /** Per fact, at `keyBase[field] + number`: the index of its occurrence, {@link NEUTRAL} or {@link UNKNOWN}. */
+  /**
+   * For each fact, the index of its occurrence in `#occurrences`, or {@link NEUTRAL} or {@link UNKNOWN}. A fact's entry
+   * is at `keyBase[field] + number`.
+   */
   #numberOf = new Int32Array(1_024)
   readonly #occurrences: Array<Occurrence | undefined> = [undefined]
   readonly #hashes = new Map<string, Key>()
 
-  /** Per word: its value fields, and the mask of its element bits. Per bit: its field. */
+  /** For each word of a vector, the fields in it that hold the value of a variable. */
   #values: ReadonlyArray<ReadonlyArray<number>> = []
+  /** For each word of a vector, the mask of the bits that belong to elements of sets and bags. */
   #elements = new Int32Array(0)
+  /** For each of those bits, at `32 * word + bit`, the field of the element. */
   #fieldAt = new Int32Array(0)
   #isElement = new Uint8Array(0)
   #settled = -1
@@ -90,11 +116,9 @@ export class NameOccurrences {
   #wordIds = new Int32Array(0)
   #lastWordId = 0
 
-  /**
-   * The loaded state, and the content number of each of its words. A word that holds only absent elements has the
-   * number 0.
-   */
+  /** A copy of the loaded state's vector. */
   #words = new Int32Array(0)
+  /** The content number of each word of the loaded state. A word that holds only absent elements has the number 0. */
   #numbers = new Int32Array(0)
   /**
    * A hash table with linear probing, from a word's id and value to the content's number. It is never more than half
@@ -105,7 +129,10 @@ export class NameOccurrences {
   #contents: Int32Array<ArrayBuffer>
   readonly #recordLength: number
   #lastContent = 0
-  /** A direct-mapped cache of deltas: see {@link DELTA}. Absent if permutations have no integer codes. */
+  /**
+   * A direct-mapped cache of the delta of a content under a permutation. Absent if the groups are so large that a
+   * permutation cannot be encoded as one small integer.
+   */
   readonly #deltas: Int32Array | undefined
 
   constructor(facts: FactPermutation) {

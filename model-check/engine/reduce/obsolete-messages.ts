@@ -19,18 +19,21 @@ export class ObsoleteMessages {
   readonly tables: ReadonlyArray<ObsoleteTable>
 
   readonly #layout: Layout
-  /** Per message field: the table of its receiver, if the receiver declares obsolete messages. */
+  /**
+   * For the field of each message, the table of the message's receiver, if that receiver declares obsolete messages.
+   */
   readonly #tableOf: Array<ObsoleteTable | undefined> = []
-  /** Per message field: its column in that table. */
+  /** For the field of each message, the message's column in that table. */
   readonly #columnOf: Array<number> = []
   /**
-   * Per word of a vector: the bits of those message fields. Per bit: its field. Both are valid until the layout settles
-   * again.
+   * For each word of a vector, the mask of the bits of the messages that may become obsolete. It is valid until the
+   * layout settles again.
    */
   #masks = new Int32Array(0)
+  /** For each bit in `#masks`, at `32 * word + bit`, the field of the message. */
   #fields = new Int32Array(0)
   #settled = -1
-  /** The obsolete messages that `#find` found last. */
+  /** The fields of the obsolete messages that the last call of `#find` found. */
   readonly #found: Array<number> = []
 
   constructor(calls: CallCache, { receivers, variable }: Obsolescence, listener: TableListener) {

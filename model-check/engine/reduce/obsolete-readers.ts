@@ -25,8 +25,9 @@ export class ObsoleteReaders implements TableListener {
 
   readonly #calls: CallCache
   readonly #slot: number
-  /** The first reader of each message's field, and of each search. */
+  /** Maps the field of each message that was read to a description of the first function that read it. */
   readonly #fields = new Map<number, string>()
+  /** Maps each pattern search of the messages to a description of the first function that made it. */
   readonly #searches = new Map<number, string>()
 
   /** @param nameOf - describes a function for the report. */
@@ -67,8 +68,9 @@ export class ObsoleteReaders implements TableListener {
   }
 
   /**
-   * Watches parameters over messages. An instance that ranges over a message counts as reading it, because the instance
-   * never runs if only unexplored, merged states contain the message.
+   * Watches the parameters that range over messages. An instance whose argument is a message counts as reading that
+   * message. Its real reads may never be seen: if only states that the reduction skips contain the message, the
+   * instance never runs.
    */
   #watch(parameters: DependentParameters, reader: string): void {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return

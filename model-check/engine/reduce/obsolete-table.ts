@@ -1,11 +1,12 @@
 /**
  * The table of one receiver's obsolete messages, by local state, and the check of its declaration.
  *
- * A state that is merged with another is not explored, so the messages that only it contains are never seen again. The
- * check therefore cannot rely on the explored states alone. It follows each dropped message through the receiver's
- * *local state graph*, which has an edge for every step of the search that changes the local state.
+ * The search skips a state whose key it has already seen, so it never follows the obsolete messages that only this
+ * state contains. The check therefore cannot rely on the explored states alone. It follows each dropped message through
+ * the receiver's *local state graph*, which has an edge for every step of the search that changes the local state.
  *
- * Invariant: the obsolete cells are closed under all known edges, and the receiver ignores the message in each of them.
+ * Invariant: if a message is marked obsolete in a local state, then the receiver ignores it there, and it is also
+ * marked obsolete at the target of every known edge from that local state.
  *
  * @module
  */
@@ -15,9 +16,11 @@ import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import type { CallCache } from "../memo/call-cache.ts"
 import { HypotheticalCall } from "../memo/hypothetical-call.ts"
 
-/** The values of a cell. */
+/** The value of a cell that has not been evaluated yet. */
 export const UNKNOWN = 0
+/** The value of a cell whose message is not obsolete in the cell's local state. */
 const LIVE = 1
+/** The value of a cell whose message is obsolete in the cell's local state. */
 export const OBSOLETE = 2
 
 /** The estimated size of a row in bytes, without its cells. */
@@ -31,7 +34,7 @@ const NO_CELLS = new Uint8Array(0)
 export interface TableListener {
   /** Reports that the message in this field is obsolete in some state. It may be called repeatedly for one field. */
   dropped(field: number): void
-  /** The declaration cannot be checked. */
+  /** Reports a reason why the receiver's declaration of obsolete messages cannot be checked. */
   obstruct(reason: string): void
 }
 
@@ -45,15 +48,16 @@ interface Edge {
 /** The obsolete messages of one receiver. Rows are its local states, and columns the messages to it. */
 export class ObsoleteTable {
   readonly receiver: Receiver
-  /** The field of its local state. */
+  /** The field that holds the receiver's local state. */
   readonly field: number
 
   readonly #calls: CallCache
   readonly #listener: TableListener
-  /** Per column: the field of the message. */
+  /** The field of the message in each column. */
   readonly #messages: Array<number> = []
-  /** For each local state: its row of cells, and its outgoing edges. */
+  /** The row of cells of each local state. */
   readonly #rows: Array<Uint8Array> = []
+  /** The outgoing edges of each local state. */
   readonly #edges: Array<Array<Edge>> = []
 
   constructor(calls: CallCache, receiver: Receiver, field: number, listener: TableListener) {
@@ -88,7 +92,8 @@ export class ObsoleteTable {
   }
 
   /**
-   * Records that the step of an instance from a state changes the local state.
+   * Records an edge of the local state graph: in the search's state `state`, the step of `instance` changes the local
+   * state from `before` to `after`.
    *
    * @throws a ModelError.
    */

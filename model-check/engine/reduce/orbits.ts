@@ -1,7 +1,7 @@
 /**
  * Orbits: one fingerprint for all states that are equal up to a permutation of the names.
  *
- * That fingerprint is the one of the orbit's canonical form, which is found in three stages:
+ * An orbit's fingerprint is the fingerprint of its canonical state, which is found in three stages:
  * 1. Names are sorted by signatures that are invariant under permutation (Ip and Dill, *Better verification through
  *    symmetry*, Formal Methods in System Design 9, 1996). A tie is harmless if swapping the tied names is an
  *    automorphism of the state.
@@ -23,22 +23,23 @@ const mix = (one: number, other: number): number => {
 
 /** Computes the fingerprints of orbits for the states of one layout. */
 export class Orbits {
-  /** The result of the last call of {@link find}. */
+  /** The low 32 bits of the fingerprint that the last call of {@link find} computed. */
   lo = 0
+  /** The high 32 bits of that fingerprint. */
   hi = 0
 
   readonly #occurrences: NameOccurrences
   readonly #groups: ReadonlyArray<ReadonlyArray<number>>
-  /** The fingerprint of the loaded state itself. */
+  /** The low 32 bits of the loaded state's own fingerprint, before any permutation. */
   #rawLo = 0
+  /** The high 32 bits of the loaded state's own fingerprint. */
   #rawHi = 0
   #isFound = false
-  /**
-   * For each name: the two lanes of its signature, and the number of facts that it shares with other names. The low
-   * lane usually distinguishes all names, so the other two are computed on demand.
-   */
+  /** The low 32 bits of each name's signature. They usually suffice to distinguish all names. */
   readonly #lo: Int32Array
+  /** The high 32 bits of each name's signature. They are computed only if the low bits leave a tie. */
   readonly #hi: Int32Array
+  /** For each name, the number of facts in which it occurs with other names. It is computed together with `#hi`. */
   readonly #shared: Int32Array
   #hasAllSums = false
   /**
@@ -98,8 +99,8 @@ export class Orbits {
       const first = group[0]
       for (let name = first; name < first + group.length; name++) {
         labelling[name] = first
-        // Compare all pairs. The rank of a name is the number of smaller names. Its label also counts the tied names
-        // with a lower index.
+        // Compare all pairs. The new rank of a name is the number of smaller names in its group. Its image in
+        // `labelling` also counts the tied names with a lower index, so that all images are distinct.
         for (let other = first; other < name; other++) {
           const difference = this.#compare(other, name)
           if (difference > 0) {
@@ -132,7 +133,7 @@ export class Orbits {
     return this.#hi[one] < this.#hi[other] ? -1 : 1
   }
 
-  /** A cell whose order affects the fingerprint, if there is one. */
+  /** Finds a cell of tied names in which the order of the names affects the fingerprint, if there is such a cell. */
   #targetCell(): ReadonlyArray<number> | undefined {
     const labelling = this.#labelling
     const rank = this.#rank

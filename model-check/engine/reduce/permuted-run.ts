@@ -15,16 +15,23 @@ import { isCovered, markOf, type ReadSet, searchOf, sideOf } from "./read-set.ts
 import { READS, RETURNS, type RunMemo, UNKNOWN } from "./run-memo.ts"
 
 /**
- * The edge that ends a search's chain of members in the memo. It cannot collide with the other edges: a field is not
- * negative, and a count `n` above 1 is the edge `-n`.
+ * In the memo, the result of a search is a chain of edges, and this edge ends the chain. It differs from all other
+ * edges of a chain: a member's edge is its field, which is not negative, and a count `n` above 1 is the edge `-n`.
  */
 const END = -1
 
-/**
- * Offsets in an entry of the trail. It has a read and its result, and then the state of the run after that read: its
- * choice depth, memo node and item count. `STEP` is the length of an entry.
- */
-const [READ, NUMBER, DEPTH, NODE, ITEMS, STEP] = [0, 1, 2, 3, 4, 5]
+/** The offset of the read in an entry of `#trail`. */
+const READ = 0
+/** The offset of the number that the read returned. */
+const NUMBER = 1
+/** The offset of the number of choices that the permutation had made after the read. */
+const DEPTH = 2
+/** The offset of the memo node that the run had reached after the read. */
+const NODE = 3
+/** The offset of the value that `items` had after the read. */
+const ITEMS = 4
+/** The length of an entry of `#trail`. */
+const STEP = 5
 
 const ascending = (one: number, other: number): number => one - other
 
@@ -45,22 +52,27 @@ export class PermutedRun implements StateOverride {
   readonly #reads: ReadSet
   readonly #memo: RunMemo
   readonly #searches: Array<Images<number> | undefined> = []
-  /** Absent for the identity. */
+  /** The permutation of the current run. Absent if the run is on the unpermuted states. */
   #permutation: LazyPermutation | undefined
-  /** Two words for each possible read: the number of the last run that made it, and the value that this run saw. */
+  /**
+   * Two words for each possible read: the number of the last run that made the read, and the value that it returned.
+   */
   #shown: Int32Array<ArrayBuffer>
   #run = 0
-  /** The searches of this run, as marks. */
+  /** The searches that this run has made, each encoded by `markOf`. */
   readonly #marks: Array<number> = []
   /**
-   * The *trail*: the reads of this run, up to its first search. The run for the next permutation uses it to skip their
-   * common prefix.
+   * The *trail*: the reads of this run, up to its first search. The run for the next permutation usually starts with
+   * the same reads, and copies them from the trail instead of repeating them.
    */
   readonly #trail: Array<number> = []
   #trailLength = 0
   /** An error thrown by a permuted read. It is stored because the function may catch it. */
   #failure: unknown
-  /** The reads in the recorder's log, if one is needed: for a profile, or to find class instances that were modified. */
+  /**
+   * The reads that this run has written to the recorder's log. Absent unless that log is needed, by an `onReads`
+   * listener or to find class instances that were modified.
+   */
   #logged: Set<number> | undefined
 
   constructor(calls: CallCache, facts: FactPermutation, reads: ReadSet, memo: RunMemo) {
@@ -173,7 +185,10 @@ export class PermutedRun implements StateOverride {
     )
   }
 
-  /** Skips the leading reads of the previous run that depend only on choices which this run shares. */
+  /**
+   * Skips the first reads of this run by copying them from the previous run's trail. A read can be copied if it depends
+   * only on choices of the permutation that both runs share.
+   */
   #resume(permutation: LazyPermutation | undefined): void {
     const trail = this.#trail
     const shared = permutation?.shared ?? -1

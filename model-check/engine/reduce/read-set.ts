@@ -1,15 +1,17 @@
 /**
- * The read set of one equivariance proof: the fields and searches of the loaded, unpermuted states that it depends on.
+ * The read set of one equivariance proof: the fields and searches of the loaded, unpermuted states that the proof
+ * depends on. A *search* looks for the members of a set or bag that match a pattern. The *side* of a read is 0 for the
+ * state before a step, and 1 for the state after it.
  *
- * A search is one item, however many elements match it. It is expanded into reads of elements only at the end, for the
- * decision tree. So an element that the proof itself discovers does not force a second proof.
+ * A search is one item of the read set, however many elements match it. It is expanded into reads of elements only at
+ * the end, for the decision tree. So an element that the proof itself discovers does not force a second proof.
  *
  * @module
  */
 import type { Recorder, Side } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 
-/** Encodes a search as a mark: a negative read in the recorder's format. */
+/** Encodes a search as a *mark*: the negative number that stands for the search in `Recorder.log`. */
 export const markOf = (side: Side, search: number): number => -1 - (2 * search + side)
 /** The search that a mark encodes. */
 export const searchOf = (mark: number): number => (-1 - mark) >> 1
@@ -35,13 +37,13 @@ export class ReadSet {
   readonly #layout: Layout
   readonly #marks: Array<number> = []
   /**
-   * For each possible read: the number of the last proof that made it. It is negated if a search had already covered
-   * the field, in which case the read is not in `items`.
+   * For each possible read, the number of the last proof that made it. The number is negated if a search had already
+   * covered the field, in which case the read is not in `items`.
    */
   #listedIn: Int32Array<ArrayBuffer>
   /** For each possible read: the number of the last proof that wrote it to the log. */
   #loggedIn: Int32Array<ArrayBuffer>
-  /** Per search and side: the fields of its members. */
+  /** Maps the mark of each search in this proof to the fields of the members that the search found. */
   readonly #members = new Map<number, ReadonlyArray<number>>()
   #proof = 0
 

@@ -2,9 +2,11 @@
  * The memo of the equivariance proof: a trie of the runs of each function, proved or not.
  *
  * A decision tree holds only proved results, keyed by everything that their proofs have read. This trie holds each run
- * keyed by its own reads, so a function is called once per distinct run, as in a search without symmetry reduction. An
- * edge is the number in a field. The result of a search is a chain of edges, one per member, so that the trie does not
- * depend on which elements have been discovered.
+ * keyed by its own reads, so a function is called once per distinct run, as in a search without symmetry reduction.
+ *
+ * An edge of the trie is labelled with the number that a read found in a field. A pattern search of a set or bag adds a
+ * chain of edges, one for each member that it found. Absent elements add no edges, so the trie does not depend on which
+ * elements have been discovered.
  *
  * @module
  */
@@ -26,11 +28,18 @@ export const PROVED = 3
 /** Like `RETURNS`, but the proof of the result depends on more than the reads that lead here. */
 export const DEPENDENT = 4
 
-/**
- * Offsets in a node: its kind and datum, the edge that leads to it, its first child, and its next sibling. `NODE` is
- * its length.
- */
-const [KIND, DATUM, EDGE, CHILD, SIBLING, NODE] = [0, 1, 2, 3, 4, 5]
+/** The offset of the kind in a node's record. */
+const KIND = 0
+/** The offset of the datum: a read or a result, depending on the kind. */
+const DATUM = 1
+/** The offset of the label of the edge that leads to the node. */
+const EDGE = 2
+/** The offset of the node's first child. */
+const CHILD = 3
+/** The offset of the node's next sibling. */
+const SIBLING = 4
+/** The length of a node's record. */
+const NODE = 5
 
 /** The tries of all memoised calls of one model. */
 export class RunMemo {
@@ -67,7 +76,7 @@ export class RunMemo {
     for (let child; (child = nodes[link]) !== 0; link = NODE * child + SIBLING, listed++) {
       if (nodes[NODE * child + EDGE] === edge) return child
     }
-    // Only a node whose list is full can have hashed children.
+    // The first `LISTED_CHILDREN` children are in the linked list. Only further children are in the hash table.
     const known = listed < LISTED_CHILDREN ? 0 : this.#children.get(node, edge)
     if (known !== 0) return known
     const child = this.add()

@@ -10,7 +10,7 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import type { StateProperty, StepProperty } from "../../../src/model/properties/property.ts"
 import type { Report } from "../report.ts"
 
-/** The names of the step properties, by the names of their invariants. */
+/** Maps the name of each stutter invariant to the name of its step property. */
 export type Stutters = ReadonlyMap<string, string>
 
 const onStutter = ({ holds, parameters, sought }: StepProperty): StateProperty => ({

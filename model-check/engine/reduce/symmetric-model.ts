@@ -46,7 +46,7 @@ export class SymmetricModel {
   /**
    * The 64-bit fingerprint of a state's orbit.
    *
-   * @param colours - per name, a number; only names of one colour are permuted.
+   * @param colours - a number for each name. Names are permuted only with names that have the same number.
    */
   orbit(state: CompiledState, colours: Int32Array): string {
     assertInvariant(colours.length === this.names.names.length, "every name has a colour")

@@ -14,14 +14,17 @@ import type { VisitedSet } from "../state/visited-set.ts"
 import type { FactPermutation } from "./fact-permutation.ts"
 import { Orbits } from "./orbits.ts"
 
-/** The groups of names to permute, given the `symmetry` option. Groups in `alike` count only if the option is true. */
+/**
+ * The groups of names to permute, given the `symmetry` option. The model's `symmetric` groups are used unless the
+ * option is false. Its `alike` groups, the interchangeable processes of a system, are used only if the option is true.
+ */
 export const symmetricGroups = (
   { alike = [], symmetric = [] }: AnyModel,
   symmetry: boolean | undefined,
 ): ReadonlyArray<ReadonlyArray<string>> =>
   symmetry === false ? [] : [...symmetric, ...symmetry === true ? alike : []].filter(({ length }) => length > 1)
 
-/** The names in these groups, if there are any. */
+/** The names in the groups that {@link symmetricGroups} selects; `undefined` if it selects no group. */
 export const symmetricNamesOf = (model: AnyModel, symmetry: boolean | undefined): SymmetricNames | undefined => {
   const groups = symmetricGroups(model, symmetry)
   return groups.length === 0 ? undefined : new SymmetricNames(groups, undefined, model.nameEncoding)
@@ -34,7 +37,8 @@ export const byOrbit = (set: VisitedSet, facts: FactPermutation): VisitedSet => 
     get count() {
       return set.count
     },
-    // The batch's own fingerprints stay unchanged, since the successors of a state are derived from them.
+    // The orbits' fingerprints go into new arrays. The batch must keep each state's own fingerprint, from which the
+    // fingerprints of that state's successors are derived.
     insert: ({ count, found, hi, lo }, vector) => {
       const [orbitLo, orbitHi] = [new Int32Array(count), new Int32Array(count)]
       for (let index = 0; index < count; index++) {
@@ -81,8 +85,8 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
       )
     }
   }
-  // Record the order of all lists before permuting any. A single unsorted list means that no list with its key is a
-  // set.
+  // Record the order of all lists before permuting any. If a single list is unsorted, then no list with the same list
+  // key is a set, and permuting must not sort such lists (see `symmetric-names.ts`).
   all.forEach((values, index) =>
     guarded(index, [], () => {
       for (const [field, number] of values) facts.noteOrder(field, number)

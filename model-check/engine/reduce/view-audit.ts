@@ -25,8 +25,8 @@ import { VIEW_AUDIT_DEPTH, VIEW_AUDIT_MAX, VIEW_AUDIT_MIN, VIEW_AUDIT_SHARE } fr
 import { Backtracking } from "./backtracking.ts"
 
 /**
- * The fixed cost of a transition in the budget. The number of slots is added to it, so that the audit takes about the
- * same time for models with large states.
+ * The fixed part of what one transition costs in the audit's budget. The full cost also includes the number of slots in
+ * the layout, so that the audit takes about the same time for models with large states.
  */
 const TRANSITION = 10
 
@@ -83,8 +83,9 @@ class ViewAudit {
   readonly #predicates: Array<Predicate> = []
   /** The deadlock property, if there is one. It depends on whether a step changes the state at all. */
   readonly #deadlock: ModelCall | undefined
-  /** By fingerprint: the steps from each state that was compared, and the behaviour of each representative. */
+  /** The steps from each state that has been compared with its representative, keyed by the state's fingerprint. */
   readonly #steps = new Map<string, ReadonlyArray<CompiledStep>>()
+  /** The behaviour of each representative, keyed by its fingerprint; `undefined` if it is outside the constraint. */
   readonly #expected = new Map<string, Behaviour | undefined>()
   readonly #representatives = new Map<string, CompiledState>()
   #spent = 0

@@ -10,11 +10,11 @@ import type { MessageIndex } from "./message-index.ts"
 
 /** The masks of one layout. They are valid from {@link update} until the layout settles. */
 export class CarrierMasks {
-  /** Per process and word: the bits of its carriers. */
+  /** The bits of the carriers from and to each process, at `process * stride + word`. */
   masks: Int32Array<ArrayBuffer>
-  /** Per bit of a carrier: its field. */
+  /** The field that each bit of a carrier belongs to, at `32 * word + bit`. */
   fields: Int32Array<ArrayBuffer>
-  /** Per field of a carrier: its sender, followed by its receiver. */
+  /** The sender of each carrier at `2 * field`, and its receiver at `2 * field + 1`. */
   ends: Int32Array<ArrayBuffer>
 
   readonly #layout: Layout
@@ -43,7 +43,7 @@ export class CarrierMasks {
     this.ends = memory.grown(this.ends, 2 * fieldCount)
     for (let field = 0; field < fieldCount; field++) {
       const carrier = this.#index.carrier(field)
-      // A property may look for an envelope of an unknown process.
+      // A property may look for a message from or to an unknown process, which creates a carrier with an end of -1.
       if (carrier === undefined || carrier.from < 0 || carrier.to < 0) continue
       this.ends[2 * field] = carrier.from
       this.ends[2 * field + 1] = carrier.to
@@ -55,7 +55,7 @@ export class CarrierMasks {
     this.#settled = settled
   }
 
-  /** The kernel's image of the masks. It is valid until the layout settles. */
+  /** Describes the masks to the kernel in a struct, and returns its address. It is valid until the layout settles. */
   image(heap: Heap): Address {
     this.update()
     return heap.struct("CarrierMasks", {

@@ -52,8 +52,8 @@ export class Concretization {
    * @throws a ModelError.
    */
   of(reduced: Trace, goal: Goal, endsInStep: boolean): Trace | undefined {
-    // Try consuming dead messages late first, which gives shorter traces. That fails if the receiver crashes or is
-    // partitioned in the meantime, so fall back to consuming them early.
+    // First try to consume each dead message as late as possible, which gives shorter traces. That fails if the
+    // receiver crashes or is partitioned in the meantime, so fall back to consuming each message as early as possible.
     return this.#search(reduced, goal, endsInStep, "late") ?? this.#search(reduced, goal, endsInStep, "early")
   }
 

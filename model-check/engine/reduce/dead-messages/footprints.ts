@@ -1,5 +1,6 @@
 /**
- * Footprints: the writes of outcomes to local states and carriers, packed for the kernel. `abi.ts` has their layout.
+ * Footprints. The *footprint* of an outcome says which process's local state it writes, and lists its writes to
+ * carriers (the fields that hold messages). Footprints are packed for the kernel; `abi.ts` has their layout.
  *
  * @module
  */
@@ -16,11 +17,11 @@ export class Footprints {
   readonly #index: MessageIndex
   /** Maps each field of a local state to its process. */
   readonly #processes: ReadonlyMap<number, number>
-  /** Per outcome: the offset of its footprint in the pool, or 0. */
+  /** For each outcome, the offset of its footprint in the pool, or 0 if the footprint has not been computed yet. */
   #offsets: Int32Array<ArrayBuffer>
   #used = 1
 
-  /** @param fields - per process: the fields of its local state. */
+  /** @param fields - for each process, the fields of its local state. */
   constructor(transitions: Transitions, index: MessageIndex, fields: ReadonlyArray<ReadonlyArray<number>>) {
     this.#transitions = transitions
     this.#index = index
@@ -34,7 +35,7 @@ export class Footprints {
     return (outcome < this.#offsets.length && this.#offsets[outcome]) || this.#add(outcome)
   }
 
-  /** The kernel's image of the footprints. */
+  /** Describes the footprints to the kernel in a struct, and returns its address. */
   image(heap: Heap): Address {
     return heap.struct("Footprints", {
       pool: (this.pool = heap.house(this.pool)).byteOffset,

@@ -7,7 +7,8 @@
  * replies.
  *
  * Futures are the least fixed point of a backward data-flow analysis, computed on demand and updated as edges appear.
- * Under symmetry, a future also includes the futures of its images, since the search explores only one state per orbit.
+ * Under symmetry, the search explores only one state per orbit. So a future also includes the futures of the permuted
+ * message in the permuted local state.
  *
  * @module
  */
@@ -22,8 +23,9 @@ import { FactPermutation } from "../fact-permutation.ts"
 import { slotAt } from "../obsolete-messages.ts"
 import type { Message, MessageIndex } from "./message-index.ts"
 
-/** Estimated sizes in bytes: `NODE` for a local state or a future, and `LINK` for an edge, a link or a verdict. */
+/** The estimated size of a local state or a future, in bytes. */
 const NODE = 300
+/** The estimated size in bytes of an edge, of a link between two futures, or of a cached result of `isDead`. */
 const LINK = 50
 
 /**
@@ -40,18 +42,24 @@ interface LocalState {
   readonly process: number
   readonly numbers: ReadonlyArray<number>
   readonly successors: Set<LocalState>
-  /** Indexed by the message's column, and padded with `undefined` to avoid holes. */
+  /**
+   * The future of each message in this local state, indexed by `Message.column`. The array is padded with `undefined`
+   * to avoid holes.
+   */
   readonly futures: Array<Future | undefined>
 }
 
 interface Future {
   readonly local: LocalState
   readonly message: Message
-  /** Undefined if the message is live. */
+  /** The replies that a delivery may send, in this local state or a later one. Undefined if the message is live. */
   replies: ReadonlyArray<Message> | undefined
   /** The milestones of the delivery in this local state. */
   readonly milestones: ReadonlyArray<string>
-  /** The futures that include this one, possibly under a transposition. */
+  /**
+   * The futures that include this future. Each comes with the transposition, if any, that it applies to this future's
+   * replies.
+   */
   readonly dependents: Array<readonly [Future, Permutation | undefined]>
   /** The results of `isDead` in this round, by the local state of the sender. */
   verdicts: Map<LocalState, boolean> | undefined
@@ -59,7 +67,7 @@ interface Future {
 
 /** The local state graphs of one search, over all its rounds. */
 export class LocalGraphs {
-  /** Per process: the fields of its local state. */
+  /** For each process, the fields of its local state. */
   readonly fields: ReadonlyArray<ReadonlyArray<number>>
   /** The local states of all processes, by ID. */
   readonly locals: Array<LocalState> = []
@@ -74,7 +82,7 @@ export class LocalGraphs {
   readonly #inert: Array<Future> = []
   /** The futures that are not yet linked to their successors. */
   readonly #unlinked: Array<Future> = []
-  /** The futures that have verdicts in this round. */
+  /** The futures for which `isDead` has cached a result in this round. */
   #consulted: Array<Future> = []
   readonly #purityChecks = new Map<Message, number>()
 
@@ -94,7 +102,8 @@ export class LocalGraphs {
   }
 
   /**
-   * Interns the local state that has these numbers in its fields. It also writes to the array just past those numbers.
+   * Interns the local state of a process whose fields hold these numbers. The array is modified: the process is stored
+   * after the last of these numbers, to form the key.
    */
   local(process: number, numbers: Array<number>): LocalState {
     const { length } = this.fields[process]
@@ -119,8 +128,8 @@ export class LocalGraphs {
   }
 
   /**
-   * Whether a message is dead. The result stays the same throughout a round, even after it is refuted, so that paths
-   * can be rebuilt.
+   * Whether a message is dead. The result stays the same throughout a round of the search, even if a later step shows
+   * that the message is live. Rebuilding a path must remove the same messages as the search did.
    */
   isDead(message: Message, receiver: LocalState, sender: LocalState): boolean {
     const future = this.#future(receiver, message)
@@ -145,8 +154,8 @@ export class LocalGraphs {
 
   /** Whether this round has removed a message that is not dead according to the current graphs and readers. */
   isRefuted(): boolean {
-    // Repeat until no more carriers are read: evaluating a future can intern a reply, which a property over all
-    // messages then reads.
+    // Repeat until the set of carriers that are read stops growing. Evaluating a future can intern a new reply, and a
+    // property that ranges over all messages then reads that reply's carrier.
     for (let read = -1; read !== this.#read.size;) {
       read = this.#read.size
       for (const future of read === 0 ? [] : this.#inert) {
@@ -244,7 +253,7 @@ export class LocalGraphs {
     if (orders.isOn) orders.observeSigns(layout.location(layout.slotOf[field]), value)
   }
 
-  /** Links each new future to those that it includes, which may create more. */
+  /** Links each new future to the futures that it includes. That may create more futures, which are linked too. */
   #solve(): void {
     for (let future = this.#unlinked.pop(); future !== undefined; future = this.#unlinked.pop()) {
       const { local, message } = future

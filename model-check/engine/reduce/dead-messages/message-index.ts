@@ -13,20 +13,20 @@ import { slotAt } from "../obsolete-messages.ts"
 /** The estimated size in bytes of one entry: a message, or the contents of a carrier. */
 const ENTRY = 200
 
-/** A field that holds messages. Processes are given by their positions. */
+/** A field that holds messages. `from` and `to` are indices into the system's list of processes. */
 export interface Carrier {
   readonly field: number
   readonly from: number
   readonly to: number
   readonly isQueue: boolean
-  /** Indexed by the number in the field, and padded with `undefined` to avoid holes. */
+  /** The cached contents for each number that the field can hold. It is padded with `undefined` to avoid holes. */
   readonly contents: Array<Contents | undefined>
 }
 
 /** The messages in a carrier. Copies in a bag count as one. */
 interface Contents {
   readonly messages: ReadonlyArray<Message>
-  /** Per position: the carrier's number without that message. */
+  /** For each position in `messages`, the number that the carrier holds once that message is removed. */
   readonly without: Array<number>
 }
 
@@ -34,7 +34,7 @@ interface Contents {
 export interface Message extends StoredMessage {
   readonly carrier: Carrier
   readonly number: number
-  /** Its position among the messages to its receiver. */
+  /** The index of this message among all known messages to the same receiver. */
   readonly column: number
 }
 
@@ -49,7 +49,7 @@ export class MessageIndex {
   readonly #names: ReadonlyArray<string>
   /** Indexed by field, and padded with `undefined` to avoid holes. */
   readonly #carriers: Array<Carrier | undefined> = []
-  /** Per receiver: the number of its messages. */
+  /** For each process, the number of distinct messages to it that are known so far. */
   readonly #columns: Array<number>
 
   constructor(layout: Layout, { channels, network, processes }: Messaging<unknown>) {
@@ -82,12 +82,12 @@ export class MessageIndex {
     )
   }
 
-  /** The message in a carrier whose number stands for a single message. */
+  /** The message that a carrier contains when it holds `number`. That number must stand for exactly one message. */
   message(field: number, number: number): Message {
     return this.contents(this.carrier(field)!, number).messages[0]
   }
 
-  /** A reply to a message, given its stored form. */
+  /** The reply to a message, as a `Message`. `item` is the reply in the form in which the network stores it. */
   reply({ carrier }: Message, item: unknown): Message {
     if (!carrier.isQueue) return this.message(this.#layout.element(this.slot, item), 1)
     const { field } = this.queues.find(({ from, to }) => from === carrier.to && to === carrier.from)!

@@ -84,8 +84,9 @@ export class MessageReaders implements Watcher {
    */
   #watch(parameters: DependentParameters, reader: Reader): void {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
-    // The elements of a tainted set may never be interned, so `bind` would not reveal a parameter over it. Inspect the
-    // declarations instead, and assume that a dependent parameter may range over any variable.
+    // A slot is *tainted* if a dead message can change it, or if the reduced model never updates it. The elements of a
+    // tainted set may never be interned, so `bind` would not reveal a parameter over that set. Inspect the declarations
+    // instead, and assume that a dependent parameter may range over any variable.
     for (const slot of this.#tainted) {
       const { kind, path: [variable] } = this.#calls.layout.slots[slot]
       const mayRange = Object.values(parameters)

@@ -36,8 +36,9 @@ const isNever = (): boolean => false
 
 /** Removes dead messages from one successor at a time. Call `load`, `step`, `remove` and `outcome`, in this order. */
 export class MessageRemoval {
-  /** The change that the removals make to the successor's fingerprint. */
+  /** The low 32 bits of the change that the removals make to the successor's fingerprint. */
   lo = 0
+  /** The high 32 bits of that change. */
   hi = 0
   /**
    * The number of table entries added in this round: new local steps, and new combinations of a carrier with local
@@ -51,7 +52,7 @@ export class MessageRemoval {
   readonly #graphs: LocalGraphs
   readonly #footprints: Footprints
   readonly #carriers: CarrierMasks
-  /** The tables of `Removal` in `abi.ts`. */
+  /** This table and the next four are shared with the kernel. `Removal` in `abi.ts` describes each of them. */
   readonly #ids: ChildTable
   readonly #edges: ChildTable
   readonly #received: ChildTable
@@ -59,15 +60,17 @@ export class MessageRemoval {
   readonly #extended: ChildTable
   /** The last number that was given to an inner node of `#ids`, or to an entry of `#received`. */
   #node = Math.max(LOCALS_ROOT, ALL_LIVE)
-  /** The value of `novelty` when the tables of the round were last cleared. */
+  /** The value of `novelty` when `#clear` last emptied the tables. */
   #clearedAt = 0
   readonly #writes = new Writes()
-  /** The loaded state, and the IDs of its local states. */
+  /** The array that holds the loaded state, starting at `#base`. */
   #words: Int32Array = new Int32Array(0)
   #base = 0
+  /** The ID of each process's local state in the loaded state. */
   readonly #locals: Int32Array
-  /** The step, and the new local state of its process, or -1 if there is none. */
+  /** The outcome of the step that {@link step} recorded last. */
   #outcome = 0
+  /** The ID of the local state that this step leads to, or -1 if the step changes no local state. */
   #next = -1
   /** The removals, as pairs of a field and its new number. Only the first `#removed` items are valid. */
   readonly #removals: Array<number> = []
@@ -98,8 +101,8 @@ export class MessageRemoval {
   }
 
   /**
-   * Clears the tables of the round if they exceed their budget. The local graphs keep their verdicts, so the tables
-   * refill with the same entries.
+   * Clears the tables that are valid for one round, if they have exceeded their budget. The local graphs still cache
+   * which messages are dead in this round, so the tables refill with the same entries.
    */
   trim(): void {
     if (this.novelty - this.#clearedAt > REMOVAL_BUDGET) this.#clear()
@@ -168,7 +171,10 @@ export class MessageRemoval {
     return outcome
   }
 
-  /** The kernel's image of the tables. It is valid until the layout settles, or an array is replaced. */
+  /**
+   * Describes the tables to the kernel in a struct, and returns its address. The struct is valid until the layout
+   * settles, or an array is replaced.
+   */
   image(heap: Heap): Address {
     const { fields } = this.#graphs
     const { fieldCount, memory } = this.#layout
