@@ -25,7 +25,7 @@ import { type State, type StateSets, successor } from "./state-sets.ts"
 export interface Check {
   /** The fields that the check is known to read. The analysis adds any others that it turns out to read. */
   readonly fields: Set<number>
-  /** Adds the fields that the check's trees have read since the last call. It is called before each projection. */
+  /** Adds to `fields` the fields that the check's decision trees now read. It is called before each projection. */
   readonly refresh: () => void
   /** Checks the current case. It may be interrupted at any read, and repeated. */
   readonly run: () => void
@@ -41,10 +41,12 @@ export interface Check {
 /** Interrupts a check that reads a field outside the projection. Preallocated, to avoid capturing a stack trace. */
 const UNPROJECTED = new Error("the field is not in the projection")
 
-/** A field that splits the projection, its cofactors, and the position of the current one. */
+/** A field by which the projection is split into cases. */
 interface Split {
   readonly field: number
+  /** Pairs of a value of the field and the cofactor for that value, as the function `cofactors` returns them. */
   readonly cofactors: ReadonlyArray<number>
+  /** The index in `cofactors` of the current case's pair. */
   at: number
 }
 
@@ -66,15 +68,18 @@ export class CaseAnalysis {
   readonly #transitions: Transitions
   readonly #sets: StateSets
   #set = EMPTY
-  /** The running check, the levels of its projection, and that projection. */
+  /** The check that is running. */
   #check: Check | undefined
+  /** The levels onto which the set was projected for the running check. */
   #levels: ReadonlySet<number> = new Set()
+  /** The members of that projection that the running check has not passed before. */
   #projection = EMPTY
   readonly #splits: Array<Split> = []
-  /** Per field: its value in the current case, or `ANY`. */
+  /** The value of each field in the current case, or `ANY` if the case is not split by that field. */
   #values = new Int32Array(0)
-  /** How often the running check has searched the set for a complete state, and the last state that was found. */
+  /** How often the running check has searched the set for a full state that matches a member of the projection. */
   #completions = 0
+  /** The full state that the last such search found. */
   #completed: State | undefined
 
   constructor(transitions: Transitions, sets: StateSets) {
@@ -127,8 +132,8 @@ export class CaseAnalysis {
   }
 
   /**
-   * The result of a tree in the current case, or -1 if it has none. With `writes`, the tree is one for steps, and is
-   * evaluated on the step with these writes.
+   * The result of a decision tree in the current case, or -1 if the tree has not learned that path. If `writes` is
+   * given, the tree belongs to a function of steps, and is evaluated on the step that makes these writes.
    */
   lookUp(trees: DecisionTrees, tree: number, writes?: Written): number {
     let node = trees.next(tree, 0, 0)
@@ -229,8 +234,8 @@ export class CaseAnalysis {
   }
 
   /**
-   * Plans a check's projection. Its sort key puts checks with similar fields together: first by value fields, such as a
-   * local state, and then by elements.
+   * Determines the levels of a check's projection, and a sort key that puts checks with similar fields together. The
+   * key compares the fields that hold values, such as a local state, before the fields of set and bag elements.
    */
   #plan(check: Check): Planned {
     const { fieldAt, levelOf } = this.#sets
@@ -244,9 +249,10 @@ export class CaseAnalysis {
   }
 
   /**
-   * Computes the checks' projections by repeatedly halving the list of checks. Most projections can then start from
-   * their group's projection, which is much smaller than the whole set. The stack is explicit, because in a recursion
-   * each `yield` would pass through every level.
+   * Runs the checks, each on its own projection. The projections are computed by repeatedly halving the list of checks,
+   * and projecting onto the fields that a half reads. So most projections start from the projection of a larger group
+   * of checks, which is much smaller than the whole set. The stack is explicit, because in a recursion each `yield`
+   * would pass through every enclosing generator.
    */
   *#divide(all: ReadonlyArray<Planned>, set: number, again: Array<Check>): Task {
     const { diagrams } = this.#sets

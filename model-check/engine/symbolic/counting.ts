@@ -7,7 +7,9 @@ import { DIAGRAM_WORK } from "../thresholds.ts"
 import { type Diagrams, type Task, ZEROS } from "./diagrams.ts"
 import type { Relation } from "./relation.ts"
 
-/** Computes the size of every node of a set. The result is valid until the next traversal. */
+/**
+ * Counts the members below every node of a set. The returned function is valid until the next traversal of a diagram.
+ */
 function* sizes(diagrams: Diagrams, set: number): Task<(node: number) => bigint> {
   const known: Array<bigint> = []
   const sizeOf = (node: number): bigint => node <= ZEROS ? BigInt(node) : known[diagrams.position(node)]
@@ -41,7 +43,7 @@ export function* matches(
   let work = 0
   for (const whole of relations) {
     let total = 0
-    /** Per level: the number of paths by which each pair of a relation and a node is reached. */
+    /** For each level, maps a relation and a node to the number of paths that reach this pair. */
     const reached: Array<Map<Relation, Map<number, number>> | undefined> = []
     const reach = (relation: Relation, node: number, paths: number): void => {
       if (relation.level === 0) {

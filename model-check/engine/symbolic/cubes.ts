@@ -13,7 +13,7 @@ import type { Transitions } from "../step/transitions.ts"
 import { ADD, ANY, type Cube, type Literal, SET, UNLESS } from "./relation.ts"
 import type { StateSets } from "./state-sets.ts"
 
-/** A path of a tree whose result is not 0 (disabled, or false). */
+/** A path of a decision tree that ends in a result other than 0. The result 0 means disabled, or false. */
 export interface Path {
   readonly outcome: number
   /** A test for each field that the path reads. */
@@ -71,8 +71,8 @@ export class Cubes {
   }
 
   /**
-   * The guards under which a step of one of these kinds (`step-kind.ts`) exists. If `kinds` includes a stuttering kind,
-   * it must also include the corresponding changing kind.
+   * The guards of the states that have a step of one of these kinds (`step-kind.ts`). `kinds` may include a kind of
+   * stuttering step only if it also includes the corresponding kind of step that changes the state.
    */
   *guards(kinds: number): Iterable<Cube> {
     const { faults, instances } = this.#transitions
@@ -139,7 +139,8 @@ export class Cubes {
         continue
       }
       const field = trees.fieldAt(node)
-      // Two searches of a set can both read an element that was discovered after the path was learned.
+      // A path can read one field twice: two searches of a set both read an element that was discovered after the path
+      // was learned. The second read must follow the value of the first.
       const earlier = guard.find((literal) => literal.field === field)
       if (earlier !== undefined) open.push([trees.next(tree, node, earlier.read), guard.length])
       else {

@@ -22,22 +22,28 @@ export const EMPTY = 0
 /** The set that contains only the all-zero vector. Every path ends at this terminal node. */
 export const ZEROS = 1
 
-/** The words of a node. `FIRST` and `END` delimit its edges; in a free node, `FIRST` is the next free node. */
+/** The offset of the level in a node's record. */
 const LEVEL = 0
+/** The offset of the position of the node's first edge. In a free node, this word holds the next free node. */
 const FIRST = 1
+/** The offset of the position after the node's last edge. */
 const END = 2
+/** The offset of the hash of the node's edges. */
 const HASH = 3
+/** The length of a node's record. */
 const NODE = 4
+/** The level that marks a node as free. */
 const FREE = -1
 
-/** The approximate bytes per node, with its edges and its share of all tables, while these grow. */
+/** The approximate bytes per node. It includes the node's edges, and its share of all tables while they are growing. */
 const NODE_BYTES = 256
 
 const UNION = 0
 const DIFFERENCE = 1
 /**
- * A pseudo-position for the implicit edge `(0, node)`, which a node has at every level above its own. It is -2, so
- * advancing by one edge (two words) gives 0, which serves as the end position.
+ * At every level above its own, a node stands for a node with the single edge `(0, node)`. This is the position of that
+ * implicit edge, which is not stored. It is -2, so advancing by one edge (two words) gives 0, which serves as the end
+ * position.
  */
 const IMPLICIT = -2
 const NO_VALUE = 2 ** 30
@@ -50,13 +56,13 @@ export class Diagrams {
   size = 0
   /** The number of garbage collections so far. */
   collections = 0
-  /** The results of firing relations, as `(set, relation, level)`. */
+  /** Caches the results of firing a relation on a set. The key is the set, the relation's ID and a level. */
   readonly images: OperationCache
 
   readonly #memory: Memory
   readonly #combined: OperationCache
   #nodes: Int32Array<ArrayBuffer>
-  /** Per node: the last traversal that visited it, and its position in that traversal. */
+  /** Two words per node: the number of the last traversal that visited it, and its index in the list of `nodesOf`. */
   #visits: Int32Array<ArrayBuffer>
   #traversal = 0
   /** The unique table: open addressing, at most half full. */
@@ -91,7 +97,7 @@ export class Diagrams {
     return this.#nodes[NODE * node + FIRST]
   }
 
-  /** The position after its last edge. */
+  /** The position after a node's last edge in {@link edges}. */
   end(node: number): number {
     return this.#nodes[NODE * node + END]
   }
@@ -111,8 +117,9 @@ export class Diagrams {
   /**
    * Returns the unique node with the edges that were added since `base`.
    *
-   * @param likely - a node that may equal the result, as may `alsoLikely`. They are compared first: the caller has just
-   * read them, so this is much faster than probing the unique table.
+   * @param likely - a node that may equal the result. It is compared before the unique table is probed, which is much
+   * faster, because the caller has just read this node.
+   * @param alsoLikely - a second such node.
    * @throws LimitReached
    */
   close(level: number, base: number, likely = EMPTY, alsoLikely = EMPTY): number {
@@ -177,7 +184,7 @@ export class Diagrams {
     return listed
   }
 
-  /** See {@link nodesOf}. */
+  /** The index of a node in the list that {@link nodesOf} returned last. */
   position(node: number): number {
     return this.#visits[2 * node + 1]
   }
@@ -334,8 +341,9 @@ export class Diagrams {
     const frames = this.#frames
     let depth = 0
     let base = this.#top
-    /** The next edge of each operand; -1 until the operands have been entered. */
+    /** The position of the next edge of `one`; -1 until the merge of these two operands has started. */
     let left = -1
+    /** The position of the next edge of `other`. */
     let right = -1
     descend: for (;;) {
       const level = Math.max(this.level(one), this.level(other))

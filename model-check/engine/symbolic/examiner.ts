@@ -68,19 +68,23 @@ export class Examiner {
   readonly #sets: StateSets
   readonly #cases: CaseAnalysis
   readonly #refinements: ReadonlyArray<Refinement>
-  /** The checks that depend on one tree. They persist, so that each skips the cases that it has passed. */
+  /**
+   * The checks that depend on a single decision tree, keyed by its call. They are kept from one set to the next, so
+   * that each check can skip the cases that it has already passed.
+   */
   readonly #checks = new Map<MemoizedCall, Check>()
-  /** Per property: the number of paths learned so far. */
+  /** For each property, the number of tree paths that were learned for it so far. */
   readonly #calls = new Map<string, number>()
-  /** Per property: the number of cases in the current analysis. */
+  /** For each property, the number of its cases in the current case analysis. */
   readonly #caseCounts = new Map<string, number>()
-  /** Per check: the number of its cases in the current analysis. */
+  /** For each check, the number of its cases in the current case analysis. */
   readonly #checkCases = new Map<Check, number>()
   /** The number of cases that a check may have before its property is postponed. */
   #allowance = FIRST_ALLOWANCE
   readonly #properties: number
-  /** The initial state or the instance that is being examined, for the trace of an error. */
+  /** The initial state that is being examined, if any, for the trace of an error. */
   #initial: State | undefined
+  /** The instance whose step is being examined, or -1, for the trace of an error. */
   #instance = -1
 
   /** @throws a ModelError. */
@@ -122,7 +126,10 @@ export class Examiner {
     this.#checks.clear()
   }
 
-  /** Reopens the postponed properties with a larger allowance, if there are any. The caller must examine all states again. */
+  /**
+   * Resumes the evaluation of the postponed properties, and allows them more cases. Returns false if no property is
+   * postponed. Otherwise the caller must examine all states again.
+   */
   retry(growth = ALLOWANCE_GROWTH): boolean {
     if (this.postponed.size === 0) return false
     this.postponed.clear()
@@ -188,8 +195,8 @@ export class Examiner {
     const writing = (reads: (field: number) => boolean): ReadonlyArray<number> =>
       instances.filter(([, { writes }]) => writes.values().some(reads)).map(([instance]) => instance)
 
-    // A property counts as exercised once its function has run. So evaluate it on a real step before any hypothetical
-    // stutter.
+    // A property counts as exercised, and so as not vacuous, once its function has run. The stuttering steps that are
+    // tried below are hypothetical and must not count, so first evaluate each predicate on a real step.
     const { steps, tested } = this.predicates
     for (const predicate of [...steps]) {
       const isOver = (): boolean => tested.has(predicate.property) || !this.isOpen(predicate.property)
@@ -255,8 +262,8 @@ export class Examiner {
   }
 
   /**
-   * Counts a case of a check, and postpones its property if there are too many. The count is per check, so a property
-   * with many cheap arguments is not postponed.
+   * Counts a case of a check, and postpones the check's property if the check has too many cases. A property has
+   * separate checks for each binding of its parameters, so a property with many cheap bindings is not postponed.
    */
   #countCase(check: Check, property: string): void {
     this.#charge(property, this.#caseCounts, PROPERTY_CASES)
@@ -328,7 +335,10 @@ export class Examiner {
     })
   }
 
-  /** The result of a step predicate in the current case; -1 if it was abandoned, or if `mayLearn` forbids a call. */
+  /**
+   * The result of a step predicate in the current case. It is -1 if the property was abandoned, or if the tree lacks
+   * the result and `mayLearn` returns false.
+   */
   #evaluateStep({ property, call }: Predicate, writes: Written, mayLearn: () => boolean): number {
     for (;;) {
       if (call.direct) {

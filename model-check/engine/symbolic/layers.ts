@@ -31,9 +31,12 @@ const predecessors = (state: State, cube: Cube, fields: number): State | undefin
   return pattern
 }
 
-/** The completed layers of a search. The states being examined are one step beyond the last. */
+/**
+ * The completed layers of a breadth-first search. The states that are being examined are one step beyond the last
+ * completed layer.
+ */
 export class Layers {
-  /** Per depth, from the initial states: the states that were expanded. */
+  /** For each depth, starting with the initial states, the set of the states that were expanded at that depth. */
   readonly expanded: Array<number> = []
 
   readonly #transitions: Transitions

@@ -6,11 +6,16 @@
 import type { Memory } from "../memory.ts"
 import { DIAGRAM_TABLE, LARGEST_CACHE } from "../thresholds.ts"
 
-/**
- * Offsets in an entry: three operands and the result. `ENTRY` is its length. The first operand is a non-empty set, so 0
- * marks a free entry.
- */
-const [FIRST, SECOND, THIRD, RESULT, ENTRY] = [0, 1, 2, 3, 4]
+/** The offset of the first operand in an entry. That operand is a non-empty set, so 0 marks a free entry. */
+const FIRST = 0
+/** The offset of the second operand. */
+const SECOND = 1
+/** The offset of the third operand. */
+const THIRD = 2
+/** The offset of the result. */
+const RESULT = 3
+/** The length of an entry. */
+const ENTRY = 4
 
 /** One round of a multiplicative hash. */
 export const mix = (hash: number, word: number): number => {

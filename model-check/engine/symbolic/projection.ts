@@ -49,7 +49,7 @@ export const cofactors = (diagrams: Diagrams, set: number, level: number): Reado
     if (diagrams.level(node) === level) {
       for (let at = first; at < end; at++) result.push(diagrams.edges[at])
     } else {
-      /** Per value at the level: the edges of this node's cofactor. */
+      /** Maps each value at `level` to the edges of this node's cofactor for that value. */
       const edgesBy = new Map<number, Array<number>>()
       for (let at = first; at < end; at += 2) {
         const below = of(diagrams.edges[at + 1])

@@ -45,9 +45,11 @@ export interface Evidence {
 /** The counts of a symbolic search. */
 class Totals {
   distinct = 0n
-  /** Per action: how often it was enabled. This, `stuttering` and `outside` are computed once all states are found. */
+  /** For each action, how often its instances are enabled in the expanded states. It is computed after the search. */
   enabled: ReadonlyArray<number> = []
+  /** The number of expanded states that have steps, but only stuttering steps. It is computed after the search. */
   stuttering = 0
+  /** The number of states that were found outside the constraint. */
   outside = 0
   /** The number of layers; 0 if the states were found by saturation. */
   depth = 0
@@ -82,7 +84,10 @@ export class Reachability {
   readonly #built = new Map<string, { readonly version: number; readonly relation: Relation | undefined }>()
   /** The set of states found so far. */
   #reached = EMPTY
-  /** The subset of `#reached` whose steps are counted. Saturation sets it only when it ends. */
+  /**
+   * The subset of `#reached` whose outgoing steps are counted. Under saturation, it stays empty until all states are
+   * found.
+   */
   #expanded = EMPTY
   /** Whether the set that is being examined is the initial states or the next layer. */
   #isInLayer = true
@@ -110,8 +115,8 @@ export class Reachability {
   }
 
   /**
-   * Whether an error that is thrown now would get a shortest trace. That also requires all violations at smaller depths
-   * to have been found.
+   * Whether an error that is thrown now would get a shortest trace. The search must be examining a layer. Also, no
+   * property may be postponed, since a postponed property could have a violation at a smaller depth.
    */
   get hasTraces(): boolean {
     return this.#isInLayer && this.examiner.postponed.size === 0
@@ -120,7 +125,8 @@ export class Reachability {
   /**
    * Explores the model.
    *
-   * @param seeksError - set if an earlier exploration met an error without a trace. This one then searches only by layers.
+   * @param seeksError - true if an earlier exploration met an error for which it had no trace. This exploration then
+   * searches only by layers.
    * @throws a ModelError; LimitReached; {@link TreeAbandoned}.
    */
   *run(seeksError: boolean): Task {
@@ -238,13 +244,16 @@ export class Reachability {
     return yield* this.#relation("moves", () => Iterator.from(this.#cubes.moves()).map(({ cube }) => cube))
   }
 
-  /** The states of a held set that have no step of these kinds. */
+  /** The states of a set that have no step of these kinds. The caller must protect the set from garbage collection. */
   *#without(set: number, kinds: number): Task<number> {
     const guards = yield* this.#relation(`guards ${kinds}`, () => this.#cubes.guards(kinds))
     return this.diagrams.difference(set, yield* image(this.diagrams, set, guards))
   }
 
-  /** Evaluates the properties of steps and of deadlocks on a held set, for which the actions must be complete. */
+  /**
+   * Evaluates the step properties and deadlock properties on a set. The set must be protected from garbage collection,
+   * and the actions' decision trees must have a result for each of its states.
+   */
   *#examineSteps(set: number): Task {
     yield* this.examiner.steps(set)
     for (const predicate of this.examiner.ends) {
@@ -270,12 +279,15 @@ export class Reachability {
     const { diagrams, examiner } = this
     const { layout } = this.transitions
     const sets = this.#sets
-    /** Per field of a bag element: the bound on its count, once saturation has exceeded the counts seen in walks. */
+    /**
+     * Maps the field of a bag element to the greatest count that saturation may give it. The bound is doubled whenever
+     * a step exceeds it. A field has no entry until then: see `boundOf`.
+     */
     const bounds = new Map<number, number>()
     const boundOf = (field: number): number => Math.max(bounds.get(field) ?? 1, sets.greatest[field] ?? 0)
     /**
-     * The labels of the cubes that have already been fired on all states found so far. Undefined if a step was dropped
-     * for exceeding a bound.
+     * The labels of the cubes that have already been fired on all states found so far. Undefined before the first
+     * round, and after a round that dropped a step for exceeding a bound.
      */
     let fired: ReadonlySet<string> | undefined
     let added = EMPTY
@@ -382,8 +394,8 @@ export class Reachability {
     }
     release()
     if (onlyTraces) throw new Error("internal error: the layers do not contain a state that saturation found")
-    // A postponed property may have stopped this search before it reached the findings of an earlier search. Drop their
-    // evidence.
+    // A violation of a property that was postponed earlier may have stopped this search before it reached the findings
+    // of an earlier search. Drop the evidence for the findings that this search did not reach.
     for (const name of this.evidence.keys()) if (!examiner.findings.has(name)) this.evidence.delete(name)
     yield* this.#count(this.#expanded)
   }
@@ -393,8 +405,8 @@ export class Reachability {
     if (constraint === undefined) return set
     yield* this.examiner.constraint(set, constraint)
     const paths = this.#cubes.paths(constraint)
-    // The number of paths can serve as the version. The only other way for the paths to change is a read of a new
-    // field, and a new field drops all relations anyway.
+    // `#relation` needs a version that changes whenever the paths do, and the number of paths suffices. The paths can
+    // otherwise change only by reading a new field, and a new field discards all cached relations anyway.
     const relation = yield* this.#relation("constraint", () => paths.map(({ guard }) => guard), paths.length)
     return yield* image(this.diagrams, set, relation)
   }
@@ -406,7 +418,10 @@ export class Reachability {
     return size
   }
 
-  /** Counts the steps from a held set, and the states in which all of them stutter. */
+  /**
+   * Counts the steps from a set, and the states that have only stuttering steps. The caller must protect the set from
+   * garbage collection.
+   */
   *#count(expanded: number): Task {
     const { diagrams, totals } = this
     const { actions, instances } = this.transitions

@@ -39,17 +39,17 @@ export interface Relation {
   readonly id: number
   /** The highest level that a cube mentions. */
   readonly level: number
-  /** The arcs that require a value at this level, by that value. */
+  /** The arcs that require a certain value at this level, indexed by that value. */
   readonly byValue: ReadonlyArray<ReadonlyArray<Arc> | undefined>
   /** The arcs that apply to any value. */
   readonly always: ReadonlyArray<Arc>
   /** The cubes that do not mention this level. */
   readonly rest: Relation | undefined
-  /** At level 0: the number of cubes that end here. */
+  /** In a relation at level 0, the number of cubes that end here. It is 0 at all other levels. */
   readonly cubes: number
 }
 
-/** Whether a cube that mentions the highest level of a relation applies to the value 0 there. */
+/** Whether a relation has an arc at its highest level that applies to the value 0. */
 export const appliesToZero = ({ always, byValue }: Relation): boolean => always.length > 0 || byValue[0] !== undefined
 
 /** A node of the prefix tree from which a relation is built. */
@@ -63,7 +63,10 @@ interface Prefix {
 
 const NO_ARCS: Relation["byValue"] = []
 
-/** A special identity relation that no cube produces. Saturation fires it on sets that are not saturated yet. */
+/**
+ * An identity relation that no cube produces. Firing any other identity relation returns the set immediately, since the
+ * set is assumed to be saturated. Firing this relation traverses the set, and so saturates it.
+ */
 export const UNSATURATED: Relation = { id: 0, level: 0, byValue: NO_ARCS, always: [], rest: undefined, cubes: 1 }
 
 const labelOf = ({ field, operand, operation, read }: Literal): string => `${field} ${read} ${operation} ${operand}`

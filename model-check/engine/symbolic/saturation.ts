@@ -32,26 +32,34 @@ const sort = (values: Array<number>): void => {
 /** The node under construction at one level. */
 class Frame {
   readonly level: number
-  /** The cubes whose highest level is this one, if the node is to be saturated. */
+  /**
+   * The *local* cubes: the cubes whose highest level is this level. Absent if there are none, or if the computation is
+   * an image, which does not saturate.
+   */
   local: Relation | undefined = undefined
-  /** The greatest value that an increment may produce, and whether a step was dropped for exceeding it. */
+  /** The greatest value that an increment may produce at this level. */
   bound = Infinity
+  /** Whether a step was dropped because it exceeded `bound`. */
   overflowed = false
   /**
-   * The highest level, at or below this one, at which a local cube applies to the value 0. A path must not skip such a
-   * level.
+   * The highest level, at or below this level, at which a local cube applies to the value 0. A diagram omits the levels
+   * whose value is 0, but the traversal must still visit such a level, to fire that cube.
    */
   unskippable = 0
 
-  /** The operands of the call, and the frame and value that receive its result. */
+  /** The set on which the active call at this level fires its relation. */
   set = EMPTY
+  /** The relation that the active call fires. */
   relation = UNSATURATED
+  /** The frame that receives the call's result. */
   caller: Frame | undefined = undefined
+  /** The value in the caller's node to whose child the result is added. */
   target = 0
-  /** The number of pending calls that belong to callers. */
+  /** The height of the stack of pending calls when this frame was entered. The calls below belong to its callers. */
   base = 0
-  /** The child of each value, and the values that have one. */
+  /** The children of the node under construction, indexed by value. */
   readonly children: Array<number> = []
+  /** The values whose child is not empty. */
   readonly values: Array<number> = []
   /** A queue of the values whose children have grown since the local cubes were last fired from them. */
   readonly queue: Array<number> = []
@@ -69,9 +77,11 @@ class Firing {
   result = EMPTY
 
   readonly #diagrams: Diagrams
-  /** The pending calls of all frames. Each has a set, a relation, and the value whose child receives the result. */
+  /** The set of each pending call. This array and the next two form one stack of pending calls for all frames. */
   readonly #sets: Array<number> = []
+  /** The relation of each pending call. */
   readonly #relations: Array<Relation> = []
+  /** For each pending call, the value to whose child its result is added. */
   readonly #targets: Array<number> = []
   #calls = 0
   #current: Frame | undefined = undefined
@@ -127,7 +137,7 @@ class Firing {
       if (relation.rest === undefined) return EMPTY
       relation = relation.rest
     }
-    // The children of a saturated node are saturated.
+    // This relation is the identity. The set is the child of a saturated node, so it is already saturated.
     if (relation.level === 0 && relation !== UNSATURATED) return set
     const level = Math.max(own, relation.level, this.frames[upTo].unskippable)
     if (level === 0) return set
@@ -169,7 +179,12 @@ class Firing {
     } else if (value !== operand) this.#defer(child, below, value)
   }
 
-  /** @param target - -1 if the step exceeds the bound. It is fired anyway, to find out whether it is enabled. */
+  /**
+   * Pushes a pending call.
+   *
+   * @param target - the value to whose child the result is added, or -1 if the step exceeds the bound. Such a step is
+   * fired anyway, to find out whether it is enabled.
+   */
   #defer(set: number, relation: Relation, target: number): void {
     const call = this.#calls++
     this.#sets[call] = set
@@ -231,7 +246,8 @@ export interface Saturated {
 /**
  * The states that a relation reaches from a set.
  *
- * @param bounds - per level, from 0: the greatest value that an increment may produce. This keeps the result finite.
+ * @param bounds - for each level, starting at level 0, the greatest value that an increment may produce. The bounds
+ * keep the result finite.
  */
 export function* saturate(
   diagrams: Diagrams,

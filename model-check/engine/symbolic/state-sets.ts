@@ -27,7 +27,7 @@ export class StateSets {
   fieldAt: ReadonlyArray<number> = [-1]
   /** The level of each field. */
   levelOf: ReadonlyArray<number> = []
-  /** Per field: an upper bound on its value in all states that have been admitted. */
+  /** For each field, an upper bound on its value in all states that have been admitted: see {@link admit}. */
   readonly greatest: Array<number> = []
 
   readonly #layout: Layout
@@ -65,7 +65,10 @@ export class StateSets {
     return node
   }
 
-  /** Writes the non-zero fields of a member of a non-empty set into a state. `choose` picks one of n edges. */
+  /**
+   * Picks a member of a non-empty set, and writes its non-zero fields into `state`. At each node, `choose` receives the
+   * number of edges, and returns the index of the edge to follow.
+   */
   pick(set: number, state: State, choose: (edges: number) => number = () => 0): State {
     const { diagrams } = this
     for (let node = set; node !== ZEROS;) {

@@ -32,7 +32,7 @@ export class SymbolicSearch implements Search {
   #isOver = false
   #stopped: Stopped | undefined
   #seconds = 0
-  /** The number of calls and the peak memory of an earlier exploration that this one has replaced. */
+  /** The number of user calls and the peak memory of the first exploration, if a second exploration has replaced it. */
   #former = { userCalls: 0, peak: 0 }
   readonly #remarks: Array<Remark> = []
 
@@ -165,8 +165,8 @@ export class SymbolicSearch implements Search {
       this.#former = { userCalls: examiner.userCalls, peak: memory.peak }
       const again = this.#reachability = new Reachability(this.#model, this.#options)
       yield* again.run(true)
-      // It is correct for the second search to miss the error if the error came from a property that an earlier state
-      // has already decided.
+      // The second search did not throw the error. That is legitimate if the search stopped early, or if the error came
+      // from a property that the second search decided in an earlier state. Otherwise, throw the original error.
       if (again.totals.stopped === undefined && !(isRepeatable(error) && again.evidence.size > 0)) throw error
     }
   }

@@ -20,14 +20,16 @@ interface Edge {
 }
 
 /**
- * The order by process is reversed only if that gains at least this share. The unreversed order puts each local state
- * above the observed fields that it determines, which is worth more than a small gain.
+ * The order that groups fields by process is reversed only if that lowers the top levels of the edges by more than this
+ * fraction. The unreversed order puts each local state above the observed fields that it determines, which is worth
+ * more than a small gain.
  */
 const WORTH_REVERSING = 0.15
 
 /**
- * The distinct edges of the instances that can change the state. An action with many overlapping instances, such as one per
- * quorum, gets no more weight than an action with one.
+ * The distinct hyperedges of the instances that can change the state. An edge's weight is divided among the overlapping
+ * edges of its action. So an action with many instances over the same fields, such as one instance per quorum, gets no
+ * more weight than an action with a single instance.
  */
 const edgesOf = ({ instances, calls: { trees } }: Transitions): ReadonlyArray<Edge> =>
   [...Map.groupBy(instances.filter(({ writes }) => writes.size > 0), ({ action }) => action).values()].flatMap(
@@ -54,7 +56,7 @@ const inverse = (order: ReadonlyArray<number>): ReadonlyArray<number> => {
   return positions
 }
 
-/** Per field: the number of edges that contain it. */
+/** For each field, the number of edges that contain it. */
 const degreesOf = (edges: ReadonlyArray<Edge>, fields: number): ReadonlyArray<number> => {
   const degrees = Array<number>(fields).fill(0)
   for (const edge of edges) for (const field of edge.fields) degrees[field]++
@@ -62,9 +64,9 @@ const degreesOf = (edges: ReadonlyArray<Edge>, fields: number): ReadonlyArray<nu
 }
 
 /**
- * Per field: the mean centre of its edges, or NaN if it has none. Fields without a position are ignored. A field that
- * many edges share, such as a fault budget, has little weight in their centres, because it says little about where an
- * edge belongs.
+ * For each field, the weighted mean of the centres of its edges, or NaN if it has no edge. The centre of an edge is the
+ * weighted mean position of its fields, ignoring fields that have no position yet. A field that many edges share, such
+ * as a fault budget, has little weight in their centres, because it says little about where an edge belongs.
  */
 const pulls = (
   edges: ReadonlyArray<Edge>,
@@ -113,8 +115,10 @@ const measure = (edges: ReadonlyArray<Edge>, order: ReadonlyArray<number>): { sp
  */
 const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyArray<number>): number => {
   const positions = inverse(order)
-  /** Per position: the lowest and the highest position with which it interacts. */
-  const [lowest, highest] = [[...order.keys()], [...order.keys()]]
+  /** For each position, the lowest position with which it interacts. */
+  const lowest = [...order.keys()]
+  /** For each position, the highest position with which it interacts. */
+  const highest = [...order.keys()]
   const connect = (some: ReadonlyArray<number>, others: ReadonlyArray<number>): void => {
     const low = others.reduce((min, other) => Math.min(min, other), Infinity)
     const high = others.reduce((max, other) => Math.max(max, other), 0)
@@ -127,9 +131,12 @@ const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyAr
     connect(used, written)
   }
   /**
-   * For each cut, indexed by the position just below it: the change in the number of interacting fields on each side.
+   * The sum of this array up to index `cut` is the number of fields at or below position `cut` that interact with a
+   * field above it.
    */
-  const [below, above] = [new Int32Array(order.length), new Int32Array(order.length)]
+  const below = new Int32Array(order.length)
+  /** Likewise, the prefix sums count the fields above position `cut` that interact with a field at or below it. */
+  const above = new Int32Array(order.length)
   for (const position of order.keys()) {
     below[position]++
     below[highest[position]]--

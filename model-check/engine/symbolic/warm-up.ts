@@ -13,7 +13,7 @@ import type { Task } from "./diagrams.ts"
 import { mix } from "./operation-cache.ts"
 import { type State, type StateSets, successor } from "./state-sets.ts"
 
-/** One step in this many repeats the call of an action, to detect impure functions. */
+/** Once in this many steps, a walk calls an action again and compares the results, to detect impure functions. */
 const CROSS_CHECK = 64
 
 /** Walks through the reachable states of one model, deterministically. */
