@@ -14,12 +14,15 @@ const throwUnread = (): never => {
   throw new Error("this part of the state was not read in the previous call")
 }
 
-/** The placeholders for unread lists and for all other unread objects. */
+/** `LIST` is the placeholder for an unread list, and `OTHER` for any other unread object. Reading either one throws. */
 const [LIST, OTHER] = [viewOf([], {})(throwUnread), viewOf({}, {})(throwUnread)]
 
 /** Tracks the state objects that a function receives in successive calls. */
 export class ArgumentTracker {
-  /** The accesses that return a placeholder, keyed by their index within a call. */
+  /**
+   * The names of the objects to replace by a placeholder, keyed by access index. The access index is the number of
+   * state objects that the same call has received before.
+   */
   replaced: ReadonlyMap<number, string> = new Map()
   #count = 0
   #unread = new Map<number, string>()

@@ -13,7 +13,7 @@ const MANY_TRIALS = 2 ** 15
 const STEPS_PER_TRIAL = 32
 /** The audit is reported if it takes at least this share of the search. */
 const LARGE_SHARE = 1 / 3
-/** The report names a variable if it has at least this share of the trials that the costliest variable has. */
+/** The report names a variable if its trial count is at least this fraction of the highest count of any variable. */
 const NAMED_SHARE = 1 / 10
 
 /** The cost of the order audit, if it is worth reporting. */

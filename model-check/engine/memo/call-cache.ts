@@ -38,17 +38,19 @@ const DENSE_AUDIT = 2_000
  */
 const AUDIT_INTERVAL = 61
 /**
- * The identity audit examines the same calls. It makes all its trials on this many first calls of each function, and
- * one trial on each later call.
+ * The identity audit examines the same sample of calls. Each function's first `THOROUGH_AUDIT` calls get every kind of
+ * identity trial, and each later call in the sample gets one trial.
  */
 const THOROUGH_AUDIT = 128
 /**
- * A later call also gets all identity trials, if it is among the function's first this many calls to read some slot.
+ * A later call also gets every kind of identity trial if it makes one of the function's first `FIRST_READS` reads of
+ * some slot, since that suggests a new branch.
  */
 const FIRST_READS = 8
 /**
- * A single identity trial usually costs nothing, because it replaces the purity audit's repetition. If an order trial
- * has replaced that already, only one call in this many gets an identity trial.
+ * A single identity trial usually costs nothing extra, because it stands in for the repeated call of the purity audit.
+ * If an order trial already stands in for that call, the identity trial is an extra cost. Then only one call in this
+ * many gets it.
  */
 const COSTLY_TRIAL_INTERVAL = 8
 
@@ -58,13 +60,16 @@ const isSampled = (call: number): boolean => call <= DENSE_AUDIT || call % AUDIT
 export interface CallContext {
   /** The time slice that limits the calls. */
   readonly slice?: Slice
-  /** Called before each call of a user's function. If it returns a function, that is called afterwards. */
+  /**
+   * Called before each call of a user's function. If the hook returns a function, that function is called when the
+   * user's function has finished.
+   */
   readonly onCall?: ((callee: ModelCall, caller: CallCache) => void) | undefined
   /** Whether the model is the abstract model of a refinement. */
   readonly isAbstract?: boolean
   /**
-   * For an abstract model: the insertion orders of the concrete model. They are shared, because the mapping copies
-   * values from one to the other.
+   * For an abstract model: the insertion orders of the concrete model. Both models share them, because the refinement
+   * mapping copies values from concrete states into abstract states.
    */
   readonly refinedBy?: InsertionOrders
   /** Builds the trace to the current state or step, for errors: see {@link CallCache.about}. */
@@ -82,7 +87,9 @@ export class CallCache {
   readonly slice: Slice
   /** Optionally verifies results. It must be set before the first call. */
   prover: Prover | undefined
-  /** Receives the reads of every call, including direct ones. The soundness of `obsolete-readers.ts` depends on that. */
+  /**
+   * Receives the reads of every call, including direct calls. `obsolete-readers.ts` would be unsound if it missed any.
+   */
   onReads: ((callee: ModelCall, log: ReadonlyArray<number>) => void) | undefined
   /** The memo of a system's handler results, if there is one. Audits of purity and of insertion order bypass it. */
   handlers: HandlerMemo | undefined
@@ -93,18 +100,20 @@ export class CallCache {
   /** The number of states evaluated so far; set by the search. */
   states = 0
   /**
-   * Set if the current call is the first to reach some milestone. The cache then repeats it as a purity check. This is
-   * needed because one action runs all handlers of a system, so the action's first calls miss most handlers.
+   * Set if the current call is the first to reach some milestone (a coverage goal of the model). The cache then repeats
+   * the call as a purity check. Checking only the first calls of each action is not enough: one action runs all
+   * handlers of a system, and its first calls miss most of them.
    */
   isNovel = false
 
   readonly #context: CallContext
-  /** By the kind and name of the function. */
+  /** The statistics of each function, keyed by its kind and name. */
   readonly #stats = new Map<string, FunctionStats>()
   /** The trees that contain reads made only by a trial, and not by the original call. */
   readonly #extended = new Set<number>()
-  /** Whether the current call is in the sample of the audits, and whether trials have reproduced its result. */
+  /** Whether the current call is in the sample that the audits examine. */
   #isSampled = false
+  /** Whether the current call had trials, and all of them reproduced its result. */
   #isReproduced = false
   #state = -1
   #instance = 0
@@ -149,8 +158,8 @@ export class CallCache {
    * Sets the state or step that errors in subsequent calls refer to.
    *
    * @param state - the number of the state, or -1 for an initial state.
-   * @param instance - the instance that steps from the state, or -1 for the state itself. For an initial state, its
-   * index.
+   * @param instance - the action instance of the step out of that state, or -1 to refer to the state itself. If `state`
+   * is -1, this is the index of the initial state.
    */
   about(state: number, instance: number): void {
     this.#state = state
@@ -316,7 +325,7 @@ export class CallCache {
   #compute(memoized: MemoizedCall): number {
     const { constants, isOn, isReview } = this.layout.orders
     if (!isOn || isReview || !isSampled(memoized.stats.computed + 1)) return this.#computeChecked(memoized)
-    // Save the outer state: a call of an abstract model can be nested in a call of the concrete model.
+    // Save the current watch mode, because a call of an abstract model can be nested in a call of the concrete model.
     const outer = constants.watching
     constants.watch("call")
     this.#isSampled = true
@@ -337,8 +346,9 @@ export class CallCache {
     // No repeat is needed if the purity check has just run, and an aborted call has no final result to compare.
     if (memoized.stats.purityChecks > purityChecks || memoized.isPartial?.(result) === true) return result
     if (!this.isNovel && !this.#isAuditDue(memoized, callbackCalls() > callbacks)) return result
-    // The call needs no repetition if trials have reproduced its result, or if the search under review has repeated it.
-    // Count a call anyway, because the review locates its position by the number of calls.
+    // The call needs no repetition if trials have reproduced its result. Nor does it in a review
+    // (`check/order-review.ts`), which reruns a search that has already repeated the call. The skipped repetition is
+    // still counted, because a review uses the number of calls to tell how far it has got in the original search.
     if (this.#isReproduced || this.layout.orders.isReview) return this.run(memoized.callee, () => result)
     const again = this.#unmemoized(() => this.#run(memoized))
     if (again !== result) throw impurityError(memoized, result, again, this.trace())
@@ -346,8 +356,8 @@ export class CallCache {
   }
 
   /**
-   * Whether to repeat this call. Shipped configurations (`orders.isOn` is false) are never repeated, because the test
-   * suite audits them.
+   * Whether to repeat this call to detect impurity. The calls of shipped configurations (`orders.isOn` is false) are
+   * never repeated here, because the test suite audits them.
    */
   #isAuditDue({ stats }: MemoizedCall, hasRunCallback: boolean): boolean {
     return this.layout.orders.isOn &&
@@ -358,8 +368,8 @@ export class CallCache {
   #evaluateAndLearn(memoized: MemoizedCall): number {
     if (memoized.direct) {
       const result = this.prover?.evaluate(memoized) ?? this.call(memoized)
-      // Direct calls are in the hot loop, so only a sample is audited unless the state holds a collection or an order
-      // varies.
+      // Direct calls are in the hot loop, so only a sample of them is audited. All are audited once the state holds a
+      // collection, or once some insertion order varies.
       return this.#cacheResult(memoized, this.isAuditing ? this.#audited(memoized, result) : result)
     }
     const { stats } = memoized
@@ -392,7 +402,7 @@ export class CallCache {
    * Submits the call that was just logged to the order audit and the identity audit, and adds the reads of their
    * trials to the log.
    *
-   * @returns the result, or a partial one if a trial was cut short.
+   * @returns the call's result, or the result of a trial that was aborted (see `MemoizedCall.isPartial`).
    * @throws OrderDependent
    */
   #audited(memoized: MemoizedCall, result: number): number {
@@ -412,8 +422,9 @@ export class CallCache {
         const again = this.call(memoized)
         if (again === result) agreeing++
         if (isPartial?.(again) !== true) return again
-        // In this order, the function reads an argument that differs between the instances of its group. This is not an
-        // order dependence, but the group must be split. So return the partial result instead of the original one.
+        // This call evaluates a group of action instances together (`step/instance-groups.ts`). In the trial, the
+        // function read an argument on which these instances differ. That is not an order dependence, but the group
+        // must be split. So the audit sees an unchanged result, and the caller gets the trial's partial result.
         partial = again
         return result
       }
@@ -441,7 +452,10 @@ export class CallCache {
     return partial ?? result
   }
 
-  /** Counts the reads of the logged call, and returns whether it is among the function's first to read some slot. */
+  /**
+   * Counts the logged call's reads of each slot. Returns whether one of them is among the function's first
+   * `FIRST_READS` reads of that slot.
+   */
   #readsNewSlot({ stats }: MemoizedCall): boolean {
     const { slotOf, slots } = this.layout
     const { log } = this.recorder
@@ -456,7 +470,7 @@ export class CallCache {
   }
 
   /**
-   * The effort of the identity audit.
+   * Decides how many identity trials the current call gets.
    *
    * @param isNew - whether the call seems to take a branch, or run a handler, that earlier calls have not.
    * @param isRepeated - whether the order audit has made a trial.
@@ -464,17 +478,21 @@ export class CallCache {
   #effortFor({ stats: { computed } }: MemoizedCall, isNew: boolean, isRepeated: boolean): Effort {
     if (this.layout.orders.isReview) return "none"
     if (isNew || computed < THOROUGH_AUDIT) return "all"
-    // After the dense audit the sample is so sparse that all of it is affordable.
+    // After the first `DENSE_AUDIT` calls, the sample is so sparse that every sampled call can get a trial.
     const isDue = this.#isSampled && (!isRepeated || computed > DENSE_AUDIT || computed % COSTLY_TRIAL_INTERVAL === 0)
     return isDue ? "one" : "none"
   }
 
-  /** Whether the result of a trial differs at most in writes that change nothing, which `!==` is often used to skip. */
+  /**
+   * Whether a trial's result `again` equals the call's result, apart from writes that leave a field unchanged. Models
+   * often use `!==` only to skip such a write, and that use of identity is harmless.
+   */
   #hasSameEffect({ decoder }: MemoizedCall, result: number, again: unknown): boolean {
     if (again === result) return true
     if (typeof again !== "number" || decoder?.layout !== this.layout) return false
     const { log } = this.recorder
-    // The result is memoised for all states with the same reads, so only a field that was read is known to stay.
+    // The result is memoised for all states that agree on the fields that were read. So a write is known to change
+    // nothing only if the call has read the same value from that field.
     const isIdle = (field: number, number: number) =>
       log.some((read, at) => at % 2 === 0 && read === 2 * field && log[at + 1] === number)
     const effectOf = (result: number): string =>

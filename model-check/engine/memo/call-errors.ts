@@ -109,7 +109,7 @@ export const modelErrorOf = (callee: ModelCall, cause: unknown, trace: () => Tra
   return new FunctionThrew({ asked: callee, cause, ...at, trace: trace() })
 }
 
-/** The error for two runs of a call that differ. If their results are equal, their reads were different. */
+/** The error for two runs of a call that differ. Pass equal results if the runs differed only in their reads. */
 export const impurityError = (
   { callee, show }: MemoizedCall,
   first: number,

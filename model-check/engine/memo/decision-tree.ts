@@ -25,13 +25,17 @@ import type { Recorder, Side } from "./recorder.ts"
 /** Two calls of a function diverged after identical reads, so it is impure. */
 export class Inconsistent extends Error {}
 
-/** The size of a chunk in words, which is enough for any node. */
+/** The base-2 logarithm of `CHUNK`. */
 const LOG2 = 7
+/** The size of a chunk in words, which is enough for any node. */
 const CHUNK = 1 << LOG2
-/** Estimated sizes in bytes: an empty tree with its memoised call, a read set, one read, and a mark. */
+/** The estimated size of an empty tree with its memoised call. */
 const TREE_BYTES = 300
+/** The estimated size of an empty read set. */
 const READ_SET_BYTES = 200
+/** The estimated size of one entry in a read set. */
 const READ_BYTES = 50
+/** The estimated size of a mark. */
 const MARK_BYTES = 80
 
 /** Shared by all trees that have read nothing; never modified. */
@@ -77,7 +81,10 @@ export class DecisionTrees {
   #pool: Int32Array<ArrayBuffer>
   /** The number of chunks ever allocated. Chunk 0 is reserved, so that no node has index 0. */
   #chunks = 1
-  /** Per chunk: the previous chunk of the same tree, or the next one in the free list; 0 at the end. */
+  /**
+   * Links the chunks into lists, each of which ends with 0. A chunk in use links to the previous chunk of its tree, and
+   * a free chunk links to the next free chunk.
+   */
   #chunkLinks: Int32Array<ArrayBuffer>
   /** The head of the free list of chunks, or 0. */
   #free = 0
@@ -96,8 +103,8 @@ export class DecisionTrees {
   /** Per tree: its read set, as `2 · field + side`. */
   readonly #reads: Array<Set<number>> = []
   /**
-   * Per tree: the read set of its paths to result 0, a subset of `#reads`. For an action, these are the reads of its
-   * guard.
+   * Per tree: the read set of its paths to result 0, a subset of `#reads`. For an action, result 0 means "disabled", so
+   * these are the reads of its guard.
    */
   readonly #readsOfZero: Array<Set<number>> = []
   /** Per search: the marks at which newly discovered matching elements must be inserted. */
@@ -232,8 +239,8 @@ export class DecisionTrees {
   }
 
   /**
-   * The child of a node for a value, skipping marks: a node that reads a field, 0 if not yet learned, or `−1 − result`.
-   * The child of node 0 is the root.
+   * Returns the child of a node for a value, skipping marks. The child is a node that reads a field, 0 if it has not
+   * been learned yet, or `−1 − result`. Pass node 0 to get the root.
    */
   next(tree: number, node: number, value: number): number {
     let child = this.#child(tree, node, value)
@@ -264,7 +271,8 @@ export class DecisionTrees {
     const reads: Array<number> = []
     for (let node = this.#roots[tree]; node > 0;) {
       const field = this.#pool[node + FIELD]
-      // Only a tree for steps stores the side in its nodes. The others always read side 0.
+      // The side says whether a read is of the state before a step (0) or after it (1). Only the nodes of a tree for
+      // steps store it. Other trees always read side 0.
       const read = field < 0 || steps ? field : 2 * field
       reads.push(read)
       node = this.#child(tree, node, read < 0 ? 0 : this.#recorder.loaded((read & 1) as Side, read >> 1))
@@ -281,10 +289,10 @@ export class DecisionTrees {
   learn(tree: number, result: number, steps: boolean): void {
     assertInvariant(result >= 0, "a result is not negative, so that its leaf differs from a node")
     const { log } = this.#recorder
-    // The current edge: a parent node and the value that selects its child. The child of node 0 is the root.
+    // The current edge leaves the node `from` by the value `by`. The edge from node 0 leads to the root.
     let from = 0
     let by = 0
-    /** The reads before log entry `at`. Built lazily, since it is rarely needed. */
+    /** Maps each read before the current log entry to its value. It is built lazily, since it is rarely needed. */
     let known: Map<number, number> | undefined
     const before = (at: number): ReadonlyMap<number, number> => {
       if (known === undefined) {

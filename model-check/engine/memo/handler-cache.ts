@@ -12,7 +12,7 @@ import { MEMOISED_HANDLERS, MEMOISED_SHARE } from "../thresholds.ts"
 /** The estimated bytes of an entry. Its result shares most parts with interned values. */
 const ENTRY_BYTES = 800
 
-/** The calls with the same state and event form a linked list. */
+/** A memoised handler call. The entries with the same local state and event form a linked list. */
 interface Entry extends Pick<HandlerCall, "process" | "from"> {
   readonly result: object
   readonly next: Entry | undefined

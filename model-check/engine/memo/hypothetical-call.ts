@@ -1,6 +1,7 @@
 /**
  * Hypothetical calls: a reduction calls a user's function outside any step, to learn what a step would do. The
- * reduction may then skip that step, so the call needs the same checks for purity, mutation and order dependence.
+ * reduction may then skip that step, so the call needs the same checks as a real one: for purity, mutation and order
+ * dependence.
  *
  * @module
  */
@@ -21,7 +22,7 @@ export class HypotheticalCall {
   readonly #slots: ReadonlyArray<number>
   readonly #values: ReadonlyArray<unknown>
 
-  /** @param numbers - the contents of `fields`. */
+  /** @param numbers - the value number in each of `fields`. */
   constructor(calls: CallCache, callee: ModelCall, fields: ReadonlyArray<number>, numbers: ReadonlyArray<number>) {
     this.#calls = calls
     this.#callee = callee

@@ -1,8 +1,8 @@
 /**
  * The identity audit: finds functions that distinguish equal values, by reference or by the sign of a zero.
  *
- * States record neither, so a function receives whichever copy of a value was interned first. The audit repeats a call
- * in three extreme cases:
+ * A state records neither object identity nor the sign of a zero, so a function receives whichever copy of a value was
+ * interned first. The audit repeats a call in three extreme cases:
  * - all equal objects are the same object;
  * - no object occurs twice;
  * - objects are the model's own constants, where possible.
@@ -22,13 +22,22 @@ import { Location, ownerOf } from "../state/location.ts"
 import type { Suspicion } from "../state/varying-locations.ts"
 import { type AuditedCall, runTrial } from "./trial.ts"
 
-/** Up to this many zeros of a call are also negated one at a time, since `Object.is` may compare two of them. */
+/**
+ * The zeros in a call's inputs are first negated all together. Up to this many of them are then negated one at a time,
+ * because `Object.is` on two zeros changes its result only if just one is negated.
+ */
 const SINGLE_ZEROS = 8
 
-/** The number of hypothetical calls that are audited. They belong to no function, so they are sampled separately. */
+/**
+ * Only this many hypothetical calls (`hypothetical-call.ts`) are audited. They do not count as calls of any memoised
+ * function, so they need their own limit.
+ */
 const HYPOTHETICAL_CALLS = 1_024
 
-/** Which of the three extremes a call is repeated on: `all`, the next `one` in turn, or `none`. */
+/**
+ * How many of the audit's three extreme cases a call is repeated in. With `one`, successive calls rotate through the
+ * cases.
+ */
 export type Effort = "all" | "one" | "none"
 
 /** Replaces a value with an equal one. The same function is applied to all inputs of a trial. */
@@ -65,7 +74,7 @@ const sharing = (): Variation => {
   return vary
 }
 
-/** Replaces each further occurrence of an object by a copy. */
+/** Keeps the first occurrence of each object, and replaces every later occurrence by a copy. */
 const unsharing = (): Variation => {
   const seen = new Set<object>()
   const vary: Variation = (value, at) =>
@@ -78,7 +87,7 @@ export class IdentityAudit {
   readonly #orders: InsertionOrders
   readonly #memory: Memory
   readonly #isAbstract: boolean
-  /** The locations of arguments, by parameter. No state is written to them. */
+  /** A location for the arguments of each parameter, keyed by its name. These locations are not part of any state. */
   readonly #parameters = new Map<string, Location>()
   /** The objects among the arguments that have already been registered as constants. */
   readonly #arguments = new WeakSet<object>()
@@ -144,7 +153,8 @@ export class IdentityAudit {
   }
 
   /**
-   * Determines which of the extreme cases may differ from the inputs. For most calls none does, and no trial is needed.
+   * Determines which of the three extreme cases could change the inputs. For most calls none could, so no trial is
+   * needed.
    */
   #survey(inputs: ReadonlyMap<unknown, Input>): { hasEqual: boolean; hasRepeated: boolean; hasConstant: boolean } {
     const [objects, keys] = [new Set<object>(), new Set<string>()]
@@ -203,7 +213,8 @@ const substitutesOf = <K>(inputs: ReadonlyMap<K, Input>, vary: Variation): Map<K
   const substitutes = new Map<K, unknown>()
   const varied = new Map<unknown, Input>()
   for (const [key, { at, value }] of inputs) {
-    // A variable that a step leaves equal is the same object before and after it, so `===` tests whether it changed.
+    // If a step does not change a variable, a step property receives the same object before and after the step, and may
+    // use `===` to test for a change. So both occurrences must get the same substitute.
     const earlier = varied.get(value)
     const substitute = earlier?.at === at ? earlier.value : vary(value, at)
     if (isObject(value)) varied.set(value, { at, value: substitute })

@@ -8,7 +8,10 @@ import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Layout } from "../state/layout.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 
-/** Decodes a result into its writes to a state. The kind distinguishes results with the same writes. */
+/**
+ * Decodes a result into its writes to a state. `kind` distinguishes results that have the same writes, such as a fault
+ * and an ordinary step.
+ */
 export interface ResultDecoder {
   readonly layout: Layout
   readonly kind: (result: number) => number
@@ -24,7 +27,8 @@ export interface Prover {
   /** Registers a call before it is first evaluated. */
   add(call: MemoizedCall): void
   /**
-   * Checks the instances that may never be evaluated. Call it once the parameters are bound.
+   * Checks that the parameter bindings are closed under permutation, since the search may never evaluate some
+   * instances. Call it once the parameters are bound.
    *
    * @throws a ModelError.
    */
@@ -44,7 +48,10 @@ export interface FunctionStats {
   purityChecks: number
   /** The number of results that were computed, not looked up. */
   computed: number
-  /** Per slot: how often its calls have read it, up to a small limit. The identity audit tries the first few. */
+  /**
+   * For each slot, the number of times that the function's calls have read it, up to a small limit. The identity audit
+   * examines the calls that make these first reads.
+   */
   slotReads: Uint8Array | undefined
   /** Whether any of its calls has read the state. */
   hasRead: boolean
@@ -78,7 +85,7 @@ export interface MemoizedCall {
    * purity check.
    */
   readonly isPartial?: ((result: number) => boolean) | undefined
-  /** Whether it only repeats another memoised call, and so needs no order audit. */
+  /** Whether this call only repeats the work of another memoised call. That call is audited, so this one is not. */
   readonly isDerived?: boolean | undefined
   /** Shared by all memoised calls of the same function. */
   readonly stats: FunctionStats

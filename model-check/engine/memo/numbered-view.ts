@@ -26,8 +26,8 @@ const copier = (getters: Getters, path: Path): () => View => {
       Object.getPrototypeOf(receiver) === guard ? Reflect.get(plain, key) as unknown : declared(keys, path, key),
   })
   /**
-   * A proxy cannot hide the prototype of a frozen target. So the copy is frozen only on demand, and from then on a
-   * `get` trap rejects undeclared keys.
+   * A proxy cannot hide the prototype of a frozen target. So the copy is frozen only if the user's function requires
+   * it. It then loses the prototype that rejects undeclared keys, and a `get` trap rejects them instead.
    */
   const frozen = (copy: object): object => {
     handler.get = (target, key) => declared(target, path, key)

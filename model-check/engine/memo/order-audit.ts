@@ -51,10 +51,11 @@ const locationsOf = (containers: Iterable<Container>): ReadonlyArray<Location> =
 
 /** The result of trials with *spies*: proxies that report whether a function iterates a container. */
 interface Spying {
-  /** The containers that the call iterates in some order. */
+  /** The containers that the function has iterated in at least one trial. */
   readonly iterated: Set<Container>
   /**
-   * The containers that the spying trial reversed and the function iterated. Undefined if that trial must be repeated.
+   * The containers that the trial with spies reversed and that the function iterated. Their reversal need not be tried
+   * again. Undefined if that trial was inconclusive, so that the reversal must still be tried.
    */
   readonly reversed: ReadonlyArray<Container> | undefined
 }
@@ -70,7 +71,10 @@ class Trials<K> implements Finder {
   readonly #reorderer: Reorderer
   readonly #account: Account
   readonly #inputs: Array<{ readonly key: K; readonly value: unknown; readonly reorder: Reorder }> = []
-  /** The current value of each input: the original before the first trial, and then the copy of the latest trial. */
+  /**
+   * The current value of each input. It is the original value until the first trial, and afterwards the copy that the
+   * latest trial received.
+   */
   readonly #substitutes = new Map<K, unknown>()
   /** The locations to which the latest trial wrote a value in a different order than the original call did. */
   #targets = new Set<Location>()
@@ -92,7 +96,8 @@ class Trials<K> implements Finder {
   run(seed: number, memo: TrialMemo): void {
     this.#call.inputs(this.#addInput)
     if (this.found.length === 0) return
-    // A rule applies only if all its premises vary. So the varying locations are tried first, without the others.
+    // A rule takes effect only if all the locations that its trial reordered vary. So the varying locations are tried
+    // first, without the others.
     this.#tryVarying(seed, memo)
     if (this.found.every(({ location }) => location.varies)) return
     const fixed = locationsOf(this.found).filter(({ varies }) => !varies)
@@ -121,7 +126,8 @@ class Trials<K> implements Finder {
     if (iterated === undefined || this.#call.log === undefined) return
     const lookUps = new Map<K, ReadonlyArray<LookUp>>()
     for (const { key, value } of this.#inputs) {
-      // One object may be read under two keys, and then it is not known which of them was iterated.
+      // The call may have read one object as two inputs. It is then unknown through which input it iterated the object,
+      // so the memo must not treat either input as merely looked up.
       const [container, ...others] = this.found.filter((one) => one.value === value)
       if (container?.lookUps === undefined || others.length > 0 || iterated.has(container)) continue
       lookUps.set(key, container.lookUps)
@@ -132,7 +138,8 @@ class Trials<K> implements Finder {
   /**
    * Tries combinations of orders of the containers at some locations.
    *
-   * @returns the containers that the call iterates, if spies have found them and all their orders were tried.
+   * @returns the containers that the call iterates. Undefined unless spies have identified them and all combinations of
+   * their orders were tried.
    */
   #tryGroup(isMember: (location: Location) => boolean, seed: number): ReadonlySet<Container> | undefined {
     const first = membersOf(this.found, isMember)
@@ -147,13 +154,17 @@ class Trials<K> implements Finder {
     const spying = countOrders(first) > FEW_ORDERS ? this.#spy(first) : undefined
     const iterated = spying?.iterated
     const trials = this.#tryAll(reorderings(() => membersOf(iterated ?? this.found, isMember), limit, seed), spying)
-    // A varying container is charged only for calls that iterate it, since those may be rare and come late.
+    // The budget of a varying container is charged only for calls that iterate it. Such calls may be rare and come
+    // late, so other calls must not use up the budget first.
     const charged = first.filter((one) => !one.location.varies || iterated?.has(one) !== false)
     if (charged.length > 0) this.#budget.spend(this.#account, charged, trials + 1)
     return iterated !== undefined && countOrders(membersOf(iterated, isMember)) <= limit ? iterated : undefined
   }
 
-  /** Returns the number of reorderings. */
+  /**
+   * Runs a trial for each reordering, and records the dependences found. Returns the number of reorderings, including
+   * skipped ones.
+   */
   #tryAll(chosen: Iterable<Reordering>, spying?: Spying): number {
     const decisive: Array<Location> = []
     let trials = 0
@@ -180,14 +191,16 @@ class Trials<K> implements Finder {
     const seen = containers.filter((one) => iterated.has(one))
     // This trial must be repeated if it read new containers, which had no spies, or wrote a different order somewhere.
     const isFinal = this.found.length === known && this.#targets.size === 0
-    // The order of one container may decide whether another is iterated.
+    // The order of one container may decide whether another is iterated, so spy on the original order too.
     const isMixed = seen.length > 0 && seen.length < containers.length
     if (isMixed && this.#repeat(UNCHANGED, iterated) !== this.#call.result) return undefined
     return { iterated, reversed: isFinal ? seen : undefined }
   }
 
   /**
-   * Runs a trial. If the result is unchanged, adds a rule for each location to which the trial copied the new order.
+   * Runs a trial, and returns whether the reordering changes the result. If it does not, the trial may still have
+   * written a value in a different order to some location. A rule then records that this location varies if the
+   * reordered locations do.
    */
   #changesResult(reordering: Reordering, iterated?: Set<Container>): boolean {
     const known = this.found.length

@@ -11,8 +11,9 @@ import type { FunctionProfile } from "../report.ts"
 import type { Layout } from "../state/layout.ts"
 import type { CallCache } from "./call-cache.ts"
 
-/** The reads of a function's first calls are all sampled; after that, one call in `SAMPLE_EVERY`, a prime. */
+/** The profiler records the reads of each function's first this many calls. */
 const SAMPLE_FIRST = 256
+/** After `SAMPLE_FIRST` calls, the profiler records the reads of one call in this many. The number is prime. */
 const SAMPLE_EVERY = 61
 
 /**
@@ -27,10 +28,11 @@ interface Totals extends Pick<FunctionProfile, "kind" | "name" | "handler"> {
   calls: number
   milliseconds: number
   samples: number
-  /** The fields that the sampled calls have read, summed over these calls. */
+  /** The number of fields read, summed over the sampled calls. */
   fields: number
-  /** The slots of its model, and per slot the number of sampled calls that read it. */
+  /** The slots of the function's model. */
   readonly slots: ReadonlyArray<Slot>
+  /** The number of sampled calls that read each slot, keyed by the slot's name. */
   readonly reads: Map<string, number>
 }
 
@@ -83,7 +85,7 @@ export class Profiler {
     }
   }
 
-  /** The functions that were called, the costliest first. `seconds` is the time that their shares refer to. */
+  /** The profiles of all called functions, the costliest first. Each `share` is a fraction of `seconds`. */
   profile(seconds: number): ReadonlyArray<FunctionProfile> {
     return Array.from(this.#totals.values(), (totals): FunctionProfile => ({
       kind: totals.kind,

@@ -49,8 +49,9 @@ export const checkPurity = (call: MemoizedCall, recorder: Recorder, run: () => n
     const first = logged()
     if (tracker.unread.size > 0) call.stats.unread ??= partsOf(tracker.unread)
     let replaced = tracker.unread
-    // Placeholders are assigned by access index, and the indices can shift after the first call: the checker accesses a
-    // written object more often while its value is new. So try twice.
+    // Placeholders are assigned by access index, and the indices can shift between the first run and the second. The
+    // reason is that the checker accesses a written object more often if its value has not been interned yet. So try
+    // twice, the second time with the indices of a later run.
     for (let tries = 0; tries < 2; tries++) {
       replaced = tracker.replaced = tracker.unread
       const second = withPlaceholders(logged, tracker)

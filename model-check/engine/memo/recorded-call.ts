@@ -12,7 +12,10 @@ import type { Location } from "../state/location.ts"
 import type { Recorder } from "./recorder.ts"
 import type { AuditedCall } from "./trial.ts"
 
-/** A read (`2 · field + side`), the key of an intermediate value, or the name of a parameter. */
+/**
+ * Identifies an input of a call. It is a read of the state (`2 · field + side`), the key of a value in
+ * `Recorder.intermediates`, or the name of a parameter.
+ */
 export type Input = number | string
 
 /** The call that a recorder has just logged. */

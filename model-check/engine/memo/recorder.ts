@@ -27,16 +27,19 @@ interface Search {
   readonly fields: Array<number>
 }
 
-/** The result of a search: the fields in order of discovery, and the sorted elements, computed lazily. */
+/** The result of a search of a set or bag. */
 interface Members {
   /** The sequence number of the loaded state that was searched. */
   readonly state: number
+  /** The fields of the matching elements that are present, in order of discovery. */
   readonly fields: ReadonlyArray<number>
+  /** The same elements in sorted order, computed lazily. */
   values: ReadonlyArray<unknown> | undefined
 }
 
-/** Estimated sizes in bytes: a search, and each of its matching fields. */
+/** The estimated size of a search without matches. */
 const SEARCH_BYTES = 600
+/** The estimated size that each matching field adds to a search. */
 const MATCH_BYTES = 12
 
 type Pattern = { readonly [field: string]: unknown }
@@ -69,7 +72,7 @@ const checkedLookup = <A>(lookup: () => A): A => {
   }
 }
 
-/** Whether an argument can have a substitute: an object, or a zero. */
+/** Whether a trial could replace any of these arguments. Only objects and zeros are ever replaced. */
 const maySubstitute = (args: object): boolean => {
   for (const key in args) {
     if (typeof args[key as keyof object] === "object" || args[key as keyof object] === 0) return true
@@ -97,7 +100,7 @@ export const matcher = (
   return (element) => wanted.every(([field, value]) => has(element) && encode(element[field]) === value)
 }
 
-/** The pattern of iteration and of `size`: all elements match. */
+/** The pattern that matches all elements. Iteration and `size` search for it. */
 const everything = {}
 
 /** The pending writes of a step, by field. A negative number `−n` means an increment by `n`. */
@@ -152,8 +155,8 @@ export class Recorder {
    */
   beforeRead: ((field: number) => void) | undefined
   /**
-   * During a trial of the order audit: the reordered values to show instead of the interned ones. The keys are
-   * `Input`s, as in `reordered-call.ts`.
+   * The values to show instead of the interned ones, during a trial of an audit or a search on plain objects. The keys
+   * are described by `Input` in `recorded-call.ts`.
    */
   substitutes: ReadonlyMap<number | string, unknown> | undefined
   /** The comparison error thrown in this run, stored because the function may have caught it. */
@@ -175,7 +178,7 @@ export class Recorder {
   /** The number of the current run. Incrementing it resets `#read` and `#marked` in constant time. */
   #run = 0
   #isRecorded = true
-  /** While a run is observed: its reads through {@link shown}, which bypass the log. */
+  /** While {@link observe} is active, collects the reads that go through {@link shown}, since they bypass the log. */
   #shownReads: Set<number> | undefined
   readonly #searchNumbers = new Map<string, number>()
   /** Per slot: the number of the search for all its elements. */
@@ -236,7 +239,7 @@ export class Recorder {
   /** The arguments to pass to a function: its own, or their substitutes during a trial. */
   argumentsOf<A extends object>(args: A): A {
     if (this.substitutes === undefined || !maySubstitute(args)) return args
-    // An argument that ranges over a set must be the same reordered object as that element of the state.
+    // If an argument is bound to an element of a set, it must get the same substitute as that element in the state.
     const elements = new Map<unknown, unknown>()
     for (const [read, substitute] of this.substitutes) {
       const element = typeof read === "number" && read % 2 === 0 ? this.#layout.elementOf(read >> 1) : undefined
@@ -360,8 +363,8 @@ export class Recorder {
   }
 
   /**
-   * Returns the number of a search that is derived from another: it is in `slot`, and its pattern is transformed by
-   * `pattern`.
+   * Returns the number of a search that is derived from `search`. The derived search runs in `slot`, and looks for the
+   * result of applying the function `pattern` to the original search's pattern.
    */
   searchLike(search: number, slot: number, pattern: (of: unknown) => unknown): number {
     const like = this.searches[search]
@@ -421,7 +424,7 @@ export class Recorder {
   /** Records that a search has examined all known matching elements. */
   mark(side: Side, number: number): void {
     this.#shownReads?.add(-1 - (2 * number + side))
-    // An override tracks its own searches.
+    // A `StateOverride` (`shown`) tracks searches itself, so no mark is logged while one is set.
     if (!this.#isRecorded || this.shown !== undefined || this.#marked[side][number] === this.#run) return
     this.#marked[side][number] = this.#run
     this.log.push(-1 - (2 * number + side), 0)
@@ -435,7 +438,7 @@ export class Recorder {
       const field = read >> 1
       const slot = this.#layout.slotOf[field]
       const { kind, name } = this.#layout.slots[slot]
-      // An element's field holds only a count; the element itself belongs to the field.
+      // The field of a set or bag element holds only a count, so the element is looked up by its field instead.
       const value = kind === "value" ?
         this.#layout.value(field, this.log[at + 1]) :
         this.#layout.elementOf(field)

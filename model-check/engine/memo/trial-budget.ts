@@ -9,8 +9,9 @@ import { type ContainerKind, RANKS } from "../state/location.ts"
 import type { Container } from "../state/reordering.ts"
 
 /**
- * The number of trials that a function gets for each location and container size. `fixed` applies until the location is
- * known to vary, and `varying` afterwards. `varying` also limits the orders that are tried for a single call.
+ * The number of trials that a function gets for each location and container size. The `fixed` budget applies until the
+ * location's insertion order is known to vary, and the `varying` budget afterwards. The `varying` number is also the
+ * maximum number of orders that are enumerated for a single call.
  */
 const BUDGETS: { readonly [kind in ContainerKind]: { readonly fixed: number; readonly varying: number } } = {
   struct: { fixed: 2, varying: 24 },
@@ -19,16 +20,18 @@ const BUDGETS: { readonly [kind in ContainerKind]: { readonly fixed: number; rea
 }
 /** All containers of at least this size share one budget. */
 const MAX_SIZE = 32
-/** The limit on the trials of all budgets together. Each call of the model raises it by `POOL_PER_CALL`. */
+/** The initial size of the pool of trials that all budgets share. */
 const POOL = 4_096
+/** The number of trials that each call of the model adds to the pool. */
 const POOL_PER_CALL = 1 / 8
 /**
- * The trials that a budget may use even if the pool is empty, so that a function or size that appears late is tried.
+ * The number of trials that each budget may use even if the pool is empty. This ensures trials for a function or
+ * container size that first appears late in the search.
  */
 const GUARANTEED = 120
 /**
- * A second, much smaller pool for structs and tables that do not vary yet. Nearly every call reads some, so trying them
- * all would be too slow.
+ * The initial *credit*: a second, much smaller pool of trials for structs and tables that do not vary yet. Nearly every
+ * call reads such objects, so trying them all would be too slow.
  */
 const CREDIT = 256
 const CREDIT_PER_CALL = 1 / 64
@@ -48,7 +51,7 @@ export class TrialBudget {
   #pool = POOL
   #credit = CREDIT
 
-  /** The lowest rank of a location that is tried now. */
+  /** The lowest rank (see `RANKS`) of the locations that currently get trials. It rises as the credit runs out. */
   get minRank(): number {
     return this.#credit >= CREDIT_FOR_STRUCTS ? RANKS.struct : this.#credit >= 1 ? RANKS.table : RANKS.collection
   }
@@ -76,7 +79,8 @@ export class TrialBudget {
     const { kind = "struct", varies } = container.location
     const spent = account.get(keyOf(container)) ?? 0
     const limit = Math.min(BUDGETS[kind].varying, this.#pool > 0 ? Infinity : GUARANTEED)
-    // An order that has not varied rarely matters, and the review tries the call again if it ever does.
+    // An order that has not varied rarely matters, so it gets the `fixed` budget. If it starts to vary later, the
+    // review (`check/order-review.ts`) tries the call again.
     return spent < limit && (varies || spent < BUDGETS[kind].fixed) ? limit : 0
   }
 

@@ -18,8 +18,9 @@ const MAX_BRANCHES = 16
 interface Node {
   /** The next read, or undefined at the end of a path. */
   read: number | undefined
-  /** The children: by the number of the value that was read, or by the results of the look-ups in that value. */
+  /** The children, keyed by the number of the value that was read. */
   byNumber: Map<number, Node> | undefined
+  /** The children for a collection that the call did not iterate. Each is selected by look-ups and their results. */
   byLookUps: Array<{ readonly lookUps: ReadonlyArray<LookUp>; readonly next: Node }> | undefined
   isEnd: boolean
 }
@@ -39,7 +40,7 @@ const isSameList = (one: ReadonlyArray<LookUp>, other: ReadonlyArray<LookUp>): b
     method === other[at].method && key === other[at].key && answer === other[at].answer
   )
 
-/** Whether a path from a node fits the log from position `at`. */
+/** Whether the trie below `node` has a path that matches the log from position `at` to its end. */
 const matches = (node: Node | undefined, log: Log, at: number, values: ReadonlyMap<unknown, unknown>): boolean => {
   if (node === undefined) return false
   if (at === log.length) return node.isEnd

@@ -16,7 +16,10 @@ const positions = (size: number): Array<number> => {
   return all
 }
 
-/** The permutation that `pick` selects, given the number of choices at each step. All zeros select the identity. */
+/**
+ * Builds a permutation by a Fisher–Yates shuffle. At each position, `pick` receives the number of choices and selects
+ * one. If it always returns 0, the result is the identity.
+ */
 const picked = (size: number, pick: (choices: number) => number): ReadonlyArray<number> => {
   const permutation = positions(size)
   for (let at = 0; at < size - 1; at++) {
@@ -77,9 +80,11 @@ export const unpermuted = (reordering: Reordering): Reordering =>
   new Map(reordering.keys().map((container) => [container, positions(container.size)]))
 
 /**
- * All other combinations of orders if there are at most `limit`; otherwise a sample.
+ * Yields reorderings of the containers. If their orders have at most `limit` combinations, it yields every combination
+ * except the original one. Otherwise it yields a sample.
  *
- * @param containers - the list may grow at its end, since a reordered call may read further values.
+ * @param containers - returns the current list of containers. The list may grow at its end, since a reordered call may
+ * read further values.
  */
 export function* reorderings(
   containers: () => ReadonlyArray<Container>,

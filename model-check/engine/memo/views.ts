@@ -2,9 +2,9 @@
  * Views: the objects that a user's function receives in place of records, lists, sets and bags. They hold no data, and
  * delegate reads to their creator.
  *
- * A view throws on writes and on reads of undeclared keys, because `undefined` could make a property hold by mistake.
- * Each access creates a new object, because `Equal` may cache comparisons by identity, and a view later shows another
- * state.
+ * A view throws on writes. It also throws on reads of undeclared keys, because `undefined` could make a property hold
+ * by mistake. Each access creates a new object, because Effect's `Equal` may cache comparisons by object identity, and
+ * a reused object would later show another state.
  *
  * @module
  */
