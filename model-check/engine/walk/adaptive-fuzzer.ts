@@ -1,13 +1,14 @@
 /**
- * The default fuzzer. It makes the guided walks of `fuzzer.ts`, and inserts direct walks between them while memoisation
- * does not pay.
+ * The default fuzzer. It makes the coverage-guided walks of `fuzzer.ts`, which memoise the model's calls. While
+ * memoisation does not pay, it inserts *direct* walks between them, which run on plain values (`direct-walker.ts`).
  *
  * On a bounded model, calls soon recur. Guided walks are then faster than direct ones, and find more. If terms or logs
  * grow without a bound, most steps are new, and memoising one costs about ten direct steps.
  *
  * The choice between the two kinds of walk reads no clock, so a seed always gives the same walks. It is based on the
- * number of new outcomes, which audits do not affect, unlike the number of calls. That matters because the review of
- * insertion orders (`check/order-review.ts`) must repeat the same walks.
+ * number of new *outcomes* (distinct sets of writes), and not on the number of calls, which the audits increase. That
+ * matters because the review of insertion orders (`check/order-review.ts`) must repeat the same walks with different
+ * audits.
  *
  * @module
  */
@@ -22,18 +23,18 @@ import type { WalkerOptions } from "./walk.ts"
 /** Up to this many new outcomes per step, a guided walk is not much slower than a direct one. */
 const TOLERATED_MISS_RATE = 0.35
 /**
- * This many new outcomes above that rate are ignored at first, because every cache starts empty. A short run therefore
- * makes no direct walks.
+ * The first this many new outcomes in excess of `TOLERATED_MISS_RATE` are ignored, because every cache starts empty. A
+ * short run therefore makes no direct walks.
  */
 const WARM_UP_MISSES = 300
 /**
- * After that, each new outcome above the rate adds this many steps to the budget for direct walks. Even if no call ever
- * recurs, guided walks keep about a fifth of the time.
+ * After the warm-up, each new outcome in excess of `TOLERATED_MISS_RATE` adds this many steps to the budget for direct
+ * walks. Even if no call ever recurs, guided walks still get about a fifth of the time.
  */
 const STEPS_PER_MISS = 200
 /**
- * Faults may occur throughout a direct walk. The usual limit, a third of the default depth, is too short for most
- * faults to start.
+ * The share of a direct walk's depth in which faults may occur. `ProfileFuzzer` defaults to a third, but at the default
+ * depth that is too short for most faults to start.
  */
 const FAULTY_SHARE = 1
 
@@ -70,8 +71,9 @@ export class AdaptiveFuzzer {
       const walk = this.profiles.walk(draw(seed, index, 2 ** 32), depth, isOpen)
       this.#credit -= depth
       if (walk.length === depth || (walk.violation !== undefined && isOpen(walk.violation.property))) return walk
-      // The direct walk ended early, so the model's bounds are within reach, and its calls will recur. Replace it with
-      // a guided walk. A model whose behaviours are all shorter than the depth then loses none of its guided walks.
+      // The direct walk ended early, so walks can reach the model's bounds, and the model's calls will recur. Make a
+      // guided walk instead. So a model whose behaviours are all shorter than the depth still gets all its guided
+      // walks.
       this.#credit = 0
     }
     const { outcomes } = this.#walkers.next().transitions

@@ -2,9 +2,10 @@
  * Coverage-guided walks in {@link Bursts}, for systems of many replicas.
  *
  * A walk continues from the end of an earlier burst, and adds a few more bursts. The end of a burst is saved if it
- * reaches some feature in fewer bursts than any saved end. A *feature* is either a pair of marks in the state's outline
- * (`counting-abstraction.ts`), or a change that a fault has caused. Changes count because a replica that has recovered
- * into the first view looks like one that never left it.
+ * reaches some *feature* in fewer bursts than any saved end. There are two kinds of features (see
+ * `counting-abstraction.ts`). A *pair* is two abstract facts, called marks, that hold in the same state. A *change* is
+ * a difference that a fault and its recovery have made to a process's state. Changes are needed because a replica that
+ * has recovered into the protocol's first view looks like one that never left it.
  *
  * @module
  */
@@ -25,15 +26,16 @@ const RESTART_ONE_IN = 12
  */
 const BACKTRACK_ONE_IN = 3
 
-/** The `draw` round of each choice that is derived from a walk's seed. */
+/** Several choices are derived from a walk's seed. Each passes its own round number to `draw`, to be independent. */
 const ROUND = { afresh: 0, changes: 1, pick: 2, back: 3 }
 
 /** The end of a burst, and the path to it. */
 interface End {
   /** The number that chooses the initial state. */
   readonly start: number
-  /** The hashes of the steps of a walk, and how many of them lead here. */
+  /** The hashes of all steps of the walk that contains this burst. */
   readonly path: ReadonlyArray<number>
+  /** The number of steps of `path` that lead to the end of the burst. */
   readonly steps: number
   readonly bursts: number
   /** The end of the previous burst. */
@@ -53,8 +55,8 @@ export class BurstWalker {
   readonly #burstsOf = perWalker(({ transitions }) => new Bursts(transitions))
   readonly #outlinesOf = perWalker(({ transitions }) => new Outlines(transitions.layout))
   /**
-   * The two kinds of features have separate archives. Each gets half of the walks, although there are thousands of
-   * pairs and only dozens of changes.
+   * Pairs and changes have separate archives, so that each kind of feature gets half of the walks, although there are
+   * thousands of pairs and only dozens of changes.
    */
   readonly #pairs = new NoveltyArchive<End>()
   readonly #changes = new NoveltyArchive<End>()
@@ -109,7 +111,8 @@ export class BurstWalker {
     // A replay detects a deadlock only if it attempts one more step.
     const more = isStuck || path.length > walk.length ? [0] : []
     let segments: Segments | undefined
-    // Computed lazily: deriving the numbers costs more than the walk, and most walks are discarded.
+    // `segments` is computed lazily, because deriving the replay numbers costs more than the walk itself, and most
+    // walks are discarded.
     return Object.defineProperty(walk, "segments", {
       enumerable: true,
       get: () => segments ??= [[...walker.numbers(lastPath), ...more]],

@@ -4,7 +4,7 @@
  * With five replicas a request takes ten steps, and a bug may require some other messages to be delayed for all ten. A
  * walk that chooses each step independently rarely does that. A burst starts with any step, and continues with the
  * steps that it enables, transitively. In some bursts only a subset of the processes takes part, as in a partition. In
- * some of those, the processes also catch up on delayed messages.
+ * some of these partial bursts, the participants also receive messages that were delayed earlier.
  *
  * A fault usually hits the process that has just taken a step, and recovery is part of the fault's burst. So the
  * process forgets what it sent while those messages are still in flight.
@@ -52,16 +52,22 @@ const KINDS: ReadonlyArray<Kind> = [
   { others: "none", waiting: "all" },
 ]
 
-/** The `draw` round of each choice that is derived from a step's number. Per-action rounds start at `actions`. */
+/**
+ * Several choices are derived from one step's random number. Each passes its own round number to `draw`, to be
+ * independent. The rounds from `actions` on are for choices that are made once per action.
+ */
 const ROUND = { step: 0, fault: 1, anyProcess: 2, whole: 3, kind: 4, quarters: 5, among: 6, actions: 7 }
 
-/** The exclusive upper bound of ranks. */
+/** Candidates are ordered by random ranks below this number. */
 const RANKS = 2 ** 20
 
 /** The process that takes a step: its argument `to` or `process`, or else the prefix of its action, as in `c1.ask`. */
 const actorOf = ({ name, parameters }: ModelCall): unknown => fieldOf(parameters, "to", "process") ?? name.split(".")[0]
 
-/** A random enabled instance of the highest priority class, or -1. Negative classes are excluded. */
+/**
+ * Picks a random instance among the enabled ones with the highest priority, as given by `classOf`. An instance with a
+ * negative priority is never picked. Returns -1 if there is no candidate.
+ */
 const best = (
   { hashOf, isEnabled, open }: ChoicePoint,
   choice: number,
@@ -152,7 +158,10 @@ export class Bursts {
       const isItsTurn = mayContinue[action] === true
       return actor === ownActor ? isItsTurn || recovers : isItsTurn && isAmong(takingPart, actor)
     }
-    /** The steps that are enabled or may become so, such as a delivery to a process that is down. */
+    /**
+     * Lists the steps that could continue the burst and are pending. They are either enabled, or may become enabled,
+     * such as a delivery to a process that is down.
+     */
     const pending = ({ isEnabled, open }: ChoicePoint): ReadonlyArray<number> =>
       [...open].filter((one) => mayFollow(one) && (this.#instance(one).members.length > 0 || isEnabled(one)))
 
@@ -161,8 +170,8 @@ export class Bursts {
     return (point, choice) => {
       for (const one of holdsHalf ? pending(point) : []) if (isAmong(2, point.hashOf(one))) held.add(one)
       holdsHalf = false
-      // Other actions take priority over the most frequent one. Otherwise a message would often arrive before they have
-      // run.
+      // Other actions take priority over the most frequent one, which is usually message delivery. Otherwise a message
+      // would often arrive before those actions have run.
       const classOf = (one: number) =>
         held.has(one) || !mayFollow(one) ? -1 : Number(this.#actionOf(one) !== mostFrequent)
       for (;;) {

@@ -1,8 +1,8 @@
 /**
- * Outlines: a counting abstraction of states. With five replicas almost every state is new, if only by a permutation.
- * An outline records how many variables have each rough shape, but not which variables. It also records what kinds of
- * elements the sets and channels hold. For example: two replicas are in the second view, and messages about that view
- * are in flight.
+ * Outlines: a counting abstraction of states. With five replicas almost every state is new, even if it only permutes
+ * the replicas of an earlier state. An outline records how many variables have each *shape* (a value without its
+ * details), but not which variables. It also records what kinds of elements the sets and channels hold. For example:
+ * two replicas are in the protocol's second view, and messages about that view are in flight.
  *
  * @module
  */
@@ -29,8 +29,8 @@ const shapeOf = (value: unknown, depth: number): string => {
 /** The abstraction of one state. */
 export interface Outline {
   /**
-   * One hash, called a *mark*, for each shape in the state. For the shape of a single value, the mark also covers how
-   * many values have that shape.
+   * One hash, called a *mark*, for each shape in the state. If the shape belongs to single values (see `singles`), the
+   * hash also includes how many of them have that shape.
    */
   readonly marks: ReadonlySet<number>
   /**
@@ -40,7 +40,7 @@ export interface Outline {
   readonly singles: ReadonlyMap<number, number>
 }
 
-/** A hash of each pair of marks that includes a new mark. */
+/** Returns a hash for each pair of marks in the second outline of which at least one is absent from `before`. */
 export const newPairs = (before: Outline, { marks }: Outline): ReadonlyArray<number> => {
   const pairs: Array<number> = []
   for (const one of marks) if (!before.marks.has(one)) { for (const other of marks) pairs.push((one + other) % MARKS) }
@@ -60,7 +60,10 @@ interface Shape {
   readonly isSingle: boolean
 }
 
-/** Computes the outlines of states. All instances for one model agree on marks and shapes. */
+/**
+ * Computes the outlines of states. Marks and shapes do not depend on the layout, so outlines from different walkers of
+ * one model are comparable.
+ */
 export class Outlines {
   readonly #layout: Layout
   /** A cache by field and value number; `null` if the value has no shape. */

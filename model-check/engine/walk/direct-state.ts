@@ -17,7 +17,7 @@ import { declared, type Path } from "../memo/views.ts"
 import { snapshot } from "../state/snapshot.ts"
 
 type Elements = ReadonlyArray<unknown>
-/** The index of a slot, or the parts of a record. */
+/** The structure of a part of the state: either the index of a slot, or a record with the shape of each key. */
 type Shape = number | ReadonlyMap<string, Shape>
 
 /**
@@ -94,7 +94,7 @@ export interface CachedCall {
   isCurrent: boolean
 }
 
-/** A change of one slot, with validated snapshots. */
+/** A change of one slot. Its new value or added elements are immutable copies that were checked against its domain. */
 type Write =
   | { readonly kind: "value"; readonly slot: number; readonly value: unknown }
   | { readonly kind: "function"; readonly slot: number; readonly update: (before: unknown) => unknown }
@@ -104,9 +104,10 @@ type Write =
 /** An update that can be applied repeatedly. */
 export type Writes = ReadonlyArray<Write>
 
-/** The values of all slots, and per slot the calls that have read it since its last change. */
+/** One version of the state: the current one, or the one before the last update. */
 interface Version {
   readonly values: Array<unknown>
+  /** For each slot, the calls that have read it since it last changed. */
   readonly readers: ReadonlyArray<Array<CachedCall>>
 }
 
@@ -122,7 +123,9 @@ export class DirectState {
   readonly before: object
   readonly #slots: ReadonlyArray<Slot>
   readonly #shape: Shape
-  /** A set or a bag is the list of its elements, in the order in which they were last added. */
+  /**
+   * The current state. It stores a set or bag as a list of its elements, in the order in which they were last added.
+   */
   readonly #current: Version
   readonly #previous: Version
   /** The slots that the last update has written. */
@@ -138,7 +141,7 @@ export class DirectState {
     this.before = this.#viewOf(this.#shape, [], this.#previous)() as object
   }
 
-  /** The slots of a state, for `load`. */
+  /** Converts a plain state into one value per slot, which `load` accepts. */
   valuesOf(state: PlainState): Elements {
     return this.#slots.map(({ instances, kind, path }) => {
       const value = snapshot(path.reduce((part: any, key) => part[key], state), instances)
@@ -155,7 +158,7 @@ export class DirectState {
     }
   }
 
-  /** Whether the state equals this one. */
+  /** Whether the current state equals the given plain state. */
   equals(state: PlainState): boolean {
     return this.#slots.every(({ kind, path }, slot) => {
       const value = path.reduce((part: any, key) => part[key], state)
@@ -176,9 +179,9 @@ export class DirectState {
   }
 
   /**
-   * Translates the result of an action.
+   * Translates the update that an action returned into writes to slots.
    *
-   * @throws if it does not fit the variables.
+   * @throws if the update does not match the model's variables.
    */
   writesOf(update: unknown): Writes {
     const writes: Array<Write> = []
@@ -200,8 +203,9 @@ export class DirectState {
         hasChanged = true
       } else if (this.#slots[slot].kind === "value") reordered.push(slot)
     }
-    // If the step changes the state, keep the new insertion order, as plain JavaScript would. If only the order has
-    // changed, undo that, because the compiled model could not replay it as a step.
+    // These slots got an equal value, possibly in another insertion order. If the step changes the state elsewhere,
+    // keep the new value, as plain JavaScript would. Otherwise restore the old value, because the compiled model could
+    // not replay a step that changes only an order.
     for (const slot of reordered) {
       if (hasChanged) invalidate(readers[slot])
       else values[slot] = this.#previous.values[slot]

@@ -26,7 +26,7 @@ export interface DirectStep extends ModelCall, CachedCall {
   readonly action: Action<any>
   /** The result of the call; undefined if the step was disabled. */
   update: Update | undefined
-  /** The update's translation, once the step has been taken. */
+  /** The update as writes to slots. It is computed when the step is first applied. */
   writes: Writes | undefined
 }
 
@@ -35,7 +35,10 @@ interface Check extends ModelCall, CachedCall {
   readonly property: StateProperty | StepProperty
 }
 
-/** The steps of one action in the current state. Those over a set are listed oldest element first. */
+/**
+ * The steps of one action in the current state. If the action ranges over a set, the step for the oldest element comes
+ * first.
+ */
 export interface Candidates {
   readonly count: () => number
   readonly at: (index: number) => DirectStep | undefined
@@ -50,7 +53,10 @@ const bindings = (layout: Layout, of: string, parameters: DependentParameters): 
   return all
 }
 
-/** Whether an action has the same steps in all states. The parameters of an input may depend on each other. */
+/**
+ * Whether an action has the same steps in all states. This includes a process's input (an action with a dot in its
+ * name) whose parameters depend on each other, as long as none ranges over a set in the state.
+ */
 const hasFixedSteps = (name: string, { parameters }: Action<any>): boolean =>
   isStatic(parameters) || (name.includes(".") && !Object.values(parameters).some(isEach))
 
@@ -83,7 +89,8 @@ export class DirectWalker {
   /** By action name. */
   readonly candidates: ReadonlyMap<string, Candidates>
   /**
-   * The model's remarks that steps have triggered, and the errors that steps have caught, in the form of milestones.
+   * The report remarks that steps have triggered, and the errors that steps have caught. Both are encoded as the
+   * compiled model encodes them among its milestones.
    */
   readonly remarks = new Set<string>()
   readonly state: DirectState
@@ -100,7 +107,7 @@ export class DirectWalker {
   readonly #checks: Array<Check> = []
   /** The checks that this walk has not decided. */
   #open: ReadonlyArray<Check> = []
-  /** Per action over a set: its steps in this walk, by element. */
+  /** For each action that ranges over a set, the steps that this walk has created, keyed by set element. */
   readonly #steps: Array<Map<unknown, DirectStep>> = []
 
   /** @throws a ModelError if the model is invalid, or is not that of a system. */

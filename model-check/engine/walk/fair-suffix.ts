@@ -12,8 +12,8 @@ import { NO_STEP, type Scheduler } from "./walk.ts"
 /** The suffix ends after this many consecutive steps to states that it has already visited. */
 const MAX_REVISITS = 48
 /**
- * For how many steps ordinary steps take priority over a timeout; each walk picks one entry. The delay is bounded, so
- * that no timer starves.
+ * The number of steps after a timeout during which ordinary steps take priority over the next timeout. Each walk picks
+ * one entry. The delay is bounded, so that no timer starves.
  */
 const TIMEOUT_DELAYS = [0, 64, 64, 64]
 /** Ties are broken by a random rank below this. */

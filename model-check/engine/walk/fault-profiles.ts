@@ -10,7 +10,10 @@ import type { Random } from "./random.ts"
 interface Disturbances {
   /** The probability that a phase partitions off some processes, in one direction or in both. */
   readonly partition: number
-  /** The probability that a message is the one that a broadcast fails to deliver. */
+  /**
+   * The probability that a broadcast misses a recipient, whose message is then lost or delayed. It is applied to each
+   * message in turn, until one message of the broadcast has been missed.
+   */
   readonly miss: number
   /** The probability that a message is delayed for many steps. */
   readonly delay: number
@@ -39,14 +42,16 @@ const PROFILES: ReadonlyArray<Disturbances> = [
 export interface Profile extends Disturbances {
   /** The probability that a random message is delivered instead of the oldest. */
   readonly reordering: number
-  /**
-   * The probability that a step is an input: `busyInput` while messages are deliverable, and `idleInput` while none is.
-   */
+  /** The probability that an input is tried before any message delivery. */
   readonly busyInput: number
+  /** The probability that an input is tried before a timeout, when no message can be delivered. */
   readonly idleInput: number
   /** The probability that a step ends a fault: a restart, or the healing of a partition. */
   readonly recovery: number
-  /** The maximum number of steps of a phase, and of a delay. */
+  /**
+   * The maximum length of a phase, in steps. A phase is a period in which the partition, if any, stays the same. The
+   * same number limits the delay of a message.
+   */
   readonly span: number
   /** The number of undisturbed steps at the start. */
   readonly onset: number

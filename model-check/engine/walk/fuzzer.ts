@@ -23,15 +23,16 @@ import { NO_STEP, type Scheduler, type Walk, type Walker } from "./walk.ts"
 const BURSTS = 0.35
 /** The share of the other guided walks that continue an earlier walk. */
 const CONTINUED = 0.7
-/** When prefixes are compared by length, this many steps count as one burst. */
+/** The novelty archive measures distances in bursts. For a swarm walk, this many steps count as one burst. */
 const STEPS_PER_BURST = 4
 
 /** The first steps of an earlier walk. */
 interface Prefix {
   /** The number that chooses the initial state. */
   readonly start: number
-  /** The hashes of all steps of that walk, and how many of them belong to the prefix. */
+  /** The hashes of all steps of the earlier walk. */
   readonly path: ReadonlyArray<number>
+  /** The number of steps of `path` that belong to the prefix. */
   readonly steps: number
   readonly bursts: number
 }
@@ -90,8 +91,8 @@ export class Fuzzer {
     const [traits, outlines] = [this.#traitsOf(walker), this.#outlinesOf(walker)]
     const { path: earlier = [], start = random.seed(), steps: replayed = 0 } = prefix ?? {}
     const endsFairly = random.chance(this.#fairSuffixShare)
-    // Prefer short walks: they are cheap, and most bugs are near a new state. A fair suffix also needs some of the
-    // depth.
+    // `own` is the number of steps for the swarm phases. Prefer few, because short walks are cheap, and most bugs are
+    // near a new state. A fair suffix also needs some of the depth.
     const room = Math.max(0, depth - replayed)
     const own = endsFairly
       ? Math.max(this.#minSteps - replayed, random.below(1 + Math.floor(room / random.oneOf([2, 4, 8]))))

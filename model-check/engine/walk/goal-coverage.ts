@@ -20,8 +20,9 @@ export interface Goal {
 }
 
 /**
- * The goal coverage of one fuzzing run. A goal is *due* from the start, or once its trigger has held. A property is met
- * once its goal holds while it is due, for any arguments.
+ * The goal coverage of one fuzzing run. A goal is *due* once its trigger (`after`) has held in a walk, or from the
+ * start if it has no trigger. A property is *met* once its goal holds while it is due, for at least one binding of its
+ * parameters.
  */
 export class GoalCoverage {
   /** The properties whose goal has been due. */

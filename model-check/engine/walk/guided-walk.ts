@@ -65,7 +65,10 @@ const RESTART_ONE_IN = 8
 /** A walk draws this many random places, and continues from the one that has been picked least often. */
 const TOURNAMENT_SIZE = 6
 
-/** The first `draw` round of the choices about slow steps. */
+/**
+ * The `draw` round that decides whether a walk makes some instances rare. The next round gives the seed that selects
+ * them.
+ */
 const SLOWNESS = TOURNAMENT_SIZE + 1
 
 /** The first steps of a walk. */
@@ -80,7 +83,10 @@ const prefixOf = (segments: Segments, steps: number): Segments => {
   return taken
 }
 
-/** The numbers of the given walk of a seed, for at most `steps` steps. */
+/**
+ * The random numbers for the walk with index `walk` in a run with this seed: a swarm seed, and one number for each of
+ * `steps` steps.
+ */
 export const numbersOf = (seed: number, walk: number, steps: number): ReadonlyArray<number> => {
   const from = draw(seed, walk, 2 ** 32)
   return Array.from({ length: steps + 1 }, (_, step) => draw(from, step, 2 ** 32))
@@ -101,7 +107,8 @@ export class GuidedWalker {
    * @param limit - the memory limit, in bytes.
    * @param onCall - called before each call of a function of the model.
    * @param stutters - whether walks take stuttering steps.
-   * @param slows - whether some instances are made rare in half of the walks that continue an earlier walk.
+   * @param slows - whether to make some action instances rare. This applies to half of the walks that continue an
+   * earlier walk.
    * @throws a ModelError.
    */
   constructor(

@@ -1,13 +1,14 @@
 /**
  * Bounded liveness: finds a fair lasso in one walk that violates a liveness property.
  *
- * A walk that returns to a state can repeat the steps in between forever. A walk that reaches a state without
- * obligations can stop there. Either is a counterexample only if it is fair, and is not caused by a bound of the model.
- * A walk that merely takes long proves nothing, and is never reported.
+ * A walk that returns to a state can repeat the steps in between forever. A walk that reaches an *idle* state, in which
+ * no fair step is enabled, can stop there. Either is a counterexample only if it is fair, and is not caused by a bound
+ * of the model. A walk that merely takes long proves nothing, and is never reported.
  *
- * The search replays the walk up to three times, with increasingly costly tests that fewer and fewer walks reach. It
- * looks first for repeated and idle states, then at the predicates, and then at the fairness obligations. It only
- * proposes lassos; `lasso-validation.ts` confirms them by the definition.
+ * The search replays the walk up to three times. Each pass costs more than the one before, and runs only if that one
+ * found something. The first pass finds repeated and idle states, the second evaluates the properties' predicates, and
+ * the third collects the fairness obligations. The search only proposes lassos; `lasso-validation.ts` confirms them by
+ * the definition.
  *
  * @module
  */
@@ -33,7 +34,10 @@ export interface FoundLasso {
   readonly path: WalkPath
   /** The same walk as a trace, with its `loop`. */
   readonly trace: Trace
-  /** How the cycle meets its fairness obligations. Absent under a view, which may rename them. */
+  /**
+   * How the cycle meets its fairness obligations. Absent if the model has a view (a counter abstraction), because a
+   * view may rename the obligations.
+   */
   readonly fairness?: ReadonlyArray<FairnessWitness>
 }
 
@@ -160,7 +164,8 @@ export class LassoFinder {
   }
 
   /**
-   * Evaluates the predicates along the walk, and returns the ends at which a goal is still outstanding, earliest first.
+   * Evaluates the goals' predicates along the walk. Returns a candidate for each position in `ends` at which a goal is
+   * due and has not been met, earliest first.
    */
   #candidates({ start, taken }: WalkPath, ends: ReadonlyMap<Goal, ReadonlyArray<number>>): ReadonlyArray<Candidate> {
     if (ends.size === 0) return []
@@ -221,8 +226,8 @@ export class LassoFinder {
     end: number,
   ): number | undefined {
     if (records[end].enabled.size === 0) return end
-    // Under a view, a step may fulfil an obligation by renaming it. Only the full validation detects that, so be
-    // lenient here.
+    // Under a view (a counter abstraction), a step may fulfil an obligation by renaming it. Only the full validation
+    // detects that, so under a view strong fairness is checked here only as weak fairness.
     const isStrict = this.#model.numbers === undefined
     const met = new Set<number>()
     /** The unfulfilled obligations, each with the number of states in which it is enabled. */
@@ -263,7 +268,7 @@ export class LassoFinder {
   }
 }
 
-/** The finder for each walker of a model; nothing if the model has no liveness property. */
+/** Returns a function that gives the lasso finder of a walker, or `undefined` if the model has no liveness property. */
 export const lassoFinders = (model: AnyModel): ((walker: Walker) => LassoFinder) | undefined =>
   Object.values(model.properties).some(({ about }) => about === "cycles")
     ? perWalker((walker) => new LassoFinder(model, walker))

@@ -77,7 +77,10 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
     : `${action} is a fault, and faults end`
 }
 
-/** Whether the states violate a liveness property, if those from `loop` on repeat forever. */
+/**
+ * Whether a behaviour violates a liveness property. It consists of `states`, with the states from index `loop` on
+ * repeated forever.
+ */
 const isViolated = (
   { after, holds, kind }: Liveness,
   is: (predicate: Liveness["holds"], state: PlainState) => boolean,
@@ -102,7 +105,10 @@ const isViolated = (
   }
 }
 
-/** The first liveness property that the states violate, if those from `loop` on repeat forever. */
+/**
+ * The first liveness property that a behaviour violates. The behaviour consists of `states`, with the states from index
+ * `loop` on repeated forever.
+ */
 const livenessViolation = (
   model: AnyModel,
   { layout }: CompiledModel,

@@ -1,7 +1,8 @@
 /**
- * Novelty search. For each feature that walks have produced, the archive keeps one *place* (a position in a walk): the
- * one nearest to the start that has the feature. Walks continue only from these places (Lipovetzky and Geffner, *Width
- * and serialization of classical planning problems*, ECAI 2012).
+ * Novelty search. A *feature* is a hash of some abstract fact about a state or a burst, and a *place* is a position in
+ * a walk. For each feature that walks have produced, the archive keeps the place nearest to the start that has it.
+ * Walks continue only from these places (Lipovetzky and Geffner, *Width and serialization of classical planning
+ * problems*, ECAI 2012).
  *
  * @module
  */
@@ -38,10 +39,15 @@ interface FeatureEntry<P> {
 /** The feature with the lowest score is picked, which favours rare and little-used ones. */
 const usageScore = ({ found, picked }: FeatureEntry<unknown>): number => (1 + picked) * Math.log(1 + found)
 
-/** Features of one kind, each by its hash, and the nearest places `P` that have them. */
+/**
+ * An archive for one kind of feature. It maps the hash of each feature to the nearest place `P` that has the feature.
+ */
 export class NoveltyArchive<P extends Distance> {
   readonly #known = new Map<number, FeatureEntry<P>>()
-  /** The features by their distance in bursts, minus one. Entries that have since moved nearer are removed lazily. */
+  /**
+   * Layer `i` lists the features whose nearest place is `i + 1` bursts from the start. A feature that has since moved
+   * to a nearer layer is removed from its old layer only when `pick` draws it.
+   */
   readonly #layers: Array<Array<FeatureEntry<P>>> = []
 
   /** Records the features of a place. On a tie the newer place wins, because the older one may be a dead end. */

@@ -1,8 +1,8 @@
 /**
  * The fuzzer for long runs of large systems: independent direct walks, each under a random fault profile.
  *
- * A walk that finds something is replayed on the compiled model. So verdicts, traces, errors and replay numbers have
- * one source, whichever scheduler made the walk.
+ * A walk that finds something is replayed on the compiled model. So verdicts, traces, errors and replay numbers always
+ * come from the compiled model, whichever scheduler made the walk.
  *
  * @module
  */
@@ -75,8 +75,8 @@ export class ProfileFuzzer {
   }
 
   /**
-   * Shrinks the last walk, if it violates a property. Each trial gets a new fair suffix, since the old one rarely
-   * survives the removal of an earlier step.
+   * Shrinks the last walk, if it violates `property`. Each shorter candidate gets a new fair suffix, since the old
+   * suffix is rarely still possible after an earlier step is removed.
    *
    * @returns the shorter path on the current walker, if one was found.
    * @throws a ModelError.

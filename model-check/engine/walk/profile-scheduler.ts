@@ -18,9 +18,9 @@ import { hashOf } from "./walk.ts"
 /** The action by which a model itself ends all faults, if it has one. It starts the fair suffix. */
 const STABILIZE = "stabilize"
 const RECOVERIES = ["restart", "replace", "resume", "heal", "healLink"]
-/** The probability that an input is considered. Each walk picks one of these values for each kind of input. */
+/** The possible probabilities that an input is a candidate for a step. Each walk picks one value per kind of input. */
 const INPUT_RATES = [1, 1, 0.2, 0.01]
-/** Inputs are rare and start something new, so a crash is this many times likelier after one. */
+/** A crash is this many times likelier just after an input, because inputs are rare and start new work. */
 const CRASH_AFTER_INPUT = 4
 /** The fair suffix fires a timer after at most this many other steps. */
 const PATIENCE = 64
@@ -175,7 +175,10 @@ export class ProfileScheduler {
     return this.#first("timeout", 0, false) || this.#any(random, ["tick"], false)
   }
 
-  /** Takes a step of one of these actions. Each is equally likely, however many steps it has. */
+  /**
+   * Takes a step of one of these actions, and returns whether any was possible. Each action is equally likely, however
+   * many steps it has.
+   */
   #any(
     random: Random,
     actions: ReadonlyArray<string>,

@@ -7,7 +7,7 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import { Memory } from "../memory.ts"
 import { Walker, type WalkerOptions } from "./walk.ts"
 
-/** Holds the current walker, and the statistics of those before it. */
+/** Holds the current walker, and the statistics of the walkers that it has replaced. */
 export class RenewingWalker {
   readonly #model: AnyModel
   readonly #options: Omit<WalkerOptions, "memory">

@@ -12,8 +12,8 @@ import { hashOf } from "./walk.ts"
 type Parameters = { readonly [name: string]: unknown }
 
 /**
- * Finds the first field with one of these names, either among the arguments or directly inside one, such as an envelope
- * or a timer.
+ * Returns the value of the first argument with one of these names. If there is none, it looks for a field with such a
+ * name directly inside an argument, such as an envelope or a timer.
  */
 export const fieldOf = (parameters: Parameters, ...names: ReadonlyArray<string>): unknown =>
   [parameters, ...Object.values(parameters)]
@@ -35,7 +35,7 @@ const kindOf = (value: unknown, depth: number): string => {
 export interface Traits {
   /** The position of its action in the model. */
   readonly action: number
-  /** The action and its arguments, regardless of process numbers and other numbers. */
+  /** A hash of the action and its arguments that ignores all numbers, including those in process names. */
   readonly kind: number
   readonly actor: number
   /** The sender of the message that it handles; the actor if it handles none. */
@@ -48,7 +48,9 @@ export interface Traits {
    */
   readonly isFault: boolean
   readonly isFair: boolean
-  /** Whether it exists only while one element is in a set, as the delivery of a message does. */
+  /**
+   * Whether the instance can be enabled only while one particular element is in a set, like the delivery of a message.
+   */
   readonly isGated: boolean
   /**
    * Counts the instances that are alternatives of one choice, such as an input with different arguments. All of them
@@ -70,7 +72,8 @@ export class StepTraits {
   }
 
   of(instance: number): Traits {
-    // Process all instances, so that the count of alternatives does not depend on which were requested before.
+    // Compute the traits of all known instances, so that `alternatives.count` does not depend on which instances were
+    // requested earlier.
     const { length } = this.#transitions.instances
     while (this.#traits.length < length) this.#traits.push(this.#read(this.#traits.length))
     return this.#traits[instance]

@@ -31,24 +31,29 @@ interface Phase {
   readonly steps: number
   /** The probability that a step is a fault. */
   readonly faults: number
-  /** The probability that any other step is a timeout, even though ordinary steps are enabled. */
+  /** The probability that a step that is not a fault is a timeout, even though ordinary steps are enabled. */
   readonly timeouts: number
   /** Whether the phase ends when no ordinary step is left. Otherwise a timeout follows. */
   readonly endsWhenIdle: boolean
   readonly kindSpread: Spread
   readonly actorSpread: Spread
   readonly instanceSpread: Spread
-  /** The shares of the kinds, processes and instances that are held back, in eighths. */
+  /** The share of the step kinds that are held back, in eighths. */
   readonly heldKinds: number
+  /** The share of the processes that are held back, in eighths. */
   readonly heldActors: number
+  /** The share of the action instances that are held back, in eighths. */
   readonly heldInstances: number
-  /** Whether the messages of a process that is held back wait too, as in a partition. */
+  /** Whether the messages sent by a held-back process are held back too, as in a partition. */
   readonly isolates: boolean
   /** Whether the steps that were already pending at the start of the phase are held back. */
   readonly holdsBacklog: boolean
 }
 
-/** The rounds in which values are drawn from the seed of a phase, or of a step. */
+/**
+ * Several choices are derived from the seed of a phase or a step. Each passes its own round number to `draw`, to be
+ * independent.
+ */
 const ROUND = { weight: 0, held: 1, rank: 2 }
 
 /** After this many phases in a row without a step, any enabled step is taken. */
@@ -117,7 +122,9 @@ export const swarm = (traits: StepTraits, random: Random): Scheduler => {
   let phase: Phase
   let left = 0
   let last: Traits | undefined
-  /** The rarities of instances in this phase, computed on demand. */
+  /**
+   * The rarity (inverse weight) of each instance in this phase, computed on demand. It is 0 for a held-back instance.
+   */
   const rarities = new Map<number, number>()
 
   const start = (point: ChoicePoint): void => {

@@ -80,7 +80,7 @@ export const validateWalks = (
 
 /** The number of steps that may be spent on shortening a witness or a counterexample. */
 const EFFORT = { example: 2_000, counterexample: Infinity }
-/** The lower limits for the scheduler `profiles`, whose walks are long, and slow on the compiled model. */
+/** Replaces `EFFORT` for the scheduler `profiles`, whose walks are long, and slow to replay on the compiled model. */
 const LONG_WALK_EFFORT = { example: 300, counterexample: 20_000 }
 
 /** One fuzzing run. */
@@ -185,8 +185,8 @@ export class WalkSearch implements Search {
       ...this.#results.get(name) ?? { name, kind, verdict: "incomplete" },
       ...(sought === "example" && { reachedBy: this.#reachedBy.get(name) ?? 0 }),
     }))
-    // After a violation, report neither unmet goals nor skipped audits. A violation cuts walks short, which explains
-    // the former, and it is valid despite the latter.
+    // After a violation, report neither unmet goals nor skipped audits. A violation cuts walks short, so unmet goals
+    // are to be expected. And the violation is valid even if some walks were not audited.
     const gaps = this.#isDecided() ? [] : [...this.#goals.remarks(), ...this.#auditRemarks()]
     return {
       model: this.#model.name,
@@ -304,8 +304,8 @@ export class WalkSearch implements Search {
   }
 
   #replayOf(path: WalkPath, isDeadlock: boolean): ReadonlyArray<number> {
-    // The frugal search changes what the walker caches, so it is used only with `profiles`, whose walks do not depend
-    // on the cache.
+    // The frugal way to find replay numbers (see `Walker.numbers`) changes what the walker caches, which would change
+    // later guided walks. So it is used only with `profiles`, whose walks do not depend on the cache.
     return this.#walkers.current.replayOf(path, isDeadlock, this.#options.scheduler === "profiles")
   }
 

@@ -1,9 +1,10 @@
 /**
  * Walks: single behaviours of a model, with the safety and `reachable` properties evaluated at every step.
  *
- * A number chooses a step by *rendezvous hashing*: it ranks each step by a hash of the number and of the step's name and
- * arguments, and the enabled step of highest rank is taken. So a number selects the same step wherever that is enabled,
- * and a walk shrinks well when numbers are removed. Users store these numbers: their meaning must never change.
+ * A walk is determined by a list of numbers. Each number chooses a step by *rendezvous hashing*: every step is ranked
+ * by a hash of the number and of the step's name and arguments, and the enabled step of highest rank is taken. So a
+ * number tends to select the same step wherever that step is enabled, and a walk shrinks well when numbers are removed.
+ * Users store these numbers: their meaning must never change.
  *
  * The numbers come in *segments*. The first of each is a *swarm seed*, which takes no step and makes some actions rarer
  * than others (Groce, Zhang, Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012). The seed 0 makes all equally likely. The
@@ -76,11 +77,12 @@ const smallest = (matches: (number: number) => boolean): number => {
   for (let number = 0;; number++) if (matches(number)) return number
 }
 
-/** Rarities are powers of `RARER`, up to the exponent `RAREST`. */
+/** A *rarity* is the inverse of a step's weight in the random choice. Rarities are powers of this number. */
 const RARER = 4
+/** The highest exponent of `RARER` in a rarity. */
 const RAREST = 3
 
-/** A swarm seed's multiples of this number form a second seed, which makes individual instances rarer. */
+/** The quotient of a swarm seed by this number is a second seed, which makes individual instances rarer. */
 export const SLOW = 2 ** 32
 
 /** The rarity that a seed gives to an action or an instance with this hash. */
@@ -123,7 +125,7 @@ export interface ChoicePoint {
   readonly isFault: (instance: number) => boolean
 }
 
-/** Ends a walk in a state that is checked for deadlock. */
+/** A scheduler returns this to end the walk. The last state is then checked for deadlock. */
 export const NO_STEP = -1
 
 /** Chooses the next instance of a walk, or {@link NO_STEP}. */
@@ -131,8 +133,9 @@ export type Scheduler = (point: ChoicePoint) => number
 
 /** The options of a {@link Walker}. */
 export interface WalkerOptions {
-  /** The account for all memoised data, and its limit in bytes. */
+  /** The memory account to which all memoised data is charged. */
   readonly memory?: Memory
+  /** The memory limit, in bytes. */
   readonly memoryLimit?: number
   /** Called before each call of a function of the model. */
   readonly onCall?: ((callee: ModelCall) => void) | undefined
@@ -146,7 +149,7 @@ export interface WalkerOptions {
   readonly stutters?: boolean
   /** Whether a given path may leave a deadlock by a fault, as the trace of an exhaustive search may. */
   readonly passesDeadlocks?: boolean
-  /** An observer of the walks. The states of each are numbered from 0. */
+  /** Creates an observer of the walks. The states of each walk are numbered from 0. */
   readonly observe?: (transitions: Transitions) => Observer
 }
 
@@ -297,7 +300,7 @@ export class Walker {
   }
 
   /**
-   * Continues the last walk in the same way, unless it violated a property.
+   * Continues the last walk with these instances, as {@link follow} would, unless that walk violated a property.
    *
    * @throws a ModelError.
    */
@@ -325,8 +328,9 @@ export class Walker {
   /**
    * The smallest numbers that reproduce a path, as one segment.
    *
-   * @param isFrugal - finds the same numbers with far fewer calls. Fewer calls fill the cache more slowly, so the
-   * walker is replaced later, and guided walks would change. Set it only in a run without guided walks.
+   * @param isFrugal - whether to find the same numbers with far fewer calls of the model. The cache then fills more
+   * slowly and the walker is replaced later, which would change later guided walks. So set it only in a run without
+   * guided walks.
    */
   numbers({ start, taken }: WalkPath, isFrugal = false): ReadonlyArray<number> {
     const swarmSeed = smallest((number) => this.startOf(number) === start)
@@ -506,7 +510,10 @@ export class Walker {
     return best
   }
 
-  /** An exponential race: the probability of the highest rank is inversely proportional to the rarity. */
+  /**
+   * The rank of an instance for a choice. Ranks form a race of exponential clocks, so an instance's chance of ranking
+   * highest is proportional to the inverse of its rarity.
+   */
   #rank(choice: number, instance: number): number {
     const hash = this.#hashes[instance]
     const { action } = this.#transitions.instances[instance]
