@@ -407,7 +407,7 @@ export class CallCache {
    */
   #audited(memoized: MemoizedCall, result: number): number {
     const { layout, recorder } = this
-    const { callee, direct, isDerived, isPartial, steps, tree } = memoized
+    const { direct, isDerived, isPartial, steps, tree } = memoized
     let partial: number | undefined
     let further: ReadonlyArray<number> = []
     // A derived call only repeats another call, which has its own audit. An aborted call has no result to compare.
@@ -421,23 +421,20 @@ export class CallCache {
         trials++
         const again = this.call(memoized)
         if (again === result) agreeing++
-        if (isPartial?.(again) !== true) return again
-        // This call evaluates a group of action instances together (`step/instance-groups.ts`). In the trial, the
-        // function read an argument on which these instances differ. That is not an order dependence, but the group
-        // must be split. So the audit sees an unchanged result, and the caller gets the trial's partial result.
-        partial = again
-        return result
+        return again
       }
       if (needsOrders) {
-        const call = new RecordedCall(layout, recorder, callee, result, repeat)
+        const call = new RecordedCall(layout, recorder, memoized, result, repeat)
         this.orderAudit.check(call)
         further = call.finish()
+        partial = call.partial
       }
       const effort = needsIdentities ? this.#effortFor(memoized, isNew, trials > 0) : "none"
       if (effort !== "none" || layout.orders.hasNegativeZero) {
-        const call = new RecordedCall(layout, recorder, callee, result, repeat)
+        const call = new RecordedCall(layout, recorder, memoized, result, repeat)
         this.identityAudit.check(call, effort, (again) => this.#hasSameEffect(memoized, result, again))
         further = [...further, ...call.finish()]
+        partial ??= call.partial
       }
       this.#isReproduced = trials > 0 && agreeing === trials
     }

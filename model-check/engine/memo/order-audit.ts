@@ -117,13 +117,14 @@ class Trials<K> implements Finder {
 
   /** Tries the locations that vary, unless the memo has an equivalent call that gave the same result in all orders. */
   #tryVarying(seed: number, memo: TrialMemo): void {
-    const { callee, log } = this.#call
-    if (log !== undefined && memo.has(callee, log, this.#substitutes)) return
+    const before = this.#call.reads
+    if (before !== undefined && memo.has(before, this.#substitutes)) return
     const iterated = this.#tryGroup(isVarying, seed)
     // No other group has been tried yet, so `count` covers exactly the trials of the varying locations.
     this.#orders.trials += this.count
     for (const { location } of this.found) if (location.varies) location.trials += this.count
-    if (iterated === undefined || this.#call.log === undefined) return
+    const { reads } = this.#call
+    if (iterated === undefined || reads === undefined) return
     const lookUps = new Map<K, ReadonlyArray<LookUp>>()
     for (const { key, value } of this.#inputs) {
       // The call may have read one object as two inputs. It is then unknown through which input it iterated the object,
@@ -132,7 +133,7 @@ class Trials<K> implements Finder {
       if (container?.lookUps === undefined || others.length > 0 || iterated.has(container)) continue
       lookUps.set(key, container.lookUps)
     }
-    if (lookUps.size > 0) memo.add(callee, this.#call.log, lookUps)
+    if (lookUps.size > 0) memo.add(reads, lookUps)
   }
 
   /**

@@ -9,8 +9,9 @@
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Layout } from "../state/layout.ts"
 import type { Location } from "../state/location.ts"
+import type { MemoizedCall } from "./memoized-call.ts"
 import type { Recorder } from "./recorder.ts"
-import type { AuditedCall } from "./trial.ts"
+import type { AuditedCall, Reads } from "./trial.ts"
 
 /**
  * Identifies an input of a call. It is a read of the state (`2 · field + side`), the key of a value in
@@ -22,6 +23,9 @@ export type Input = number | string
 export class RecordedCall implements AuditedCall<Input> {
   readonly callee: ModelCall
   readonly result: number
+  /** The result of a trial that was cut short, if there was one. */
+  partial: number | undefined
+  readonly #memoized: MemoizedCall
   readonly #layout: Layout
   readonly #recorder: Recorder
   readonly #call: () => number
@@ -30,18 +34,20 @@ export class RecordedCall implements AuditedCall<Input> {
   /** The reads in which trials have deviated from the original log. */
   #deviating: Set<number> | undefined
 
-  constructor(layout: Layout, recorder: Recorder, callee: ModelCall, result: number, call: () => number) {
+  constructor(layout: Layout, recorder: Recorder, memoized: MemoizedCall, result: number, call: () => number) {
     this.#layout = layout
     this.#recorder = recorder
-    this.callee = callee
+    this.#memoized = memoized
+    this.callee = memoized.callee
     this.result = result
     this.#call = call
   }
 
-  get log(): ReadonlyArray<number> | undefined {
+  get reads(): Reads | undefined {
+    if (this.#deviating !== undefined || this.partial !== undefined) return undefined
     // In a sequence of updates, later updates read intermediate values, which the log does not contain.
-    const isWhole = this.#deviating === undefined && this.#recorder.intermediates.length === 0
-    return isWhole ? this.#log ?? this.#recorder.log : undefined
+    if (this.#recorder.intermediates.length > 0) return undefined
+    return { tree: this.#memoized.tree, log: this.#log ?? this.#recorder.log }
   }
 
   inputs(add: (key: Input, value: unknown, location: Location) => void): void {
@@ -68,7 +74,12 @@ export class RecordedCall implements AuditedCall<Input> {
     const original = this.#log ??= [...log]
     this.#recorder.substitutes = substitutes
     try {
-      return this.#call()
+      const again = this.#call()
+      if (this.#memoized.isPartial?.(again) !== true) return again
+      // On these copies, the function reads an argument that differs between the instances of its group. This is not a
+      // dependence, but the group must be split, and its parts need their own trials.
+      this.partial = again
+      return this.result
     } finally {
       this.#recorder.substitutes = undefined
       for (let at = 0; at < log.length; at += 2) {

@@ -155,8 +155,8 @@ export class Recorder {
    */
   beforeRead: ((field: number) => void) | undefined
   /**
-   * The values to show instead of the interned ones, during a trial of an audit or a search on plain objects. The keys
-   * are described by `Input` in `recorded-call.ts`.
+   * During a trial, or a search on plain objects: the values to show instead of the interned ones. The keys are
+   * `Input`s, as in `recorded-call.ts`.
    */
   substitutes: ReadonlyMap<number | string, unknown> | undefined
   /** The comparison error thrown in this run, stored because the function may have caught it. */

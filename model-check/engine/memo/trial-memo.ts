@@ -7,8 +7,8 @@
  *
  * @module
  */
-import type { ModelCall } from "../../../src/model/errors.ts"
 import type { LookUp } from "../state/reordering.ts"
+import type { Reads } from "./trial.ts"
 
 /** The memo is cleared when it has this many nodes, which take a few megabytes. */
 const MAX_NODES = 2 ** 15
@@ -25,8 +25,7 @@ interface Node {
   isEnd: boolean
 }
 
-/** The reads of a call, as the recorder logs them. */
-type Log = ReadonlyArray<number>
+type Log = Reads["log"]
 
 const answers = (collection: unknown, lookUps: ReadonlyArray<LookUp>): boolean =>
   (collection instanceof Set || collection instanceof Map) &&
@@ -54,7 +53,7 @@ const matches = (node: Node | undefined, log: Log, at: number, values: ReadonlyM
 
 /** The calls of one model that need no further trials of the locations that vary. */
 export class TrialMemo {
-  readonly #roots = new Map<ModelCall, Node>()
+  readonly #roots = new Map<number, Node>()
   #nodes = 0
 
   clear(): void {
@@ -67,8 +66,8 @@ export class TrialMemo {
    *
    * @param values - maps each read of a collection to that collection.
    */
-  has(callee: ModelCall, log: Log, values: ReadonlyMap<unknown, unknown>): boolean {
-    return matches(this.#roots.get(callee), log, 0, values)
+  has({ log, tree }: Reads, values: ReadonlyMap<unknown, unknown>): boolean {
+    return matches(this.#roots.get(tree), log, 0, values)
   }
 
   /**
@@ -76,10 +75,10 @@ export class TrialMemo {
    *
    * @param lookUps - for each collection that the call read without iterating it: the look-ups that any trial made.
    */
-  add(callee: ModelCall, log: Log, lookUps: ReadonlyMap<unknown, ReadonlyArray<LookUp>>): void {
+  add({ log, tree }: Reads, lookUps: ReadonlyMap<unknown, ReadonlyArray<LookUp>>): void {
     if (this.#nodes > MAX_NODES) this.clear()
-    let node = this.#roots.get(callee) ?? this.#node()
-    this.#roots.set(callee, node)
+    let node = this.#roots.get(tree) ?? this.#node()
+    this.#roots.set(tree, node)
     for (let at = 0; at < log.length; at += 2) {
       // Under symmetry reduction the log also has the reads of permuted runs, which may differ between equal calls.
       if ((node.read ??= log[at]) !== log[at]) return

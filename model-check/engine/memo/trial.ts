@@ -12,13 +12,21 @@ import type { Location } from "../state/location.ts"
 /** The result of a trial that throws, or that writes a value which the original call did not. */
 const FAILED = Symbol("failed")
 
+/** The reads of a memoised call. */
+export interface Reads {
+  /** Identifies the call. Its callee does not: a group of instances shares that with its first instance. */
+  readonly tree: number
+  /** As in `Recorder.log`. */
+  readonly log: ReadonlyArray<number>
+}
+
 /** A completed call of a model's function. `K` identifies its inputs. */
 export interface AuditedCall<K> {
   readonly callee: ModelCall
   /** Results are compared with `===`. */
   readonly result: unknown
-  /** The reads of the call, as the recorder logs them. Undefined once a trial has made different reads. */
-  readonly log?: ReadonlyArray<number> | undefined
+  /** Undefined once a trial has made different reads, or was cut short. */
+  readonly reads?: Reads | undefined
   /** Lists the snapshots that the latest run has received. */
   readonly inputs: (add: (key: K, value: unknown, location: Location) => void) => void
   /** Runs the function again with some inputs replaced, and returns its result. */

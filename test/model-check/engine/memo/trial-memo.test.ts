@@ -4,7 +4,8 @@ import * as fc from "fast-check"
 import { inspect, isDeepStrictEqual } from "node:util"
 import { expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
-import { variables } from "../../../../src/index.ts"
+import { GROUPED_INSTANCES } from "../../../../model-check/engine/thresholds.ts"
+import { type AnyModel, range, variables } from "../../../../src/index.ts"
 import { reaching } from "../../../support/reaching.ts"
 
 const Members = Schema.ReadonlySet(Schema.String)
@@ -15,6 +16,11 @@ interface State {
   readonly flags: ReadonlySet<string>
   readonly counts: ReadonlyMap<string, number>
   readonly queue: ReadonlySet<string>
+}
+
+const resultOf = (checked: AnyModel): string => {
+  const result = Effect.runSync(Effect.result(check(checked)))
+  return Result.isSuccess(result) ? result.success.verdict : result.failure.reason._tag
 }
 
 /** All three containers vary. `flags` and `counts` have two to five entries, and `queue` has three. */
@@ -33,8 +39,7 @@ const outcomeOf = (holds: (s: State) => boolean): string => {
     },
     properties: { p: always(holds) },
   })
-  const result = Effect.runSync(Effect.result(check(checked)))
-  return Result.isSuccess(result) ? result.success.verdict : result.failure.reason._tag
+  return resultOf(checked)
 }
 
 const CONDITIONS: { readonly [name: string]: (s: State) => boolean } = {
@@ -80,4 +85,26 @@ it("does not try the orders again for another set that gives the same answers", 
     runs((flags) => keys.map((key) => flags.has(key)).length === 3)
   )
   expect(same).toBeLessThan(distinct * 0.7)
+})
+
+// The instances of an action share one call until it reads an argument. Here only a trial does.
+it.each([
+  ["the first instance, in the state that splits the group", 1, 1],
+  ["another instance, in a later state with the same answers", 2, 2],
+])("finds a dependence of %s", (_, client, count) => {
+  const initial: State = { flags: new Set("xy"), counts: new Map([["a", 1]]), queue: new Set("pqr") }
+  const checked = model({
+    name: "grouped",
+    initial: [initial, { ...initial, flags: new Set("yx"), queue: new Set("rqp") }],
+    actions: {
+      raise: action(() => ({ flags: new Set("xyz"), counts: new Map([["a", 2]]) })),
+      serve: action(
+        { client: range(1, GROUPED_INSTANCES) },
+        (s, args) =>
+          s.flags.has("x") && [...s.queue].join("") === "qpr" && args.client === client &&
+          s.counts.get("a") === count && { counts: new Map() },
+      ),
+    },
+  })
+  expect(resultOf(checked)).toBe("OrderDependent")
 })
