@@ -338,7 +338,19 @@ describe("installed into an empty folder", () => {
       readFileSync(join(root, "docs/fuzzing.md"), "utf8").matchAll(/```ts\n(import \* as fc[^]*?)```/g),
       ([, code]) => code.replaceAll(/^(.*) \/\/ => (.*)$/gm, "assert.deepEqual($1, $2)"),
     )
-    expect(examples).toHaveLength(2)
+    expect(examples).toHaveLength(1)
+    const commands = `
+      import * as fc from "fast-check"
+      import { range, variables } from "touchstone"
+      import { commands } from "touchstone/fast-check"
+      const { action, model } = variables({ free: range(0, 2) })
+      const book = action((s) => ({ free: Math.max(0, s.free - 1) }))
+      const seats = model({ name: "seats", initial: { free: 2 }, actions: { book } })
+      const sequences = commands(seats, { book: (hall) => ({ free: --hall.free }) })
+      const conforms = fc.asyncProperty(sequences, (sequence) =>
+        fc.asyncModelRun(() => ({ model: {}, real: { ...sequence.initial } }), sequence))
+      const failure = await fc.assert(conforms, { seed: 1 }).catch(({ message }) => message)
+      assert.deepEqual(failure.match(/book/g), ["book", "book", "book"])`
     const searches = `
       import { checkConsensus, checkOptimisticLock } from "touchstone/conformance"
       import { simulate } from "touchstone/simulation"
@@ -352,7 +364,7 @@ describe("installed into an empty folder", () => {
         return async () => await db.get() === 1
       }
       assert.equal((await simulate(scenario, { search: "random" })).verdict, "violated")`
-    for (const code of [...examples, searches]) {
+    for (const code of [...examples, commands, searches]) {
       writeFileSync(join(project, "main.ts"), `import assert from "node:assert/strict"\n${code}`)
       expect(await execute(process.execPath, ["main.ts"], project)).toEqual({ status: 0, output: "" })
     }
