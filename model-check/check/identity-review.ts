@@ -9,20 +9,12 @@
 import { IdentityDependent } from "../../src/model/errors.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import type { Trace } from "../../src/model/trace.ts"
-import { PlainSearch, type Serialisation } from "../engine/check/plain-search.ts"
+import { PlainSearch } from "../engine/check/plain-search.ts"
 import { unauditedRemark, withRemarks } from "../engine/remarks.ts"
 import type { Report } from "../engine/report.ts"
 import type { Suspicion, VaryingLocations } from "../engine/state/varying-locations.ts"
 import { PLAIN_BUDGET, UNSUSPECTED_PLAIN_BUDGET } from "../engine/thresholds.ts"
 import type { Budget } from "./budget.ts"
-
-/** The variables of a system whose contents the runtime sends or stores. */
-const SERIALISED: ReadonlySet<unknown> = new Set(["network", "channels", "yet to arrive", "unforced"])
-
-const IN_SYSTEMS: Serialisation = {
-  isSerialised: ({ path }) => SERIALISED.has(path[0]),
-  isCrash: ({ path }, value) => path[0] === "status" && value === "down",
-}
 
 /** The kinds of properties that a search on plain objects decides. */
 const DECIDABLE: ReadonlySet<string | undefined> = new Set(["states", "steps", "ends"])
@@ -59,7 +51,7 @@ export function* reviewIdentities(
   // The trials lacked a late constant, so a short search stands in for them. It suspects nothing, and so adds no remark.
   if (suspicions.length === 0 && !audits.some(({ hasLateConstant }) => hasLateConstant)) return report
 
-  const search = new PlainSearch(model, model.processes && IN_SYSTEMS)
+  const search = new PlainSearch(model)
   /** The first copy of a value depends on the order of a search, so the review's own copies may not diverge. */
   const failure = (trace: Trace): IdentityDependent | undefined => {
     const [first] = suspicions

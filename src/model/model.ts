@@ -123,6 +123,13 @@ export interface SystemParts {
   readonly obsolete?: Obsolescence
   /** The messages of a system, given the model as it is checked; or the reason why its dead messages must stay. */
   readonly messaging?: (model: AnyModel) => Messaging<AnyModel> | string
+  /** Where a deployment serialises values, which loses their identity. */
+  readonly serialisation?: {
+    /** The variables that hold messages or pending writes. */
+    readonly variables: ReadonlySet<string | number>
+    /** Whether writing this value to a variable crashes a process, which then reads its state from disk. */
+    readonly isCrash: (variable: string | number, value: unknown) => boolean
+  }
   /** The rules of its shipped protocols. Absent if it has none. */
   readonly shipped?: ShippedRules<AnyModel>
   /** The options of the shipped constructor that built it, for the specification pages. */

@@ -12,8 +12,9 @@
  * @module
  */
 import { IdentityDependent, isModelError, type ModelCall } from "../../../src/model/errors.ts"
-import type { AnyModel } from "../../../src/model/model.ts"
+import type { AnyModel, SystemParts } from "../../../src/model/model.ts"
 import { orderIndependent } from "../../../src/model/reduction/order-independent.ts"
+import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { DISABLED, TRUE } from "../abi.ts"
@@ -29,14 +30,6 @@ import { kindOf } from "../step/step-kind.ts"
 import { labelsOf } from "./plain-labels.ts"
 import { PlainValues, serialised, type Values } from "./plain-values.ts"
 import { type Predicate, Predicates } from "./predicates.ts"
-
-/** Describes where a deployed system serialises values, which loses their identity. */
-export interface Serialisation {
-  /** Whether a slot holds messages or pending writes. */
-  readonly isSerialised: (slot: Slot) => boolean
-  /** Whether writing this value to a slot crashes a process, which then reads its state from disk. */
-  readonly isCrash: (slot: Slot, value: unknown) => boolean
-}
 
 /** A state, with the step that first reached it. */
 interface Node {
@@ -70,7 +63,7 @@ export class PlainSearch {
   readonly #predicates: Predicates
   readonly #labels: ReadonlyArray<MemoizedCall>
   readonly #values: PlainValues
-  readonly #serialisation: Serialisation | undefined
+  readonly #serialisation: SystemParts["serialisation"]
   /**
    * The variables that copy one property of another variable, such as an observed field of a process's state. Each
    * `field` mirrors the property `key` of the value in the field `of`.
@@ -83,7 +76,7 @@ export class PlainSearch {
   /** The substitutes of the running call. */
   #substitutes: Substitutes | undefined
 
-  constructor(model: AnyModel, serialisation?: Serialisation) {
+  constructor(model: AnyModel) {
     // Drop the model's view (its counter abstraction). It renumbers counters, and so would replace the original objects
     // that this search must keep.
     const { numbers: _, ...unviewed } = model
@@ -91,7 +84,7 @@ export class PlainSearch {
     const { layout, transitions } = this.#compiled
     this.#calls = transitions.calls
     this.#layout = layout
-    this.#serialisation = serialisation
+    this.#serialisation = systemPartsOf(model).serialisation
     this.#values = new PlainValues(layout)
     this.#predicates = new Predicates(transitions, model)
     this.#labels = labelsOf(this.#calls, model)
@@ -250,11 +243,11 @@ export class PlainSearch {
   }
 
   #isCrash(field: number, number: number): boolean {
-    return this.#serialisation?.isCrash(this.#slotOf(field), this.#layout.content(field, number)) === true
+    return this.#serialisation?.isCrash(this.#slotOf(field).path[0], this.#layout.content(field, number)) === true
   }
 
   #isSerialised(field: number): boolean {
-    return this.#serialisation?.isSerialised(this.#slotOf(field)) === true
+    return this.#serialisation?.variables.has(this.#slotOf(field).path[0]) === true
   }
 
   /** The values that the latest call has written to these fields of a state. */

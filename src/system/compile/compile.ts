@@ -18,7 +18,7 @@ import { messagingOf } from "./messaging.ts"
 import { obsolescenceOf } from "./obsolete.ts"
 import { SystemSteps } from "./step.ts"
 import type { SystemLanguage } from "./system-language.ts"
-import { initialOf, variablesOf } from "./variables.ts"
+import { initialOf, serialisation, variablesOf } from "./variables.ts"
 
 /** The parts of a system's model that do not depend on its properties. */
 export const compile = (plan: Blueprint) => {
@@ -44,6 +44,7 @@ export const compile = (plan: Blueprint) => {
     parts: {
       ...(obsolete !== undefined && { obsolete }),
       messaging: (model: AnyModel) => messagingOf({ blueprint: plan, actions, initial }, model),
+      serialisation,
       timing: {
         timers: [...new Set([...plan.processes.values()].flatMap(({ timers }) => Object.keys(timers)))],
         ...(plan.clock === undefined && !retainsDelivered(plan.definition.network) &&

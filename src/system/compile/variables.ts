@@ -6,6 +6,7 @@
 import { Schema } from "effect"
 import { emptyHistory, type History } from "../../history/history.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
+import type { SystemParts } from "../../model/model.ts"
 import { distinctNames } from "../../model/validation/definition.ts"
 import { range } from "../../model/variables/domain.ts"
 import { bag, record, set, struct, type StructOf, type Variables } from "../../model/variables/variable.ts"
@@ -40,6 +41,12 @@ const COMMON: ReadonlySet<string> = new Set([
   "leftOf",
   UNDELIVERED,
 ])
+
+/** The variables whose contents the runtime sends or stores. */
+export const serialisation: NonNullable<SystemParts["serialisation"]> = {
+  variables: new Set(["network", "channels", UNDELIVERED, "unforced"]),
+  isCrash: (variable, value) => variable === "status" && value === STATUS_AFTER.crashRecovery,
+}
 
 /** The observed fields, as variables. */
 const observedOf = ({ definition }: Blueprint): { readonly [field: string]: StructOf<Variables> } => {

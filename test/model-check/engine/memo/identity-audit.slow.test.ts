@@ -8,13 +8,23 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
+import { Budget } from "../../../../model-check/check/budget.ts"
 import { check } from "../../../../model-check/check/check.ts"
-import type { CheckOptions } from "../../../../model-check/check/options.ts"
+import { type CheckOptions, engineOptions } from "../../../../model-check/check/options.ts"
+import { OrderReview } from "../../../../model-check/check/order-review.ts"
+import { searchOf } from "../../../../model-check/check/phase-search.ts"
+import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
+import { Threads } from "../../../../model-check/engine/threads/threads.ts"
+import { THREAD_SIZES } from "../../../../model-check/engine/thresholds.ts"
 import { type AnyModel, variables } from "../../../../src/index.ts"
 import { orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { releaseReservedMemory } from "../checkpoint/reserved-memory.ts"
+import { runToEnd } from "../threads/report-summary.ts"
+import { load } from "./counting-editor.ts"
 
+const threads = new Threads(1)
+afterAll(() => threads.end())
 afterAll(releaseReservedMemory)
 
 const Item = Schema.Struct({ v: Schema.Finite })
@@ -113,4 +123,22 @@ it("keeps a suspicion in a checkpoint", ({ onTestFinished }) => {
   })
   expect(outcomeOf(early, { checkpoint: { folder }, maxDepth: 10 })).toMatch(/^incomplete/)
   expect(outcomeOf(early, { checkpoint: { folder } })).toBe("IdentityDependent")
+})
+
+it.each(["identity", "negativeZero"] as const)("finds a dependence on %s after a search on two threads", (given) => {
+  const [editor, module] = [load(given), new URL("counting-editor.ts", import.meta.url).href]
+  const options = { threads: { count: 2, module } }
+  // With `alone: 0`, the search starts only once the worker has joined.
+  const sizes = { ...THREAD_SIZES, alone: 0, page: 1, transferSize: 1, maxLog2: 16, transfer: 2 ** 16, probe: 1 }
+  const parallel = { threads, sizes, source: { module, model: editor.name, given } }
+  let parallelSearches = 0
+  const review = new OrderReview((phase, own) => {
+    if (!phase.on.has("threads")) return searchOf(phase, own)
+    parallelSearches++
+    return Object.assign(new ParallelSearch(editor, engineOptions(own), parallel), { end: () => {} })
+  })
+  const report = runToEnd(review.runPlan(editor, options))
+  expect([report.verdict, parallelSearches]).toEqual(["holds", 1])
+  expect(() => [...review.run(editor, report, options, new Budget({}))])
+    .toThrow(expect.objectContaining({ _tag: "IdentityDependent", distinction: given }))
 })
