@@ -494,7 +494,9 @@ export class CallCache {
       log.some((read, at) => at % 2 === 0 && read === 2 * field && log[at + 1] === number)
     const effectOf = (result: number): string =>
       decoder.writes(result).filter((_, at, writes) => !isIdle(writes[at & ~1], writes[at | 1])).join()
-    return decoder.kind(again) === decoder.kind(result) && effectOf(again) === effectOf(result)
+    const effect = effectOf(result)
+    if (effectOf(again) !== effect) return false
+    return decoder.kind(again) === decoder.kind(result) || (effect === "" && decoder.ignoresStutters === true)
   }
 
   #checkPurity(memoized: MemoizedCall): number {

@@ -16,6 +16,8 @@ export interface ResultDecoder {
   readonly layout: Layout
   readonly kind: (result: number) => number
   readonly writes: (result: number) => ReadonlyArray<number>
+  /** Whether no verdict can tell a step that changes nothing from a disabled one. */
+  readonly ignoresStutters?: boolean
 }
 
 /** Actions or properties, by name. */

@@ -10,7 +10,7 @@
 import type { Action } from "../../../src/model/actions/action.ts"
 import { FAULT, MILESTONES, type Update } from "../../../src/model/actions/update.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
-import type { AnyModel } from "../../../src/model/model.ts"
+import type { AnyModel, Property } from "../../../src/model/model.ts"
 import { isFair } from "../../../src/model/properties/fair-group.ts"
 import type { Viewed } from "../../../src/model/reduction/counter-abstraction.ts"
 import { isOrderIndependent } from "../../../src/model/reduction/order-independent.ts"
@@ -97,6 +97,10 @@ export const compile = (
   return new Transitions(calls, model)
 }
 
+/** Whether a property is certainly unaffected by stuttering steps. Such a step may fulfil a fairness obligation. */
+const ignoresStutters = (property: Property): boolean =>
+  property.about === "ends" ? property.stutters === "stuck" : property.about === "states" || property.about === "steps"
+
 /** The instances and outcomes of one model. */
 export class Transitions implements OutcomeImageSource {
   /** Constant, because outcomes are immutable. */
@@ -153,6 +157,7 @@ export class Transitions implements OutcomeImageSource {
       layout: this.layout,
       kind: (outcome) => outcome === DISABLED ? -1 : Number(this.faults[outcome]),
       writes: (outcome) => this.outcomes[outcome],
+      ignoresStutters: !calls.isAbstract && Object.values(model.properties).every(ignoresStutters),
     }
     this.actions = Object.keys(model.actions)
     this.#definitions = Object.values<Action<any>>(model.actions)

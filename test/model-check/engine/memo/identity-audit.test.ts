@@ -156,6 +156,10 @@ describe.each<[string, string, Parts]>([
     actions: { save: action((s) => s.draft !== s.saved && { saved: s.draft, n: 1 - s.n }) },
     properties: { p: deadlockFree() },
   }],
+  ["a deadlock that a stuttering step would prevent", `action save ${BY_REFERENCE}`, {
+    actions: { save: action((s) => s.draft !== s.saved && { saved: s.draft }) },
+    properties: { p: deadlockFree(() => false, { stutters: "allowed" }) },
+  }],
   ["a liveness property", `property p ${BY_REFERENCE}`, {
     actions: { save },
     properties: { p: infinitelyOften((s) => s.draft !== s.saved) },
@@ -312,6 +316,12 @@ it("names the suspects if random walks find no violation", () => {
   expect(resultOf(modelOf({ actions: { save }, properties: { dirty } }), { search: "walk", walks: 3 })).toMatchObject({
     success: { verdict: "incomplete", unaudited: [{ kind: "identity", functions: ["property dirty"], states: 0 }] },
   })
+})
+
+it("does not suspect a guard that only skips a stuttering step, which a safety property cannot see", () => {
+  const actions = { save: action((s) => s.draft !== s.saved && { saved: s.draft }) }
+  const properties = { p: always((s) => s.n === 0) }
+  expect(outcomeOf(modelOf({ actions, properties }), { search: "walk", walks: 3 })).toBe("incomplete")
 })
 
 slow("finds a sign that varies only after the sampled calls", () => {
