@@ -162,7 +162,7 @@ const releasesOf = (recorded: string | undefined, headers: ReadonlyArray<PartHea
   return recorded === "legacy" || headers.some(({ counts }) => counts.orders === undefined) ? ["0.5.0"] : RELEASES
 }
 
-/** The values of {@link STORED_RULES} for these releases. A release without settings of its own has those of its successor. */
+/** The values of {@link STORED_RULES} for these releases. One without settings of its own has its successor's. */
 const candidatesFor = (
   earlier: ReadonlyArray<EarlierSettings<AnyModel>>,
   releases: ReadonlyArray<string>,
@@ -177,7 +177,7 @@ const candidatesFor = (
   return [...candidates]
 }
 
-/** A checkpoint folder. Its functions read it on demand, since they may take long, or fail for files that do not matter. */
+/** A checkpoint folder. It is read on demand, since that may take long, or fail for files that do not matter. */
 export interface StoredSearch {
   readonly identity: SearchIdentity | undefined
   /** The number of states up to which an audit covers them all. */
@@ -219,9 +219,8 @@ export const planRules = (model: AnyModel, options: CheckOptions, stored: Stored
     return (full.length === 0 || stored.passesAudit(phases.full, trial)) &&
       (safety.length === 0 || phases.safety === undefined || stored.passesAudit(phases.safety, trial))
   }
-  const [first, ...others] = candidatesFor(earlier, releasesOf(identity[STORED_RULES], [...full, ...safety])).filter(
-    fits,
-  )
+  const releases = releasesOf(identity[STORED_RULES], [...full, ...safety])
+  const [first, ...others] = candidatesFor(earlier, releases).filter(fits)
   const releaseOf = (rules: string) => earlier.find(({ id }) => id === rules)?.release
   // If a sample fits several settings, the states outside it may fit only one. And a shipped configuration does not
   // know which profile it had in a release.

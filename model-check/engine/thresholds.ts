@@ -28,7 +28,10 @@ export const MAX_MISS_RATE = 3 / 4
  * exceed their budget.
  */
 export const FEW_BYTES = 2 ** 20
-/** A tree of any size may be abandoned once more than this many of its paths read the whole state. */
+/**
+ * A tree of any size may be abandoned once more than this many of its paths read the whole state. A refinement learns
+ * fewer paths after this many long ones: see `LEARN_EVERY`.
+ */
 export const FEW_FULL_PATHS = 1_024
 /** A path of a decision tree is *long* if it has more reads than this. */
 export const LONG_PATH = 64
@@ -84,7 +87,7 @@ export const FEW_UNGATED = 1_024
 /** Gated instances, which range over the members of sets, are clustered only if there are at most this many. */
 export const FEW_GATED = 256
 
-/** The instances of an action are evaluated in groups if the action has at least this many instances. */
+/** The ungated instances of an action are evaluated in groups if there are at least this many. */
 export const GROUPED_INSTANCES = 256
 /** When a group splits, the instances of a subgroup that is smaller than this are evaluated individually. */
 export const SMALLEST_GROUP = 4
@@ -245,8 +248,8 @@ export const MAX_BACK_OFF = 63
  */
 export const FIRST_CHECK = 2 ** 18
 /**
- * A cycle check that is short of time or memory examines only the states that were found first. This prefix has at
- * least this many states.
+ * A cycle check that is short of time or memory examines only the states that were found first. The first such prefix
+ * has this many states, or twice as many as were checked before if that is more.
  */
 export const FIRST_PREFIX = 256
 /** If time remains after a prefix has been examined, the next prefix has this many times as many states. */

@@ -1,6 +1,5 @@
 /**
- * The hand-written part of a protocol's specification page. The site generates the rest from the suite and the doc
- * comments.
+ * The prose of a protocol's specification page. The site generates the rest from the suite and the doc comments.
  *
  * @module
  */

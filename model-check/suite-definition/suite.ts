@@ -172,7 +172,7 @@ export interface Suite {
   readonly unreachable: { readonly [name: string]: string }
   /** The protocol's features, for pairwise coverage: see {@link pairwiseMatrix}. */
   readonly pairwise?: Pairwise
-  /** The hand-written part of its specification page. The page is generated without it, too. */
+  /** The prose of its specification page. The page is generated without it, too. */
   readonly page?: ProtocolPage
 }
 

@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { reaching } from "./reaching.ts"
-import { models } from "./replay.ts"
+import { models, replay } from "./replay.ts"
 
 it("makes only the runs of its tier if they reach the case", () => {
   let runs = 0
@@ -25,8 +25,9 @@ it("does not count a run whose precondition fails", () => {
 
 it("fails at the cap, and names the seed and the missing cases", () => {
   const parameters = reaching<[number]>(1, { reached: 1, never: 1, misspelt: 1 }, () => ({ reached: 1, never: 0 }))
-  expect(() => fc.assert(fc.property(fc.nat(), (n) => n >= 0), { ...parameters, seed: 7 }))
-    .toThrow(/^\d+ runs with TOUCHSTONE_SEED=7 did not reach never \(0 of 1\), misspelt \(0 of 1\)\./)
+  // A test may derive its own seed, but only the variable's value replays it.
+  expect(() => fc.assert(fc.property(fc.nat(), (n) => n >= 0), { ...parameters, seed: replay.seed + 7 }))
+    .toThrow(` runs with TOUCHSTONE_SEED=${replay.seed} did not reach never (0 of 1), misspelt (0 of 1).`)
 })
 
 it("shrinks a counterexample in full, although its cases are reached meanwhile", () => {

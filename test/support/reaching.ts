@@ -63,10 +63,10 @@ export const reaching = <Inputs>(
         const outcome = run(inputs)
         return outcome instanceof Promise ? outcome.then(record) : record(outcome)
       },
-      onAllRunsComplete: ({ failed, seed }) => {
+      onAllRunsComplete: ({ failed }) => {
         if (failed || missing().length === 0) return
         throw new Error(
-          `${passed} runs with TOUCHSTONE_SEED=${seed} did not reach ${missing().join(", ")}. ` +
+          `${passed} runs with TOUCHSTONE_SEED=${replay.seed} did not reach ${missing().join(", ")}. ` +
             "Either the code no longer has these cases, or the generator must produce them more often.",
         )
       },

@@ -3,7 +3,7 @@
  * model. Source text cannot show that, because it omits the values that functions close over.
  *
  * The probe is a deterministic beam search. At first it keeps every state that it finds. Later it keeps only a few
- * states per level, so that it also reaches deep states. It hashes every successor, every read of every function, and
+ * states per batch, so that it also reaches deep states. It hashes every successor, every read of every function, and
  * the properties that are decided. The digest depends on the engine's version, so it is never stored.
  *
  * @module

@@ -50,7 +50,7 @@ export interface Profile extends Disturbances {
   readonly recovery: number
   /**
    * The maximum length of a phase, in steps. A phase is a period in which the partition, if any, stays the same. The
-   * same number limits the delay of a message.
+   * same number limits the delay of a message, which for a missed or partitioned one counts from the end of the phase.
    */
   readonly span: number
   /** The number of undisturbed steps at the start. */
