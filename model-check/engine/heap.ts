@@ -82,7 +82,10 @@ export class Heap {
     return this.copy(Object.keys(STRUCTS[name]).map((field) => fields[field as keyof Struct<Name>]))
   }
 
-  /** The image of an immutable object, created on first use. */
+  /**
+   * The address of an immutable object's *image*, which is its representation in the heap. On first use, `make` writes
+   * the image.
+   */
   once(of: object, make: () => Address): Address {
     const image = this.#images.get(of) ?? make()
     this.#images.set(of, image)
@@ -90,7 +93,10 @@ export class Heap {
   }
 }
 
-/** Provides a heap image for each outcome. */
+/**
+ * Writes the kernel's data for an outcome (the interned writes of a step) to the heap. That data is the outcome's
+ * *image*.
+ */
 export interface OutcomeImageSource {
   /** Increases whenever the images become stale. */
   readonly version: number

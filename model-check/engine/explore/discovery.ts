@@ -27,8 +27,8 @@ export class Discovery {
   /** The next successor in the batch, or -1 if the batch has not been looked up. */
   #successor = -1
   /**
-   * The depth of the newest state, from when it is counted until its checks have finished; otherwise 0. After a pause,
-   * a positive value means that the state must be checked again, but not counted again.
+   * Lets a paused check of the newest state resume without counting that state twice. It holds the state's depth from
+   * the moment the state is counted until its checks have finished. Otherwise it is 0.
    */
   #found = 0
   /** Scratch space for looking up one initial state. */
@@ -100,8 +100,8 @@ export class Discovery {
       this.#components.reduction?.steps(kernel && accelerator)
       if (recent !== undefined) batch.count = kernel?.drop(recent) ?? recent.drop(batch, frontier)
       representSuccessors(transitions, batch)
-      // In a cluster, `insert` throws `Paused` to wait for the other runners. The batch's results are filled in before
-      // this method is called again, so mark the batch as looked up first.
+      // Mark the batch as looked up before calling `insert`. In a cluster, `insert` throws `Paused` to wait for the
+      // other runners, and the batch's results are filled in before this method is called again.
       this.#successor = 0
       visited.insert(batch, (index) => batch.vector(index))
     }

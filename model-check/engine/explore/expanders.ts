@@ -22,11 +22,11 @@ type Listing = Pick<ExpanderContext, "frontier" | "queue" | "relist" | "successo
 export class Expanders {
   readonly #components: Components
   /**
-   * The queue of a check of a partial graph. This field and the next two are initialised on first use, because most
-   * searches end before their first such check.
+   * The queue of states to expand again during a cycle check of a partial graph. Like `#parked` and `#isolated`, it is
+   * created on first use, because most searches end before their first such check.
    */
   #queue: Frontier | undefined
-  /** Holds the exploration's current page while a check overwrites that page. */
+  /** Holds a copy of the exploration's current frontier page while a cycle check overwrites that page. */
   #parked: Frontier | undefined
   /** The separate buffers that {@link isolated} uses. */
   #isolated: Listing | undefined
@@ -35,7 +35,10 @@ export class Expanders {
     this.#components = components
   }
 
-  /** The scope of the complete graph. The frontier is empty by then, and serves as the queue. */
+  /**
+   * Prepares a cycle check of the complete graph. The exploration's frontier is empty by then, so the check uses it as
+   * its queue.
+   */
   whole(states: number): Scope {
     const { accelerator, frontier } = this.#components
     const take = (): boolean => {
@@ -46,7 +49,10 @@ export class Expanders {
     return this.#scope(states, true, this.#borrowing(frontier, take))
   }
 
-  /** The scope of a partial graph. The batch must be empty, and the current page is overwritten. */
+  /**
+   * Prepares a cycle check of the states numbered below `states`. The batch of successors must be empty. The check
+   * overwrites the frontier's current page.
+   */
   partial(states: number): Scope {
     const queue = this.#queue ??= this.#spare()
     return this.#scope(states, false, this.#borrowing(queue, () => this.#takeFrom(queue)))
@@ -66,7 +72,10 @@ export class Expanders {
     return this.#scope(states, false, this.#isolated)
   }
 
-  /** Saves the current page in a spare frontier, which relocates it when the layout changes. */
+  /**
+   * Saves the current page before a cycle check overwrites it. The copy is kept in a spare frontier, so that its
+   * vectors are repacked when the layout changes.
+   */
   park(): void {
     const { count, words } = this.#components.frontier.current
     ;(this.#parked ??= this.#spare()).pushAll(words, count)

@@ -78,8 +78,8 @@ export class ExplicitSearch implements LivenessSearch {
    * Explores until the search ends or `milliseconds` have passed. A running model function is allowed to return first.
    * The result does not depend on the time slices.
    *
-   * @param states - makes the method return early, at the end of the first page by which this many states have been
-   * found. The method also returns after each cycle check.
+   * @param states - makes the method return early: as soon as it finishes a frontier page and has found this many
+   * states. The method also returns after each cycle check.
    * @returns whether the search has ended.
    * @throws a ModelError; `report` then has the results so far.
    */
@@ -112,9 +112,8 @@ export class ExplicitSearch implements LivenessSearch {
     const { counts, cycles, findings, calls: { slice } } = exploration
     while (!this.#over) {
       if (this.#check !== undefined) {
-        // A cycle check may pause only where it yields, so clear the deadline, which would throw `Paused` anywhere.
-        // Then start a new unit of work, which discards the cached results of functions that are evaluated without a
-        // decision tree.
+        // A cycle check may pause only where it yields. So clear the deadline, which could throw `Paused` at any call.
+        // Then call `done`, which discards the last results that functions without a decision tree have cached.
         slice.end()
         slice.done(0)
         const isDone = this.#check.next().done === true
@@ -211,7 +210,8 @@ export class ExplicitSearch implements LivenessSearch {
   get #extent(): Extent {
     const { counts: { stopped }, findings, liveness, transitions } = this.#exploration
     if (this.#over && stopped === undefined) return "complete"
-    // A view is audited only when the search is over.
+    // The soundness of a view is audited only when the search is over. Until then, a search under a view counts as
+    // partial.
     const isFinal = stopped !== "error" && (this.#over || !transitions.hasView)
     return liveness !== undefined && findings.isSafetyChecked && isFinal ? "explored" : "partial"
   }

@@ -209,7 +209,8 @@ export class Exploration {
       const record = this.#record
       const at = record * frontier.stride
       const depth = current.words[at + DEPTH]
-      // Finish a record whose steps are already listed, even if one of them is a violation.
+      // After a violation, stop before the next record at `stopDepth`. If a pause interrupted this record after its
+      // steps were listed, finish the record first.
       if (depth >= checks.stopDepth && this.#enabled < 0) {
         counts.stopped = "violation"
         continue
@@ -235,7 +236,10 @@ export class Exploration {
     this.#record = -1
   }
 
-  /** Lets the kernel expand records, up to the next cross-check; returns whether it expanded any. */
+  /**
+   * Lets the kernel expand records, and returns whether it expanded any. The kernel stops before the record at which
+   * the next sampled purity check (`cross-check.ts`) is due.
+   */
   #expandKnown(depthLimit: number): boolean {
     if (this.#kernel?.isOn !== true || this.#enabled >= 0) return false
     const from = this.#record

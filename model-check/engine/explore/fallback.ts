@@ -5,12 +5,14 @@
  * @module
  */
 
-/** An obstacle to a feature, found during a search. */
+/** A reason, found during a search, why the model cannot be checked with a feature such as symmetry reduction. */
 export interface Obstacle {
   readonly feature: "symmetry" | "reduce" | "obsolete" | "threads"
   /** The reason, for the report. */
   readonly text: string
-  /** Present if only these properties rule the feature out. */
+  /**
+   * The properties that conflict with the feature. Present only if the feature remains usable for the other properties.
+   */
   readonly properties?: ReadonlyArray<string>
 }
 

@@ -43,8 +43,8 @@ export const remarksOn = (
   const { obligations = [] } = systemPartsOf(model)
   const remarks = [
     ...[...triggered, ...warnings].map((text): Remark => ({ kind: "model", text })),
-    // An obligation is a check of another model on which the verdict depends. The model also lists each obligation as a
-    // plain remark, which this typed remark replaces.
+    // Here, an obligation is a separate check of another model, on which this model's verdict depends. The model also
+    // lists each obligation as a plain remark. The typed remark below replaces the plain one.
     ...obligations.map(({ assumed }, index): Remark => ({ kind: "obligation", text: assumed, index })),
   ]
   const assumptions = assumptionsOf(model)
@@ -104,7 +104,7 @@ export const exercised = (
 /** Rebuilds traces. */
 export interface Tracer {
   readonly trace: (found: Found) => Trace
-  /** Ensures that the path to a state can be rebuilt later. It may settle the layout. */
+  /** Ensures that the path to a state can be rebuilt later. It may change the layout, and so repack stored vectors. */
   readonly prepare: (state: number) => void
 }
 
@@ -158,7 +158,8 @@ export class Findings {
   /**
    * The verdict on each property, and on the model.
    *
-   * @param outside - the number of states outside the constraint. An example may exist beyond them.
+   * @param outside - the number of states outside the constraint. If there are any, a property that has found no
+   * example is `incomplete`, since an example may lie beyond them.
    */
   verdicts(extent: Extent, outside: number): Pick<Report, "properties" | "verdict"> {
     const properties = Object.entries(this.#model.properties).map(([name, property]): PropertyResult => {
@@ -240,7 +241,7 @@ export class Findings {
     }
     this.#isSafetyChecked = true
     if (scope === undefined) return
-    // The verdicts of the other properties can be reported from here on.
+    // Pause, so that the verdicts of the non-liveness properties can be reported before the cycle search starts.
     yield
     // Properties that have a lasso from a partial graph are checked again, because the whole graph may have a shorter
     // one.

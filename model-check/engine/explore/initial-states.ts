@@ -61,7 +61,9 @@ export class InitialStates {
     }
   }
 
-  /** The vector of an initial state, valid until the layout next settles. */
+  /**
+   * The vector of an initial state. It is valid until the next call of `layout.settle`, which may repack the vectors.
+   */
   vector(index: number): Int32Array {
     return this.#words.subarray(index * this.#stride, (index + 1) * this.#stride)
   }

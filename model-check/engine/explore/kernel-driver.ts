@@ -94,8 +94,8 @@ export class KernelDriver {
   }
 
   /**
-   * Reports the kernel's successors to the liveness checker. The order matters, because whether a step is a back edge
-   * depends on the levels found so far.
+   * Reports the kernel's successors to the liveness checker. They must be reported in batch order: the checker uses the
+   * breadth-first levels found so far to decide whether a step may close a cycle.
    */
   #label(liveness: LivenessChecker, from: number, { labelResults, count, end }: Built): void {
     const { counts, frontier: { current: { words }, stride }, successors: { found, parents } } = this.#components

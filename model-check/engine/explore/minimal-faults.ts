@@ -16,7 +16,10 @@ import { range } from "../../../src/model/variables/domain.ts"
 import { slots } from "../../../src/model/variables/slot.ts"
 import type { Variables } from "../../../src/model/variables/variable.ts"
 
-/** A fault budget: the number of faults, and whether one may occur in the middle of a step. */
+/**
+ * A fault budget. `count` is the number of faults allowed. `inSteps` says whether a fault may interrupt a step, as a
+ * crash in the middle of a handler does.
+ */
 export interface Faults {
   readonly count: number
   readonly inSteps: boolean
@@ -67,8 +70,8 @@ const ignoringCounter = (property: Property, variables: Variables): Property => 
 }
 
 /**
- * Restricts a model to one property and a fault budget. For a deadlock property, a fault over budget stays enabled but
- * leads outside the constraint, so that the budget creates no new deadlocks.
+ * Restricts a model to one property and a fault budget. A fault that exceeds the budget is normally disabled. For a
+ * deadlock property that could create new deadlocks, so there the fault stays enabled and leads outside the constraint.
  */
 export const withFaults = (model: AnyModel, property: string, { count, inSteps }: Faults): AnyModel => {
   const counter = counterName(model.variables)

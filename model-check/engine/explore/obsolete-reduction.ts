@@ -56,7 +56,10 @@ import type { Reducible, Reduction } from "./parts.ts"
 /** The memory charged for a list of `LocalWrite`s, and again for each of its entries, in bytes. */
 const LOCAL_WRITE = 50
 
-/** A write to the local state of a receiver, and the last value that it was seen to replace. */
+/**
+ * A step's write to the local state of a receiver. `after` is the written value. `before` is the value that the write
+ * replaced most recently, which avoids recording the same edge twice in a row.
+ */
 interface LocalWrite {
   readonly table: ObsoleteTable
   readonly after: number
@@ -107,10 +110,11 @@ export class ObsoleteReduction implements Reduction {
         hi[remaining] = hi[index]!
         parents[remaining++] = record
       }
-      // A state whose only steps consume obsolete messages is equivalent to one without them, which may be a deadlock.
+      // If a state's only steps consume obsolete messages, it is equivalent to the state without those messages. That
+      // state may be a deadlock, so check this one as a terminal state.
       if (seeksEnds && (kinds & CHANGE) === 0) checks.endUninterrupted(record, kinds)
     }
-    // Do not count the discarded steps. Their number depends on which state with a key is found first.
+    // Do not count the discarded steps. Their number depends on which of several equivalent states is found first.
     counts.generated -= count - remaining
     batch.count = remaining
     this.#verify()
@@ -138,7 +142,10 @@ export class ObsoleteReduction implements Reduction {
     return false
   }
 
-  /** Adds a step to the local state graphs of the receivers that it changes. */
+  /**
+   * For each receiver whose local state a step changes, records that change as an edge in the receiver's graph of local
+   * states.
+   */
   #noteEdges(index: number): void {
     const { frontier, successors, transitions: { layout } } = this.#search
     const outcome = successors.outcomes[index]
@@ -173,7 +180,8 @@ export class ObsoleteReduction implements Reduction {
       if (!this.#messages.isMessage(writes[at])) return true
       messages.push(writes[at])
     }
-    // No local state changes, so a message is obsolete after the step exactly if it was before.
+    // The step changes no local state. So a message is obsolete after the step exactly if it was obsolete before the
+    // step.
     return messages.some((field) => !this.#messages.isObsolete(field, words, base, this.#here))
   }
 }

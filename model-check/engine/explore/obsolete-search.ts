@@ -1,5 +1,6 @@
 /**
- * A search with the reduction of obsolete messages. It throws a `Fallback` if the model turns out to observe one.
+ * A search with the reduction of obsolete messages. It throws a `Fallback` if the model turns out to observe an
+ * obsolete message.
  *
  * @module
  */

@@ -31,7 +31,7 @@ export interface Stores {
   readonly traces: (memory: Memory) => TraceStore
 }
 
-/** Stores in this thread's memory. */
+/** The default stores, which keep their data in this thread's memory. */
 export const inMemory: Stores = {
   interner: (slots, memory) => new LocalInterner(slots, memory),
   frontier: (layout, order) => new PagedFrontier(layout, order),
@@ -58,13 +58,16 @@ export interface Reduction {
    * @param accelerator - given while the kernel is running.
    */
   steps(accelerator?: Accelerator): void
-  /** Wraps the visited set, so that it stores one state per class. */
+  /** Wraps the visited set, so that it stores one state per equivalence class. */
   visited(set: VisitedSet): VisitedSet
 }
 
-/** When partial graphs are searched for fair cycles: see `cycle-checks.ts`. */
+/** The schedule on which the partly explored graph is searched for fair cycles: see `cycle-checks.ts`. */
 export interface CycleSchedule {
-  /** The first check runs after the level that contains the state with this number, which is at least 1. */
+  /**
+   * The first cycle check runs after the breadth-first level that contains the state with this number. The number must
+   * be at least 1.
+   */
   readonly first?: number | undefined
   /** Whether the depth bound belongs to one round of iterative deepening rather than to the whole search. */
   readonly isDeepened?: boolean
@@ -75,8 +78,8 @@ export interface CycleSchedule {
 /** Overrides for the components of a search. */
 export interface Parts {
   /**
-   * The memory account. The `memory` option limits it only once the initial states are discovered; until then, only
-   * JavaScript's own limits apply.
+   * Tracks the memory that the search uses. The `memory` option limits it only after the initial states have been
+   * discovered. Until then, only JavaScript's own limits apply.
    */
   readonly memory?: Memory
   readonly stores?: Stores
@@ -91,8 +94,8 @@ export interface Parts {
   readonly trace?: (found: Found) => Trace
   readonly reduction?: (search: Reducible) => Reduction
   /**
-   * Exposes the search's components, so that a custom visited set can see the step to each successor. If it is given,
-   * duplicates are not filtered out before they reach that set.
+   * Receives the search's components, so that a custom visited set can see which step leads to each successor. If this
+   * callback is given, the search does not filter out duplicates before they reach the visited set.
    */
   readonly inspect?: (search: Reducible) => void
   /**

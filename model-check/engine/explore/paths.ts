@@ -29,8 +29,8 @@ export class Paths {
   }
 
   /**
-   * Rebuilds the vector of a state from its path. This may settle the layout: after resuming from a checkpoint, the
-   * path can contain values that this process has not seen yet.
+   * Rebuilds the vector of a state by replaying its path. This may change the layout and repack stored vectors. That
+   * happens after resuming from a checkpoint, when the path contains values that this process has not seen yet.
    */
   vector(state: number): Int32Array {
     const { initial, instances } = this.#path(state)

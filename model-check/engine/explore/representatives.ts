@@ -10,7 +10,8 @@ import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
 
 /**
- * Replaces each successor in a batch with its representative. The steps must already be checked. Settles the layout.
+ * Replaces each successor in a batch with the representative of its equivalence class under the view. The batch's steps
+ * must already have been checked. This may change the layout, and so repack stored vectors.
  */
 export const representSuccessors = (transitions: Transitions, batch: Successors): void => {
   if (!transitions.hasView) return

@@ -40,7 +40,8 @@ export interface SearchOptions {
    */
   readonly onCall?: (callee: ModelCall) => void
   /**
-   * The locations whose insertion order is known to vary. The search adds those that it finds.
+   * The locations in the state at which equal values are known to occur with different insertion orders. The search
+   * adds the locations that it finds.
    *
    * @internal
    */

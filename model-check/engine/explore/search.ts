@@ -45,8 +45,8 @@ export type SafetyResults = Pick<Report, "distinct" | "outside" | "properties" |
 /** A search with liveness properties, which can be interleaved with a safety phase. */
 export interface LivenessSearch extends Search {
   /**
-   * @param states - makes the method return early, at the end of the first page by which this many states have been
-   * found. The method also returns after each cycle check.
+   * @param states - makes the method return early: as soon as it finishes a frontier page and has found this many
+   * states. The method also returns after each cycle check.
    */
   run(milliseconds: number, states?: number): boolean
   /** Why the search ended early, if it did. */
@@ -55,7 +55,9 @@ export interface LivenessSearch extends Search {
   readonly reached: number
   /** The number of states at which the next cycle check is due. */
   readonly nextCheck: number
-  /** Stores the results of a complete safety phase in later checkpoints. */
+  /**
+   * Adds the results of a completed safety phase (the separate search for safety properties) to all later checkpoints.
+   */
   store?(safety: Report): void
   /** The stored safety results, possibly from an earlier process. */
   readonly safety?: SafetyResults | undefined

@@ -16,8 +16,8 @@ export class Accelerator implements StepScanner {
   readonly #context: KernelContext
   #kernel: Kernel | undefined
   /**
-   * While there is no kernel: the number of expanded states from which one may start. Otherwise: the number at which
-   * the current kernel started.
+   * A number of expanded states. While there is no kernel, it is the count at which the next kernel may start. While a
+   * kernel runs, it is the count at which that kernel started.
    */
   #from: number
   #bytes = SMALLEST_HEAP
@@ -37,7 +37,7 @@ export class Accelerator implements StepScanner {
   turn(): void {
     const { layout: { memory }, calls: { states } } = this.#context.transitions
     this.#kernel?.turn()
-    // Starting a kernel costs more than a small search does in all.
+    // Wait until enough states have been expanded, because starting a kernel costs more than a whole small search.
     if (this.#kernel !== undefined || states < this.#from) return
     const instance = this.#bytes <= LARGEST_HEAP && memory.fits(this.#bytes / HEAP_SHARE)
       ? instantiate(this.#bytes)
@@ -57,8 +57,8 @@ export class Accelerator implements StepScanner {
       if (!(error instanceof HeapFull)) throw error
       const { layout: { memory }, calls: { states } } = this.#context.transitions
       memory.give(this.#bytes)
-      // Stale images take up space too, so a fresh heap of the same size usually suffices. Double it only if this one
-      // filled quickly.
+      // A full heap also holds outdated copies of tables, so a fresh heap of the same size usually suffices. Double the
+      // size only if this heap filled quickly.
       if (HEAP_BYTES_PER_STATE * (states - this.#from) < this.#bytes) this.#bytes *= 2
       // The caller continues in JavaScript, and the next `turn` starts a new kernel.
       return this.#kernel = undefined

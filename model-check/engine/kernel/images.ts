@@ -7,7 +7,10 @@
 import { assertInvariant } from "../assert-invariant.ts"
 import type { Address, Heap, OutcomeImageSource } from "../heap.ts"
 
-/** A heap image that is rebuilt whenever its version changes. */
+/**
+ * Caches the *image* of a table, which is the table's representation in the kernel's heap. The image is rebuilt
+ * whenever the table's version changes.
+ */
 export class Image {
   readonly #make: () => Address
   #version = -1
@@ -32,7 +35,10 @@ export class Image {
   }
 }
 
-/** Per-outcome images, created on demand, in the layout of the kernel's `ByOutcome`. */
+/**
+ * A table in the kernel's heap that maps each outcome (the interned writes of a step) to the address of its *image*,
+ * the data that the kernel needs for it. Images are created on demand. The kernel reads the table as a `ByOutcome`.
+ */
 export class OutcomeImages {
   readonly #heap: Heap
   readonly #source: OutcomeImageSource
@@ -45,7 +51,7 @@ export class OutcomeImages {
     this.#source = source
   }
 
-  /** The address of the table. Stale images are dropped first. */
+  /** The address of the table. If the source's version has changed, all entries are cleared first. */
   get address(): Address {
     const { version } = this.#source
     if (version !== this.#version) {
@@ -56,7 +62,10 @@ export class OutcomeImages {
     return this.#table.byteOffset
   }
 
-  /** Adds the image of an outcome, if it is missing. */
+  /**
+   * Writes the kernel's data for an outcome to the heap and enters its address in the table, unless it is already
+   * there.
+   */
   add(outcome: number): void {
     assertInvariant(outcome > 0, "only enabled outcomes have images, since entry 0 holds the table's length")
     if (outcome >= this.#table.length) this.#grow(outcome)

@@ -1,5 +1,6 @@
 /**
- * The kernel: the inner loops of a search in WebAssembly, for everything that is already tabulated.
+ * The kernel: the inner loops of a search, in WebAssembly. It handles the states and steps whose results are already
+ * cached in tables.
  *
  * The kernel never calls the model and decides no property. Each loop stops before the first state or step that misses
  * a table; JavaScript handles that one and fills in the table. A search therefore gives the same results in the same
@@ -30,13 +31,13 @@ export interface KernelContext {
   readonly successors: Successors
   readonly checks: Checks
   /**
-   * Provides the liveness checker's state predicates, and the class of each state's label. Absent without liveness
-   * properties.
+   * The liveness checker; absent without liveness properties. `memoizedCalls` are the functions that it evaluates on
+   * every state. `classOf` returns a number that is equal for states with equal liveness labels.
    */
   readonly labeller: { readonly memoizedCalls: ReadonlyArray<MemoizedCall>; classOf(state: number): number } | undefined
 }
 
-/** The totals over the listed records. */
+/** The result of {@link Kernel.list}: totals over the frontier records whose successors were listed. */
 export interface Listed {
   /** The first unprocessed record. */
   readonly end: number
@@ -63,7 +64,7 @@ export interface Built {
   readonly records: Int32Array
   /** Two words for each built state: the number of its parent, and the instance that leads to it. */
   readonly steps: Int32Array
-  /** Per state: the results of the labeller's predicates. */
+  /** For each built state, the results of the functions that the liveness checker evaluates on every state. */
   readonly labelResults: Int32Array
 }
 
@@ -72,13 +73,15 @@ export interface RemovalTask {
   readonly removal: MessageRemoval
   readonly recent: Recent
   /**
-   * The sampling rate: one in this many successors is kept. A successor that adds an entry to the tables of dead
-   * messages is always kept.
+   * Only one in this many successors is kept; 1 keeps them all. Sampling is a cheap way to discover more local steps of
+   * the processes, from which dead messages are inferred. A successor that adds an entry to the tables of `removal` is
+   * always kept.
    */
   readonly sample: number
   /**
-   * The step kinds that every state is assumed to have. It is `CHANGE` unless a property checks terminal states, in
-   * which case it is 0.
+   * The step kinds that every state is assumed to have, as a bit mask. It is normally `CHANGE`, so that no state is
+   * checked for deadlock again. It is 0 if the network is a set and a property checks terminal states. In that case a
+   * step that only sends dead messages must not count as a way out of a deadlock.
    */
   readonly assumed: number
 }
@@ -89,14 +92,17 @@ export interface Reduced {
   readonly end: number
   /** The number of processed successors that remain. They have moved to the start of the batch. */
   readonly remaining: number
-  /** The step kinds found so far for the parent of the first unprocessed successor, including the assumed kinds. */
+  /**
+   * A bit mask of the step kinds (such as `CHANGE`) found so far for the parent of the successor at `end`. It includes
+   * `RemovalTask.assumed`.
+   */
   readonly kinds: number
 }
 
 const RESULTS = offsetsOf("Results")
 const RESULT_WORDS = Object.keys(RESULTS).length
 
-/** The kernel's largest integer. */
+/** The depth limit that stands for "no limit": the largest integer that the kernel can represent. */
 const MAX_DEPTH = 2 ** 31 - 1
 
 /** The kernel of one search, bound to one heap. If the heap is full, a method throws `HeapFull` and has no effect. */
@@ -119,7 +125,7 @@ export class Kernel implements StepScanner {
   #steps = new Int32Array(0)
   #kinds = new Int32Array(0)
   #classes = new Int32Array(0)
-  /** The roots of the labeller's trees, prefixed by their count. */
+  /** The roots of the decision trees that the liveness checker evaluates on every state, prefixed by their count. */
   #roots = new Int32Array(0)
   #labelResults = new Int32Array(0)
   #stutters = new Int32Array(0)
@@ -171,15 +177,17 @@ export class Kernel implements StepScanner {
     const { joint, loose, version } = successors.table
     const results = this.#heap.words
     const search = this.#current()
-    // An image holds the addresses of arrays, so it is also stale once an array in the heap has been freed.
+    // The table's image (its representation in the heap) holds the addresses of arrays. So the image also becomes stale
+    // when an array is freed, which `released` counts.
     const table = this.#table.at(version + transitions.layout.memory.released)
     const tables = [table, joint.root(loose), this.#ends.at(checks.predicates.version)]
     const outcomes = this.#imagesOf(transitions)
     const fair = this.#fair.at(transitions.instances.length)
     const deepest = Math.min(depthLimit, MAX_DEPTH)
     let end: number
-    // Add a missing image and retry, but only if no record has been listed yet. Adding an image can throw `HeapFull`,
-    // which would lose the counts of the listed records.
+    // The kernel stops at an outcome (the writes of a step) that is not in its heap yet. Copy that outcome and retry,
+    // but only if no record has been listed yet. Copying can throw `HeapFull`, which would lose the counts of the
+    // listed records.
     do {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
       end = this.#functions.list(search, ...tables, outcomes.address, fair, from, to, batchSize, deepest)
@@ -205,7 +213,8 @@ export class Kernel implements StepScanner {
     const tables = [this.#table.at(version + transitions.layout.memory.released), joint.root(loose)]
     const outcomes = this.#imagesOf(transitions)
     if (recordsStutters) {
-      // The kernel checks the fill level only between records, so one more record's steps must fit.
+      // The kernel checks whether this buffer is full only between records. So leave room for the steps of one more
+      // record.
       this.#stutters = this.#atLeast(this.#stutters, RELISTED * (batchSize + transitions.instances.length))
     }
     const idle = recordsStutters ? this.#stutters.byteOffset : NONE
@@ -256,8 +265,8 @@ export class Kernel implements StepScanner {
   }
 
   /**
-   * Builds the records of the batch's new states, starting at index `from`. It stops before a state that may decide a
-   * property.
+   * Builds the records of the batch's new states, starting at index `from`. It stops before a state that may be a
+   * counterexample or a witness of a property.
    *
    * @param first - the number of the first new state.
    */
@@ -268,7 +277,8 @@ export class Kernel implements StepScanner {
     const [outcomes, affected] = [this.#imagesOf(transitions), this.#imagesOf(checks.predicates)]
     const [records, steps, roots, labelResults] = [this.#records, this.#steps, this.#roots, this.#labelResults]
     roots[0] = this.#labels.length
-    // A direct call has no tree. Root 0 is a miss in every state, which leaves the state to JavaScript.
+    // A direct call has no decision tree, so it gets root 0. That root misses in every state, so the kernel leaves the
+    // state to JavaScript.
     this.#labels.forEach(({ direct, tree }, at) => roots[1 + at] = direct ? 0 : transitions.calls.trees.root(tree))
     let end = from
     do {
@@ -286,7 +296,7 @@ export class Kernel implements StepScanner {
         end,
         successors.count,
       )
-      // The kernel does not say which table lacks the outcome, so it is added to both.
+      // The kernel reports the outcome that it missed, but not which of the two tables lacks it. So add it to both.
     } while (this.#addMissingImage(outcomes) && this.#addMissingImage(affected))
     return { end, count: results[RESULTS.count], records, steps, labelResults }
   }
@@ -314,7 +324,10 @@ export class Kernel implements StepScanner {
     return index
   }
 
-  /** Adds the image that the kernel requested; false if it requested none. */
+  /**
+   * If the kernel stopped because `images` has no entry for an outcome (the writes of a step), adds that entry. Returns
+   * false if the kernel reported no missing outcome.
+   */
   #addMissingImage(images: OutcomeImages): boolean {
     const wanted = this.#heap.words[RESULTS.wanted]
     if (wanted > 0) images.add(wanted)
@@ -333,11 +346,14 @@ export class Kernel implements StepScanner {
     return images
   }
 
-  /** Updates the image of the search and the copy of its current page, and returns the image's address. */
+  /**
+   * Brings the heap's `Search` struct and its copy of the current frontier page up to date. Returns the struct's
+   * address.
+   */
   #current(): Address {
     const { frontier: { current, stride }, transitions: { layout: { memory, settled } } } = this.#context
     const search = this.#search.at(settled + memory.released)
-    // Settling may relocate the vectors of the page, which makes the copy stale.
+    // When the layout settles (assigns bits to new values), it may repack the page's vectors. The copy is then stale.
     if (this.#copied !== settled) this.#page.set(current.words.subarray(0, current.count * stride))
     this.#copied = settled
     return search

@@ -19,14 +19,17 @@ const UNSEEN = 0n
  * obligation gets it once its action is enabled.
  */
 const OUTSTANDING = 1n
-/** The two bits of an obligation that is met. Multiplying a mask of lower bits by it sets both bits of each pair. */
+/**
+ * The two bits of an obligation that is met. Given a mask with the lower bit of some obligations, `MET * mask` marks
+ * all of them as met.
+ */
 const MET = 3n
 
 const bitAt = (position: number): bigint => OUTSTANDING << BigInt(2 * position)
 
 /**
- * A step within the component. `step` is its index in the graph, and `effect` has the account bits that are set by
- * taking it and arriving at `to`.
+ * A step within the component. `step` is its index in the graph. `effect` is a bit mask of the fairness obligations
+ * that a path incurs or meets by taking the step and arriving at `to`.
  */
 export interface Move {
   readonly step: number
@@ -34,9 +37,12 @@ export interface Move {
   readonly effect: bigint
 }
 
-/** The accounts of one fair component. */
+/**
+ * Computes *accounts* for the paths within one fair component. An account is a bit mask of the fairness obligations
+ * that a path has incurred and met.
+ */
 export class Accounts {
-  /** The account in which every obligation is outstanding. */
+  /** The bit mask in which every obligation is incurred, and none is met. */
   readonly allOutstanding: bigint
 
   readonly #graph: StepGraph
@@ -46,7 +52,7 @@ export class Accounts {
   /** Maps each obligation to the mask of the lower of its two bits. */
   readonly #bits = new Map<number, bigint>()
   readonly #empty: bigint
-  /** The lower bits of the weak obligations. */
+  /** A mask that has the lower ("incurred") bit of each weak obligation. */
   readonly #weak: bigint
   readonly #moves = new Map<number, ReadonlyArray<Move>>()
   readonly #arrivals = new Map<number, bigint>()
@@ -86,12 +92,12 @@ export class Accounts {
     this.#weak = this.#mask(all.filter((obligation) => !isStrong(obligation)))
   }
 
-  /** The account of a path that consists of one state. */
+  /** The account (the obligations incurred and met) of a path that consists of one state. */
   at(state: number): bigint {
     return this.#empty | this.#arrival(state)
   }
 
-  /** Whether an account has no outstanding obligation. */
+  /** Whether a path with this account has met every obligation that it has incurred. */
   isSettled(account: bigint): boolean {
     return (account & this.allOutstanding) === ((account >> 1n) & this.allOutstanding)
   }
@@ -101,7 +107,8 @@ export class Accounts {
     const known = this.#moves.get(state)
     if (known !== undefined) return known
     const graph = this.#graph
-    // In a plain model, a step between two states counts as taking every action that connects them, as in TLA+.
+    // Without fairness rules or a view, a step counts as taking every action that connects the same two states, as in
+    // TLA+.
     const edgeOf = (step: number): number => this.#obligations.areStepsShared ? graph.to[step] : step
     const taken = new Map<number, bigint>()
     for (let step = graph.begin(state); step < graph.end(state); step++) {
@@ -140,7 +147,7 @@ export class Accounts {
     return this.#obligations.roles[this.#graph.role(step)].needs
   }
 
-  /** The account in which exactly these obligations are outstanding. */
+  /** A mask that has the lower ("incurred") bit of each of these obligations. */
   #mask(obligations: Iterable<number>): bigint {
     let mask = 0n
     for (const obligation of obligations) mask |= this.#bits.get(obligation) ?? 0n

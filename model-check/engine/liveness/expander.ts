@@ -49,8 +49,9 @@ export interface ExpanderContext {
 }
 
 /**
- * Receives a step and its role, and returns whether to expand the successor too. `to` is {@link UNKNOWN} if the search
- * has not found the successor. It is {@link NOWHERE} for a pseudo-step.
+ * Receives a step and its role (the number of its effect on fairness), and returns whether to expand the successor too.
+ * `to` is {@link UNKNOWN} if the search has not found the successor. It is {@link NOWHERE} for a pseudo-step, which
+ * only lists the pending obligations of `from`.
  */
 export type Follow = (from: number, role: number, to: number) => boolean
 
@@ -62,13 +63,16 @@ export const NOWHERE = -1
 /** A successor that is not among the known states. */
 export const UNKNOWN = -2
 
-/** The offset, in an entry of `#inner`, of a batch index. The step is reported just before that successor. */
+/**
+ * An entry of `#inner` describes a step that has no successor in the batch. This is the offset of the entry's batch
+ * index: the step is reported just before the successor at that index.
+ */
 const INNER_INDEX = 0
-/** The offset of the step's source state. */
+/** The offset of the step's source state in an entry of `#inner`. */
 const INNER_FROM = 1
-/** The offset of the step's role. */
+/** The offset of the step's role (its effect on fairness) in an entry of `#inner`. */
 const INNER_ROLE = 2
-/** The offset of the step's target state. */
+/** The offset of the step's target state in an entry of `#inner`. */
 const INNER_TO = 3
 /** The length of an entry of `#inner`. */
 const INNER = 4
@@ -77,9 +81,12 @@ const INNER = 4
 export class Expander {
   readonly #context: ExpanderContext
   readonly #obligations: Obligations
-  /** The role of the step that leads to each successor in the batch. */
+  /** For each successor in the batch, the role (the effect on fairness) of the step that leads to it. */
   readonly #roles: Array<number> = []
-  /** The outcome of the step that leads to each successor in the batch, before the view is applied. */
+  /**
+   * For each successor in the batch, the outcome (the interned writes) of the step that leads to it, before the view is
+   * applied.
+   */
   readonly #outcomes: Array<number> = []
   /** The steps that have no successor in the batch: stuttering steps, and pseudo-steps for pending obligations. */
   readonly #inner: Array<number> = []
@@ -135,14 +142,15 @@ export class Expander {
   }
 
   /**
-   * For the records from `from` up to `end`, computes the role of each step, and the obligations that are pending in
-   * each state. The successors of these records start at batch index `first`.
+   * Computes the role (the effect on fairness) of each step out of the records from `from` up to `end`. Also finds the
+   * obligations that are pending in each of these states. The records' successors start at batch index `first`.
    */
   #assignRoles(from: number, end: number, first: number, stutters: ArrayLike<number>): void {
     const { frontier, successors, transitions: { instances, layout, calls: { slice } } } = this.#context
     const obligations = this.#obligations
     for (let record = from, index = first, at = 0; record < end; record++) {
-      // The fairness rules may have discovered new elements in the previous record.
+      // While processing the previous record, the fairness rules may have discovered new set elements. Their fields
+      // need positions in the vector.
       if (record > from) layout.settle()
       const { current: { words }, stride } = frontier
       const [state, base, before] = [words[record * stride + NUMBER], record * stride + HEADER, index]
@@ -164,8 +172,8 @@ export class Expander {
   }
 
   /**
-   * The role of the step at a batch index. Under a view, the look-up in the visited set may have replaced the successor
-   * with its representative, and the role then also records that renumbering.
+   * The role (the effect on fairness) of the step at a batch index. Under a view, the successor may have been replaced
+   * by the representative of its class. The role then also records which counters that replacement renumbered.
    */
   #roleOf(index: number): number {
     const { frontier: { current, stride }, successors, transitions } = this.#context
@@ -180,7 +188,7 @@ export class Expander {
   /** Looks up the batch in the visited set, and reports its steps. */
   #flush(follow: Follow): void {
     const { frontier, lookUp, queue, states, successors, transitions } = this.#context
-    // The fairness rules may have discovered new elements.
+    // The fairness rules may have discovered new set elements, whose fields need positions in the vector.
     transitions.layout.settle()
     lookUp(successors)
     const { current, stride } = frontier

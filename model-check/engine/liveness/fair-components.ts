@@ -25,7 +25,10 @@ import { COMPONENT_WORK } from "../thresholds.ts"
 import type { Obligations, Role } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
-/** The part number shared by all single-state fair components, of which there may be many. */
+/**
+ * The value of `#part` for a state that is a fair component by itself, because a behaviour may stop there. There may be
+ * many such states, so they share this value and are not stored in `#fair`.
+ */
 const SINGLETON = -1
 
 /**
@@ -61,7 +64,7 @@ export class FairComponents {
   readonly #memory: Memory
   #isTruncated: (state: number) => boolean = () => false
   #countsPending = true
-  /** The fair components that were found, keyed by their part numbers. */
+  /** The fair components that were found, keyed by the number that their states have in `#part`. */
   readonly #fair = new Map<number, Int32Array>()
   #parts = 0
   #work = 0
@@ -87,12 +90,15 @@ export class FairComponents {
     }
   }
 
-  /** Whether two states are in the same part. After {@link find}, that means that they are in the same component. */
+  /**
+   * Whether two states have the same number in `#part`. After {@link find}, that means that they are in the same
+   * component.
+   */
   isTogether(one: number, other: number): boolean {
     return this.#part[one] === this.#part[other]
   }
 
-  /** Whether a step stays within the part of its source state, and may be taken infinitely often. */
+  /** Whether a step stays within the component of its source state, and may be taken infinitely often. */
   isInternal(state: number, step: number): boolean {
     return this.isTogether(state, this.#graph.to[step]) && this.#mayRecur(state, step)
   }
@@ -108,7 +114,7 @@ export class FairComponents {
    *
    * @param isVisited - a component counts only if one of its states satisfies this predicate.
    * @param isTruncated - whether a state has successors beyond the model's bounds, so that no behaviour stops there.
-   * @param countsPending - whether pending obligations count as enabled.
+   * @param countsPending - whether an obligation counts as enabled while it is pending although its action is disabled.
    * @returns whether any fair component exists.
    */
   *find(
@@ -141,8 +147,9 @@ export class FairComponents {
   }
 
   /**
-   * Runs Tarjan's algorithm on a part, and returns the components that have a cycle and an `isVisited` state. A single
-   * state in which a behaviour may stop is marked `SINGLETON` instead.
+   * Runs Tarjan's algorithm on `states`, which all have the number `part`. Returns the strongly connected components
+   * that have both a cycle and an `isVisited` state. A single `isVisited` state in which a behaviour may stop is not
+   * returned, but marked as `SINGLETON`.
    */
   *#components(
     states: Int32Array,
@@ -169,7 +176,8 @@ export class FairComponents {
           const to = this.#graph.to[step]
           if (this.#part[to] !== part || !this.#mayRecur(state, step)) continue
           if (this.#index[to] === 0) enter(to)
-          // States whose component is known have left the part, so `to` is still on Tarjan's stack.
+          // `to` is still on Tarjan's stack. Otherwise its component would be known, and it would have another part
+          // number.
           else this.#low[state] = Math.min(this.#low[state], this.#index[to])
           continue
         }
@@ -223,8 +231,9 @@ export class FairComponents {
   }
 
   /**
-   * Prunes a component by the obligations that it does not fulfil. It removes the states that enable such an
-   * obligation, and the steps that need one.
+   * Removes the states and steps of a component that a fair behaviour cannot repeat forever. These are the states that
+   * enable an unfulfilled strong obligation, and the steps that need an unfulfilled obligation. If a weak obligation is
+   * unfulfilled and enabled in all states, nothing remains.
    *
    * @returns the remaining states, or `undefined` if the component is already fair.
    */

@@ -26,12 +26,16 @@ export interface CutOff {
 /** Distinguishes a lasso from a cut-off. */
 export const isLasso = (found: Lasso | CutOff): found is Lasso => "cycle" in found
 
-/** The length of a lasso; infinite for a cut-off, so that any lasso is preferred. */
+/**
+ * The length of a lasso. A cut-off (a state at which a bound may hide a lasso) has infinite length, so that any lasso
+ * is preferred to it.
+ */
 export const lengthOf = (found: Lasso | CutOff): number => isLasso(found) ? found.length : Infinity
 
 /**
- * The shape of a liveness violation. After reaching an `isEntry` state, the behaviour stays in `isWithin` states
- * forever, and visits an `isVisited` state infinitely often. The predicates take the search's state numbers.
+ * Describes the behaviours that violate a liveness property. After reaching an `isEntry` state, the behaviour stays in
+ * `isWithin` states forever, and visits an `isVisited` state infinitely often. The predicates take the search's state
+ * numbers.
  */
 export interface ViolationPattern {
   readonly isWithin: (state: number) => boolean
@@ -39,7 +43,7 @@ export interface ViolationPattern {
   readonly isVisited: (state: number) => boolean
   /**
    * Selects a second kind of state that the behaviour must visit infinitely often. If this predicate is given, only a
-   * lasso is a valid result: the caller must ignore a cut-off that the search returns.
+   * lasso is a valid result. The caller must ignore a {@link CutOff} that the search returns.
    */
   readonly isAlsoVisited?: (state: number) => boolean
   /** Whether a step may be taken only finitely often. Default: no step is restricted. */
@@ -111,7 +115,7 @@ export class FairCycleSearch {
   #subgraphs = 0
   /** The graph of all states. It is built and cached only after more than `MAX_SUBGRAPHS` subgraphs were requested. */
   #all: StepGraph | undefined
-  /** Whether every successor encountered is a known state. */
+  /** Whether the search had already found every successor that the expander has computed so far. */
   #isWhole = true
 
   constructor(obligations: Obligations, transitions: Transitions, explored: Explored) {
@@ -120,7 +124,10 @@ export class FairCycleSearch {
     this.#explored = explored
   }
 
-  /** Finds a shortest lasso that violates a liveness property, or else a cut-off that may hide one. */
+  /**
+   * Finds a shortest lasso that violates a liveness property. If there is none, it looks for a *cut-off*: a state at
+   * which a bound of the model may hide such a lasso.
+   */
   *decide(
     kind: LivenessKind,
     isDone: (state: number) => boolean,
@@ -139,7 +146,8 @@ export class FairCycleSearch {
       case "leadsTo": {
         const found = yield* this.#find({ isWithin: isMissing, isEntry: isTriggered, isVisited: always })
         if (found === undefined || !isLasso(found)) return found
-        // A lasso may be shorter if the trigger lies within its cycle.
+        // The first search put the trigger before the cycle. A lasso whose trigger lies within its cycle may be
+        // shorter.
         const other = yield* this.#find({ isWithin: isMissing, isEntry: always, isVisited: isTriggered })
         return other !== undefined && lengthOf(other) < found.length ? other : found
       }
@@ -147,7 +155,8 @@ export class FairCycleSearch {
         const pattern = { isWithin: always, isEntry: isTriggered, isVisited: isMissing }
         const found = yield* this.#find(pattern)
         if (found === undefined || !isLasso(found)) return found
-        // A lasso may be shorter if the trigger lies within its cycle.
+        // The first search put the trigger before the cycle. A lasso whose trigger lies within its cycle may be
+        // shorter.
         const inCycle = yield* this.#find({ ...pattern, isEntry: always, isAlsoVisited: isTriggered })
         return inCycle !== undefined && lengthOf(inCycle) < found.length ? inCycle : found
       }
@@ -165,8 +174,8 @@ export class FairCycleSearch {
   }
 
   /**
-   * Finds any cut-off. If there is one, a property of the form "infinitely often" or "eventually always" is undecided,
-   * because it could fail beyond the cut-off.
+   * Finds any state at which a bound of the model cuts behaviours off. If there is one, a property of the form
+   * "infinitely often" or "eventually always" is undecided, because it could fail beyond that state.
    */
   cutOff(): CutOff | undefined {
     for (let state = 0; state < this.#explored.states; state++) {
@@ -183,7 +192,10 @@ export class FairCycleSearch {
     return this.#obligations.roles[graph.role(step)]
   }
 
-  /** Finds a shortest fair lasso that matches the pattern, or else a cut-off. */
+  /**
+   * Finds a shortest fair lasso that matches the pattern. If there is none, it looks for a state at which a bound of
+   * the model may hide such a lasso.
+   */
   *#find(pattern: ViolationPattern): Generator<undefined, Lasso | CutOff | undefined> {
     const { memory } = this.#transitions.layout
     const graph = yield* this.#graph(pattern)
@@ -204,9 +216,10 @@ export class FairCycleSearch {
     const lasso = isPossible ? yield* this.#shortest(graph, stems, components, cycles) : undefined
     let end = lasso === undefined ? stems.states.find((state) => this.#isOpen(graph.number(state))) : undefined
     if (lasso === undefined && end === undefined && stems.states.some(isSpent)) {
-      // Some states are at the end of a budget or of the clock. They leave the property undecided only if a behaviour
-      // can violate it by staying in such states. This search ignores pending obligations: once time has stopped they
-      // can never be fulfilled, so they would make every such behaviour unfair.
+      // In some states, a process has exhausted its budget or the clock has reached its horizon. These states leave the
+      // property undecided only if a behaviour can violate it by staying in them. This search ignores the obligations
+      // of disabled actions. Once time has stopped, those can never be fulfilled, so they would make every such
+      // behaviour unfair.
       const spent = open.filter(isSpent)
       yield* components.find(spent, isVisited, () => false, false)
       end = spent.find((state) => components.of(state) !== undefined)
@@ -248,7 +261,10 @@ export class FairCycleSearch {
     return graph
   }
 
-  /** Builds the subgraph of a pattern. Steps that leave it are recorded only if they enable an obligation. */
+  /**
+   * Builds the graph of the `isWithin` states that a violating behaviour can reach from an `isEntry` state. A step that
+   * leaves this graph is recorded only if it enables a fairness obligation.
+   */
   *#explore({ isEntry, isWithin }: ViolationPattern): Generator<undefined, StepGraph> {
     const graph = new StepGraph(this.#transitions.layout.memory, this.#explored.states)
     const expander = this.#explored.expander(this.#obligations)
@@ -280,7 +296,8 @@ export class FairCycleSearch {
     const ends: Array<number> = []
     let [count, at, entry] = [0, 0, 0]
     while (at < count || entry < graph.states) {
-      // Add the entry states whose depth equals the current distance.
+      // An entry state joins the queue when the breadth-first search reaches the state's own depth. So all distances
+      // are measured from the initial states.
       for (const end = graph.below(this.#explored.level(ends.length + 1)); entry < end; entry++) {
         const number = graph.number(entry)
         if (step[entry] !== NOT_REACHED || !isWithin(number) || !isEntry(number)) continue
@@ -307,8 +324,8 @@ export class FairCycleSearch {
   }
 
   /**
-   * Finds the shortest lasso that ends in a fair component. Before the generator first yields, it passes some lasso to
-   * `onLasso`. So the violation is not lost if a limit ends the search at that point.
+   * Finds the shortest lasso that ends in a fair component. It passes a first lasso, which may be longer, to `onLasso`
+   * before it first yields. So the violation is not lost if a limit ends the search during a pause.
    */
   *#shortest(
     graph: StepGraph,

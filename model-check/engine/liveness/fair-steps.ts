@@ -1,5 +1,6 @@
 /**
- * Lists the steps from a single state, with their roles in fairness, for callers that do not run a search.
+ * Lists the steps from a single state, and the effect of each step on fairness. It serves callers that do not run a
+ * search.
  *
  * @module
  */
@@ -11,7 +12,10 @@ import { NO_ROLE, type Obligations } from "./obligations.ts"
 export interface FairSteps {
   /** The obligations enabled in the state. */
   readonly enables: ReadonlySet<number>
-  /** The steps that change the state or fulfil an obligation, with their roles and successor fingerprints. */
+  /**
+   * The steps that change the state or fulfil an obligation. `role` is an index into `Obligations.roles`, which gives
+   * the step's effect on fairness. `to` is the successor's fingerprint.
+   */
   readonly steps: ReadonlyArray<{ readonly role: number; readonly to: string }>
 }
 
@@ -25,7 +29,7 @@ export const fairSteps = (compiled: CompiledModel, obligations: Obligations, sta
   const here = compiled.fingerprint(state)
   const { instances, words } = compiled.look(state)
   const pending = obligations.pendingIn(words, 0)
-  // Packing another state overwrites `words`, so finish all evaluation on this one first.
+  // `words` is a shared buffer, which `compiled.pack` overwrites. So evaluate all steps before packing any successor.
   const enabled = Array.from(instances).flatMap((instance) => {
     const outcome = transitions.outcome(instance, words, 0)
     if (outcome === DISABLED) return []

@@ -90,7 +90,10 @@ export class Labels {
     return this.#bit(state, position, 0)
   }
 
-  /** Records a back edge at its target, for each label that is false at both ends. */
+  /**
+   * Records a *back edge*: a step that does not lead further from the initial states. For each label that is false at
+   * both ends of the step, it sets the label's back-edge bit in the target state.
+   */
   addBackEdge(from: number, to: number): void {
     const source = this.#chunks[from >> LOG2] as Int32Array
     const target = this.#chunks[to >> LOG2] as Int32Array
@@ -101,7 +104,10 @@ export class Labels {
     }
   }
 
-  /** Whether a back edge enters the state with this label false at both ends. */
+  /**
+   * Whether {@link addBackEdge} has recorded a step into this state such that the label at `position` is false at both
+   * ends of the step.
+   */
   hasBackEdge(state: number, position: number): boolean {
     return this.#bit(state, position, LABELS_PER_WORD)
   }

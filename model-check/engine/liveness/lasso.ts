@@ -15,7 +15,10 @@ import type { FairComponents } from "./fair-components.ts"
 import type { Fulfilment, Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
-/** A search node: a state, its fairness account, and the step that reached it. */
+/**
+ * A node in the search for a cycle: a state, and the step that reached it. `account` is a bit mask of the fairness
+ * obligations that the path has incurred and met (see `accounts.ts`).
+ */
 interface SearchNode {
   readonly state: number
   readonly account: bigint
@@ -57,12 +60,16 @@ export class Cycles {
   readonly #accounts = new Map<Int32Array, Accounts>()
   /** The number of nodes that all shortest-cycle searches together have created. `LASSO_BUDGET` limits it. */
   #nodes = 0
-  /** The number of steps that these searches have examined. They yield after every `LASSO_WORK` steps. */
+  /**
+   * The number of steps that all shortest-cycle searches together have examined. They yield after every `LASSO_WORK`
+   * steps.
+   */
   #work = 0
 
   /**
-   * @param isVisited - the cycle must visit such a state. Every fair component has one.
-   * @param isAlsoVisited - a second kind of state that the cycle must visit.
+   * @param isVisited - the cycle must visit a state that satisfies this predicate. Every fair component has such a
+   * state.
+   * @param isAlsoVisited - the cycle must also visit a state that satisfies this predicate.
    */
   constructor(
     graph: StepGraph,
@@ -93,7 +100,7 @@ export class Cycles {
   /**
    * The step indices of a shortest fair cycle through a state; empty if a behaviour may stop there.
    *
-   * @returns `undefined` if it has `limit` steps or more, or if the budget runs out.
+   * @returns `undefined` if the shortest cycle has `limit` steps or more, or if `LASSO_BUDGET` runs out.
    */
   *shortest(state: number, limit: number): Generator<undefined, ReadonlyArray<number> | undefined> {
     if (this.#components.mayStop(state) && this.#isVisited(state) && this.#isAlsoVisited(state)) return []
@@ -162,8 +169,8 @@ export class Cycles {
   }
 
   /**
-   * The obligations that a step fulfils. In a plain model, a step between two states counts as taking every action that
-   * connects them.
+   * The fairness obligations that a step fulfils. In a model without fairness rules or a view, a step counts as taking
+   * every action that connects the same two states.
    */
   #taken(from: number, step: number): ReadonlyMap<number, Fulfilment> {
     if (!this.#obligations.areStepsShared) return this.#obligations.fulfilledBy(this.#graph.role(step))

@@ -2,8 +2,8 @@
  * Liveness checking: decides whether some fair behaviour never reaches its goal.
  *
  * Such a behaviour eventually stays in states where the goal has not been reached, and there it either stutters or
- * cycles. The labels that the search records usually rule out both. Otherwise, these states are expanded again and
- * searched for fair components.
+ * cycles. The search records a few bits per state, its *labels* (`labels.ts`), which usually rule out both cases.
+ * Otherwise, these states are expanded again and searched for fair components.
  *
  * The same method works on a partial graph, where a state that is not expanded yet belongs to no cycle. There, only a
  * lasso is conclusive.
@@ -40,7 +40,10 @@ interface BoundProperty {
   readonly after: number
 }
 
-/** The evidence against a liveness property: a lasso, or a cut-off that may hide one. */
+/**
+ * The evidence against a liveness property. It is either a lasso, or a *cut-off*: a state at which a bound of the model
+ * ends a behaviour that might be a counterexample.
+ */
 export interface LivenessFinding {
   readonly property: string
   readonly parameters: { readonly [name: string]: unknown }
@@ -85,11 +88,17 @@ export class LivenessChecker implements Observer, Labeller {
   readonly #isLevelled: boolean
   /** The number of the first state of each level. */
   readonly #levels: Array<number> = [0]
-  /** The position of the label for states with successors that the model omits; `NEVER` if it omits none. */
+  /**
+   * The position of the label that marks states with successors beyond the model's bounds, such as the clock's horizon.
+   * It is `NEVER` if the model has no such bound.
+   */
   readonly #isTruncated: number
-  /** The label position for states at any bound, including an exhausted process budget. */
+  /**
+   * The position of the label that marks states in which a behaviour ends only because of a bound, such as the clock's
+   * horizon or a process's budget.
+   */
   readonly #isBounded: number
-  /** The label position for states from which a bound hides some behaviours. */
+  /** The position of the label that marks states from which a bound hides some, but not all, behaviours. */
   readonly #isPartial: number
   /** Whether stuttering steps can fulfil an obligation. */
   readonly countsStutters: boolean
@@ -98,7 +107,7 @@ export class LivenessChecker implements Observer, Labeller {
   readonly #counts: { readonly generated: number }
   /** The refinements that check liveness. */
   readonly #abstract: ReadonlyArray<RefinedLiveness>
-  /** For each of these refinements, an array that maps each state to the number of its abstract state. */
+  /** For each refinement in `#abstract`, an array that maps each state to the number of its abstract state. */
   readonly #abstractStates: ReadonlyArray<Array<number>>
 
   /**
@@ -191,7 +200,10 @@ export class LivenessChecker implements Observer, Labeller {
     seen.forEach((number, refinement) => this.#abstractStates[refinement]?.push(number))
   }
 
-  /** Labels the next state, given the results of {@link memoizedCalls} in one row of a table. */
+  /**
+   * Like {@link label}, for a new state on which the kernel has already evaluated {@link memoizedCalls}. Their results
+   * are in row `row` of `results`.
+   */
   labelled(results: Int32Array, row: number): void {
     const [labels, refinements] = [this.#labelCalls.length, this.#abstractStates.length]
     const at = row * (labels + refinements)
@@ -208,8 +220,8 @@ export class LivenessChecker implements Observer, Labeller {
   /** Records that a state was expanded, and the kinds of its steps. */
   hasSteps(state: number, kinds: number): void {
     this.#labels.set(state, EXPANDED)
-    // A behaviour may fulfil its obligations without leaving the state: by a step that the view hides, or by a stutter
-    // that the fairness rules count.
+    // A behaviour may satisfy fairness without leaving this state in two ways. Under a view, a step may lead to an
+    // equivalent state. And the model's fairness rules may count a stuttering step as taking an action.
     const mayLoop = this.#transitions.hasView || (this.countsStutters && (kinds & (STUTTER | faulty(STUTTER))) !== 0)
     if ((kinds & FAIR_STEP) !== 0 && !mayLoop) this.#labels.set(state, MUST_LEAVE)
   }
@@ -348,8 +360,8 @@ export class LivenessChecker implements Observer, Labeller {
    * Compares this checker's labels with the labels of another search, which has explored some of the same states.
    *
    * @param numbers - for each state of the other search, its number here.
-   * @returns the first function whose result differs. It returns "steps" if the searches disagree on whether a state
-   * has a fair step.
+   * @returns the first function whose result differs. The result is "steps" if the searches disagree on whether a state
+   * was expanded, or on whether it has a fair step.
    */
   firstDifference(other: LivenessChecker, numbers: ReadonlyArray<number>): ModelCall | "steps" | undefined {
     const differs = (position: number): boolean =>
@@ -366,8 +378,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Whether the labels of a breadth-first search are consistent with a step. If the step is a back edge, it must have
-   * been recorded.
+   * Whether the labels of a breadth-first search are consistent with a step. If the step is a *back edge* (its target
+   * is no deeper than its source), the labels must have recorded it.
    */
   accountsFor(from: number, to: number): boolean {
     if (from === to || this.depthOf(to) > this.depthOf(from)) return true
@@ -377,8 +389,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Evaluates a call on a state. It first starts a new unit of work: a call without a decision tree reuses its last
-   * result within one unit, and that result may belong to another state.
+   * Evaluates a call on a state. A call without a decision tree reuses its last result within one unit of work (see
+   * `slice.ts`), and that result may belong to another state. So this method first starts a new unit.
    */
   #evaluate(call: MemoizedCall, words: Int32Array): number {
     const { calls } = this.#transitions
@@ -461,7 +473,10 @@ export class LivenessChecker implements Observer, Labeller {
     })
   }
 
-  /** Finds a shortest lasso that violates a property, or else a cut-off that may hide one. */
+  /**
+   * Finds a shortest lasso that violates a property. If there is none, it looks for a *cut-off*: a state at which a
+   * bound of the model may hide such a lasso.
+   */
   *#decide(
     { after, holds, kind }: BoundProperty,
     cycleSearch: FairCycleSearch,
@@ -469,8 +484,8 @@ export class LivenessChecker implements Observer, Labeller {
   ): Generator<undefined, Lasso | CutOff | undefined> {
     const isDone = (state: number) => this.#labels.is(state, holds)
     const mustLast = kind === "eventuallyAlways" || kind === "leadsToAlways"
-    // A cut-off leaves `leadsToAlways` undecided only if it comes after the trigger, and the labels cannot tell whether
-    // it does.
+    // A state at a bound of the model leaves `leadsToAlways` undecided only if that state is reachable after the
+    // trigger. The labels cannot show this, so any such state requires the full search.
     const mayViolate = this.#mayViolate(mustLast ? NEVER : holds, (state) => !isDone(state), scope) ||
       (kind === "leadsToAlways" && scope.isWhole && cycleSearch.cutOff() !== undefined)
     if (mayViolate) return yield* cycleSearch.decide(kind, isDone, (state) => this.#labels.is(state, after))
@@ -478,7 +493,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * A conservative test, from labels alone, of whether a behaviour may stay forever in states where a label is false.
+   * Whether a behaviour might stay forever in states where the label at `position` is false. The test uses only the
+   * labels, so it is cheap but conservative: only the result `false` is certain.
    *
    * @param isVisited - the states in which stopping would be a violation.
    */

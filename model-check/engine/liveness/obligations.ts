@@ -27,20 +27,29 @@ import type { Renumbered } from "../step/representation.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { ViewedNumbers } from "./viewed-numbers.ts"
 
-/** How a step fulfils an obligation. */
+/**
+ * How a step fulfils a fairness obligation: it takes the action, it resets the action's timer, or the view renumbers
+ * the action's arguments.
+ */
 export type Fulfilment = "taken" | "reset" | "renumbered"
 
 /** The effect of a step on fairness obligations, which are identified by number. */
 export interface Role {
-  /** The instance that takes the step. It is -1 in the role that stands for a state's pending obligations. */
+  /**
+   * The action instance that takes the step. It is -1 for a pseudo-step, which only lists the obligations that are
+   * pending in a state although their actions are disabled.
+   */
   readonly instance: number
-  /** The obligations that this step enables in its source state. */
+  /** The fairness obligations that count as enabled in the step's source state, because this step is possible there. */
   readonly enables: ReadonlyArray<number>
   readonly takes: ReadonlyArray<number>
   readonly resets: ReadonlyArray<number>
   /** The step can recur infinitely often only if these obligations are fulfilled infinitely often. */
   readonly needs: ReadonlyArray<number>
-  /** False for a fault, under the assumption that faults eventually end. */
+  /**
+   * Whether a behaviour may take the step infinitely often. False for a fault if the model assumes that faults
+   * eventually end.
+   */
   readonly mayRecur: boolean
   readonly renumbered?: Renumbered
 }
@@ -56,12 +65,18 @@ type Purpose = "action" | "family" | "supply"
 /** An obligation in {@link Obligations.all}, where its index is its number. */
 export type Numbered = Obligation & { readonly purpose: Purpose }
 
-/** The sentinel for a step without a role. */
+/**
+ * Stands in for a {@link Role} number if a step is irrelevant to fairness: it changes nothing and fulfils no
+ * obligation.
+ */
 export const NO_ROLE = -1
 
 const NO_RULE: StepFairness = {}
 
-/** The obligations of one model, and the roles of its steps. Both are numbered as they are discovered. */
+/**
+ * The fairness obligations of one model, and the *roles* of its steps. A role says which obligations a step enables,
+ * fulfils and needs. Obligations and roles are numbered as they are discovered.
+ */
 export class Obligations {
   readonly all: Array<Numbered> = []
   readonly roles: Array<Role> = []
@@ -78,13 +93,13 @@ export class Obligations {
   /** For each instance, the memoised call that applies the fairness rules to its steps. */
   readonly #ruleCalls = new Map<number, MemoizedCall>()
   /**
-   * For each instance, the cached roles of its steps. The key combines the result of the fairness rules with three
-   * flags of the step: see {@link roleOf}.
+   * Caches the results of {@link roleOf}, with one map per action instance. The key combines the result of the fairness
+   * rules with three flags: whether the step is a fault, counts as taking its action, and changes the state.
    */
   readonly #known: Array<Map<number, number> | undefined> = []
   #pending: MemoizedCall | undefined
   /**
-   * Caches the obligations that each role fulfils. Under a view, a role may also fulfil obligations that are discovered
+   * Caches the results of {@link fulfilledBy}. Under a view, a step may also fulfil obligations that are discovered
    * later, so each new obligation empties the cache.
    */
   readonly #fulfilled = new Map<number, ReadonlyMap<number, Fulfilment>>()
@@ -110,7 +125,8 @@ export class Obligations {
   }
 
   /**
-   * The role of an enabled step out of the state at `words[base]`; {@link NO_ROLE} for a stutter that fulfils nothing.
+   * The number of the {@link Role} (the effect on fairness) of an enabled step out of the state at `words[base]`.
+   * Returns {@link NO_ROLE} for a stuttering step that fulfils no obligation.
    *
    * @param changes - whether the step changes the state, before the view is applied.
    * @throws a ModelError.
@@ -142,8 +158,8 @@ export class Obligations {
   }
 
   /**
-   * The role of a step after the view has replaced its successor by the representative. `successor` is the vector
-   * before that replacement.
+   * Extends a step's {@link Role} by the counters that the view renumbers in the step's successor, and returns the
+   * number of the extended role. `successor` is the vector before the view is applied.
    */
   afterRenumbering(role: number, successor: Int32Array): number {
     if (this.#view?.renumbers !== true) return role
@@ -156,7 +172,8 @@ export class Obligations {
   }
 
   /**
-   * The role for the obligations that are pending at `words[base]` without an enabled step, or {@link NO_ROLE}.
+   * Finds the obligations that are pending in the state at `words[base]` although their actions are disabled. Returns
+   * the number of a {@link Role} that enables them, or {@link NO_ROLE} if there are none.
    *
    * @throws a ModelError.
    */
@@ -180,7 +197,10 @@ export class Obligations {
     return calls.evaluate(this.#pending, words, base) - 1
   }
 
-  /** The obligations that a step with this role fulfils, and how. */
+  /**
+   * The fairness obligations that a step fulfils, and how it fulfils each. `role` is the number of the step's
+   * {@link Role}.
+   */
   fulfilledBy(role: number): ReadonlyMap<number, Fulfilment> {
     if (this.#cachedCount !== this.all.length && this.#view !== undefined) this.#fulfilled.clear()
     this.#cachedCount = this.all.length
@@ -210,8 +230,9 @@ export class Obligations {
     return [...this.all.keys()].filter((number) => {
       const { action, parameters, purpose } = this.all[number]
       if (purpose === "action") return view.isAffected(parameters, renumbered)
-      // The step that supplies a condition comes before the step that needs it, and the view may lower the condition's
-      // numbers in between. So for a supply, `becomes` is tested in the opposite direction.
+      // A family obligation is fulfilled by taking its action with the same or lower numbers. For a supplied condition
+      // the direction is reversed: the supplying step comes first, and the view may lower the condition's numbers
+      // before another step needs it.
       return taken.some((one) =>
         one.purpose === purpose && one.action === action &&
         (purpose === "family" ? view.becomes(parameters, one.parameters) : view.becomes(one.parameters, parameters))
@@ -243,8 +264,8 @@ export class Obligations {
   }
 
   /**
-   * Whether an outcome writes a counter that the view erases. In a representative the counter is already 0, so
-   * resetting it looks like a stutter, although it changes the real states.
+   * Whether a step's writes (`outcome`) include a counter that the view erases. The explored states always hold 0 in
+   * such a counter. So a step that resets it looks like a stutter, although it changes the real states.
    */
   #writesCounter(outcome: number): boolean {
     const view = this.#view

@@ -40,7 +40,10 @@ const formatCall = (name: string, parameters: Bound): string => {
   return args === "" ? name : `${name}(${args})`
 }
 
-/** The abstract side of one refinement. */
+/**
+ * For one refinement, numbers the abstract states and evaluates the abstract model's liveness properties and fairness
+ * conditions on them.
+ */
 export class RefinedLiveness {
   readonly property: string
   /** The memoised call that maps a state to its abstract state's number. */

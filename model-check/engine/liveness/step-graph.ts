@@ -1,5 +1,5 @@
 /**
- * The step graph: a subset of a search's states, with the steps that matter for fairness at 8 bytes each.
+ * The step graph: a subset of a search's states, with the steps that matter for fairness. Each step takes 8 bytes.
  *
  * States are renumbered from 0, in the order of their numbers in the search.
  *
@@ -26,7 +26,7 @@ export class StepGraph {
    * only these states, in the order in which their steps were added.
    */
   #sources = 0
-  /** The number of each step's role. */
+  /** For each step, its index into `Obligations.roles`, which gives the step's effect on fairness. */
   #roles: Int32Array<ArrayBuffer>
   /** One bit per state of the search, which is set if the state is in this graph. */
   readonly #members: Int32Array<ArrayBuffer>
@@ -51,7 +51,10 @@ export class StepGraph {
     this.#end = memory.words(0)
   }
 
-  /** Adds a state; returns false if it is already present. Until {@link order}, states use the search's numbers. */
+  /**
+   * Adds a state, and returns false if it is already present. Until {@link order} is called, states are identified by
+   * their numbers in the search.
+   */
   add(state: number): boolean {
     const [at, bit] = [state >> 5, 1 << (state & 31)]
     if ((this.#members[at] & bit) !== 0) return false
@@ -109,12 +112,12 @@ export class StepGraph {
     ) this.#memory.free(array)
   }
 
-  /** The number of a state in the search. */
+  /** Translates a state's number in this graph into its number in the search. */
   number(state: number): number {
     return this.#numbers[state]
   }
 
-  /** The number of states in this graph whose number in the search is lower than the given one. */
+  /** Counts the states of this graph that the search has numbered below `number`. */
   below(number: number): number {
     return number >> 5 >= this.#members.length ? this.states : this.#rank(number)
   }
@@ -124,7 +127,7 @@ export class StepGraph {
     return this.#steps
   }
 
-  /** The number of the role of a step. */
+  /** A step's index into `Obligations.roles`, which gives the step's effect on fairness. */
   role(step: number): number {
     return this.#roles[step]
   }

@@ -1,5 +1,6 @@
 /**
- * Describes the numbers that a view abstracts, as far as fairness depends on them.
+ * A model's view may renumber or erase counters, such as ballots. This module tells the fairness code which values are
+ * affected.
  *
  * @module
  */
@@ -11,9 +12,9 @@ import type { Renumbered } from "../step/representation.ts"
 
 /** Determines which values a view renumbers. */
 export class ViewedNumbers {
-  /** Whether the view lowers numbers. */
+  /** Whether the view renumbers some counters, which replaces their values with lower ones. */
   readonly renumbers: boolean
-  /** Whether the view erases some numbers entirely: the counters of the kind `nothing`. */
+  /** Whether the view erases some counters entirely. These are the counters that it lists under `nothing`. */
   readonly hasCounters: boolean
   /** Whether renumbering can turn one value into another. */
   readonly becomes: (before: unknown, after: unknown) => boolean
@@ -39,8 +40,9 @@ export class ViewedNumbers {
   }
 
   /**
-   * Whether a value contains one of the numbers that `renumbered` lists as changed. A number that has no owner in the
-   * value matches the entries of every owner.
+   * Whether a value contains one of the counter values that `renumbered` lists as changed. Each entry of `renumbered`
+   * applies to the counters of one owner. If `value` does not say who owns a counter, that counter is compared with the
+   * entries of all owners.
    */
   isAffected(value: unknown, renumbered: Renumbered): boolean {
     return someNumber(

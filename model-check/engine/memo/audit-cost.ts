@@ -1,19 +1,28 @@
 /**
- * Decides whether the order audit took a large share of a search's time. The estimate uses counts instead of a clock,
- * so that reports are reproducible.
+ * Decides whether the order audit (the check for dependence on insertion order) took a large share of a search's time.
+ * The estimate uses counts instead of a clock, so that reports are reproducible.
  *
  * @module
  */
 import type { AuditCost, Progress } from "../report.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
 
-/** Audits with fewer trials are not reported, because they take less than about a quarter of a second. */
+/**
+ * An audit that has repeated fewer calls than this is not reported, because it took less than about a quarter of a
+ * second.
+ */
 const MANY_TRIALS = 2 ** 15
-/** The cost of a trial, measured in memoised steps. A trial costs about as much as one call of the model. */
+/**
+ * The cost of one trial (a call that the audit repeats), as a number of steps whose results are memoised. A trial costs
+ * about as much as any other call of a model function.
+ */
 const STEPS_PER_TRIAL = 32
 /** The audit is reported if it takes at least this share of the search. */
 const LARGE_SHARE = 1 / 3
-/** The report names a variable if its trial count is at least this fraction of the highest count of any variable. */
+/**
+ * Selects the variables that the report blames for the audit's cost. A variable is named if it has caused at least this
+ * fraction of the trials (repeated calls) of the most costly variable.
+ */
 const NAMED_SHARE = 1 / 10
 
 /** The cost of the order audit, if it is worth reporting. */

@@ -33,24 +33,26 @@ const PURITY_CHECKS = 8
  */
 const DENSE_AUDIT = 2_000
 /**
- * After that, the audit repeats one call in this many. The number is prime, so that the sample does not always hit the
- * same instance.
+ * After a function's first `DENSE_AUDIT` calls, the purity audit repeats one call in this many. The number is prime, so
+ * that the sample does not always hit the same action instance.
  */
 const AUDIT_INTERVAL = 61
 /**
- * The identity audit examines the same sample of calls. Each function's first `THOROUGH_AUDIT` calls get every kind of
- * identity trial, and each later call in the sample gets one trial.
+ * The identity audit detects functions that distinguish equal objects by reference. It makes *trials*: it repeats a
+ * call with equal objects shared or copied. Each function's first `THOROUGH_AUDIT` calls get every kind of trial. Later
+ * calls get at most one trial, unless they seem to take a new branch.
  */
 const THOROUGH_AUDIT = 128
 /**
- * A later call also gets every kind of identity trial if it makes one of the function's first `FIRST_READS` reads of
- * some slot, since that suggests a new branch.
+ * A function's first `FIRST_READS` reads of each slot (a part of the state that is read as a whole) suggest that it
+ * takes a new branch. A call that makes such a read gets every kind of trial of the identity audit.
  */
 const FIRST_READS = 8
 /**
- * A single identity trial usually costs nothing extra, because it stands in for the repeated call of the purity audit.
- * If an order trial already stands in for that call, the identity trial is an extra cost. Then only one call in this
- * many gets it.
+ * Limits the cost of the identity audit. The purity audit repeats sampled calls anyway, and one *trial* (a repetition
+ * with altered arguments) can replace that repetition at no extra cost. If the order audit has already made a trial, an
+ * identity trial is an extra call. Among a function's first `DENSE_AUDIT` calls, only one in this many gets that extra
+ * call.
  */
 const COSTLY_TRIAL_INTERVAL = 8
 
@@ -85,10 +87,14 @@ export class CallCache {
   readonly identityAudit: IdentityAudit
   /** The time slice that limits the calls. */
   readonly slice: Slice
-  /** Optionally verifies results. It must be set before the first call. */
+  /**
+   * Verifies results before they are memoised, for example that they respect symmetry. It is optional, and must be set
+   * before the first call.
+   */
   prover: Prover | undefined
   /**
-   * Receives the reads of every call, including direct calls. `obsolete-readers.ts` would be unsound if it missed any.
+   * Receives the reads of every call, including calls that have no decision tree. `obsolete-readers.ts` would be
+   * unsound if it missed any.
    */
   onReads: ((callee: ModelCall, log: ReadonlyArray<number>) => void) | undefined
   /** The memo of a system's handler results, if there is one. Audits of purity and of insertion order bypass it. */
@@ -109,11 +115,14 @@ export class CallCache {
   readonly #context: CallContext
   /** The statistics of each function, keyed by its kind and name. */
   readonly #stats = new Map<string, FunctionStats>()
-  /** The trees that contain reads made only by a trial, and not by the original call. */
+  /**
+   * The decision trees that have learned extra reads from an audit's trial (a repetition of a call with altered
+   * arguments). The original call did not make these reads.
+   */
   readonly #extended = new Set<number>()
   /** Whether the current call is in the sample that the audits examine. */
   #isSampled = false
-  /** Whether the current call had trials, and all of them reproduced its result. */
+  /** Whether an audit has repeated the current call, and every repetition has returned the original result. */
   #isReproduced = false
   #state = -1
   #instance = 0
@@ -128,12 +137,15 @@ export class CallCache {
     this.identityAudit = new IdentityAudit(layout.orders, layout.memory, this.isAbstract)
   }
 
-  /** Whether the current call is a trial of an audit. Trials must not affect the report. */
+  /**
+   * Whether the current call is a *trial*: a repetition with altered arguments, made by an audit. Trials must not
+   * affect the report.
+   */
   get isTrial(): boolean {
     return this.layout.orders.reordered !== undefined
   }
 
-  /** Whether the audits need the reads of the current call, even if it is direct. */
+  /** Whether the audits need the reads of the current call, even if the call has no decision tree. */
   get isAuditing(): boolean {
     return this.#isSampled || this.layout.orders.isWatching
   }
@@ -173,13 +185,14 @@ export class CallCache {
 
   /** The trace to the current state or step. */
   trace(): Trace {
-    // The error of a trial is discarded, and building a trace would load other states.
+    // An audit's trial gets an empty trace. Its errors are discarded anyway, and building a trace would load other
+    // states into the recorder.
     return (this.isTrial ? undefined : this.#context.trace?.(this.#state, this.#instance)) ?? { steps: [] }
   }
 
   /**
-   * Detects a property that has never read the state. Returns the names of the state objects that it received, or
-   * undefined if it has read something.
+   * Detects a property that has never read the state. For such a property, returns the names of the parts of the state
+   * that it received without reading them. Returns undefined for a property that has read something.
    */
   blind(property: string): string | undefined {
     const stats = this.#stats.get(`property ${property}`)
@@ -198,7 +211,7 @@ export class CallCache {
     const stats = this.#stats.get(name) ??
       { purityChecks: 0, computed: 0, slotReads: undefined, hasRead: false, unread: undefined }
     this.#stats.set(name, stats)
-    // A single object literal gives all calls the same hidden class.
+    // Create every call with this one object literal, so that V8 gives them all the same hidden class.
     const memoized: MemoizedCall = {
       callee,
       tree: this.trees.add(),
@@ -222,7 +235,8 @@ export class CallCache {
   }
 
   /**
-   * Evaluates a call on a state. Within a unit of work, a direct call must be evaluated on only one state.
+   * Evaluates a call on a state. A call without a decision tree caches its result for the current unit of work (see
+   * `slice.ts`). Within one unit, such a call must therefore be evaluated on only one state.
    *
    * @throws `Paused` when the function would have to be called, and the slice is over.
    */
@@ -272,7 +286,8 @@ export class CallCache {
    * @throws ImpureFunction if the result differs.
    */
   crossCheck(memoized: MemoizedCall, words: Int32Array, base: number): void {
-    // A direct call has no stored result to compare with, and a call on a step would need a second state.
+    // A direct call has no decision tree, and so no stored result to compare with. A call on a step would need a second
+    // state.
     if (memoized.direct || memoized.steps) return
     const known = this.trees.walk(memoized.tree, words, base)
     // The tree has not learned this state's path, for example because it was emptied.
@@ -285,7 +300,8 @@ export class CallCache {
   /** Calls a user's function, and converts any exception into a typed error that names the function. */
   run<A>(callee: ModelCall, call: () => A): A {
     this.running = callee
-    // A trial is invisible to counters and observers, and its caller handles its errors.
+    // An audit's trial (a repetition with altered arguments) is not counted or reported to `onCall`. The audit handles
+    // the trial's errors.
     if (this.isTrial) return call()
     this.userCalls++
     const onReturn: unknown = this.#context.onCall?.(callee, this)
@@ -305,12 +321,15 @@ export class CallCache {
     return modelErrorOf(callee, cause, () => this.trace())
   }
 
-  /** Makes a direct call run again in the current unit of work, so that it can be evaluated on another state. */
+  /**
+   * Discards the result that a call without a decision tree has cached for the current unit of work (see `slice.ts`).
+   * The call can then be evaluated on another state.
+   */
   forgetLastResult(memoized: MemoizedCall): void {
     memoized.lastUnit = -1
   }
 
-  /** The result of a direct evaluation in the current unit of work, or -1. */
+  /** For a call without a decision tree: the result that it has cached in the current unit of work, or -1. */
   #cachedResult({ lastResult, lastUnit }: MemoizedCall): number {
     return this.slice.isCurrent(lastUnit) ? lastResult : -1
   }
@@ -346,9 +365,9 @@ export class CallCache {
     // No repeat is needed if the purity check has just run, and an aborted call has no final result to compare.
     if (memoized.stats.purityChecks > purityChecks || memoized.isPartial?.(result) === true) return result
     if (!this.isNovel && !this.#isAuditDue(memoized, callbackCalls() > callbacks)) return result
-    // The call needs no repetition if trials have reproduced its result. Nor does it in a review
-    // (`check/order-review.ts`), which reruns a search that has already repeated the call. The skipped repetition is
-    // still counted, because a review uses the number of calls to tell how far it has got in the original search.
+    // Skip the repetition if the audits' trials have already reproduced the result. Also skip it in a review
+    // (`check/order-review.ts`), which reruns a search that has already repeated this call. Count the skipped
+    // repetition all the same: a review measures its progress through the original search by the number of calls.
     if (this.#isReproduced || this.layout.orders.isReview) return this.run(memoized.callee, () => result)
     const again = this.#unmemoized(() => this.#run(memoized))
     if (again !== result) throw impurityError(memoized, result, again, this.trace())
@@ -368,14 +387,15 @@ export class CallCache {
   #evaluateAndLearn(memoized: MemoizedCall): number {
     if (memoized.direct) {
       const result = this.prover?.evaluate(memoized) ?? this.call(memoized)
-      // Direct calls are in the hot loop, so only a sample of them is audited. All are audited once the state holds a
-      // collection, or once some insertion order varies.
+      // Calls without a decision tree are in the hot loop, so normally only a sample of them is audited. All of them
+      // are audited once the state holds a collection, or once a value has been seen with different insertion orders.
       return this.#cacheResult(memoized, this.isAuditing ? this.#audited(memoized, result) : result)
     }
     const { stats } = memoized
     const checked = stats.purityChecks < PURITY_CHECKS ? this.#checkPurity(memoized) : undefined
     if (checked !== undefined && memoized.isPartial?.(checked) !== true) stats.purityChecks++
-    // A prover must evaluate the call even after a purity check, because the tree also has to learn the proof's reads.
+    // A prover must evaluate the call even if the purity check has just done so. The prover may read further fields to
+    // verify the result, and the tree has to learn those reads too.
     const result = this.#audited(memoized, this.prover?.evaluate(memoized) ?? checked ?? this.#run(memoized))
     if (this.recorder.log.length > 0) stats.hasRead = true
     try {
@@ -387,20 +407,21 @@ export class CallCache {
     const { fieldCount, memory, slots } = this.layout
     // The log has two entries per read.
     const pathLength = this.recorder.log.length / 2
-    // A path that reads every field can match no other state.
+    // Count the tree paths that read every field. Such a path matches no other state, so memoising it gains nothing.
     if (!memoized.steps && pathLength >= Math.max(fieldCount, slots.length)) memoized.fullPaths++
     if (shouldAbandon(memoized, this.trees, { states: this.states, pathLength, memoryLimit: memory.limit })) {
       memoized.direct = true
       this.trees.forget(memoized.tree)
-      // The tree has just lost this result, which a restarted unit of work would need again.
+      // The abandoned tree no longer holds this result. Cache it, because a pause would restart the current unit of
+      // work, which would then need the result again.
       this.#cacheResult(memoized, result)
     }
     return result
   }
 
   /**
-   * Submits the call that was just logged to the order audit and the identity audit, and adds the reads of their
-   * trials to the log.
+   * Checks that the call that was just logged depends on neither insertion order nor object identity. The two audits
+   * make *trials*, which repeat the call with altered arguments. The reads of the trials are added to the log.
    *
    * @returns the call's result, or the result of a trial that was aborted (see `MemoizedCall.isPartial`).
    * @throws OrderDependent
@@ -410,7 +431,8 @@ export class CallCache {
     const { direct, isDerived, isPartial, steps, tree } = memoized
     let partial: number | undefined
     let further: ReadonlyArray<number> = []
-    // A derived call only repeats another call, which has its own audit. An aborted call has no result to compare.
+    // Skip a derived call: it only repeats the work of another call, which is audited itself. Also skip an aborted
+    // call, which has no result to compare.
     const isAudited = isDerived !== true && isPartial?.(result) !== true
     const needsOrders = isAudited && this.orderAudit.isDue()
     const isNew = isAudited && layout.orders.isOn && (this.#readsNewSlot(memoized) || this.isNovel)
@@ -442,16 +464,17 @@ export class CallCache {
     if (direct) return partial ?? result
     if (further.length > 0) this.#extended.add(tree)
     if (this.#extended.has(tree)) {
-      // Different calls get different trials, so they may add different reads. To stay consistent with the tree, the
-      // log starts with the reads that the tree already makes in this state.
+      // The audits' trials differ from call to call, so they may add different reads. A tree needs a consistent order
+      // of reads, so the log starts with the reads that the tree already makes in this state.
       recorder.replay([...this.trees.path(tree, steps), ...recorder.log.filter((_, at) => at % 2 === 0), ...further])
     }
     return partial ?? result
   }
 
   /**
-   * Counts the logged call's reads of each slot. Returns whether one of them is among the function's first
-   * `FIRST_READS` reads of that slot.
+   * Guesses whether the logged call has taken a new branch. It counts the function's reads of each slot (a part of the
+   * state that is read as a whole). It returns true if the call has read a slot that the function had read fewer than
+   * `FIRST_READS` times.
    */
   #readsNewSlot({ stats }: MemoizedCall): boolean {
     const { slotOf, slots } = this.layout
@@ -467,7 +490,8 @@ export class CallCache {
   }
 
   /**
-   * Decides how many identity trials the current call gets.
+   * Decides how many trials (repetitions with equal objects shared or copied) the identity audit makes for the current
+   * call.
    *
    * @param isNew - whether the call seems to take a branch, or run a handler, that earlier calls have not.
    * @param isRepeated - whether the order audit has made a trial.
@@ -481,8 +505,9 @@ export class CallCache {
   }
 
   /**
-   * Whether a trial's result `again` equals the call's result, apart from writes that leave a field unchanged. Models
-   * often use `!==` only to skip such a write, and that use of identity is harmless.
+   * Whether an audit's repetition of a call, which returned `again`, has the same effect as the original `result`.
+   * Writes that leave a field unchanged are ignored. Models often use `!==` only to skip such a write, and that use of
+   * object identity is harmless.
    */
   #hasSameEffect({ decoder }: MemoizedCall, result: number, again: unknown): boolean {
     if (again === result) return true
@@ -515,31 +540,33 @@ export class CallCache {
   }
 
   /**
-   * Runs the function. If it searches a set and also discovers a new element, it runs again, because the search did not
-   * examine that element and the log lacks its read.
+   * Runs the function, and returns its result. If a run both searches a set and discovers a new element, the function
+   * runs again. The first search did not examine the new element, so its read log is incomplete.
    */
   #run(memoized: MemoizedCall): number {
     for (;;) {
       const fields = this.layout.fieldCount
       const result = this.call(memoized)
       const { log } = this.recorder
-      // A negative read is the mark of a search.
+      // A negative entry in the read log marks a search through a set.
       if (fields === this.layout.fieldCount || !log.some((read, at) => at % 2 === 0 && read < 0)) return result
     }
   }
 
-  /** Calls the function once, on the recorder's views. */
+  /** Calls the function once, on the recorder's proxies of the loaded states. */
   call(memoized: MemoizedCall): number {
-    // The reads of a direct call are needed only for `onReads`, and to check class instances and insertion orders.
+    // A call without a decision tree logs its reads only if something needs them: `onReads`, an audit, or the check for
+    // mutated class instances.
     const isLogged = this.layout.holdsInstances || this.isAuditing || this.onReads !== undefined
     this.recorder.begin(!memoized.direct || isLogged || this.recorder.shown !== undefined)
     if (this.#isSampled) this.layout.orders.constants.beginRun()
     const result = memoized.compute()
     this.onReads?.(memoized.callee, this.recorder.log)
-    // The function may have caught these errors and returned normally.
+    // Rethrow the errors that the engine raised during the call, since the user's function may have caught them.
     if (this.layout.memory.exceeded) throw new LimitReached()
     if (this.recorder.compared !== undefined) throw this.error(memoized.callee, this.recorder.compared)
-    // Snapshots are frozen, except for class instances, so only those can have been mutated.
+    // The values that the function received are frozen, except for class instances. So only those can have been
+    // mutated.
     if (this.layout.holdsInstances || memoized.hasInstances) this.#verify(memoized.callee)
     return result
   }

@@ -45,8 +45,9 @@ export class List<Item> {
 }
 
 /**
- * Maps each outcome to its image, or to 0 if none has been requested yet. Outcome 0 is `DISABLED` and needs no image,
- * so its entry holds the table's length.
+ * Maps each outcome (the number of a step's interned writes) to the address of its data in the heap. The entry is 0
+ * until the kernel has requested that data. Outcome 0 is `DISABLED` and needs no data, so entry 0 holds the table's
+ * length.
  */
 @unmanaged
 export class ByOutcome<Image> {

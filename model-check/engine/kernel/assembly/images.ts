@@ -1,5 +1,6 @@
 /**
- * Reads images: the engine's tables as their owners write them to the heap. `abi.ts` defines their fields.
+ * Reads *images*: the representations of the engine's tables that JavaScript writes to the kernel's heap. `abi.ts`
+ * defines their fields.
  *
  * @module
  */
@@ -21,10 +22,10 @@ import {
 } from "./abi"
 import { List, Words } from "./arrays"
 
-/** The results of the current call. */
+/** The struct at address 0, in which a kernel function returns its further results to JavaScript. */
 export const results = changetype<Results>(0)
 
-/** Gathers runs of bits from a vector into one number, as in `gather.ts`. */
+/** Computes a table index by concatenating *runs* (ranges of adjacent bits) of a state vector, as `gather.ts` does. */
 export function gathered(runs: List<i32>, vector: Words): i32 {
   let place = 0
   for (let run = 0, end = runs.length; run < end; run += RUN) {
@@ -65,7 +66,7 @@ export function walk(trees: Trees, root: i32, layout: Layout, vector: Words): i3
   return -1 - child
 }
 
-/** The pairs of field and value that an outcome writes. They follow its struct. */
+/** The writes of a step, as pairs of field and value. They directly follow the `Outcome` struct in memory. */
 export function writesOf(outcome: Outcome): Words {
   return changetype<Words>(changetype<usize>(outcome) + offsetof<Outcome>())
 }

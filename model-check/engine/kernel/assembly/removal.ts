@@ -29,13 +29,15 @@ import {
 import { Words } from "./arrays"
 import { childOf, recordOf, results, valueOf } from "./images"
 
-/**
- * The number of carriers (fields that hold messages) from which the current successor has had dead messages removed.
- */
+/** For the current successor: the number of fields from which dead messages have been removed so far. */
 let removed: i32 = 0
-/** The value to XOR into the low lane of the successor's fingerprint for these removals. */
+/**
+ * The change that the removal of dead messages makes to the low half of the successor's fingerprint, as an XOR mask.
+ */
 let removedLo: i32 = 0
-/** The value to XOR into the high lane of the successor's fingerprint for these removals. */
+/**
+ * The change that the removal of dead messages makes to the high half of the successor's fingerprint, as an XOR mask.
+ */
 let removedHi: i32 = 0
 
 /** Looks up the ID of each process's local state in a vector. Returns false if one is not in the table. */
@@ -54,7 +56,10 @@ function loadLocals(removal: Removal, layout: Layout, vector: Words): bool {
   return true
 }
 
-/** Records the removal of a carrier's dead messages. Returns false if the tables do not know which are dead. */
+/**
+ * Records the removal of the dead messages in one field, which holds messages from process `from` to process `to`.
+ * Returns false if the tables do not know which of them are dead.
+ */
 function clean(removal: Removal, layout: Layout, field: i32, number: i32, from: i32, to: i32): bool {
   const keys = layout.keyBase[field]
   const entry = childOf(removal.received, removal.locals[to] + 1, keys + number)
@@ -70,8 +75,8 @@ function clean(removal: Removal, layout: Layout, field: i32, number: i32, from: 
 }
 
 /**
- * Removes dead messages from the carriers whose sender or receiver is `process`, except for the carriers that the step
- * writes. Returns false on a table miss.
+ * Removes dead messages from the *carriers* (fields that hold messages) whose sender or receiver is `process`. It skips
+ * the carriers that the step writes, which `cleanWritten` handles. Returns false on a table miss.
  */
 function cleanOwn(removal: Removal, layout: Layout, vector: Words, stride: i32, footprint: i32, process: i32): bool {
   const pool = removal.footprints.pool
@@ -96,7 +101,7 @@ function cleanOwn(removal: Removal, layout: Layout, vector: Words, stride: i32, 
   return true
 }
 
-/** Removes dead messages from the carriers that the step writes. */
+/** Removes dead messages from the message fields that the step writes. Returns false on a table miss. */
 function cleanWritten(removal: Removal, layout: Layout, vector: Words, footprint: i32): bool {
   const pool = removal.footprints.pool
   for (let at = footprint + FOOTPRINT_HEADER, end = pool[footprint + FOOTPRINT_END]; at < end; at += CARRIED) {
@@ -115,8 +120,9 @@ function cleanWritten(removal: Removal, layout: Layout, vector: Words, footprint
  * the last step of a state that may be terminal.
  *
  * @param recent - the cache of recent fingerprints, which has `slots` slots.
- * @param sample - one in this many successors is kept. JavaScript also keeps every successor that adds a table entry,
- * but the kernel never adds one.
+ * @param sample - only one in this many successors is kept; 1 keeps them all. Sampling is a cheap way to discover more
+ * local steps of the processes. JavaScript also keeps every successor that adds a table entry, but the kernel never
+ * adds one.
  * @param assumed - the kinds of steps that every state is assumed to have.
  * @returns the index of the first unprocessed successor.
  */
@@ -160,7 +166,8 @@ export function removeDead(
     const slot = recent.from((lo & (slots - 1)) << 1)
     const isDuplicate = slot[0] == lo && slot[1] == hi
     let kinds = results.kinds
-    // A duplicate can be skipped once its parent is known to have a step that changes something, and so is no deadlock.
+    // Skip a duplicate only once its parent is known to have a step that changes the state. Until then, the duplicate
+    // is needed to decide whether the parent is a deadlock.
     if (isDuplicate && (kinds & CHANGE) != 0) continue
 
     removed = removedLo = removedHi = 0

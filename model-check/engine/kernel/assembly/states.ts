@@ -1,5 +1,6 @@
 /**
- * Builds the records of a batch's new states, and stops before a state that may decide a property.
+ * Builds the frontier records of the new states in a batch of successors. It stops before a state that may be a
+ * counterexample or a witness of a property.
  *
  * @module
  */
@@ -8,13 +9,14 @@ import { ByOutcome, List, NONE, Words } from "./arrays"
 import { gathered, recordOf, results, walk, writesOf } from "./images"
 
 /**
- * Whether the trees show that none of the predicates decides its property in this state. False if a result is unknown.
+ * Whether the decision trees show that this state is neither a counterexample nor a witness for any predicate in
+ * `groups`. False if a tree does not know the result.
  */
 function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool {
   for (let index = 0; index < groups.length; index++) {
     const group = groups[index]
     const cell = group.cells == NONE ? NONE : group.cells + gathered(group.runs, vector)
-    // The cell caches that no predicate of the group is decisive for these field values.
+    // A cell of 1 means that these field values have already passed all predicates of the group.
     if (cell != NONE && load<u8>(cell) == 1) continue
     for (let at = 0; at < group.predicates.length; at += 2) {
       const result = walk(search.trees, group.predicates[at], search.layout, vector)
@@ -35,7 +37,7 @@ function label(search: Search, roots: List<i32>, vector: Words, labels: Words): 
   return true
 }
 
-/** Applies an outcome in place; false if a written value does not fit its field. */
+/** Applies a step's writes to a vector, in place. Returns false if a written value does not fit its field. */
 function apply(search: Search, outcome: Outcome, vector: Words): bool {
   const layout = search.layout
   for (let at = 0; at < outcome.length; at += 2) {
@@ -44,7 +46,7 @@ function apply(search: Search, outcome: Outcome, vector: Words): bool {
     const shift = layout.shift[field]
     const mask = layout.mask[field]
     const written = writesOf(outcome)[at + 1]
-    // A negative number adds copies of a bag element.
+    // A negative value -n means: add n copies of a bag element to its current count.
     const number = written < 0 ? ((word[0] >>> shift) & mask) - written : written
     if ((number & ~mask) != 0) return false
     word[0] = (word[0] & ~(mask << shift)) | (number << shift)
@@ -80,7 +82,7 @@ export function build(
   for (let index = from; index < count; index++) {
     // The state was visited before.
     if (found[index] >= 0) continue
-    // JavaScript handles a full visited set, and empties a full output buffer.
+    // Return to JavaScript if the visited set is full, or if the output buffer is full.
     if (found[index] != FRESH || results.count == capacity) return index
     const outcome = search.outcomes[index]
     if (!outcomes.has(outcome) || !affected.has(outcome)) {

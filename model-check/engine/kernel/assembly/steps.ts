@@ -8,8 +8,9 @@ import { ByOutcome, Words } from "./arrays"
 import { gathered, recordOf, results, walk } from "./images"
 
 /**
- * The index of the first step, from `from` on, that is not known to satisfy the step predicates. Each outcome has one
- * table per group of predicates.
+ * The index of the first step, at or after `from`, that is not known to satisfy the step predicates. For each outcome
+ * (the writes of a step), `tables` has one look-up table per group of predicates. The source state gives the index into
+ * each table.
  */
 export function firstUnknownStep(
   search: Search,
@@ -63,8 +64,8 @@ export function firstUnknownRefined(
     const step = steps.get(outcome)
     if (changetype<usize>(step) == usize(INVISIBLE_STEP)) continue
     const vector = recordOf(search, search.parents[index]).from(HEADER)
-    // Several abstract steps share a table, and each owns one bit of every 16-bit cell. A set bit caches that the step
-    // is allowed.
+    // Try the cache first. Several abstract steps share one look-up table, and each step owns one bit of every 16-bit
+    // cell. A set bit means that the step is already known to be allowed.
     if (step.bit != 0) {
       if (step.cells != cells || search.parents[index] != record) {
         cells = step.cells
@@ -80,10 +81,11 @@ export function firstUnknownRefined(
 }
 
 /**
- * The counterpart of `step/recent.ts`. Returns how many successors are left.
+ * Drops the successors whose fingerprints were seen recently, as `step/recent.ts` does. Returns how many successors are
+ * left.
  *
- * @param isSalted - whether a successor counts as a duplicate only if its parent has the same label class and depth as
- * the parent of the cached successor.
+ * @param isSalted - true if the search checks liveness. A successor is then dropped only if its parent has the same
+ * liveness labels and depth as the parent of the earlier occurrence.
  */
 export function dropRecent(search: Search, lanes: Words, slots: i32, count: i32, isSalted: bool): i32 {
   const instances = search.instances

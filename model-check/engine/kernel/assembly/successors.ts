@@ -1,5 +1,6 @@
 /**
- * The counterpart of `step/successors.ts` for fully tabulated states. It lists the same successors in the same order.
+ * The kernel's version of `step/successors.ts`, for states whose steps are all cached in tables. It lists the same
+ * successors in the same order.
  *
  * @module
  */
@@ -50,9 +51,13 @@ const UNKNOWN = -1
 /** Insertion sort is quadratic, so a state whose steps need more moves than this is left to JavaScript. */
 const MAX_MOVES = 1 << 14
 
-/** Collects the steps of ungated instances in instance order, and returns the number of words written. */
+/**
+ * Collects the steps of the *ungated* action instances, which take no element of a set or bag as an argument. Writes
+ * them to `table.steps` in instance order. Returns the number of words written, or `UNKNOWN`.
+ */
 function noteUngated(search: Search, table: TransitionTable, root: i32, vector: Words): i32 {
-  // The joint tree is stale or not built yet. Only JavaScript builds it.
+  // The joint tree, which merges the decision trees of these instances, is stale or not built yet. Only JavaScript
+  // builds it.
   if (root == 0) return UNKNOWN
   const joint = table.joint
   const steps = table.steps
@@ -62,7 +67,7 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
   joint.waiting[length++] = root
   while (length > 0) {
     const node = joint.pool.from(joint.waiting[--length])
-    // Directly evaluated instances have no trees.
+    // Some instances here have no decision tree, so JavaScript must call their actions.
     if (node[JOINT_DIRECT] > 0) return UNKNOWN
     let at = JOINT_HEADER
     for (let left = node[JOINT_STEPS]; left > 0; left--, at += 2, count += 2) {
@@ -86,19 +91,27 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
   return count
 }
 
-/** The outcome of a gated instance, or `UNKNOWN`. */
+/**
+ * The outcome (the cached result) of a *gated* action instance, which takes an element of a set or bag as an argument.
+ * `copies` is the number of copies of that element in the state. Returns `UNKNOWN` if JavaScript must handle the state.
+ */
 function gatedOutcome(search: Search, table: TransitionTable, instance: i32, copies: i32, vector: Words): i32 {
   const tables = table.outcomes
-  // Outcome tables apply only if there is exactly one copy of the element. Row 0 means that there is no row.
+  // The tables of cached results apply only if the state has exactly one copy of the element. Row 0 means that no row
+  // applies.
   const row = copies == 1 ? tables.entered[tables.tableOf[instance]] : 0
   const cell = row == 0 ? 0 : tables.cells[row + tables.columnOf[instance]]
   if (cell > 0) return cell - 1
   const outcome = walk(search.trees, table.roots[instance], search.layout, vector)
-  // If the outcome table could store this result, JavaScript must handle the state, so that the table learns it.
+  // The table's cell was empty. If the table can store this result, leave the state to JavaScript, which fills the
+  // cell.
   return row != 0 && (outcome == DISABLED || tables.isWhole[instance] != 0) ? UNKNOWN : outcome
 }
 
-/** Appends the steps of the instances whose gate elements are present, and returns the new number of words. */
+/**
+ * Appends the steps of the *gated* action instances, which take an element of a set or bag as an argument. Only
+ * instances whose element is present are evaluated. Returns the new number of words in `table.steps`, or `UNKNOWN`.
+ */
 function noteGated(search: Search, table: TransitionTable, count: i32, vector: Words): i32 {
   const gates = table.gates
   const tables = table.outcomes
@@ -112,7 +125,8 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
     const present = vector[word] & gates.masks[word]
     if (present == 0) continue
     let open = tables.alwaysOpen[word]
-    // Words that were added after the outcome tables were built have no mask in their rows.
+    // Each table row starts with one mask per vector word, which selects the elements that may enable an instance.
+    // Words that were added to the vector after the tables were built have no such mask.
     if (word < tables.stride) {
       for (let number = 1; number <= last; number++) open |= tables.cells[entered[number] + word]
     }
@@ -138,7 +152,7 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
 let next = 0
 /** The number of enabled instances in the current state so far. */
 let enabled = 0
-/** The kinds of the current state's steps so far. */
+/** A bit mask of the kinds of steps (such as `CHANGE` or `STUTTER`) found so far for the current state. */
 let kinds = 0
 /** Per instance: `FAIR_STEP` if its action is fair, else 0. Absent without liveness properties. */
 let fairSteps = changetype<Words>(NONE)
@@ -154,7 +168,10 @@ function noteStutter(number: i32, instance: i32, outcome: i32): void {
   noted += RELISTED
 }
 
-/** Lists the successors from the clusters' tables; false on a miss. */
+/**
+ * Lists the successors that the *clusters* give a record. A cluster is a group of actions that touch few bits, with one
+ * table of all their successors. Returns false on a table miss.
+ */
 function listClusters(search: Search, clusters: List<Cluster>, number: i32): bool {
   const record = recordOf(search, number)
   const parentLo = record[LO]
@@ -189,7 +206,10 @@ function listClusters(search: Search, clusters: List<Cluster>, number: i32): boo
   return true
 }
 
-/** Lists the successors for the collected steps. Returns false if an outcome has no image, or a bag count is new. */
+/**
+ * Lists the successors for `steps`, which holds pairs of an instance and its outcome (its writes). Returns false if an
+ * outcome is not in the heap yet, or if a bag element reaches a count that it has never had.
+ */
 function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome<Outcome>, number: i32): bool {
   const record = recordOf(search, number)
   const layout = search.layout
@@ -211,7 +231,7 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
       let after = writesOf(outcome)[at + 1]
       if (after < 0) {
         after = before - after
-        // This copy count does not fit its field yet, or has no fingerprint key.
+        // Leave the state to JavaScript if the element's new count does not fit its field, or has no hash key yet.
         if ((after & ~layout.mask[field]) != 0 || (keyLo[keys + after] | keyHi[keys + after]) == 0) return false
       }
       changed |= before ^ after
@@ -235,8 +255,9 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
 }
 
 /**
- * Whether the current state is known not to be a deadlock. Each predicate in `ends` lists the step kinds that make a
- * state non-terminal. If the state has no step of these kinds, the predicate must be known to be true.
+ * Whether the current state is known not to be a deadlock. `ends` has two words for each predicate on terminal states:
+ * the step kinds that make a state non-terminal, and the root of the predicate's decision tree. If the state has no
+ * step of these kinds, the tree must say that the predicate is true.
  */
 function mayEnd(search: Search, ends: List<i32>, vector: Words): bool {
   for (let at = 0; at < ends.length; at += 2) {
@@ -285,7 +306,8 @@ function listRecord(
 /**
  * Lists the successors of records until the batch is full, a record is too deep, or a cache misses.
  *
- * @param root - the root of the joint tree of ungated instances; 0 if it is empty.
+ * @param root - the root of the merged decision trees that `noteUngated` traverses; 0 if they are stale or not built
+ * yet.
  * @returns the first unprocessed record.
  */
 export function list(
@@ -324,7 +346,7 @@ function relistRecord(
   for (let index = 0; changetype<usize>(stutters) != NONE && index < table.clusters.length; index++) {
     const cluster = table.clusters[index]
     if (cluster.list == EMPTY) continue
-    // A list ends with its stuttering steps, as pairs of instance and outcome.
+    // A cluster's successor list ends with its stuttering steps, as pairs of instance and outcome.
     const list = cluster.lists.from(cluster.list)
     const pairs = list.from(FIRST + LISTED * list[CHANGING])
     for (let at = 0; at < 2 * (list[ENABLED] - list[CHANGING]); at += 2) noteStutter(number, pairs[at], pairs[at + 1])
