@@ -44,7 +44,8 @@ export interface FairnessWitness {
    */
   readonly kept: "taken" | "reset" | "renumbered" | "disabled" | "never enabled"
   /**
-   * The index of the trace entry that shows this: the target of the step, or a state in which the action is disabled.
+   * The index of the trace entry that shows how the assumption is satisfied: either the state after the step, or a
+   * state in which the action is disabled.
    */
   readonly step?: number
 }
@@ -60,9 +61,12 @@ export interface PropertyResult<S = PlainState> {
   readonly name: string
   readonly kind: Property["kind"]
   readonly verdict: Verdict
-  /** The arguments for which it is violated (`always`, `step`) or was reached (`reachable`). */
+  /** The arguments for which the property is violated (`always`, `step`) or was reached (`reachable`). */
   readonly parameters?: { readonly [name: string]: unknown }
-  /** A counterexample, which is a shortest one with `bfs`, `dfid` and `symbolic`; for `reachable`, a witness trace. */
+  /**
+   * A counterexample or, for a `reachable` property, a witness trace. With `bfs`, `dfid` and `symbolic`, the
+   * counterexample is a shortest one.
+   */
   readonly trace?: Trace<S>
   /**
    * For an infinite counterexample: how it satisfies each fairness assumption. Empty if no action is declared `fair`.
@@ -84,7 +88,10 @@ export interface PropertyResult<S = PlainState> {
 export interface ActionCoverage {
   readonly name: string
   readonly enabled: number
-  /** 0 for symbolic search, in which no action is the first to reach a state. */
+  /**
+   * The number of states that this action was the first to reach. It is 0 for symbolic search, which does not find
+   * states one at a time.
+   */
   readonly fresh: number
 }
 
@@ -98,7 +105,10 @@ export interface Vacuous {
   readonly kind: "property" | "action" | "milestone"
   readonly name: string
   readonly reason: string
-  /** The action or milestone that this one depends on. If that one is vacuous too, it is the root cause. */
+  /**
+   * The action or milestone that is a prerequisite of this milestone. If the prerequisite is vacuous too, it is the
+   * root cause.
+   */
   readonly needs?: string
   /**
    * The name of your callback, such as a saga's step, if it rejects every request. This fails `--strict` even if
@@ -106,8 +116,8 @@ export interface Vacuous {
    */
   readonly callback?: string
   /**
-   * Set if this may be intended, so that a suite need not explain it: no behaviour terminates, no process crashes in the
-   * middle of this step, or it belongs to a shipped protocol.
+   * Set if the vacuity may be intended, so that a suite need not explain it. Examples: no behaviour terminates; no
+   * process crashes in the middle of a given step; a shipped protocol does not use one of its actions.
    */
   readonly mayBe?: true
 }
@@ -118,19 +128,19 @@ export interface Vacuous {
  * @category Reports
  */
 export interface Growing {
-  /** Its name, as in traces. */
+  /** The name of the variable or field, as traces show it. */
   readonly variable: string
   /** Whether it gains elements, gets longer, or is a number that moves away from 0. */
   readonly how: "more" | "longer" | "higher" | "lower"
   /**
-   * Its average size or value at half the search depth (`from`) and at the deepest level (`to`). If only the extremes
-   * of a number grow, they are reported instead of the averages.
+   * The variable's average size or value at half the search depth (`from`) and at the deepest level (`to`). If only the
+   * extremes of a number grow, the extremes are reported instead of the averages.
    */
   readonly from: number
   readonly to: number
   /** The kind of element that accounts for most of the growth, if any does. */
   readonly mostly?: string
-  /** If it gains copies of one element: the most copies at the deepest level. */
+  /** Present if the variable gains copies of one element: the highest number of copies at the deepest level. */
   readonly copies?: number
 }
 
@@ -140,7 +150,7 @@ export interface Growing {
  * @category Reports
  */
 export interface FunctionProfile {
-  /** A `mapping` and an `abstract action` belong to a refinement. */
+  /** The kind of function. The kinds `mapping` and `abstract action` occur only in a refinement check. */
   readonly kind: ModelCall["kind"] | "abstract action"
   readonly name: string
   /** For a system's deliveries and timeouts: the type of the message, or the name of the timer. */
@@ -228,8 +238,9 @@ export type Unaudited =
    */
   | { readonly kind: "order"; readonly variables: ReadonlyArray<string> }
   /**
-   * These functions, such as `action save`, tell equal objects apart, or `-0` from `0`. A search on plain objects has
-   * checked only `states` states, too few to confirm the verdicts.
+   * These functions, such as `action save`, distinguish equal objects by reference, or `-0` from `0`. A state records
+   * neither distinction. A second search, on plain objects, has checked only `states` states, too few to confirm the
+   * verdicts.
    */
   | { readonly kind: "identity" | "negativeZero"; readonly functions: ReadonlyArray<string>; readonly states: number }
 
@@ -239,9 +250,12 @@ export type Unaudited =
  * @category Reports
  */
 export interface AuditCost {
-  /** The number of times that a call was repeated in another order. These are not among the `userCalls`. */
+  /**
+   * The number of times that a call was repeated on values with another insertion order. These repetitions are not
+   * counted in `userCalls`.
+   */
   readonly trials: number
-  /** The sets, maps and records that caused most of them. */
+  /** The sets, maps and records that caused most of the `trials`. */
   readonly variables: ReadonlyArray<string>
 }
 
@@ -249,8 +263,8 @@ export interface AuditCost {
 export type Remark =
   | {
     /**
-     * Its subject: the `model`; an `undecided` property; a feature that the `plan` turned off; the effect of a
-     * `reduction`; or how the `search` went.
+     * The subject of the remark: the `model`; an `undecided` property; a feature that the `plan` turned off; the effect
+     * of a `reduction`; or how the `search` went.
      */
     readonly kind: "model" | "undecided" | "plan" | "reduction" | "search"
     readonly text: string
@@ -293,7 +307,10 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   readonly undecided?: ReadonlyArray<string>
   /** The audits that covered only a sample; a remark explains each. Absent if there are none. */
   readonly unaudited?: ReadonlyArray<Unaudited>
-  /** Present if the audit of insertion orders was at least a third of a long search; a remark gives the remedy. */
+  /**
+   * The cost of testing for a dependence on insertion order. Present only if these tests made up at least a third of a
+   * long search. A remark gives the remedy.
+   */
   readonly auditCost?: AuditCost
   /** Notes on the run, one sentence each; see {@link touchstone!Model.remarks}. Absent if there are none. */
   readonly remarks?: ReadonlyArray<string>
@@ -311,13 +328,16 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   readonly peakMemoryBytes: number
   /** An upper bound on the probability that a fingerprint collision hid a state; 0 in exact mode. */
   readonly collisionProbability: number
-  /** If a limit ended the search, or a large one is still running: the variables that grow with depth, if any. */
+  /**
+   * The variables that grow with search depth, if any. Present only if a limit ended the search, or while a large
+   * search is still running.
+   */
   readonly growing?: ReadonlyArray<Growing>
   /** With the option `profile`: the functions that the search called, the costliest first. */
   readonly profile?: ReadonlyArray<FunctionProfile>
   /**
-   * Without the option `profile`, in a search of over 20 seconds: a function that took at least a third of one sampled
-   * second. Its figures refer to that second only.
+   * A function that took at least a third of one sampled second of the search. Its figures refer to that second only.
+   * Present only in a search of over 20 seconds without the option `profile`.
    */
   readonly bottleneck?: FunctionProfile
   /** The reason for stopping early. Absent if the whole state space was explored, and searched for fair cycles. */

@@ -13,22 +13,30 @@ import { SLICE_WORK } from "./thresholds.ts"
 /** Signals the end of a slice. Only the code that started the slice may catch it. */
 export class Paused extends Error {}
 
-/** A shared instance, because capturing a stack trace costs more than many calls do. */
+/**
+ * One error object is reused for all pauses, because capturing a stack trace costs more than many calls of a user's
+ * function.
+ */
 const PAUSED = new Paused()
 
 /** Two readings of the clock are *quick* if they are less than this many milliseconds apart. */
 const QUICK = 0.02
 /**
- * After this many consecutive quick readings, calls start to skip the clock, because reading it costs as much as a
- * short call.
+ * Reading the clock costs as much as a short call of a user's function. So after this many consecutive readings that
+ * are less than `QUICK` apart, most calls skip the deadline check.
  */
 const QUICK_STREAK = 64
-/** The number of calls that then skip the clock after each reading. */
+/**
+ * While calls are very short (see `QUICK_STREAK`), this many calls skip the deadline check after each clock reading.
+ */
 const UNWATCHED = 7
 
 /** The current time slice of one exploration. */
 export class Slice {
-  /** The number of the current unit of work; negative without time slicing, in which case no unit is restarted. */
+  /**
+   * The number of the current unit of work, such as the expansion of one state. It is negative without time slicing, in
+   * which case no unit is ever restarted.
+   */
   unit = -1
   #deadline = Infinity
   /**
@@ -39,9 +47,9 @@ export class Slice {
   #work = 0
   /** The time of the last clock reading that was made before a call. */
   #checkedAt = 0
-  /** The number of consecutive quick readings so far. */
+  /** The number of consecutive clock readings that came less than `QUICK` milliseconds after the previous reading. */
   #streak = 0
-  /** The number of calls that may still skip the clock. */
+  /** The number of calls that may still skip the deadline check before the clock is read again. */
   #unwatched = 0
 
   /** Whether `unit` is the current unit of work. A restarted unit keeps its number. */
@@ -95,7 +103,8 @@ export class Slice {
   }
 
   /**
-   * Completes a unit, and adds its cost to the work since the last clock reading.
+   * Call this after each unit of work, such as the expansion of one state. `work` is the unit's cost. The deadline is
+   * checked whenever the accumulated cost exceeds `SLICE_WORK`.
    *
    * @throws {@link Paused}; the unit still counts as completed.
    */

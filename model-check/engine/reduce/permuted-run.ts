@@ -15,20 +15,24 @@ import { isCovered, markOf, type ReadSet, searchOf, sideOf } from "./read-set.ts
 import { READS, RETURNS, type RunMemo, UNKNOWN } from "./run-memo.ts"
 
 /**
- * In the memo, the result of a search is a chain of edges, and this edge ends the chain. It differs from all other
- * edges of a chain: a member's edge is its field, which is not negative, and a count `n` above 1 is the edge `-n`.
+ * The label of the memo edge that ends the result of a pattern search. The memo stores such a result as a chain of
+ * edges. Each member found adds an edge labelled with its field, which is not negative. A member with `n > 1` copies
+ * also adds an edge labelled `-n`. So no other edge of the chain is labelled -1.
  */
 const END = -1
 
 /** The offset of the read in an entry of `#trail`. */
 const READ = 0
-/** The offset of the number that the read returned. */
+/** In an entry of `#trail`: the offset of the number that the read returned. */
 const NUMBER = 1
-/** The offset of the number of choices that the permutation had made after the read. */
+/**
+ * In an entry of `#trail`: the offset of the permutation's depth after the read. The permutation is built lazily, and
+ * its depth is the number of choices that it has made.
+ */
 const DEPTH = 2
-/** The offset of the memo node that the run had reached after the read. */
+/** In an entry of `#trail`: the offset of the memo node that the run had reached after the read. */
 const NODE = 3
-/** The offset of the value that `items` had after the read. */
+/** In an entry of `#trail`: the offset of the value of `PermutedRun.items` after the read. */
 const ITEMS = 4
 /** The length of an entry of `#trail`. */
 const STEP = 5
@@ -40,8 +44,8 @@ export class PermutedRun implements StateOverride {
   /** The node of the memo that the last run reached. */
   node = 0
   /**
-   * How many items of the read set the last run has read. It is -1 if the run read a field that is covered by a search,
-   * and so is not listed as an item.
+   * The number of entries of `ReadSet.items` that the last run has read. It is -1 if the run read a field that has no
+   * entry of its own, because a pattern search had already examined that field.
    */
   items = 0
 
@@ -55,7 +59,8 @@ export class PermutedRun implements StateOverride {
   /** The permutation of the current run. Absent if the run is on the unpermuted states. */
   #permutation: LazyPermutation | undefined
   /**
-   * Two words for each possible read: the number of the last run that made the read, and the value that it returned.
+   * Caches the values that the current run has read. Each possible read has two words: the number of the last run that
+   * made the read, and the value that the read returned.
    */
   #shown: Int32Array<ArrayBuffer>
   #run = 0
@@ -86,10 +91,11 @@ export class PermutedRun implements StateOverride {
   }
 
   /**
-   * The result of a call in the image of the loaded states.
+   * Evaluates a call on the loaded states as they would be after a permutation.
    *
    * @param root - the call's node in the memo.
-   * @param permutation - is extended to the names that the function meets; the identity if absent.
+   * @param permutation - a partial permutation, which is extended whenever the function reads a name that it does not
+   * map yet. If it is absent, the states are not permuted.
    */
   evaluate(call: MemoizedCall, root: number, permutation?: LazyPermutation): number {
     const memo = this.#memo
@@ -134,8 +140,8 @@ export class PermutedRun implements StateOverride {
     if (2 * read < this.#shown.length && this.#shown[2 * read] === this.#run) {
       number = this.#shown[2 * read + 1]
     } else if (!isCovered(this.#recorder, this.#layout, this.#marks, read)) {
-      // If an earlier search covers this field, no read is needed. That search has already shown all members, so this
-      // element is absent.
+      // The read is skipped if an earlier pattern search has examined this field. That search put all present elements
+      // into `#shown`, so this element is absent.
       try {
         number = this.#read(read)
       } catch (cause) {
@@ -149,11 +155,11 @@ export class PermutedRun implements StateOverride {
     return number
   }
 
-  /** Reads the preimages of all elements that match a search. */
+  /** Runs a pattern search of a set or bag in the permuted state, and caches the count of each matching element. */
   search(side: Side, search: number): void {
     try {
       if (!this.#marks.includes(markOf(side, search))) this.#search(markOf(side, search))
-      // The matching elements that the search did not show are absent.
+      // The search has put all present elements into `#shown`. Record the other matching elements as absent.
       for (const field of this.#recorder.searches[search].fields) {
         if (this.#shown[2 * (2 * field + side)] !== this.#run) this.#show(2 * field + side, 0)
       }
@@ -162,12 +168,14 @@ export class PermutedRun implements StateOverride {
     }
   }
 
-  /** The names that occur in a search. */
+  /** The symmetric names that occur in the pattern of a search, or in the path of the set or bag that is searched. */
   namesIn(search: number): ReadonlyArray<number> {
     return this.#imagesOf(search).names
   }
 
-  /** The image of a search. */
+  /**
+   * Applies a permutation to the pattern and the slot of a pattern search. Returns the number of the resulting search.
+   */
   searchUnder(search: number, permutation: Permutation): number {
     const images = this.#imagesOf(search)
     const known = images.names.length === 0 ? search : images.get(permutation)
@@ -186,8 +194,8 @@ export class PermutedRun implements StateOverride {
   }
 
   /**
-   * Skips the first reads of this run by copying them from the previous run's trail. A read can be copied if it depends
-   * only on choices of the permutation that both runs share.
+   * Saves work by copying the first reads of this run from `#trail`, where the previous run has recorded them. A read
+   * can be copied if the permutations of both runs agree on all choices up to that read.
    */
   #resume(permutation: LazyPermutation | undefined): void {
     const trail = this.#trail
@@ -222,7 +230,8 @@ export class PermutedRun implements StateOverride {
     this.#show(read, number)
     this.#memo.set(this.node, READS, read)
     this.node = this.#memo.next(this.node, number)
-    // A search cannot be replayed from the trail, so the trail ends at the first one.
+    // Record the read in `#trail`, for the next run to copy. Pattern searches cannot be copied, so recording stops at
+    // the run's first search.
     if (permutation !== undefined && this.#marks.length === 0) {
       const trail = this.#trail
       const at = this.#trailLength

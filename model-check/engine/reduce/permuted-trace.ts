@@ -1,5 +1,5 @@
 /**
- * The image of a trace under a permutation.
+ * Applies a permutation of symmetric names to a trace.
  *
  * @module
  */

@@ -1,10 +1,11 @@
 /**
- * A witness that is not the explored state, but another state of its orbit.
+ * Under symmetry reduction, a `reachable` predicate may be false in the explored state but true in a permutation of
+ * that state. This module reports such a witness.
  *
  * @module
  */
 
-/** Thrown to the caller of a `reachable` predicate that is true in an image of the state. */
+/** Thrown to the caller of a `reachable` predicate if the predicate is true in a permutation of the explored state. */
 export class PermutedWitness extends Error {
   /** The permutation that maps the explored state to the witness: for each name, the index of its image. */
   readonly permutation: ReadonlyArray<number>

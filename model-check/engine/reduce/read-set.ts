@@ -13,12 +13,15 @@ import type { Layout } from "../state/layout.ts"
 
 /** Encodes a search as a *mark*: the negative number that stands for the search in `Recorder.log`. */
 export const markOf = (side: Side, search: number): number => -1 - (2 * search + side)
-/** The search that a mark encodes. */
+/** Decodes a mark (a pattern search's negative entry in `Recorder.log`) into the number of that search. */
 export const searchOf = (mark: number): number => (-1 - mark) >> 1
-/** The side of a read or a mark. */
+/** Which state a read or a pattern search refers to: 0 for the state before a step, and 1 for the state after it. */
 export const sideOf = (read: number): Side => ((read < 0 ? -1 - read : read) & 1) as Side
 
-/** Whether the field of a read is among the elements that one of these searches examines. */
+/**
+ * Whether a pattern search has already examined the set or bag element that `read` refers to. `marks` lists the
+ * searches, each encoded by {@link markOf}.
+ */
 export const isCovered = (recorder: Recorder, layout: Layout, marks: ReadonlyArray<number>, read: number): boolean => {
   const field = read >> 1
   for (const mark of marks) {
@@ -28,22 +31,34 @@ export const isCovered = (recorder: Recorder, layout: Layout, marks: ReadonlyArr
   return false
 }
 
-/** Reads the loaded states, and lists what was read. */
+/**
+ * Collects the read set of one equivariance proof. It reads the unpermuted states that the recorder has loaded, and
+ * lists each field and pattern search that the proof uses.
+ */
 export class ReadSet {
-  /** The reads in order, in the recorder's format. A field that an earlier search examines is not listed. */
+  /**
+   * The reads and pattern searches of this proof, in order, encoded as in `Recorder.log`. A read of a set or bag
+   * element is omitted if an earlier search has examined that element.
+   */
   readonly items: Array<number> = []
 
   readonly #recorder: Recorder
   readonly #layout: Layout
   readonly #marks: Array<number> = []
   /**
-   * For each possible read, the number of the last proof that made it. The number is negated if a search had already
-   * covered the field, in which case the read is not in `items`.
+   * Detects repeated reads. For each possible read, it holds the number of the last proof that made the read. The
+   * number is negated if the read was omitted from `items` because a pattern search had already examined its field.
    */
   #listedIn: Int32Array<ArrayBuffer>
-  /** For each possible read: the number of the last proof that wrote it to the log. */
+  /**
+   * Keeps duplicates out of the recorder's log. For each possible read, it holds the number of the last proof that
+   * logged the read.
+   */
   #loggedIn: Int32Array<ArrayBuffer>
-  /** Maps the mark of each search in this proof to the fields of the members that the search found. */
+  /**
+   * Caches the result of each pattern search in this proof: the fields of the members that it found. The keys come from
+   * {@link markOf}.
+   */
   readonly #members = new Map<number, ReadonlyArray<number>>()
   #proof = 0
 
@@ -54,7 +69,7 @@ export class ReadSet {
     this.#loggedIn = layout.memory.words(64)
   }
 
-  /** Starts another proof. */
+  /** Empties the read set for the next equivariance proof. */
   clear(): void {
     // Proof numbers are stored in 32-bit words, so they start over before they overflow.
     if (++this.#proof === 2 ** 30) {
@@ -66,7 +81,7 @@ export class ReadSet {
     if (this.#members.size > 0) this.#members.clear()
   }
 
-  /** The number in a field. */
+  /** Returns the number that a field holds in a loaded state, and adds the read to the read set. */
   read(side: Side, field: number): number {
     const read = 2 * field + side
     if (read >= this.#listedIn.length) this.#listedIn = this.#layout.memory.grown(this.#listedIn, read + 1)
@@ -78,12 +93,17 @@ export class ReadSet {
     return this.#recorder.loaded(side, field)
   }
 
-  /** Whether a field that was read is listed as an item, and not just covered by a search. */
+  /**
+   * Whether the read of a field has its own entry in `items`. It has none if an earlier pattern search examined the
+   * field.
+   */
   lists(side: Side, field: number): boolean {
     return this.#listedIn[2 * field + side] === this.#proof
   }
 
-  /** The fields of the members that a search finds. */
+  /**
+   * Runs a pattern search of a set or bag, and adds it to the read set. Returns the fields of the members that match.
+   */
   members(side: Side, search: number): ReadonlyArray<number> {
     const mark = markOf(side, search)
     const known = this.#members.get(mark)
@@ -110,7 +130,8 @@ export class ReadSet {
     for (const read of this.items) {
       if (read >= 0) add(sideOf(read), read >> 1)
       else {
-        // This includes elements discovered during the proof. They are absent from the loaded states.
+        // Log every element that matches the search, including the elements that were discovered during the proof.
+        // Those new elements are absent from the loaded states.
         for (const field of recorder.searches[searchOf(read)].fields) add(sideOf(read), field)
         log.push(read, 0)
       }

@@ -21,9 +21,15 @@ export const UNRECORDED = 0
 export const UNKNOWN = 0
 /** The kind of a node at which the function reads. The datum is the read, in the recorder's format. */
 export const READS = 1
-/** The kind of a node at which the function returns. The datum is its result, also for `PROVED` and `DEPENDENT`. */
+/**
+ * The kind of a node at which the function returns. The node's datum is the function's result, as it is for the kinds
+ * `PROVED` and `DEPENDENT`.
+ */
 export const RETURNS = 2
-/** Like `RETURNS`, and the result is proved equivariant in every state that leads here. */
+/**
+ * The kind of a node at which the function returns a result that is proved equivariant in every state that leads to the
+ * node.
+ */
 export const PROVED = 3
 /** Like `RETURNS`, but the proof of the result depends on more than the reads that lead here. */
 export const DEPENDENT = 4
@@ -48,8 +54,8 @@ export class RunMemo {
   #nodes: Int32Array<ArrayBuffer>
   #count = 1
   /**
-   * Set permanently once the memo is full. A run that did not fit has missed its {@link DEPENDENT} mark, so adding that
-   * run later could wrongly mark it `PROVED`.
+   * Set once the memo is full, and never reset. A run that did not fit could not be marked {@link DEPENDENT} (its proof
+   * needs more than its own reads). If that run were added later, it could wrongly be marked `PROVED`.
    */
   #isFull = false
 
@@ -102,7 +108,10 @@ export class RunMemo {
     this.#nodes[NODE * node + DATUM] = datum
   }
 
-  /** Marks the node at which a run ends. The first mark is final. */
+  /**
+   * Records, at the last node of a run, whether the run's own reads suffice to prove its result equivariant (`PROVED`)
+   * or not (`DEPENDENT`). Only the first call for a node has an effect.
+   */
   mark(node: number, kind: typeof PROVED | typeof DEPENDENT): void {
     if (this.kind(node) === RETURNS) this.#nodes[NODE * node + KIND] = kind
   }

@@ -1,7 +1,8 @@
 /**
  * Stutter invariants. A message reduction skips the steps that only consume a message without effect. A step property
  * does not read that message, so it would see such a step as a stutter. To cover the skipped steps, each step property
- * gets an invariant: a stuttering step from this state does not decide the property.
+ * gets an invariant. The invariant says that a stuttering step from the current state is neither a counterexample nor a
+ * witness of the property.
  *
  * @module
  */
@@ -22,8 +23,8 @@ const onStutter = ({ holds, parameters, sought }: StepProperty): StateProperty =
     try {
       return holds(s, s, args) === (sought === "counterexample")
     } catch {
-      // Treat an error as a violation, which starts the search without the reduction. That search reports the error if
-      // such a step really exists.
+      // Treat an error as a violation, so that the check falls back to a search without the message reduction. That
+      // search reports the error if the model really has such a stuttering step.
       return false
     }
   },

@@ -14,7 +14,9 @@ import { isAsymmetry, SymmetricModel } from "./symmetric-model.ts"
 
 type Names = ReadonlyArray<string>
 
-/** The budget for a guess: a sample of the permutations. */
+/**
+ * The permutation budget for inferring symmetry. The result is only a guess, so a sample of the permutations suffices.
+ */
 export const SAMPLED = { limit: 100, isExhaustive: false }
 
 /** All strings in a value, excluding object keys. */
@@ -42,7 +44,8 @@ export const inferSymmetry = (
   if (layout.holdsInstances) return []
   const paths = layout.slots.map(({ path }) => path)
   const uses = transitions.instances.map(({ members, call }) => ({
-    // Instances over the members of a set exist only for the elements seen so far.
+    // An action instance that takes a set element as an argument is not static: it exists only once that element has
+    // been seen.
     isStatic: members.length === 0,
     roles: [call.callee.name, call.callee.parameters],
   }))
@@ -59,7 +62,8 @@ export const inferSymmetry = (
   for (const value of [...paths, ...uses.filter(({ isStatic }) => isStatic).map(({ roles }) => roles)]) {
     for (const name of names.occurringIn(value)) roles[name]?.push(names.signature(name, value, ""))
   }
-  // Only names with the same roles can be symmetric. The check of steps below is far more costly.
+  // Names can be symmetric only if they occur in the same positions of slot paths, action names and arguments. Group
+  // them by these positions first, because checking the steps (below) costs far more.
   const similar = [...Map.groupBy(candidates.keys(), (name) => encode(roles[name]?.toSorted())).values()]
     .map((group) => group.map((name) => candidates[name]))
     .filter(({ length }) => length > 1)
@@ -76,7 +80,9 @@ export const inferSymmetry = (
     }
   }
   let pairs = 0
-  /** Splits names into groups by comparing each with the first name of each group. */
+  /**
+   * Partitions names into symmetric groups. Each name joins the first group whose first name it can be swapped with.
+   */
   const split = (names: Names): ReadonlyArray<Names> => {
     const groups: Array<[string, ...Array<string>]> = []
     for (const name of names) {

@@ -85,8 +85,8 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
       )
     }
   }
-  // Record the order of all lists before permuting any. If a single list is unsorted, then no list with the same list
-  // key is a set, and permuting must not sort such lists (see `symmetric-names.ts`).
+  // Record which lists of names are sorted before permuting any of them. Lists under one property name are treated as
+  // sets only if all of them are sorted, and only sets are sorted again after permuting (see `symmetric-names.ts`).
   all.forEach((values, index) =>
     guarded(index, [], () => {
       for (const [field, number] of values) facts.noteOrder(field, number)
@@ -104,7 +104,7 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
           ),
       )
       if (known.has(text(image))) return
-      // Name a variable in which the image differs from the state.
+      // For the error message, find a variable in which the permuted state differs from the original.
       const [field] = image.find(([field, number]) =>
         !values.some(([known, same]) => known === field && same === number)
       ) as readonly [number, number]

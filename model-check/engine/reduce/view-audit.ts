@@ -7,7 +7,8 @@
  * which a bounded search alone says nothing.
  *
  * Half of the budget goes to a breadth-first search, which finds the shortest difference. The rest goes to random
- * walks, which reach higher numbers. Both are deterministic. Passing the audit is evidence, not a proof.
+ * walks, which go deeper and so reach higher counter values. Both are deterministic. Passing the audit is evidence, not
+ * a proof.
  *
  * @module
  */
@@ -25,8 +26,8 @@ import { VIEW_AUDIT_DEPTH, VIEW_AUDIT_MAX, VIEW_AUDIT_MIN, VIEW_AUDIT_SHARE } fr
 import { Backtracking } from "./backtracking.ts"
 
 /**
- * The fixed part of what one transition costs in the audit's budget. The full cost also includes the number of slots in
- * the layout, so that the audit takes about the same time for models with large states.
+ * The base cost of one transition in the audit's budget. The number of slots in the layout is added to it, so that the
+ * audit takes about the same time whether states are large or small.
  */
 const TRANSITION = 10
 
@@ -42,9 +43,14 @@ interface Predicate {
   readonly holds: Holds
 }
 
-/** Everything that the checker can observe in a state, up to the view. */
+/**
+ * Everything that the checker can observe in a state: the results of predicates, and the steps. Successors are
+ * identified by their representatives under the view.
+ */
 interface Behaviour {
-  /** Maps each observation to the function that produced it. */
+  /**
+   * Maps each observation (a string that describes a predicate's result or a step) to the function that produced it.
+   */
   readonly observations: ReadonlyMap<string, ModelCall>
   readonly steps: ReadonlyArray<CompiledStep>
 }
@@ -70,8 +76,8 @@ const functionsOf = (property: Property): readonly [DependentParameters, Readonl
 }
 
 /**
- * A label for an instance. Arguments that range over sets are renumbered in the representative, so their numbers are
- * left out.
+ * Labels an instance of an action or property, so that it can be matched between a state and its representative. The
+ * view may renumber set elements. So if any argument is a set element, the label omits the numbers in the arguments.
  */
 const labelOf = ({ kind, name, parameters }: ModelCall, members: ReadonlyArray<number>): string =>
   encode([kind, name, members.length === 0 ? parameters : withoutNumbers(parameters)])
@@ -107,7 +113,7 @@ class ViewAudit {
     }
   }
 
-  /** Yields after each state. */
+  /** Runs the audit. It yields after each state, so that the caller can pause it. */
   *run(transitions: number): Generator<undefined, void> {
     const budget = Math.min(VIEW_AUDIT_MAX, VIEW_AUDIT_MIN + VIEW_AUDIT_SHARE * transitions * this.#cost)
     const initial = this.#model.initial.map((_, index): Node => ({ state: this.#compiled.initial(index) }))
@@ -157,8 +163,9 @@ class ViewAudit {
       found = this.#behaviour(node.state)
     } catch (error) {
       if (!isModelError(error)) throw error
-      // Two kinds of error do not count against the view. If the representative fails too, the search itself reports
-      // that. And a value may be outside its domain here, since domains only need to contain the renumbered values.
+      // Two kinds of error do not show that the view is unsound. The first is an error in the representative, which the
+      // main search reports. The second is a value outside its domain, because a domain only has to contain the values
+      // that remain after the view has renumbered them.
       if (expected === undefined || error instanceof ValueOutsideDomain || !("asked" in error)) return []
       throw this.#unsoundView(
         node,
@@ -200,7 +207,7 @@ class ViewAudit {
     }
     observe([state], "")
     const { instances, words } = compiled.look(state)
-    // Nothing may be packed before all outcomes are known: that would overwrite `words`.
+    // Evaluate all instances before packing any other state, because packing overwrites `words`.
     const enabled = Array.from(instances).flatMap((number) => {
       const outcome = transitions.outcome(number, words, 0)
       return outcome === DISABLED ? [] : [{

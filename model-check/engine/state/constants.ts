@@ -14,7 +14,10 @@ import { holdsInstance } from "./snapshot.ts"
 
 type Arguments = { readonly [name: string]: unknown }
 
-/** Maps the copied arguments of an instance to the originals that the model supplied. */
+/**
+ * Maps the arguments of an action or property instance, which are copies, to the original objects that the model
+ * supplied.
+ */
 export const givenArguments = new WeakMap<Arguments, Arguments>()
 
 /**
@@ -27,17 +30,28 @@ const isSnapshot = (value: object): boolean => isImmutable(value) || holdsInstan
 
 /** The constants that a search has seen so far. */
 export class Constants {
-  /** Which writes are observed: those of an `initial` state, those of a `call` in the audit's sample, or none. */
+  /**
+   * Selects the writes in which to look for constants: those of an `initial` state, those of a `call` that the identity
+   * audit has sampled, or none.
+   */
   watching: "initial" | "call" | undefined
 
   readonly #onLate: () => void
-  /** Maps the encoding of a value, and then a location, to the constant with that encoding that was last seen there. */
+  /**
+   * The constant that was last seen with each encoding at each location, keyed first by encoding and then by location.
+   */
   readonly #byLocation = new Map<string, Map<Location, object>>()
   /** Maps the encoding of a value to the constant with that encoding that was last seen at any location. */
   readonly #latest = new Map<string, object>()
-  /** The encodings for which the audit has looked for a constant. */
+  /**
+   * The encodings that the identity audit has looked up. A constant that is found later with one of these encodings
+   * came too late for that audit, which `#onLate` reports.
+   */
   readonly #sought = new Set<string>()
-  /** For each value that the first run of the watched call has written: the objects that it contains. */
+  /**
+   * The objects in each value that the first run of the watched call has written. If the second run writes one of these
+   * objects again, that object is a constant.
+   */
   readonly #first: Array<ReadonlySet<object>> = []
   #runs = 0
   /** The number of objects that initial states have added. */
@@ -48,7 +62,7 @@ export class Constants {
     this.#onLate = onLate
   }
 
-  /** Starts or stops watching. */
+  /** Starts looking for constants in the writes of an initial state or a call. `undefined` stops looking. */
   watch(what: Constants["watching"]): void {
     this.watching = what
     this.#runs = 0
@@ -60,10 +74,11 @@ export class Constants {
     this.#runs++
   }
 
-  /** Observes a value that is written. */
+  /** Looks for constants among the objects in a written value. */
   observe(value: object, at: Location): void {
     if (this.watching === "initial") {
-      // Trace validation compiles each logged state like an initial one, and must leave room for real constants.
+      // Initial states may fill only half of the table, to leave room for real constants. Trace validation would
+      // otherwise fill it, because it compiles each logged state as an initial state.
       if (this.#initial > MAX_ENTRIES / 2) return
       this.#initial += objectsIn([value], isSnapshot).size
       return this.#add(value, at, () => true)
@@ -75,7 +90,7 @@ export class Constants {
     if (objects.values().some(recurs)) this.#add(value, at, recurs)
   }
 
-  /** Adds the objects in an argument, which any location may hold later. */
+  /** Registers the objects in an argument as constants. A step may later write them to any location. */
   addArgument(value: object, at: Location): void {
     this.#add(value, at, () => true)
   }
@@ -90,7 +105,7 @@ export class Constants {
   find(snapshot: object, at: Location): object | undefined {
     const key = at.owner.encode(snapshot)
     const constant = this.#byLocation.get(key)?.get(at) ?? this.#latest.get(key)
-    // A function may reuse an object that it has returned, with other contents.
+    // Check the encoding again, because a function may have mutated the object since it was recorded.
     return constant !== undefined && encodingOf(constant, at) === key ? constant : undefined
   }
 

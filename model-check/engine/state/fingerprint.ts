@@ -11,7 +11,7 @@
 import { sha256 } from "@noble/hashes/sha2.js"
 import { encode } from "../../../src/model/values/encoding.ts"
 
-/** The two lanes of a key. */
+/** A 64-bit fingerprint key, as its low and high 32-bit halves. */
 export type Key = readonly [lo: number, hi: number]
 
 const utf8 = new TextEncoder()

@@ -131,7 +131,7 @@ export class PagedFrontier implements Frontier {
     return waiting < 2 ? [] : this.#pages.slice(-(waiting >> 1))
   }
 
-  /** Removes pages from the end, for other workers to expand. */
+  /** Removes the newest pages of the frontier, so that other workers can expand their states. */
   remove(pages: number): void {
     for (const page of this.#pages.splice(this.#pages.length - pages)) {
       this.size -= page.count

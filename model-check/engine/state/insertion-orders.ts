@@ -28,8 +28,8 @@ import { type Suspicion, VaryingLocations } from "./varying-locations.ts"
 export type Dependence = Pick<OrderDependent, "asked" | "variable" | "orders">
 
 /**
- * A rule takes effect once all its premises vary. It then either marks `target` as varying, or reports `dependence` as
- * an error.
+ * An implication found by the order audit. Its premises are locations, and it takes effect once the insertion order
+ * varies at all of them. It then either marks `target` as varying, or reports `dependence` as an error.
  */
 interface Rule<L> {
   readonly premises: ReadonlyArray<L>
@@ -46,7 +46,10 @@ export interface PortableOrders {
    * before.
    */
   readonly foreseen?: number
-  /** The total number of trials. Checkpoints of 0.8.0 and before lack all trial counts. */
+  /**
+   * The total number of trials (calls repeated on reordered values). Checkpoints of 0.8.0 and before lack all trial
+   * counts.
+   */
   readonly trials?: number
   /** The findings of the identity audit. Absent from the checkpoints of 0.8.0 and before. */
   readonly suspicions?: ReadonlyArray<Suspicion>
@@ -78,19 +81,25 @@ const withoutArguments = ({ kind, name }: ModelCall): ModelCall => ({ kind, name
 /** The insertion orders of a model and of the models that it refines. */
 export class InsertionOrders {
   /**
-   * Set during a trial. It collects the locations to which the trial writes an unknown order. Such orders are
-   * hypothetical, and are not recorded.
+   * Set during a trial (a call repeated on reordered values). It collects the locations to which the trial writes an
+   * order that has not been seen there. Such orders are hypothetical, so they are not recorded as seen.
    */
   reordered: Set<Location> | undefined
   /** False for a model that is known not to depend on insertion order. */
   readonly isOn: boolean
-  /** The highest rank of any location. A rank is a location's priority for trials: see `RANKS`. */
+  /**
+   * The highest rank of any location. A rank is a location's priority for trials (calls on reordered values): see
+   * `RANKS`.
+   */
   rank = 0
-  /** The number of trials that were made for varying locations. */
+  /** The number of trials (calls repeated on reordered values) that were made for locations whose order varies. */
   trials = 0
-  /** Makes the error for an ambiguous result. */
+  /** Creates the error to throw when a result depends on an insertion order that varies. */
   errorOf: (dependence: Dependence) => Error = (dependence) => new OrderDependent(dependence)
-  /** The object arguments that may stand for equal values with other insertion orders, each mapped to its location. */
+  /**
+   * Maps arguments to their locations, for the order audit. An argument is listed if it is an object that may stand for
+   * several equal values with different insertion orders.
+   */
   readonly parameters = new Map<unknown, Location>()
   /** Whether `-0` has been written anywhere. */
   hasNegativeZero: boolean
@@ -103,7 +112,9 @@ export class InsertionOrders {
    */
   readonly #signs = new Map<Location, Location>()
   readonly #roots = new Map<string, Location>()
-  /** The pending rules: each has a premise that does not vary yet. */
+  /**
+   * The rules that have not taken effect yet, because at least one of their premises (a location) is not known to vary.
+   */
   readonly #rules = new Map<string, Rule<Location>>()
   readonly #instances = new Map<string, InstanceConverter>()
   readonly #varying: VaryingLocations
@@ -124,12 +135,15 @@ export class InsertionOrders {
     return this.rank === RANKS.collection
   }
 
-  /** See {@link VaryingLocations.isReview}. */
+  /**
+   * Whether this search repeats an earlier one, to audit its calls for the insertion orders that were later found to
+   * vary. See {@link VaryingLocations.isReview}.
+   */
   get isReview(): boolean {
     return this.#varying.isReview
   }
 
-  /** The number of locations that vary. */
+  /** The number of locations whose insertion order is known to vary. */
   get variations(): number {
     return this.#varying.paths.length
   }
@@ -142,7 +156,10 @@ export class InsertionOrders {
     return this.#models++ === 0 ? "" : `abstract model ${this.#models - 1}'s `
   }
 
-  /** Declares how to convert the class instances of a slot. Its location is created only once it holds an object. */
+  /**
+   * Declares how to convert the class instances of a slot to plain data. The converter is stored until the slot first
+   * holds an object, because the slot's location is created only then.
+   */
   declare(name: string, instances: InstanceConverter): void {
     if (instances !== knownInstances) this.#instances.set(name, instances)
   }
@@ -175,8 +192,8 @@ export class InsertionOrders {
   }
 
   /**
-   * Records the locations of `-0` in a written value. Writes by trials count too, because they show where a `-0` can
-   * propagate.
+   * Records the locations of `-0` in a written value. This includes the writes of an audit's trial calls, because they
+   * show where a `-0` can propagate.
    */
   observeSigns(location: Location, value: unknown): void {
     for (const at of negativeZerosIn(value, location)) this.#vary(this.#signOf(at))
@@ -302,8 +319,8 @@ export class InsertionOrders {
   }
 
   /**
-   * Visits a class instance. Converting an instance to plain data is slow, so a new one is visited only if earlier
-   * snapshots at this location had containers whose order may matter.
+   * Records the insertion orders inside a class instance. Converting an instance to plain data is slow. So an instance
+   * that is not a snapshot is skipped, unless earlier values at this location had containers whose order may matter.
    */
   #visitInstance(location: Location, instance: object): void {
     const isSnapshot = holdsInstance(instance)

@@ -16,7 +16,10 @@ import { snapshot } from "./snapshot.ts"
 
 /** The fixed overhead of an interned value, in bytes. */
 const VALUE_BYTES = 150
-/** Bytes per character of an encoding: for the encoding, the map key, and the object itself. */
+/**
+ * The estimated bytes that an interned value needs per character of its encoding. This covers the encoding, the map
+ * key, and the object itself.
+ */
 const PER_CHARACTER = 3
 
 /** A value is outside the domain of its slot. The caller, which knows the action, adds the context. */
@@ -30,7 +33,10 @@ export class OutsideDomain extends Error {
   }
 }
 
-/** Numbers the values of a model's slots, and the elements of those that are sets or bags. Each slot counts from 0. */
+/**
+ * Assigns numbers to the values of each slot (a part of the state that is read and written as a whole). For a set or a
+ * bag, it numbers the elements instead. Each slot counts from 0.
+ */
 export interface Interner {
   /**
    * The number of a value of a slot, assigned if it is new.
@@ -111,13 +117,14 @@ export class LocalInterner implements Interner {
   }
 
   /**
-   * Snapshots and validates a new value. The snapshot must have the same hash-consing ID as the value, which is `name`.
-   * The IDs differ only if the value changes between reads.
+   * Takes a snapshot of a new value, and validates it. `name` is the value's hash-consing ID, or 0 for a primitive. If
+   * the snapshot gets a different ID, the value has changed between two reads, and is rejected.
    */
   #snapshot(index: number, value: unknown, name: number): unknown {
     const slot = this.#slots[index]
     const encode = this.#encoders[index]
-    // A non-object has not been encoded yet. This throws, naming the variable, if it is not data.
+    // A primitive has not been encoded yet. Encode it to validate it: if it is not data, this throws an error that
+    // names the variable.
     if (name === 0) encode(value)
     const copy = snapshot(value, slot.instances)
     if (!slot.contains(copy)) throw new OutsideDomain(slot, copy)

@@ -17,7 +17,7 @@ export const permuted = <A>(entries: ReadonlyArray<A>, permutation: ReadonlyArra
   return entries.map((entry, at) => at < fixed ? entry : entries[fixed + permutation[at - fixed]])
 }
 
-/** The top level of a value. */
+/** One level of a nested value: its direct children (`parts`), and a function that rebuilds the value from them. */
 export interface Layer {
   readonly location: Location
   /** The number of entries whose order can be changed. Array items and integer keys have a fixed order. */
@@ -42,7 +42,7 @@ const recordLayer = (record: { readonly [key: string]: unknown }, location: Loca
   }
 }
 
-/** Takes a value apart. The only part of a class instance is its plain data. */
+/** Splits a value into its direct children, its *parts*. A class instance has exactly one part: its plain data. */
 export const layerOf = (value: object, location: Location): Layer => {
   if (isPlain(value)) return recordLayer(value, location.variant(value))
   const locate = () => location.child(ITEM)
@@ -64,7 +64,7 @@ export const layerOf = (value: object, location: Location): Layer => {
     registerPlainData(instance, plain)
     return instance
   }
-  // Only the plain data of a snapshot is known without the Schema of its slot.
+  // The plain data of a snapshot is already recorded. Any other instance must be converted with the Schema of its slot.
   const plain = holdsInstance(value) ? plainOf(value) : (plainForm = location.owner.instances(value)).plain
   return { location, size: 0, parts: [plain], locate: () => location, build }
 }
@@ -74,9 +74,9 @@ export const isInstance = (value: object): boolean =>
   !(isPlain(value) || Array.isArray(value) || value instanceof Set || value instanceof Map || value instanceof Date)
 
 /**
- * Like {@link layerOf} for a class instance, but the parts are the entries of the instance's plain data. If such an
- * entry is a copy of a field of the instance, the field itself is the part. Reviving an instance copies its fields
- * again, so `build` assigns the given parts to those fields afterwards.
+ * Splits a class instance into the entries of its plain data, whereas {@link layerOf} gives that data as a single part.
+ * If an entry is a copy of one of the instance's fields, the field itself is used as the part. Rebuilding an instance
+ * from plain data copies its fields, so `build` afterwards assigns the given parts to those fields.
  */
 const fieldLayer = (instance: object, at: Location): Layer => {
   const layer = layerOf(instance, at)
@@ -127,7 +127,7 @@ export const objectsIn = (values: Iterable<unknown>, isSkipped?: (object: object
     }
   }
   add(values)
-  // The iteration reaches the objects that it adds.
+  // `found` is also the work list: iterating a `Set` visits the objects that are added during the loop.
   for (const object of found) {
     if (object instanceof Map) add(object.keys())
     add(object instanceof Set || object instanceof Map ? object.values() : Object.values(object))

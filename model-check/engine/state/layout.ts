@@ -38,15 +38,15 @@ const FIELD_BYTES = 600
 const copiesOf = (element: string, copies: number): string => `a2:${element}${encode(copies)}`
 
 /**
- * Aborts a trial of the order audit that writes a new value. If the value were interned, all functions would later
- * receive it in the trial's artificial order.
+ * Thrown to abort a trial (a call on reordered values) when the trial writes a value that is not interned yet. If that
+ * value were interned, all functions would later receive it in the trial's artificial order.
  */
 const NEW_VALUE = new Error("a call on reordered values wrote a new value")
 
 /** An owner of stored vectors, which relocates them when the layout changes. */
 interface VectorOwner {
   readonly relocate: (relocate: Relocate) => void
-  /** An upper bound on the extra bytes needed to relocate to this stride. */
+  /** An upper bound on the extra bytes that the owner needs to relocate its vectors, given the new words per vector. */
   readonly bytes: (stride: number) => number
 }
 
@@ -60,7 +60,10 @@ export class Layout {
   fieldCount = 0
   /** A version number for data derived from field positions. It changes whenever a field moves or widens. */
   moves = 0
-  /** The number of times the layout has settled. The format of vectors does not change in between. */
+  /**
+   * The number of times that {@link settle} has positioned new or widened fields. The format of vectors stays the same
+   * as long as this number does.
+   */
   settled = 0
   /** For each field: the index of the vector word that holds it. */
   word: Int32Array<ArrayBuffer>
@@ -75,9 +78,11 @@ export class Layout {
   sparse: Int32Array<ArrayBuffer>
   /** For each field: where its fingerprint keys start in `keyLo` and `keyHi`. */
   keyBase: Int32Array<ArrayBuffer>
-  /** The low lanes of the fingerprint keys. The key of a field that holds `number` is at `keyBase[field] + number`. */
+  /**
+   * The low 32 bits of the fingerprint keys. The key of a field that holds `number` is at `keyBase[field] + number`.
+   */
   keyLo: Int32Array<ArrayBuffer>
-  /** The high lanes of the fingerprint keys, indexed like `keyLo`. */
+  /** The high 32 bits of the fingerprint keys, indexed like `keyLo`. */
   keyHi: Int32Array<ArrayBuffer>
   /** Per field: its slot. */
   readonly slotOf: Array<number> = []
@@ -91,7 +96,10 @@ export class Layout {
 
   /** The insertion orders of all values that were written. */
   readonly orders: InsertionOrders
-  /** Receives each value or element as it was written, with its number in the slot. */
+  /**
+   * A listener for writes. It receives each value or element as the function wrote it, not the interned copy, together
+   * with its interned number.
+   */
   onWrite: ((slot: number, number: number, value: unknown) => void) | undefined
 
   readonly #locations: Array<Location | undefined> = []
@@ -116,9 +124,12 @@ export class Layout {
   readonly #sorted: Array<Array<number>> = []
   /** For each field of an element: the element's encoding. */
   readonly #encodings: Array<string> = []
-  /** For each field of an element: its index in `#sorted`. These ranks are computed lazily. */
+  /**
+   * For each field of a set or bag element: its *rank*, which is its index in the slot's `#sorted` list. Ranks are
+   * computed lazily.
+   */
   readonly #ranks: Array<number> = []
-  /** For each slot: whether the ranks of its elements are up to date. */
+  /** For each slot: whether the entries of `#ranks` for its elements are up to date. */
   readonly #isRanked: Array<boolean> = []
   /** For each field: its width in bits once the layout has settled. */
   readonly #bits: Array<number> = []
@@ -302,7 +313,10 @@ export class Layout {
     }
   }
 
-  /** Ensures that a bag element's field has the width and the key for a count, and returns the count. */
+  /**
+   * Prepares the field of a bag element to hold `count`: widens the field if necessary, and computes the missing
+   * fingerprint keys. Returns `count`.
+   */
   count(field: number, count: number): number {
     if (count > this.#known[field]) this.#countTo(field, count)
     return count
@@ -329,13 +343,16 @@ export class Layout {
     return fields[number]
   }
 
-  /** The field of an element that has one. Unlike {@link element}, it does not record insertion orders. */
+  /**
+   * The field of a set or bag element, or undefined if the element has no field yet. Unlike {@link element}, this
+   * method does not record insertion orders.
+   */
   knownElement(slot: number, element: unknown): number | undefined {
     const number = this.#interner.number(slot, element, true)
     return number < 0 ? undefined : this.elementFields[slot][number]
   }
 
-  /** Gives the next element of a set or a bag its field. */
+  /** Allocates a field for the first interned element of a set or a bag that has no field yet. */
   #addElement(slot: number, fields: Array<number>): void {
     const element = this.#interner.value(slot, fields.length)
     const encoded = this.encode(slot, element)
@@ -364,7 +381,10 @@ export class Layout {
       this.mask[field]
   }
 
-  /** Writes a field of a vector. The layout must have settled since the number was assigned. */
+  /**
+   * Writes a field of a vector. If `number` is newly interned, call {@link settle} first, so that the field is wide
+   * enough.
+   */
   set(words: Int32Array, base: number, field: number, number: number): void {
     const at = base + this.word[field]
     const shift = this.shift[field]
@@ -374,8 +394,9 @@ export class Layout {
   }
 
   /**
-   * Positions all fields that were added or widened since the last call. Vectors move only here, so the caller must
-   * hold no field position, and no vector that is not relocated.
+   * Positions all fields that were added or widened since the last call. Only this method changes the format of
+   * vectors. Afterwards, any field position that the caller still holds is invalid, and so is any vector that was not
+   * relocated through {@link onRelocate}.
    *
    * @throws LimitReached if there is not enough memory to relocate all vectors. In that case, nothing has moved.
    */
@@ -456,7 +477,8 @@ export class Layout {
         ? this.value(field, this.get(words, base, field))
         : this.members(words, base, index)
       if (place === undefined) define(parent, name, value)
-      // The length slot comes first. Its value is redundant, so it only creates the array.
+      // A list's length slot precedes its item slots. The items determine the length, so this slot only creates the
+      // array.
       else if (place === "length") define(parent, name, [])
       else (parent[name] as Array<unknown>).push(...value as ReadonlyArray<unknown>)
     })
@@ -536,7 +558,7 @@ export class Layout {
     this.#unsettled.add(field)
   }
 
-  /** Allocates key space for every value that a field can hold. */
+  /** Allocates room in `keyLo` and `keyHi` for the fingerprint key of every value that a field can hold. */
   #makeKeys(field: number): void {
     const keys = this.#usedKeys + this.room(field)
     this.keyLo = this.memory.grown(this.keyLo, keys)

@@ -20,12 +20,15 @@ import type { Memory } from "../memory.ts"
  */
 export type ContainerKind = "struct" | "table" | "collection"
 
-/** The priority of a location for trials, by its kind. A location that varies has the rank of a collection. */
+/**
+ * The *rank* of a location, by its kind of container. The rank is the location's priority for trials, which repeat a
+ * call on reordered values. A location whose order varies has the rank of a collection.
+ */
 export const RANKS: { readonly [kind in ContainerKind]: number } = { struct: 1, table: 2, collection: 3 }
 
 /** The path segment of the items of a container. */
 export const ITEM = "[]"
-/** Starts the path segment of a variant. */
+/** The prefix of a path segment that names a variant of a tagged union. The variant's `_tag` follows it. */
 const VARIANT = "#"
 
 /**
@@ -63,13 +66,16 @@ export class Location {
   readonly path: ReadonlyArray<string>
   readonly parent: Location | undefined
   readonly owner: Owner
-  /** Undefined until a container with several keys is seen here. */
+  /** The kind of container that is stored here. Undefined until a container with several keys has been seen here. */
   kind: ContainerKind | undefined
   /** Whether the same keys can occur here in different orders. */
   varies = false
-  /** The number of trials of calls that have read this location, counted from when it started to vary. */
+  /**
+   * The number of trials (calls repeated on reordered values) that involved this location since its order was found to
+   * vary.
+   */
   trials = 0
-  /** The highest rank of this location and those below it. */
+  /** The highest priority for the order audit (see `RANKS`) among this location and its descendants. */
   rank = 0
   /** Whether a container with several keys has been seen at some location below this one. */
   hasNested = false
@@ -104,9 +110,12 @@ export class Location {
     return child
   }
 
-  /** The location of a plain object that is stored here: this one, or that of its variant. */
+  /**
+   * The location for a plain object that is stored here. Each variant of a tagged union has a child location of its
+   * own; an object without a `_tag` uses this location.
+   */
   variant(value: object): Location {
-    // A view of the state throws on an undeclared key.
+    // Test with `in` first: the value may be a proxy of the state, which throws when an undeclared key is read.
     const _tag = "_tag" in value ? value._tag : undefined
     if (typeof _tag !== "string") return this
     const variants = this.#variants ??= new Map<string, Location>()
@@ -122,7 +131,7 @@ export class Location {
   }
 }
 
-/** The owner of values whose class instances are converted by `instances`. */
+/** Creates the context that the locations of one slot share. `instances` converts the slot's class instances. */
 export const ownerOf = (memory: Memory, instances: InstanceConverter): Owner => ({
   memory,
   instances,

@@ -13,10 +13,13 @@ import type { Location } from "./location.ts"
 
 const SIGN = "#sign of "
 
-/** The path of the companion that varies once `-0` has been written to a location. */
+/**
+ * The path of a location's *companion*: an artificial location that is marked as varying once `-0` has been written to
+ * the real location.
+ */
 export const signPathOf = ({ path }: Location): Location["path"] => [SIGN + JSON.stringify(path)]
 
-/** Whether a path belongs to a companion, as opposed to a real location. */
+/** Whether a path comes from {@link signPathOf}, and so tracks `-0` instead of naming a real location. */
 export const isSignPath = ([root]: Location["path"]): boolean => root.startsWith(SIGN)
 
 /** The locations of `-0` in a value. */

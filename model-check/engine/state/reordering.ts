@@ -42,13 +42,19 @@ export type Reorder = (reordering: Reordering, iterated?: Set<Container>) => unk
 export const keysOf = ({ value }: Container, permutation?: ReadonlyArray<number>): ReadonlyArray<unknown> =>
   permuted<unknown>(value instanceof Set || value instanceof Map ? [...value.keys()] : Object.keys(value), permutation)
 
-/** Where a spy reports: the container that it wraps, and the current trial's set of iterated containers. */
+/**
+ * Tells a spy (a proxy that detects iteration) where to report: the container that it wraps, and the current trial's
+ * set of iterated containers.
+ */
 interface Watch {
   readonly container: Container
   readonly iterated: Set<Container>
 }
 
-/** At most this many distinct look-ups are recorded for a container. A call that makes more is unlikely to recur. */
+/**
+ * At most this many distinct look-ups (`has`, `get`, `size`) are recorded for a container. The order audit uses them to
+ * recognise a call that it has already tested, and a call with more look-ups is unlikely to recur.
+ */
 const MAX_LOOK_UPS = 16
 
 const INSPECT = Symbol.for("nodejs.util.inspect.custom")
@@ -67,7 +73,8 @@ const spyOnCollection = (collection: Set<unknown> | Map<unknown, unknown>, watch
   const lookUp = (method: "has" | "get") => (key: unknown) =>
     noteLookUp(watch(), method, key, (collection as Map<unknown, unknown>)[method](key))
   const [has, get] = [lookUp("has"), collection instanceof Map ? lookUp("get") : undefined]
-  // `util.inspect` bypasses the traps, and looks this method up on the target.
+  // Inspecting a collection reveals its order. `util.inspect` bypasses a proxy's traps, so detect it with a custom
+  // inspect method on the proxy's target.
   Object.defineProperty(collection, INSPECT, {
     value: () => (noteIteration(watch()), collection instanceof Map ? new Map(collection) : new Set(collection)),
   })
@@ -76,8 +83,9 @@ const spyOnCollection = (collection: Set<unknown> | Map<unknown, unknown>, watch
       if (key === "has") return has
       if (key === "get") return get
       if (key === "size") return noteLookUp(watch(), key, undefined, collection.size)
-      // Any other access counts as iteration. A deep comparison reads the type and rejects the proxy, so later trials
-      // must get the real collection.
+      // Any other access counts as iteration, even a read of the type. A deep comparison reads the type, and then
+      // rejects the proxy. Once the collection counts as iterated, later trials get a real collection instead of a
+      // proxy.
       noteIteration(watch())
       const member: unknown = Reflect.get(collection, key)
       return typeof member === "function" && key !== "constructor" ? member.bind(collection) as unknown : member
@@ -91,7 +99,7 @@ const spyOn = (container: object, watch: () => Watch): object =>
     ? spyOnCollection(container, watch)
     : new Proxy(container, { ownKeys: (record) => (noteIteration(watch()), Reflect.ownKeys(record)) })
 
-/** At most this many containers are cached. */
+/** A `Reorderer` caches the reordered copies of at most this many containers. */
 const MAX_CACHED = 2_048
 /** For containers up to this size, all orders are cached. For larger ones, only the original and the reverse are. */
 const SMALL = 3
@@ -103,14 +111,18 @@ const codeOf = (permutation: ReadonlyArray<number> = []): number | undefined => 
   return permutation.every((from, to) => from + to === length - 1) ? 1 : undefined
 }
 
-/** A container of a snapshot, with the copies that earlier trials have made of it. */
+/**
+ * Caches the reordered copies of one container of a snapshot, so that later trials of the order audit can reuse them.
+ */
 class Copies {
   readonly at: Location
   readonly layer: Layer
   readonly #value: object
   readonly #plain: Array<object | undefined> = []
   readonly #spied: Array<object | undefined> = []
-  /** Identifies the latest trial that received a cached copy. */
+  /**
+   * The reordering of the latest trial that received a cached copy. It detects a second request from the same trial.
+   */
   #reordering: Reordering | undefined
   #watch: Watch | undefined
 
@@ -121,7 +133,8 @@ class Copies {
   }
 
   /**
-   * Builds a copy of the container from these parts, in the order of `permutation`. With `watch`, returns a spy on it.
+   * Builds a copy of the container from these parts, in the order of `permutation`. With `watch`, the copy is wrapped
+   * in a proxy that reports iteration.
    */
   make(parts: Layer["parts"], permutation: ReadonlyArray<number> | undefined, watch?: () => Watch): object {
     const built = this.layer.build(parts, permutation)
@@ -132,10 +145,10 @@ class Copies {
     return copy
   }
 
-  /** Like {@link make} with the container's own parts, but cached. */
+  /** Returns a reordered copy of the container with its original parts. Unlike {@link make}, it caches the copy. */
   reuse(reordering: Reordering, permutation: ReadonlyArray<number> | undefined, watch?: Watch): object {
-    // If the value occurs twice in one trial, its second occurrence gets a fresh copy. A spy can report for only one
-    // occurrence.
+    // If the value occurs twice in one trial, its second occurrence gets a fresh copy, because the cached proxy can
+    // report iteration for only one occurrence.
     const code = reordering === this.#reordering ? undefined : codeOf(permutation)
     if (code === undefined) return this.make(this.layer.parts, permutation, watch && (() => watch))
     this.#reordering = reordering
@@ -146,9 +159,9 @@ class Copies {
   }
 }
 
-/** Selects and collects containers. */
+/** Selects the containers that {@link Reorderer.reorderable} should reorder, and collects them in `found`. */
 export interface Finder {
-  /** Locations whose rank is lower than this are skipped. */
+  /** Locations whose priority for the order audit (see `RANKS`) is lower than this are skipped. */
   readonly minRank: number
   readonly isWanted: (container: Container) => boolean
   readonly found: Array<Container>
@@ -158,7 +171,10 @@ export interface Finder {
 export class Reorderer {
   readonly #cache = new Map<object, Copies>()
 
-  /** Collects the wanted containers of a snapshot. Returns undefined if it has none. */
+  /**
+   * Adds the containers of a snapshot that `finder` selects to `finder.found`. Returns a function that copies the
+   * snapshot with these containers reordered, or undefined if none was selected.
+   */
   reorderable(value: unknown, at: Location, finder: Finder): Reorder | undefined {
     if (typeof value !== "object" || value === null || value instanceof Date) return undefined
     if (at.rank < finder.minRank) return undefined

@@ -49,7 +49,8 @@ export const isUnchanged = (value: unknown): boolean =>
 
 /** Copies plain data; its parts are copied by `part`. */
 const copy = (value: object, part: (value: unknown) => unknown): object => {
-  // Spreading fills holes, and is much faster than `Array.from` with a function.
+  // Spreading turns the holes of a sparse array into `undefined`, which `map` would otherwise skip. It is much faster
+  // than `Array.from` with a mapping function.
   if (Array.isArray(value)) return [...value].map(part)
   if (value instanceof Set) {
     const members = new Set(Array.from(value, part))

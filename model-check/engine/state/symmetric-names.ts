@@ -27,14 +27,20 @@ export type Permutation = Int32Array<ArrayBuffer>
 export const UNASSIGNED = -1
 
 /**
- * In a signature, this placeholder replaces the name that is being described. It is followed by the index of the first
- * name in that name's group.
+ * A placeholder for {@link SymmetricNames.signature}, which describes how one name occurs in a value. It replaces that
+ * name, and is followed by the index of the first name in the same group.
  */
 const SELF = "\u0000self "
-/** In a signature, this placeholder replaces every other name. It is followed by a group's first index, like `SELF`. */
+/**
+ * A placeholder for {@link SymmetricNames.signature}. It replaces every name except the one being described, and is
+ * followed by the index of the first name in the replaced name's group.
+ */
 const OTHER = "\u0000other "
 
-/** The list key of a {@link Bipartition}. No variable or parameter has this name. */
+/**
+ * The list key (normally the property name above a list) that marks a list as one side of a {@link Bipartition}. No
+ * variable or parameter has this name.
+ */
 export const BIPARTITION = "\u0000bipartition"
 
 /** An unsorted list of names appeared under a key whose lists were already treated as sets. */
@@ -57,7 +63,7 @@ const assign = (object: { [key: string]: unknown }, key: string, value: unknown)
 /** Maps the index of a name to the string that replaces it. */
 type Substitution = (name: number) => string
 
-/** Limits the check that a result is equivariant. */
+/** Limits how many permutations are tried to check that a function's result respects the symmetry. */
 export interface PermutationBudget {
   /** The maximum number of permutations to try. A function that reads a whole list of n names may need n factorial. */
   readonly limit: number
@@ -101,12 +107,13 @@ export class SymmetricNames {
   /** Caches {@link SymmetricNames.#split}. */
   readonly #splits = new Map<string, ReadonlyArray<string | number>>()
   /**
-   * The model's bipartition. Absent if permuting one of its sides as an ordinary set already gives the right result.
+   * The model's division of names into two sides, such as a network partition. Absent if it needs no special handling,
+   * because permuting the stored side as an ordinary set gives the right result.
    */
   readonly #bipartition: Bipartition | undefined
   /**
-   * For each list key: whether its lists of names represent sets. It becomes false when an unsorted list is seen, and
-   * true when a permuted list has to be sorted again.
+   * Whether lists of names represent sets, for each *list key* (the nearest property name above a list). An entry
+   * becomes false when an unsorted list is seen, and true when a permuted list has to be sorted again.
    */
   areSets = new Map<string, boolean>()
 
@@ -131,8 +138,8 @@ export class SymmetricNames {
       }]
     )
     this.#labels = new Set(labels)
-    // Keep treating sides as ordinary sets wherever that is correct, because existing checkpoints store orbit
-    // fingerprints that were computed this way.
+    // Permute a side of the bipartition as an ordinary set wherever that is correct, because existing checkpoints store
+    // orbit fingerprints that were computed this way.
     const sides = bipartition?.of.slice(1) ?? []
     const isRun = (list: ReadonlyArray<string>) =>
       !list.some((name) => bipartition?.of.includes(name)) ||
@@ -144,13 +151,16 @@ export class SymmetricNames {
     this.#word = new RegExp(`(?<![\\p{L}\\p{N}_])(${words.join("|")})(?![\\p{L}\\p{N}_])`, "gu")
   }
 
-  /** The list key of a variable: the last part of its path that is not a name. */
+  /**
+   * The key in {@link areSets} for the lists in a variable: the last part of the variable's path that is not a
+   * symmetric name.
+   */
   keyOfVariable(path: ReadonlyArray<string>): string {
     const isBipartition = path.length === 1 && path[0] === this.#bipartition?.variable
     return isBipartition ? BIPARTITION : path.findLast((part) => !this.indices.has(part)) as string
   }
 
-  /** The list key of a parameter of an action or property. */
+  /** The key in {@link areSets} for the lists in a parameter of an action or property. */
   keyOfParameter(owner: string, parameter: string): string {
     return owner === this.#bipartition?.action && parameter === this.#bipartition.parameter ? BIPARTITION : parameter
   }
@@ -218,8 +228,8 @@ export class SymmetricNames {
   }
 
   /**
-   * Describes the role of a name in a value, as a text that is invariant under permutation. Other names appear only as
-   * their group.
+   * Describes where a name occurs in a value, as a text that is invariant under permutation. Every other name is
+   * replaced by a placeholder for its group.
    */
   signature(name: number, value: unknown, listKey: string, instances: InstanceConverter = knownInstances): string {
     if (typeof value === "string") {
@@ -266,7 +276,8 @@ export class SymmetricNames {
   noteOrder(value: unknown, listKey: string, instances: InstanceConverter = knownInstances): void {
     if (typeof value !== "object" || value === null) return
     if (Array.isArray(value) && listKey === BIPARTITION) {
-      // Reject a list that is not a bipartition in canonical form, because permuting it would not be a group action.
+      // A bipartition must be stored in canonical form, as the side that lacks the first name. Reject any other list,
+      // because permuting it would not be a group action.
       if (encode(this.#sides(value)[1]) !== encode(value)) throw new OrderMatters(value)
     } else if (Array.isArray(value)) {
       for (const item of value) this.noteOrder(item, listKey, instances)
@@ -283,12 +294,18 @@ export class SymmetricNames {
     } else if (!(value instanceof Date)) this.noteOrder(instances(value).plain, listKey, instances)
   }
 
-  /** The list key of a part: the nearest key that is not a symmetric name. */
+  /**
+   * The key in {@link areSets} for the lists under the property `key`. It is `key` itself, unless `key` is a symmetric
+   * name, in which case the enclosing `listKey` still applies.
+   */
   #listKeyBelow(listKey: string, key: string): string {
     return this.indices.has(key) ? listKey : key
   }
 
-  /** Replaces the names in a value. Without a list key, lists keep their order. */
+  /**
+   * Replaces the names in a value. Lists that represent sets are sorted again afterwards, unless `listKey` is
+   * undefined.
+   */
   #substitute(
     value: unknown,
     listKey: string | undefined,
@@ -303,7 +320,8 @@ export class SymmetricNames {
       if (listKey === BIPARTITION) return this.#sides(items)[1]
       if (listKey === undefined || this.areSets.get(listKey) === false || !this.#isList(value)) return items
       const sorted = this.#sorted(items as ReadonlyArray<string>)
-      // If sorting changes nothing, the image is the same either way, and the key can stay undecided.
+      // If the list is already sorted, the result is the same whether or not it represents a set. So `areSets` need not
+      // decide that yet.
       if (sorted.every((item, at) => item === items[at])) return items
       this.areSets.set(listKey, true)
       return sorted

@@ -81,7 +81,7 @@ export class ChunkedTraceStore implements TraceStore {
    * entries, and {@link set} must not be called for them.
    */
   spill(states: number, readSpilled: (state: number) => Step): void {
-    // Spill only if there is not enough memory left for the visited set to double.
+    // Start freeing chunks only when too little memory is left for the visited set to double.
     if (this.#spilled === 0 && this.#memory.fits(2 * this.#memory.held)) return
     this.#readSpilled = readSpilled
     for (; this.#spilled < states >> TRACE_CHUNK_LOG2; this.#spilled++) {

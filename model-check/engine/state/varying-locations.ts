@@ -7,12 +7,15 @@
 import type { IdentityDependent, ModelCall } from "../../../src/model/errors.ts"
 import type { Location } from "./location.ts"
 
-/** A function whose result has changed in a trial of the identity audit. */
+/**
+ * A function that may depend on object identity or on the sign of a zero. Its result changed when the identity audit
+ * replaced its inputs with equal values.
+ */
 export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
   readonly cause: IdentityDependent["distinction"]
-  /** The inputs that the trial has replaced. */
+  /** The names of the inputs that the audit replaced with equal values. */
   readonly variables: ReadonlyArray<string>
-  /** Whether it belongs to the abstract model of a refinement. */
+  /** Whether the function belongs to the abstract model of a refinement. */
   readonly isAbstract: boolean
 }
 
@@ -29,9 +32,15 @@ export class VaryingLocations {
   readonly onMissed: (calls: MissedCalls) => void
   /** The first suspicion for each combination of function and cause. */
   readonly suspicions = new Map<string, Suspicion>()
-  /** Whether a constant was found only after calls on an equal value had been audited. */
+  /**
+   * Whether the identity audit found one of the model's constant objects too late. Calls that read an equal value had
+   * then already been audited without that constant.
+   */
   hasLateConstant = false
-  /** Set while a review repeats an earlier search. Calls are then audited only for the locations that vary. */
+  /**
+   * Set while an earlier search is repeated to audit its calls (`check/order-review.ts`). Calls are then audited only
+   * for the locations whose insertion order varies.
+   */
   isReview = false
   readonly #keys: Set<string>
 
@@ -41,7 +50,7 @@ export class VaryingLocations {
     this.#keys = new Set(paths.map((path) => JSON.stringify(path)))
   }
 
-  /** Adds a location that a search has just seen vary. */
+  /** Adds a location whose insertion order has just been found to vary. */
   add({ path }: Location): void {
     if (this.#keys.add(JSON.stringify(path)).size > this.paths.length) this.paths.push(path)
     this.onMissed("earlier")

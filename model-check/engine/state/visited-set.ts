@@ -121,7 +121,7 @@ export class FingerprintSet implements VisitedSet {
     found[0] = touched
     for (let index = 0; index < count; index++) {
       const wantedLo = lo[index]
-      // The entry (0, 0) means "empty", so that one fingerprint is stored as (0, 1).
+      // The entry (0, 0) marks an empty slot. The fingerprint (0, 0) is therefore stored as (0, 1).
       const wantedHi = wantedLo === 0 && hi[index] === 0 ? 1 : hi[index]
       const segmentIndex = wantedHi >>> (32 - SEGMENTS_LOG2)
       const segment = segments[segmentIndex]

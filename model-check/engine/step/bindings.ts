@@ -20,7 +20,8 @@ import type { Layout } from "../state/layout.ts"
 import { holdsSnapshot, put, seal, snapshot } from "../state/snapshot.ts"
 
 /**
- * Adds a value to a sampled parameter. It ignores duplicates, and values outside the domain that the samples represent.
+ * Adds a value to a *sampled* parameter, whose listed values are only samples of a larger domain. Duplicates and values
+ * outside that domain are ignored.
  */
 export type Admit = (value: unknown) => void
 
@@ -48,8 +49,8 @@ export interface Bindings {
 }
 
 /**
- * The `members` of a binding that has no parameter over a set. Members are the fields of the elements that a binding
- * takes as arguments.
+ * The shared empty list for bindings that take no set or bag element as an argument. Other bindings list the fields of
+ * these elements, as their `members`.
  */
 const NO_MEMBERS: ReadonlyArray<number> = []
 
@@ -109,7 +110,8 @@ const combinations = (
       const label = `parameter ${name} of ${of}`
       const enumerated = enumerate(parameter as ReadonlyArray<unknown>, label)
       const values = enumerated.map((value): Argument => ({ value: snapshot(value), field: -1, given: value }))
-      // Values that differ only in insertion order become one argument.
+      // `enumerate` has merged equal values, which may differ in insertion order. Record their orders for the order
+      // audit.
       if (Array.isArray(parameter) && enumerated.length < parameter.length) observe(layout, label, parameter)
       track(layout, label, values)
       areCopies &&= !enumerated.some(holdsSnapshot)
@@ -162,7 +164,10 @@ const combinations = (
   return areCopies
 }
 
-/** Wraps the input of a dependent parameter, so that reading an unknown parameter throws instead of going unnoticed. */
+/**
+ * Wraps the arguments from which a dependent parameter computes its domain. Reading an unknown parameter then throws,
+ * instead of going unnoticed.
+ */
 const guarded = (label: string, others: Bound): Bound =>
   new Proxy(others, {
     get: (target, name) => {
@@ -225,14 +230,14 @@ const listedDomain = (
   return once
 }
 
-/** Like `listedDomain`, without duplicates. */
+/** The domain of a dependent parameter: its distinct values, or the set that it ranges over. */
 export const domainOf: typeof listedDomain = (of, name, dependent, others) => {
   const domain = listedDomain(of, name, dependent, others)
   return isEach(domain) ? domain : enumerate(domain, `parameter ${name} of ${of}`)
 }
 
 /**
- * Submits the call of a dependent parameter's function to the order audit.
+ * Tests whether the domain of a dependent parameter depends on the insertion order of the other arguments.
  *
  * @param row - the arguments of the independent parameters, which `callee.parameters` holds by name.
  */
@@ -290,7 +295,7 @@ export const bind = (
   const order = [...independent, ...dependent]
   /** The parameters as they were declared, each with its position in a row. */
   const declared = names.map((name) => ({ name, position: order.indexOf(name) }))
-  /** The arguments in a row, which may end before the dependent ones. */
+  /** Converts a row of arguments to an object keyed by parameter name. The row may lack the dependent parameters. */
   const argumentsOf = (row: Row): Bound => {
     const args: { [name: string]: unknown } = {}
     let originals: typeof args | undefined
@@ -349,7 +354,8 @@ export const bind = (
   )
   isFirst = false
   const [never] = empty
-  // A parameter over a set may still gain a value for which the domain is not empty.
+  // A domain that is always empty is an error, unless an independent parameter ranges over a set. That set may still
+  // gain an element for which the domain is not empty.
   if (wasEvaluated && never !== undefined && !independent.some((name) => isEach(parameters[name]))) {
     const reason = `the parameter ${never} of ${of} has an empty domain for all values of the other parameters`
     throw new InvalidDefinition({ reason })

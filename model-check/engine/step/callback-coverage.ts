@@ -12,7 +12,10 @@ import type { Report, Vacuous } from "../report.ts"
  * these milestones, so their form must not change.
  */
 const SUCCEEDED = "touchstone/succeeded "
-/** The prefix of the milestone that records a callback's rejection of a request. It must not change either. */
+/**
+ * The prefix of the milestone that records a callback's rejection of a request. Checkpoints store these milestones, so
+ * the prefix must not change.
+ */
 const REJECTED = "touchstone/rejected "
 
 /** The milestone that records whether one call of a callback succeeded or rejected its request. */
@@ -21,7 +24,10 @@ export const milestoneOf = ({ callback, hasSucceeded }: Attempt): string =>
 
 const goalOf = (callback: string): string => `${callback} succeeds`
 
-/** The callbacks that have succeeded in a complete search, and those that were called and never did. */
+/**
+ * Classifies callbacks by the milestones of a complete search. A callback is `reached` if it has succeeded at least
+ * once, and `vacuous` if it was called but never succeeded.
+ */
 export const callbackCoverage = (milestones: Iterable<string>): Required<Pick<Report, "reached" | "vacuous">> => {
   const all = [...milestones].toSorted()
   const [succeeded, rejected] = [SUCCEEDED, REJECTED].map((prefix) =>

@@ -13,7 +13,10 @@ import { CallbackFailed } from "../../../src/model/errors.ts"
 import { isMutationError, userLocationOf } from "../../../src/model/user-code.ts"
 import { milestoneOf } from "./callback-coverage.ts"
 
-/** Checkpoints store these milestones, so their form is fixed: this prefix, and `[kind, callback, error]` as JSON. */
+/**
+ * The prefix of the milestone that records a caught error. `[kind, callback, error]` follows it, as JSON. Checkpoints
+ * store these milestones, so this form must not change.
+ */
 const PREFIX = "touchstone/caught "
 
 /**

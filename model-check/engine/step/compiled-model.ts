@@ -67,7 +67,10 @@ export class CompiledModel {
   readonly model: AnyModel
   readonly layout: Layout
   readonly transitions: Transitions
-  /** The action instances, indexed by gate. */
+  /**
+   * The action instances, indexed by their gate: the set or bag element that must be present for an instance to be
+   * enabled.
+   */
   readonly #gates: Gates
   /** The number of instances that have been added to `#gates` and `#instances`. */
   #bound = 0
@@ -149,7 +152,7 @@ export class CompiledModel {
     const words = this.pack(state)
     this.#bind()
     const open = this.#gates.scan(words, 0)
-    // Sorted, because the scan yields instances in the order of their gates in the vector.
+    // Sort by instance number. The scan's own order depends on where the set elements lie in the vector.
     return { instances: this.#gates.instances.subarray(0, open).toSorted(), words }
   }
 
@@ -226,11 +229,12 @@ export class CompiledModel {
 
   /** Packs a state into the vector that model functions read. The vector is valid until another state is packed. */
   pack(state: CompiledState): Int32Array {
-    // Settling is safe here, because no other packed vector is in use.
+    // Position any new or widened fields. This may change the format of vectors, which is safe because no other packed
+    // vector is in use.
     this.layout.settle()
     const { stride } = this.layout
-    // Another location has started to vary. Only a sample of the memoised calls was audited for a dependence on its
-    // order, so all must run again.
+    // If another insertion order has been found to vary, discard all memoised results. Only a sample of those calls was
+    // audited for a dependence on that order.
     if (this.#variations < this.variations) this.transitions.calls.trees.clear()
     this.#variations = this.variations
     if (this.#words.length === stride) this.#words.fill(0)
@@ -246,7 +250,10 @@ export class CompiledModel {
     return Int32Array.from({ length: this.layout.fieldCount }, (_, field) => this.layout.get(words, 0, field))
   }
 
-  /** Returns the writes of an outcome in a state, as `[field, number, field, number, …]`. */
+  /**
+   * Returns the writes that an outcome (the cached result of an action) makes in a state, as
+   * `[field, number, field, number, …]`.
+   */
   writes(state: CompiledState, outcome: number): Written {
     return this.transitions.outcomes[outcome].map((number, at, writes) => {
       const field = writes[at - 1]

@@ -11,7 +11,10 @@ import type { Recorder, Side } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 import { compile } from "./transitions.ts"
 
-/** Calls a function on a view of a state, as for a property. The view is reused, so the result must not retain it. */
+/**
+ * Calls a function on a proxy of a state, like the proxy that a property receives. The proxy is reused, so the result
+ * must not retain it.
+ */
 export type Evaluate = <A>(state: PlainState, name: string, of: (state: AnyState) => A) => A
 
 /** A function's reads of one slot: its value or, for a set or bag, the elements found present and absent. */
@@ -25,7 +28,9 @@ export interface Read {
   readonly isSearched: boolean
 }
 
-/** Compiles a model without its actions, to present plain states to functions as views. */
+/**
+ * Compiles a model without its actions. The result can load a plain state into the proxies that model functions read.
+ */
 const viewer = (model: AnyModel) => {
   const transitions = compile({ ...model, actions: {} })
   const { calls } = transitions
@@ -49,7 +54,7 @@ export const evaluator = (model: AnyModel): Evaluate => {
   }
 }
 
-/** The reads of a recorder's last run, grouped by side and slot. */
+/** The reads of a recorder's last run, grouped by state (before or after the step) and by slot. */
 const readsOf = ({ log, searches }: Recorder, layout: Layout, last: Side): ReadonlyArray<Read> => {
   const reads = new Map<string, Read & { readonly found: Array<unknown>; readonly missed: Array<unknown> }>()
   const of = (slot: number, side: number) => {

@@ -12,21 +12,25 @@ import { assertInvariant } from "../assert-invariant.ts"
 import { type Address, type Heap, NONE } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 
-/** Filters out the gates whose instances are all known to be disabled. */
+/** Lets a scan skip the gates (set or bag elements) whose action instances are all known to be disabled. */
 export interface GateFilter {
   /**
-   * The mask of the gates in a vector word that may have enabled instances. For a bag, a cleared lowest bit closes the
-   * gate only if there is exactly one copy of the element.
+   * Returns a mask for one vector word. A cleared bit tells the scan to skip that element, because it enables no
+   * instance. The count of a bag element has several bits. If only the lowest is cleared, the element is skipped only
+   * when the bag holds exactly one copy.
    */
   open(word: number): number
 }
 
-/** Indexes the individually evaluated instances by gate. */
+/**
+ * Indexes action instances by their gate: the set or bag element that must be present for an instance to be enabled. It
+ * holds only instances that are evaluated individually.
+ */
 export class Gates {
   readonly #layout: Layout
   /** The number of instances without a gate. They are always the first entries of {@link instances}. */
   ungated = 0
-  /** Per field: the instances behind its gate. */
+  /** For each field of a set or bag element: the instances that have this element as their gate. */
   readonly #behind: Array<Array<number> | undefined> = []
   /** For each vector word: the mask of the bits that belong to gates. */
   #masks: Int32Array<ArrayBuffer>
@@ -108,12 +112,18 @@ export class Gates {
     return this.#open
   }
 
-  /** Per instance found: the number of copies of its element; 1 if it is ungated. */
+  /**
+   * For each entry of {@link instances}: the number of copies of the instance's set or bag element in the scanned
+   * state. It is 1 for an instance that takes no element.
+   */
   get copies(): Int32Array {
     return this.#copies
   }
 
-  /** The kernel's image of the gates. It is valid until a gate is added or a field moves. */
+  /**
+   * Copies the gates to the kernel's heap, and returns the address of their struct. The copy is valid until a gate is
+   * added or a field moves.
+   */
   image(heap: Heap): Address {
     if (this.#isStale) this.#index()
     return heap.struct("Gates", {

@@ -28,7 +28,8 @@ export const runsOf = (layout: Layout, fields: Iterable<number>): Runs => {
   const runs: Array<{ word: number; shift: number; bits: number; position: number }> = []
   let position = 0
   const place = (field: number) => 32 * layout.word[field] + layout.shift[field]
-  // In vector order, adjacent fields merge into one run, which is gathered with a single shift.
+  // Sort the fields by position, so that adjacent fields merge into one run of bits, which needs only one shift and
+  // mask.
   for (const field of [...fields].toSorted((one, other) => place(one) - place(other))) {
     const bits = layout.bits(field)
     const word = layout.word[field]

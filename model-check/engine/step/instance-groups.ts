@@ -26,7 +26,10 @@ const GROUP_BYTES = 1_200
 /** The estimated size in bytes of listing one instance in a group or a split. */
 const MEMBER_BYTES = 24
 
-/** A call with shared arguments threw. It is repeated with real arguments, which gives the exact error, if any. */
+/**
+ * Signals that an action failed when it was called once for a whole group, on stand-in arguments. The action is then
+ * called with each instance's real arguments, which gives the exact error, if there is one.
+ */
 class CallFailed extends Error {}
 
 /** The data shared by the groups of one action. */
@@ -43,20 +46,27 @@ export interface Group {
   /** The numbers of the instances, in ascending order. */
   readonly instances: ReadonlyArray<number>
   readonly shared: SharedArguments
-  /** The memoised call of the action. Its result is `2 · outcome`, or `2 · index + 1` for an index into `splits`. */
+  /**
+   * The memoised call of the action. If all instances have the same outcome (the number of an interned result), the
+   * call returns `2 · outcome`. If the group must be split, it returns `2 · index + 1` for an index into `splits`.
+   */
   readonly call: MemoizedCall
   /**
-   * For each split: the part of the arguments that it splits on, and the resulting members, which are computed on
-   * demand.
+   * The ways in which this group has been split. `part` is the part of the arguments on which the instances differ.
+   * `members` lists the resulting subgroups and single instances, and is computed on demand.
    */
   readonly splits: Array<{ readonly part: Part; members?: ReadonlyArray<number> }>
   /**
-   * Set once a call with shared arguments has failed. From then on, a tree miss evaluates the instances individually.
+   * Set once the action has failed on the group's stand-in arguments. From then on, the instances are evaluated
+   * individually whenever the group's decision tree has no result.
    */
   hasFailed: boolean
 }
 
-/** A group's decoded result: the outcome of all its instances, or the members to evaluate instead. */
+/**
+ * The result of evaluating a group: either the outcome (the interned result of the action) that all its instances
+ * share, or the subgroups and single instances to evaluate instead.
+ */
 export type Decision = number | ReadonlyArray<number>
 
 const isSplit = (result: number): boolean => result % 2 === 1
@@ -69,7 +79,7 @@ export class InstanceGroups {
   readonly #roots = new Map<number, number>()
 
   /**
-   * Groups the instances that exist in every state. Instances that range over set elements use gates instead.
+   * Groups the action instances that take no set or bag element as an argument. `gates.ts` selects the other instances.
    *
    * @param isOn - whether grouping is enabled.
    */
@@ -84,7 +94,7 @@ export class InstanceGroups {
     }
   }
 
-  /** The group that a negative member stands for. */
+  /** Decodes a reference to a group. In lists that mix instances and groups, group `n` is stored as `−1 − n`. */
   group(member: number): Group {
     return this.#groups[-1 - member]
   }
@@ -135,8 +145,8 @@ export class InstanceGroups {
   }
 
   /**
-   * The call that gives an instance its outcome in the state at `words[base]`. It is the call of a group, if one
-   * decides the instance, and otherwise the instance's own.
+   * The call that determines an instance's result in the state at `words[base]`. This is a group's call if that group
+   * has one result for all its instances. Otherwise it is the instance's own call.
    */
   deciding(instance: number, words: Int32Array, base: number): MemoizedCall {
     const { instances, calls: { trees } } = this.#transitions
@@ -187,7 +197,7 @@ export class InstanceGroups {
       instances,
       shared: new SharedArguments(all, family.root, transitions.copiesArguments[family.action] === true),
       call: transitions.calls.add({
-        // Any error in a shared call also applies to the first instance.
+        // Attribute errors to the first instance. An error in the group's call applies to that instance too.
         callee: transitions.instances[instances[0]].call.callee,
         steps: false,
         compute: () => this.#evaluate(group),
@@ -209,7 +219,8 @@ export class InstanceGroups {
       try {
         const returned = transitions.call(action, shared.standIn(use))
         if (use.differing === undefined) return transitions.outcomeOfUpdate(action, call.callee, returned)
-        // The function caught the abort and returned, so its return value is meaningless.
+        // The action read an argument on which the instances differ, but caught the resulting `ABORT`. Its return value
+        // is meaningless.
         abandonIfPromise(returned)
       } catch (cause) {
         // These errors are raised only once, so the fallback call with real arguments would miss them.
@@ -219,8 +230,9 @@ export class InstanceGroups {
       return 0
     })
     if (outcome < 0 || countUnsupported() > unsupported) throw new CallFailed()
-    // An argument that was stored in the state earlier is `===` to the value read back, but its stand-in is not. So
-    // split the group if the call used both a stand-in and an object from the state.
+    // If an earlier step stored an argument in the state, the real argument is `===` to the value read back. The proxy
+    // that stands in for the argument is not. So split the group if the call used both such a proxy and an object from
+    // the state.
     const part = use.differing ?? (use.replaced && this.#mayHaveReadObject(call) ? use.replaced : undefined)
     if (part === undefined) return 2 * outcome
     const split = splits.findIndex((known) => known.part === part)
@@ -228,8 +240,8 @@ export class InstanceGroups {
   }
 
   /**
-   * Whether the last call may have read an object from the state. Always true for a direct call, whose reads may not be
-   * logged.
+   * Whether the last call may have read an object from the state. Always true for a direct call (one without a decision
+   * tree), because its reads may not be logged.
    */
   #mayHaveReadObject({ direct }: MemoizedCall): boolean {
     const { layout, calls: { recorder: { log } } } = this.#transitions

@@ -28,7 +28,7 @@ import type { Transitions } from "./transitions.ts"
 interface Branch {
   readonly field: number
   readonly members: Array<number>
-  /** Per member: the node of its own tree that reads the field. */
+  /** For each entry of `members`: the node of that member's own decision tree that reads `field`. */
   readonly nodes: Array<number>
   /** The branch that precedes this one on the path from the root. */
   readonly parent: Branch | undefined
@@ -45,8 +45,8 @@ interface Joined {
 }
 
 /**
- * The value that a path assigns to a field, or -1 if the path does not read it. The path leads to the branch `last`,
- * and leaves it with `value`.
+ * The value that a field has on a path through a joint tree, or -1 if the path does not read the field. The path runs
+ * from the root to the branch `last`, whose own field has the value `value`.
  */
 const valueOnPath = (field: number, last: Branch, value: number): number => {
   let found = value
@@ -66,7 +66,10 @@ const INSTANCE_BYTES = 16
 export class JointTrees {
   /** The instances that the last {@link walk} found, in ascending order. */
   instances: Int32Array<ArrayBuffer>
-  /** For each entry of `instances`: the instance's outcome, or -1 if the caller must evaluate the instance. */
+  /**
+   * For each entry of `instances`: the instance's outcome (the number of its cached result), or -1 if the caller must
+   * evaluate the instance.
+   */
   outcomes: Int32Array<ArrayBuffer>
 
   readonly #transitions: Transitions
@@ -74,15 +77,15 @@ export class JointTrees {
   readonly #groups: InstanceGroups
   /** For each joint tree: its members, which are instances and groups. */
   readonly #added: Array<Array<number>> = []
-  /** For each joint tree: the number of instances in its members. */
+  /** For each joint tree: its number of instances, including those inside its groups. */
   readonly #sizes: Array<number> = []
   /** For each joint tree: its root node, or 0 if the root is not built yet. */
   readonly #roots: Array<number> = []
   /** The value of `DecisionTrees.changes` for which the joint trees are valid. */
   #changes = -1
   /**
-   * The number of walks that will bypass the joint trees after a reset. Rebuilding them is wasted while the decision
-   * trees keep changing.
+   * The number of calls of {@link walk} that will still bypass the joint trees after their nodes were discarded.
+   * Rebuilding the nodes is wasted work while the decision trees keep changing.
    */
   #cooldown = 0
   /** The nodes of all joint trees. Index 0 means "not built", and the empty node `NOTHING` is always present. */
@@ -135,7 +138,7 @@ export class JointTrees {
   add(tree: number, member: number): void {
     this.#added[tree].push(member)
     const size = this.#sizes[tree] += member < 0 ? this.#groups.group(member).instances.length : 1
-    // The root lists all members, so it must be built again.
+    // Discard the root node, because it was built without the new member.
     this.#roots[tree] = 0
     const { memory } = this.#layout
     this.instances = memory.grown(this.instances, size)
@@ -195,7 +198,8 @@ export class JointTrees {
   }
 
   #walk(tree: number, words: Int32Array, base: number): number {
-    // Joint nodes copy nodes and results of the decision trees, so a change to any of those invalidates them all.
+    // Joint trees hold copies of the decision trees' nodes and results. So all joint trees are discarded when a
+    // decision tree changes.
     if (this.#changes !== this.#transitions.calls.trees.changes) this.#forget()
     if (this.#cooldown > 0) {
       this.#cooldown--
@@ -270,7 +274,7 @@ export class JointTrees {
     const { instances, outcomes } = this
     // Insertion sort is fastest for the usual few, nearly sorted instances, but quadratic otherwise.
     for (let from = 1, moves = 0; from < count; from++) {
-      // The budget of moves is linear in the instances sorted so far.
+      // Switch to `#sortMany` once the number of moves exceeds a linear bound.
       if (moves > SORT_MOVES * (from + SORT_MOVES)) return this.#sortMany(count)
       const instance = instances[from]
       const outcome = outcomes[from]
@@ -318,7 +322,10 @@ export class JointTrees {
     return this.#roots[tree] = this.#join(start, 0)
   }
 
-  /** Adds members to the output for individual evaluation. */
+  /**
+   * Handles members for which the joint tree has no result. An instance is added to the output for the caller to
+   * evaluate, and a group is queued for {@link decide}. Returns the new length of the output.
+   */
   #addUnevaluated(members: ReadonlyArray<number>, found: number): number {
     let count = found
     for (const member of members) {
@@ -382,13 +389,15 @@ export class JointTrees {
       return true
     }
     if (member >= 0) {
-      // A leaf is `−1 − outcome`. Disabled instances are dropped.
+      // A negative `next` is a leaf of the decision tree, and encodes the instance's result as `−1 − outcome`. The
+      // instance is added only if it is enabled.
       if (next < -1 - DISABLED) joined.enabled.push(member, -1 - next)
       return next !== 0
     }
     const group = this.#groups.group(member)
-    // This path is not learned yet. Wait for it, unless the group has failed: its tree then never grows, so its
-    // instances are added one by one instead.
+    // If `next` is 0, the group's decision tree has not learned this path, so the node cannot be built yet. The
+    // exception is a group whose shared call has failed. Its tree will never grow, so its instances are added one by
+    // one.
     if (next === 0 && !group.hasFailed) return false
     const decision = next === 0 ? group.instances : this.#groups.decision(group, -1 - next)
     if (typeof decision !== "number") return decision.every((below) => this.#enter(joined, below, parent, value))
@@ -397,8 +406,8 @@ export class JointTrees {
   }
 
   /**
-   * Adds a member of a group that has just split. The member's tree starts with reads that the group has already made,
-   * so these are followed with the values on the current path.
+   * Adds a subgroup or an instance of a group that has just split. Its decision tree starts with reads that the group
+   * has already made. Those reads are answered with the values on the current path of the joint tree.
    */
   #enter(joined: Joined, member: number, parent: Branch, value: number): boolean {
     const { trees } = this.#transitions.calls

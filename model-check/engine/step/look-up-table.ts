@@ -1,8 +1,8 @@
 /**
  * Look-up tables, indexed by the combined values of several fields.
  *
- * The bits of these fields are gathered into one small integer, the index of a cell. The fields must be dense, because
- * only dense fields keep their position in the vector.
+ * The bits of these fields are gathered into one small integer, the index of a cell. The fields must be *dense*:
+ * narrow, and never widened. Only such fields are sure to keep their position in the vector.
  *
  * @module
  */
