@@ -25,10 +25,11 @@ export const FRESH = -1
 export const DISABLED = 0
 /** The result of a predicate's decision tree if the predicate is true. */
 export const TRUE = 1
-/** The result of a refinement's decision tree if the abstract model allows the step. */
+/** The result of a refinement's decision tree if the abstract model allows the concrete step. */
 export const ALLOWED = 0
 /**
- * A sentinel in place of the address of an `AbstractStep`: the step changes nothing that the refinement mapping reads.
+ * Stored in place of the address of an `AbstractStep` struct if the step writes nothing that the refinement mapping
+ * reads.
  */
 export const INVISIBLE_STEP = 1
 
@@ -36,11 +37,16 @@ export const INVISIBLE_STEP = 1
 export const STUTTER = 1
 /** The kind of a step that changes the state. */
 export const CHANGE = 2
-/** The left shift that turns `STUTTER` or `CHANGE` into the corresponding bit for a fault. */
+/**
+ * Shifting the step kind `STUTTER` or `CHANGE` left by this many bits gives the same kind for a step that is a fault.
+ */
 export const FAULTY = 2
 /** The kind of a step that changes something, is not a fault, and belongs to a fair action. */
 export const FAIR_STEP = 16
-/** A sentinel in place of a state's step kinds: the state is outside the constraint, so it was not expanded. */
+/**
+ * Stored in place of the bit set of a state's step kinds if the state violates the model's constraint, and so was not
+ * expanded.
+ */
 export const UNEXPANDED = -1
 
 /** The offset, in a decision tree's node, of the field that the node reads. */
@@ -50,15 +56,21 @@ export const ARITY = 1
 /** The offset, in a decision tree's node, of the first inline child. */
 export const CHILDREN = 2
 
-/** The offset, in a joint tree's node, of the number of steps that are known to be enabled there. */
+/**
+ * A *joint tree* merges the decision trees of many action instances (`step/joint-trees.ts`). This is the offset, in one
+ * of its nodes, of the number of steps that are known to be enabled at that node.
+ */
 export const JOINT_STEPS = 0
-/** The offset, in a joint tree's node, of the number of instances that have no tree and are evaluated directly. */
+/**
+ * The offset, in a joint tree's node, of the number of *direct* action instances. These have no decision tree, so their
+ * function must be called in each state.
+ */
 export const JOINT_DIRECT = 1
 /** The offset, in a joint tree's node, of the number of branches. */
 export const JOINT_BRANCHES = 2
 /** The size in words of a joint node's header. The steps, the direct instances and the branches follow it. */
 export const JOINT_HEADER = 3
-/** The joint tree's node in which no instance is enabled. */
+/** The joint tree node that stands for "no action instance is enabled". */
 export const NOTHING = 1
 
 /** The offset, in a transition table's successor list, of the number of times that the list has been looked up. */
@@ -71,27 +83,36 @@ export const CHANGING = 2
 export const KINDS = 3
 /** The offset of the first successor in a successor list. */
 export const FIRST = 4
-/** The list shared by all table entries in which no instance is enabled. */
+/** The empty successor list. All entries of a transition table in which no action instance is enabled share it. */
 export const EMPTY = 1
 /** The offset of the action instance in an entry of a successor list. */
 export const LISTED_INSTANCE = 0
-/** The offset of the outcome in an entry of a successor list. */
+/** The offset of the step's outcome (its interned writes) in an entry of a successor list. */
 export const LISTED_OUTCOME = 1
-/** The offset, in an entry of a successor list, of the value to XOR into the low lane of the parent's fingerprint. */
+/**
+ * The offset, in an entry of a successor list, of the step's change to the low half of the fingerprint. XORing it with
+ * the parent's low half gives the successor's.
+ */
 export const LISTED_LO = 2
-/** The offset, in an entry of a successor list, of the value to XOR into the high lane of the parent's fingerprint. */
+/**
+ * The offset, in an entry of a successor list, of the step's change to the high half of the fingerprint. XORing it with
+ * the parent's high half gives the successor's.
+ */
 export const LISTED_HI = 3
 /** The size in words of an entry of a successor list. */
 export const LISTED = 4
 
-/** The size in words of a stuttering step in the output of the kernel's `relist`. */
+/**
+ * The kernel's `relist` lists the steps of expanded states again for the liveness check, and outputs the stuttering
+ * steps separately. This is the size in words of one stuttering step in that output.
+ */
 export const RELISTED = 3
 
-/** The offset, in a relisted stuttering step, of the index of the frontier record from which the step is taken. */
+/** The offset, in a stuttering step that `relist` outputs, of the source state's index in the frontier page. */
 export const RELISTED_RECORD = 0
-/** The offset of the action instance in a relisted stuttering step. */
+/** The offset of the action instance in a stuttering step that `relist` outputs. */
 export const RELISTED_INSTANCE = 1
-/** The offset of the outcome in a relisted stuttering step. */
+/** The offset of the outcome (the interned writes) in a stuttering step that `relist` outputs. */
 export const RELISTED_OUTCOME = 2
 
 /**
@@ -99,42 +120,51 @@ export const RELISTED_OUTCOME = 2
  * offset, in a run, of the index of the vector word that holds the bits.
  */
 export const RUN_WORD = 0
-/** The offset, in a run, of the position of the lowest bit in the vector word. */
+/**
+ * The offset, in a run of bits (see {@link RUN_WORD}), of the position of its lowest bit in the state vector's word.
+ */
 export const RUN_SHIFT = 1
-/** The offset, in a run, of the mask that selects the bits after they have been shifted down. */
+/** The offset, in a run of bits (see {@link RUN_WORD}), of the mask that selects the bits after the right shift. */
 export const RUN_MASK = 2
-/** The offset, in a run, of the position of the lowest bit in the table index. */
+/** The offset, in a run of bits (see {@link RUN_WORD}), of the position that its lowest bit gets in the table index. */
 export const RUN_POSITION = 3
-/** The words per run. */
+/** The size in words of the description of one run of bits (see {@link RUN_WORD}). */
 export const RUN = 4
 
 /**
- * The *footprint* of an outcome summarises its writes for the removal of dead messages. This is the offset, in a
- * footprint, of the process whose local state the outcome writes. The entry is -1 if there is no such process.
+ * The removal of dead messages summarises each outcome (a step's interned writes) in a *footprint*. This is the offset,
+ * in a footprint, of the process whose local state the step writes. The entry is -1 if there is no such process.
  */
 export const FOOTPRINT_PROCESS = 0
 /** The offset, in a footprint, of the flag that is 1 if the outcome is a fault. */
 export const FOOTPRINT_FAULT = 1
-/** The offset, in a footprint, of the pool index at which the footprint ends. */
+/**
+ * All footprints are packed into one array. This is the offset, in a footprint, of the array index at which it ends.
+ */
 export const FOOTPRINT_END = 2
 /**
  * The size in words of a footprint's header. It is followed by the outcome's writes to *carriers*, which are the fields
  * that hold messages.
  */
 export const FOOTPRINT_HEADER = 3
-/** The offset of the carrier's field in a footprint's write to a carrier. */
+/**
+ * A footprint has one entry for each write to a *carrier*, a field that holds messages. This is the offset of the field
+ * in such an entry.
+ */
 export const CARRIED_FIELD = 0
-/** The offset of the written number in a write to a carrier. */
+/** The offset of the written number in a footprint's entry for a carrier (a field that holds messages). */
 export const CARRIED_NUMBER = 1
-/** The offset of the sending process in a write to a carrier. */
+/** The offset of the sending process in a footprint's entry for a carrier (a field that holds messages). */
 export const CARRIED_FROM = 2
-/** The offset of the receiving process in a write to a carrier. */
+/** The offset of the receiving process in a footprint's entry for a carrier (a field that holds messages). */
 export const CARRIED_TO = 3
-/** The size in words of a write to a carrier. */
+/** The size in words of a footprint's entry for a carrier (a field that holds messages). */
 export const CARRIED = 4
-/** The root of the trie of local states. */
+/** The root node of `Removal.ids`, the trie that assigns an ID to each local state of a process. */
 export const LOCALS_ROOT = 1
-/** The entry of `Removal.received` for a carrier whose messages are all live, whatever the state of their sender. */
+/**
+ * A value in the table `Removal.received`: none of the field's messages is dead, whatever the state of their sender.
+ */
 export const ALL_LIVE = 1
 
 /** The structs in the kernel's heap: their fields in memory order, each one 32-bit word, with AssemblyScript types. */
@@ -150,8 +180,9 @@ export const STRUCTS = {
     /** An output for the liveness check: for each record, the kinds of its steps. */
     kinds: "Words",
     /**
-     * An input from the liveness check: for each record, a class number that is equal for states with equal liveness
-     * labels. `dropRecent` mixes it into the cached fingerprints of the record's successors.
+     * An input from the liveness check: one class number for each frontier record. States with equal liveness labels
+     * have the same class. The kernel's `dropRecent` mixes a state's class into the fingerprints that it caches for the
+     * state's successors.
      */
     classes: "Words",
     /** This field and the following ones are the parallel arrays of the batch in `step/successors.ts`. */
@@ -162,56 +193,76 @@ export const STRUCTS = {
     parents: "Words",
     found: "Words",
   },
-  /** The results of a call, besides its return value. It lies at address 0. */
+  /** The results of a kernel call, besides its return value. This struct lies at address 0 of the heap. */
   Results: {
-    /** If the call stopped because an outcome has no image in the heap yet: that outcome. Otherwise 0. */
+    /**
+     * The outcome (a step's interned writes) whose data the kernel needed but did not find in the heap, which stopped
+     * the call. It is 0 if the call did not stop for that reason.
+     */
     wanted: "i32",
     /** The number of successors in the batch or, after `build`, the number of states that were built. */
     count: "i32",
-    /** The number of steps from the listed records. */
+    /** The number of steps out of the states that the call has expanded. */
     generated: "i32",
-    /** The number of listed records that have enabled steps, none of which changes the state. */
+    /** The number of states expanded by the call that have enabled steps, none of which changes the state. */
     stuttering: "i32",
-    /** The number of listed records that are outside the model's constraint. */
+    /** The number of frontier states that the call has found to violate the model's constraint. */
     outside: "i32",
     /** The number of words that `relist` has written to its buffer of stuttering steps. */
     stutters: "i32",
-    /** When removing dead messages: the step kinds found so far for the parent of the first unprocessed successor. */
+    /**
+     * Lets the removal of dead messages continue in the middle of a state's successors. It holds the step kinds found
+     * so far for the parent of the first unprocessed successor.
+     */
     kinds: "i32",
   },
-  /** `state/layout.ts`. */
+  /** The position and fingerprint keys of each field of a state vector (`state/layout.ts`). */
   Layout: { word: "Words", shift: "Words", mask: "Words", keyBase: "Words", keyLo: "Words", keyHi: "Words" },
-  /** `src/model/values/child-table.ts`. */
+  /** A hash table from a node and a value to a child node (`src/model/values/child-table.ts`). */
   Children: { entries: "Words", mask: "i32" },
-  /** `memo/decision-tree.ts`. */
+  /** The decision trees that memoise the model's functions (`memo/decision-tree.ts`). */
   Trees: { pool: "Words", others: "Children" },
-  /** An outcome of `step/outcomes.ts`. Its writes, which take `length` words, directly follow the struct. */
+  /**
+   * An outcome: the interned writes of a step (`step/outcomes.ts`). The writes directly follow the struct, and take
+   * `length` words.
+   */
   Outcome: { isFault: "i32", length: "i32" },
-  /** `step/transition-table.ts`. */
+  /** The tables from which the kernel lists a state's successors (`step/transition-table.ts`). */
   TransitionTable: {
     clusters: "List<Cluster>",
-    /** The joint trees; null if every instance is in a cluster or has a gate. */
+    /**
+     * The merged decision trees of the action instances that are neither in one of the `clusters` nor behind one of the
+     * `gates`. Null if there is no such instance.
+     */
     joint: "JointTrees",
-    /** The gates; null if no instance is behind a gate. */
+    /**
+     * The gates, which skip an action instance if the set element that it takes as an argument is absent from the
+     * state. Null if no instance has a gate.
+     */
     gates: "Gates",
-    /** The outcome tables; null if no instance is behind a gate. */
+    /** The tabulated results of the action instances that are behind `gates`. Null if no instance has a gate. */
     outcomes: "OutcomeTables",
     /** For each instance: the root of its decision tree. */
     roots: "Words",
-    /** For each instance: how often the kernel has found it enabled outside a cluster. */
+    /** For each action instance: how often the kernel has found it enabled, not counting look-ups in `clusters`. */
     enabled: "Words",
-    /** Scratch space for the steps of unclustered instances: pairs of instance and outcome. */
+    /** Scratch space for the steps of the action instances outside `clusters`: pairs of instance and outcome. */
     steps: "Words",
   },
   /**
-   * One cluster of a transition table. In `list`, the kernel notes the offset of the current state's successor list.
+   * A *cluster*: action instances that together touch few bits, and share one table of successor lists. The kernel uses
+   * `list` as scratch space for the offset of the current state's successor list.
    */
   Cluster: { runs: "List<i32>", cells: "Words", lists: "Words", list: "i32" },
-  /** `step/joint-trees.ts`. */
+  /**
+   * The decision trees of many action instances, merged so that they are traversed together (`step/joint-trees.ts`).
+   */
   JointTrees: { pool: "Words", fields: "Words", children: "Children", waiting: "Words" },
-  /** `step/gates.ts`. */
+  /**
+   * Selects the action instances whose argument, an element of a set or bag, is present in a state (`step/gates.ts`).
+   */
   Gates: { masks: "List<i32>", fields: "Words", behind: "List<List<i32>>" },
-  /** `step/outcome-tables.ts`. */
+  /** The results of many action instances' decision trees, with a column per instance (`step/outcome-tables.ts`). */
   OutcomeTables: {
     tables: "List<List<i32>>",
     rows: "Children",
@@ -237,17 +288,17 @@ export const STRUCTS = {
   PredicateGroup: {
     /** Two words for each predicate: the root of its tree, and the result that decides its property. */
     predicates: "List<i32>",
-    /** The runs of bits that form the index into `cells`. */
+    /** The ranges of bits of the state vector that are concatenated to form the index into `cells`. */
     runs: "List<i32>",
     /** An optional look-up table of bytes. A cell is 1 if none of the predicates decides its property. */
     cells: "usize",
   },
-  /** `check/step-table.ts`. */
+  /** The cache of the steps that are known to satisfy all step predicates (`check/step-table.ts`). */
   StepTable: { groups: "List<List<i32>>", places: "Words" },
   /**
-   * Stands for all steps that make the same writes to the fields that a refinement mapping reads
-   * (`check/refinement.ts`). In the look-up table `cells`, the bit `bit` of a cell caches that these steps are allowed.
-   * `bit` is 0 if they have no table.
+   * A class of concrete steps: those that make the same writes to the fields that a refinement mapping reads
+   * (`check/refinement.ts`). The look-up table `cells` is indexed by the source state. If a cell has the mask `bit`
+   * set, the abstract model is known to allow these steps. `bit` is 0 if the class has no table.
    */
   AbstractStep: { root: "i32", bit: "i32", runs: "List<i32>", cells: "i32" },
   /**
@@ -261,26 +312,41 @@ export const STRUCTS = {
     carriers: "CarrierMasks",
     /** A trie that maps the keys of a process's fields to the ID of its local state, plus 1. */
     ids: "Children",
-    /** Maps an outcome and a local state to the next local state, plus 1. */
+    /**
+     * Maps a step's outcome (its interned writes) and the ID of a local state to the ID of the next local state, plus
+     * 1.
+     */
     edges: "Children",
-    /** Maps a receiver's local state (plus 1) and a carrier's key to `ALL_LIVE`, or else to a node of `cleaned`. */
+    /**
+     * The first of two look-ups that remove the dead messages from a carrier (a field that holds messages). It maps the
+     * receiver's local state (plus 1) and the carrier's key to a node for the second look-up, in `cleaned`. The result
+     * is `ALL_LIVE` instead if no message is dead.
+     */
     received: "Children",
     /**
-     * Maps a node from `received` and the sender's local state to `n + 1`, where `n` is the number that the carrier
-     * holds once its dead messages are removed.
+     * The second look-up, after `received`. It maps the node found there and the sender's local state to `n + 1`, where
+     * `n` is the number that the field holds once its dead messages are removed.
      */
     cleaned: "Children",
-    /** Maps an outcome and the key of one more write to the outcome that includes that write. */
+    /**
+     * Adds a write to an outcome (a step's interned writes): maps the outcome and the write's key to the new outcome.
+     */
     extended: "Children",
     /** Scratch space for the local state of each process. */
     locals: "Words",
-    /** Scratch space for the keys of the carriers from which dead messages were removed, after that removal. */
+    /** Scratch space for the new keys of the fields from which dead messages have been removed. */
     removals: "Words",
     maxRemovals: "i32",
   },
-  /** `reduce/dead-messages/footprints.ts`. `count` is the length of `offsets`. */
+  /**
+   * A summary of each step's writes to local states and messages (`reduce/dead-messages/footprints.ts`). `count` is the
+   * length of `offsets`.
+   */
   Footprints: { pool: "Words", offsets: "Words", count: "i32" },
-  /** `reduce/dead-messages/carrier-masks.ts`. */
+  /**
+   * Bit masks that select each process's incoming and outgoing messages in a state vector
+   * (`reduce/dead-messages/carrier-masks.ts`).
+   */
   CarrierMasks: { masks: "Words", fields: "Words", ends: "Words" },
 } as const
 

@@ -29,7 +29,10 @@ export class AllowedSteps {
     this.#layout = layout
   }
 
-  /** Allocates an unused table bit for a step that depends on these fields. They must be dense (of fixed width). */
+  /**
+   * Allocates an unused table bit for a step that depends on these fields. Each field must have fixed bits in the state
+   * vector: sparse fields cannot index a table.
+   */
   add(fields: ReadonlySet<number>): Allowed {
     const name = [...fields].toSorted((one, other) => one - other).join()
     const last = this.#last.get(name)

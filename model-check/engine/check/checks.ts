@@ -39,7 +39,7 @@ export interface CheckOptions {
 export interface Lasso {
   readonly state: number
   readonly stem: ReadonlyArray<number>
-  /** Empty if the behaviour terminates. */
+  /** The action instances that repeat for ever. Empty if the behaviour terminates. */
   readonly cycle: ReadonlyArray<number>
   /** The number of steps from an initial state to the end of the first cycle. Termination counts as one step. */
   readonly length: number
@@ -50,7 +50,10 @@ export interface Lasso {
 /** The counterexample or example that decides a property. */
 export interface Found {
   readonly parameters: { readonly [name: string]: unknown }
-  /** If the witness is a symmetric image of `state`: the permutation that produces it. */
+  /**
+   * Set if the property is decided not by `state` itself but by a symmetric state. This permutation of names turns
+   * `state` into that state.
+   */
   readonly renaming?: ReadonlyArray<number>
   readonly state: number
   /** The action instance of the violating step out of `state`, or -1 if no single step violates the property. */
@@ -59,7 +62,7 @@ export interface Found {
   readonly lasso?: Lasso
 }
 
-/** A fast path that skips the steps of a batch that are cached as correct. */
+/** A fast path for checking a batch of steps. It skips the steps that are already known to satisfy the properties. */
 export interface StepScanner {
   /**
    * The first step at or after `from` that is not cached as satisfying the step predicates; `undefined` if the fast
@@ -92,16 +95,17 @@ export class Checks {
   readonly #successors: Successors
   readonly #stepTable: StepTable
   /**
-   * The calls that are evaluated on states but decide no property directly: the model's constraint, and the predicates
-   * with which the labellers label each state.
+   * The calls that are evaluated on states but decide no property directly. These are the model's constraint, and the
+   * state predicates of graph and liveness properties.
    */
   readonly #auxiliaryCalls: ReadonlyArray<{ readonly call: MemoizedCall }>
   /** The checkers of graph and liveness properties, which label each state. */
   readonly #labellers: ReadonlyArray<Labeller>
   readonly #refinements: ReadonlyArray<Refinement>
   /**
-   * Whether the step predicates have checked all steps of the current batch. The refinements check the batch after
-   * them, one by one. A paused check resumes from this flag and the two counters below.
+   * Whether all steps of the current batch have been checked against the step predicates. The batch is then checked
+   * against each refinement in turn. If the time slice ends midway, this flag, `#refinementsDone` and `#stepsDone`
+   * record where to continue.
    */
   #predicatesDone = false
   /** The number of refinements that have checked the whole batch. */
@@ -111,9 +115,9 @@ export class Checks {
   /** Whether a property has been decided and its predicates have yet to be removed. */
   #isDecided = false
   /**
-   * The witnesses that symmetry reduction found in a permutation of the checked state, each with the unit of work that
-   * found it. Decision trees do not cache such witnesses. Without this map, a unit that is retried after a pause would
-   * repeat the same work, and might never finish.
+   * The witnesses that symmetry reduction found in a permutation of the checked state. Decision trees do not cache such
+   * witnesses, so this map does, for one unit of work (the check of one state). A unit restarts if the time slice ends
+   * within it. Without this map it would repeat the same work, and might never finish.
    */
   readonly #permutedWitnesses = new Map<MemoizedCall, { readonly unit: number; readonly deciding: WitnessBinding }>()
 
@@ -203,7 +207,10 @@ export class Checks {
     for (const labeller of this.#labellers) labeller.label(number, words, base)
   }
 
-  /** Checks the new state at `words[base]`, to which a step with this outcome leads. */
+  /**
+   * Checks the new state at `words[base]`. `outcome` identifies the writes of the step that led to it. Only the
+   * predicates that these writes can affect are evaluated.
+   */
   state(outcome: number, words: Int32Array, base: number, number: number, depth: number): void {
     if (this.#labellers.length > 0) this.#label(number, words, base)
     const groups = this.predicates.affected(outcome)
@@ -222,8 +229,9 @@ export class Checks {
   }
 
   /**
-   * Evaluates all predicates on a state that another search has found and checked. This teaches the decision trees what
-   * each predicate reads in that state, which the incremental check of its successors relies on.
+   * Evaluates all predicates on a state that another search has found and checked, so that the decision trees learn
+   * what each predicate reads in it. The check of its successors needs these read sets, because it skips the predicates
+   * that read none of the written fields.
    */
   see(words: Int32Array, base: number, number: number): void {
     this.#calls.about(number, -1)
@@ -239,7 +247,7 @@ export class Checks {
     this.#calls.slice.done(this.work)
   }
 
-  /** Checks the steps in the batch. After `Paused`, the next call resumes. */
+  /** Checks the steps in the batch. If it throws `Paused` at the end of a time slice, the next call continues there. */
   steps(scanner?: StepScanner): void {
     if (!this.#predicatesDone) {
       if (this.predicates.steps.length > 0) this.#checkSteps(scanner)
@@ -271,7 +279,8 @@ export class Checks {
     let decides = false
     for (const predicate of this.predicates.ends) {
       if ((kinds & predicate.progressKinds) !== 0) continue
-      // A deadlock is found when its state is expanded, one level later than an invariant violation.
+      // A deadlock is noticed only when its state is expanded, which is one level after the state's invariants are
+      // checked. So it counts as one level deeper.
       const depth = current.words[at + DEPTH] + 1
       if (this.#check(predicate, current.words, at + HEADER, number, depth)) decides = true
     }
@@ -368,8 +377,8 @@ export class Checks {
   }
 
   /**
-   * Checks that the steps in the batch are steps of the abstract model. It stops at the first that is not, unless all
-   * violators are collected.
+   * Checks that the abstract model allows each step in the batch. It stops at the first forbidden step, unless
+   * {@link violators} is set.
    */
   #checkRefinement(refinement: Refinement, scanner: StepScanner | undefined): void {
     const { current: { words }, stride } = this.#frontier

@@ -52,9 +52,9 @@ export class GraphProperties implements Observer, Labeller {
   }
 
   /**
-   * Computes the labels of a new state and passes them to the followers.
+   * Evaluates the graph properties' predicates on a new state, and passes the results to each property's observer.
    *
-   * @throws `Paused`. The caller may retry: no follower receives the same state twice.
+   * @throws `Paused`. The caller may retry: no observer receives the same state twice.
    */
   label(state: number, words: Int32Array, base: number): void {
     if (state < this.#labelled) return
@@ -91,7 +91,7 @@ export class GraphProperties implements Observer, Labeller {
     return violated
   }
 
-  /** Calls each follower, and wraps any exception in a typed error that names the property. */
+  /** Runs `callback` for each graph property, and wraps any exception in a typed error that names the property. */
   #notify(callback: (tracked: TrackedProperty, index: number) => void): void {
     this.#tracked.forEach((tracked, index) => {
       try {

@@ -39,7 +39,7 @@ interface Node {
   readonly callee?: ModelCall
 }
 
-/** The values that a function receives in place of the checker's copies, as in `Recorder.substitutes`. */
+/** The original objects that a function receives in place of the interned copies: see `Recorder.substitutes`. */
 type Substitutes = Map<number | string, unknown>
 
 /** The result of a call that has thrown. */
@@ -73,7 +73,7 @@ export class PlainSearch {
   readonly #visited = new Set<string>()
   /** The original values that the latest call has written, keyed by their slot and their interned number. */
   #written = new Map<string, unknown>()
-  /** The substitutes of the running call. */
+  /** The original objects that the running call receives in place of the interned copies. */
   #substitutes: Substitutes | undefined
 
   constructor(model: AnyModel) {
@@ -117,7 +117,7 @@ export class PlainSearch {
   }
 
   /**
-   * Checks and expands the next state. Returns false if that is impossible.
+   * Checks and expands the next state. Returns false if no state is left, or if the search has to be abandoned.
    *
    * @throws IdentityDependent if a function fails only on plain objects.
    */
@@ -176,7 +176,10 @@ export class PlainSearch {
     recorder.load(1, this.#compiled.pack(next.state), 0)
     recorder.load(0, this.#compiled.pack(node.state), 0)
     const both = new Map([...before, ...this.#substitutesOf(next.values, 1)])
-    /** The substitutes for a step. Where the step leaves a value equal, both sides get the object of the given side. */
+    /**
+     * The objects to pass to a step predicate. If a field has equal values before and after the step, both states get
+     * the same object, taken from `side` (0 for the source state, 1 for the target).
+     */
     const unified = (side: Side): Substitutes => {
       const substitutes = new Map(both)
       for (const [field, number] of node.state.entries()) {
@@ -188,8 +191,9 @@ export class PlainSearch {
     const [first, second] = [unified(0), unified(1)]
     for (const predicate of this.#predicates.steps) {
       // A step property may use `before.x === after.x` to test whether the contents have changed, as in a normal check.
-      // So both sides share one object if their values are equal. If the result depends on which side's object is
-      // shared, the predicate makes some other comparison by reference, and each side must keep its own object.
+      // To support that, equal values are passed as one object: in `first` the source state's, in `second` the target
+      // state's. If the two runs disagree, the predicate makes some other comparison by reference. Each state must then
+      // keep its own object.
       const isByContent = this.#run(predicate.call, first) === this.#run(predicate.call, second)
       this.#check(predicate, next, isByContent ? first : both)
     }
@@ -209,8 +213,8 @@ export class PlainSearch {
   ): { readonly next: Node; readonly isFault: boolean } | undefined {
     const compiled = this.#compiled
     const after = (outcome: number) => compiled.written(node.state, compiled.writes(node.state, outcome))
-    // Compare the resulting states, not the outcomes: a guard such as `draft !== saved` often only avoids a step that
-    // would change nothing.
+    // Compare the resulting states, not the actions' writes. A guard such as `draft !== saved` may differ between plain
+    // objects and interned copies, but it often only avoids a step that would change nothing.
     const effectOf = (outcome: number) => outcome === FAILED ? "" : compiled.fingerprint(after(outcome))
     const outcome = this.#evaluate(call, node, substitutes, effectOf)
     if (outcome === DISABLED) return undefined
@@ -219,9 +223,9 @@ export class PlainSearch {
     if (fields.some((field) => this.#isCrash(field, state[field]))) {
       substitutes = this.#substitutesOf(node.values, 0, () => true)
       received = objectsIn(substitutes.values())
-      // After a crash the process reads its state from disk, so the step is repeated on serialised copies. A handler
-      // that runs in the same step, before the crash, would really receive the originals. So the search gives up if the
-      // copies change the outcome.
+      // After a crash the process reads its state from disk, so the step is repeated on serialised copies. That is
+      // wrong for a handler that runs in the same step before the crash, which would really receive the originals. So
+      // the search gives up if the step writes something else when it runs on the copies.
       if (this.#run(call, substitutes) !== outcome) throw new Abandoned()
     }
     const written = this.#writtenIn(state, fields)
@@ -283,15 +287,16 @@ export class PlainSearch {
   }
 
   /**
-   * The values to pass to a function. Serialised ones are copied on each call, since a message may be delivered twice.
+   * The original objects to pass to a function in place of the interned copies. A value that the system serialises,
+   * such as a message, is copied for each call, because a message may be delivered twice.
    */
   #substitutesOf(values: Values, side: Side, isCopied = (field: number) => this.#isSerialised(field)): Substitutes {
     const substitutes: Substitutes = new Map()
     for (const [field, value] of values) {
       substitutes.set(2 * field + side, isCopied(field) ? serialised(value, this.#values.locationOf(field)) : value)
     }
-    // A system writes an observed field only when its contents change, so the last object written to it may be
-    // outdated. Take the object from the process's state instead.
+    // An observed field mirrors one property of a process's state. It is written only when its contents change, so it
+    // may hold an equal but older object. Take the current object from the process's state instead.
     for (const { field, key, of } of this.#observed) {
       substitutes.set(2 * field + side, Reflect.get(substitutes.get(2 * of + side) ?? {}, key))
     }
@@ -306,7 +311,8 @@ export class PlainSearch {
     effectOf: (result: number) => unknown = (result) => result,
   ): number {
     const expected = this.divergence === undefined ? this.#run(call) : undefined
-    // The normal check must have ended before this state, or it would have reported this error.
+    // The call fails even on interned copies. The normal check did not report this error, so it must have ended before
+    // it reached this state.
     if (expected === FAILED) throw new Abandoned()
     let result = this.#run(call, substitutes)
     if (expected !== undefined && result !== expected && effectOf(result) !== effectOf(expected)) {
@@ -319,7 +325,8 @@ export class PlainSearch {
 
   /**
    * Runs a call, and returns its result or `FAILED`. Without `substitutes`, the function receives the interned copies.
-   * With `substitutes`, it receives these values instead, and `given`, the model's original argument objects.
+   * With `substitutes`, it receives these objects as its state, and the model's original objects (`given`) as its
+   * arguments.
    */
   #run(call: MemoizedCall, substitutes?: Substitutes, given = givenArguments.get(call.callee.parameters)): number {
     const { recorder } = this.#calls
@@ -335,7 +342,10 @@ export class PlainSearch {
     }
   }
 
-  /** Builds the error for a divergence, which names a minimal set of inputs that cause it. */
+  /**
+   * Builds the error for a call whose result on plain objects differs from its result on interned copies. The error
+   * names a minimal set of inputs that cause the difference.
+   */
   #blame(call: MemoizedCall, node: Node, all: Substitutes, diverges: (result: number) => boolean): IdentityDependent {
     const needed: Substitutes = new Map([...all, ...Object.entries(givenArguments.get(call.callee.parameters) ?? {})])
     for (const [key, value] of [...needed]) {
@@ -343,8 +353,8 @@ export class PlainSearch {
       if (!diverges(this.#run(call, needed, {}))) needed.set(key, value)
     }
     if (needed.size === 0) {
-      // The result diverges without any substituted input. Either the function is impure, or it returns a sequence of
-      // updates in which a later update compares an object that an earlier update wrote.
+      // The result differs even if all inputs are interned copies. Either the function is impure, or it returns a
+      // sequence of updates in which a later update compares an object that an earlier update wrote.
       if (diverges(this.#run(call))) throw new Abandoned()
       for (const { field } of this.#calls.recorder.intermediates) needed.set(2 * field, all.get(2 * field))
     }

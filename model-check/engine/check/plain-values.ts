@@ -46,8 +46,8 @@ export class PlainValues {
   }
 
   /**
-   * Prepares written values for storage. A new object may be a view of the loaded state, so it is copied. Constants,
-   * and objects that the call has received, keep their identity.
+   * Prepares the values that a call wrote for storage. A newly created object may be a proxy for the state that is
+   * currently loaded, so it is copied. Objects that existed before the call keep their identity.
    *
    * @param again - the values that a second run of the call wrote. An object that both runs wrote is not new.
    * @param received - the objects in the state on which the call ran.
@@ -78,7 +78,10 @@ export class PlainValues {
     })
   }
 
-  /** A key for the aliasing, constants and signs of zeros in a state. It distinguishes states with equal contents. */
+  /**
+   * A key that distinguishes states with equal contents. It encodes which objects are shared within the state, which
+   * objects are constants of the model's code, and which zeros are `-0`.
+   */
   signatureOf(values: Values): string {
     const seen = new Map<object, number>()
     const describe = (value: unknown, at: Location): string => {

@@ -27,11 +27,11 @@ import { faulty } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { GROUP_BITS, GROUPING_COST, MANY_PREDICATES, MAX_FIELD_SETS } from "../thresholds.ts"
 
-/** The size of a group without its table, in bytes. */
+/** The bytes charged to the memory limit for a group of predicates, in addition to its look-up table. */
 const GROUP_BYTES = 500
 /**
- * An entry of `#changed` that is not a tree number. It forces re-indexing after any other relevant change, for example
- * when a property is decided.
+ * A marker in the set `#changed`, which otherwise holds the numbers of changed decision trees. It forces the predicates
+ * to be re-indexed for another reason, for example because a property has been decided.
  */
 const OTHER = -1
 const show = (result: number): string => (result === TRUE ? "true" : "false")
@@ -45,7 +45,7 @@ interface PredicateOptions {
    * contain all these elements.
    */
   readonly members?: ReadonlyArray<number>
-  /** The result in a state that lacks one of the `members`. */
+  /** The predicate's result in a state that lacks one of the set elements in `members`. */
   readonly vacuous?: number
   /** Whether the search looks for a state that satisfies the predicate. */
   readonly isSought?: boolean
@@ -130,11 +130,13 @@ export class Predicates implements OutcomeImageSource {
   /** The undecided state predicates, by tree. */
   readonly #byTree = new Map<number, Predicate>()
   /**
-   * The trees of state predicates that have changed shape since they were last indexed. The set contains {@link OTHER}
-   * if something else requires re-indexing.
+   * The decision trees of the state predicates whose read sets have changed since the predicates were last indexed. The
+   * set contains {@link OTHER} if something else requires re-indexing.
    */
   readonly #changed = new Set([OTHER])
-  /** Per field: the trees that read it. Decided predicates may still be among them. */
+  /**
+   * For each field: the decision trees of the state predicates that read it. Trees of decided properties may remain.
+   */
   readonly #dependents: Array<Set<number>> = []
   readonly #alwaysAffected = new Set<number>()
   readonly #affected = new ByOutcome<ReadonlyArray<PredicateGroup>>()
@@ -145,14 +147,18 @@ export class Predicates implements OutcomeImageSource {
    * their trees keep changing, and this group is used in the meantime.
    */
   #ungrouped: ReadonlyArray<PredicateGroup> | undefined
-  /** The number of evaluated states at which the postponed grouping is done; `Infinity` if none is postponed. */
+  /**
+   * Grouping the predicates is postponed until the search has evaluated this many states. `Infinity` if no grouping is
+   * postponed.
+   */
   #groupAt = Infinity
   #isStable = false
   /**
-   * Caches the affected groups by the list of fields that an outcome writes, omitting fields that no predicate reads.
+   * Caches the groups of predicates that a step can affect. The key lists the fields that the step writes, omitting
+   * those that no predicate reads.
    */
   readonly #groupsByFields = new Map<string, ReadonlyArray<PredicateGroup>>()
-  /** The total size of the groups. */
+  /** The bytes charged to the memory limit for the current groups of predicates and their tables. */
   #bytes = 0
 
   constructor({ outcomes, calls }: Pick<Transitions, "outcomes" | "calls">, model: AnyModel) {
@@ -191,7 +197,7 @@ export class Predicates implements OutcomeImageSource {
           this.ends = [end, ...this.ends]
           break
         }
-        // These have their own checkers.
+        // Refinements, graph properties and liveness properties have their own checkers.
         case "behaviours":
         case "graph":
         case "cycles":
@@ -281,7 +287,7 @@ export class Predicates implements OutcomeImageSource {
     return this.#changed.size > 0 || this.#calls.states >= this.#groupAt
   }
 
-  /** The state predicates whose value an outcome may change. */
+  /** The groups of state predicates whose value may be changed by a step with this outcome (its interned writes). */
   affected(outcome: number): ReadonlyArray<PredicateGroup> {
     if (this.stale) this.#index()
     return this.#affected.get(outcome) ?? this.#find(outcome, this.#outcomes[outcome])
@@ -293,7 +299,7 @@ export class Predicates implements OutcomeImageSource {
     return this.#indexed
   }
 
-  /** The kernel image of the groups that an outcome affects. */
+  /** Writes the groups that {@link affected} returns to the kernel's heap, and returns their address. */
   imageOf(heap: Heap, outcome: number): Address {
     const { trees } = this.#calls
     const imageOf = ({ hold, predicates }: PredicateGroup) =>
@@ -305,7 +311,10 @@ export class Predicates implements OutcomeImageSource {
     return heap.once(groups, () => heap.list(groups.map(imageOf)))
   }
 
-  /** The kernel image of the constraint and the end predicates, which are evaluated when a state is expanded. */
+  /**
+   * Writes the predicates that are evaluated when a state is expanded to the kernel's heap, and returns their address.
+   * These are the constraint and the predicates of terminal states.
+   */
   endsImage(heap: Heap): Address {
     const { trees } = this.#calls
     return heap.struct("Ends", {
@@ -321,7 +330,8 @@ export class Predicates implements OutcomeImageSource {
   }
 
   #find(outcome: number, writes: Written): ReadonlyArray<PredicateGroup> {
-    // There may be as many outcomes as states, but they write few distinct sets of fields.
+    // There may be as many outcomes (distinct lists of writes) as states, but they write few distinct sets of fields.
+    // So the groups are cached by the set of written fields.
     let written = ""
     for (let at = 0; at < writes.length; at += 2) if (this.#dependents[writes[at]]) written += `${writes[at]},`
     const known = this.#groupsByFields.get(written)
@@ -400,7 +410,7 @@ export class Predicates implements OutcomeImageSource {
     this.#changed.clear()
   }
 
-  /** Schedules a state predicate for indexing, now and whenever its tree changes shape. */
+  /** Schedules a state predicate to be indexed by the fields that it reads, now and whenever its read set changes. */
   #watch(predicate: Predicate): void {
     this.#byTree.set(predicate.call.tree, predicate)
     this.#changed.add(predicate.call.tree)
@@ -426,7 +436,8 @@ export class Predicates implements OutcomeImageSource {
         const second = about === "steps" ? recorder.view(1) : recorder.argumentsOf(parameters)
         if (!isTested) this.tested.add(name)
         isTested = true
-        // Evaluating the premise here does not extend the read set, because the property itself evaluates it first.
+        // Record whether the premise of an implication is ever true, to detect a vacuous property. This extra
+        // evaluation does not extend the read set, because the property itself evaluates its premise first.
         if (premise !== undefined && this.premises.get(name) === false && apply(premise, state, second) === true) {
           this.premises.set(name, true)
         }

@@ -55,20 +55,26 @@ interface Part {
 /** A class of concrete steps: those that make the same writes to the fields that the mapping reads. */
 interface AbstractStep {
   readonly writes: ReadonlyMap<number, number>
-  /** The parts that may change. */
+  /** The parts of the abstract state that these steps may change. */
   readonly parts: ReadonlyArray<number>
-  /** A decision tree whose only result is `ALLOWED`. */
+  /** A decision tree over the source state. It caches the states in which these steps are known to be allowed. */
   readonly tree: number
   /**
    * The abstract instances that have matched a step of this class, in the order in which they are tried. A path in the
    * tree ends at the first match, so appending an instance does not invalidate existing paths.
    */
   readonly allowing: Array<number>
-  /** A table that caches the tree, if the tree has many paths and reads few bits. */
+  /** A look-up table that is faster than `tree`. It exists only if the tree has many paths and reads few bits. */
   allowed: Allowed | undefined
-  /** The `shape` version of the step trees when `allowed` was last checked against this tree's read set. */
+  /**
+   * The trees' version number (`DecisionTrees.shape`) when the table `allowed` was last compared with the read set of
+   * `tree`. If the version has changed since, the table may be out of date.
+   */
   shape: number
-  /** The number of misses to skip before the next path is learned. */
+  /**
+   * The number of further misses in `tree` that add no path to it. It is positive only after a long path, because long
+   * paths rarely recur.
+   */
   unlearned: number
 }
 
@@ -84,7 +90,10 @@ interface Mapped {
   vector: Int32Array
   /** For each part of the abstract state: the result of the call that maps it. */
   readonly parts: Array<number>
-  /** Per part: the unit of work that computed it, so that a retry can reuse it. */
+  /**
+   * For each part of the abstract state: the unit of work (see `slice.ts`) in which it was computed. If that unit
+   * restarts after a pause, it reuses the part.
+   */
   readonly units: Array<number>
   /** The abstract state as a packed vector, which `#pack` builds from `parts`. */
   abstract: Int32Array
@@ -106,13 +115,19 @@ export class Refinement implements OutcomeImageSource {
   readonly #trees: DecisionTrees
   readonly #allowed: AllowedSteps
   readonly #steps = new Map<string, AbstractStep>()
-  /** Per outcome: its class of steps, or null if it changes nothing that the mapping reads. */
+  /**
+   * Maps an outcome (a step's interned writes) to its class of steps, or to null if it writes nothing that the mapping
+   * reads.
+   */
   readonly #ofOutcome = new ByOutcome<AbstractStep | null>()
-  /** The `shape` version of the concrete model's trees at the last call of `#revalidate`. */
+  /** The version number (`DecisionTrees.shape`) of the concrete model's trees at the last call of `#revalidate`. */
   #shape = -1
   /** The total size of the parts' read sets at the last call of `#revalidate`. */
   #reads = 0
-  /** Incremented when outcomes are reclassified or a step gets a table. */
+  /**
+   * A component of {@link version}. It is incremented when the steps must be classified anew, and when a class of steps
+   * gets a look-up table.
+   */
   #changes = 0
   /** The number of learned paths that read at least `LONG_PATH_SHARE` of all fields. */
   #longPaths = 0
@@ -131,8 +146,9 @@ export class Refinement implements OutcomeImageSource {
     const prover = symmetric && equivarianceProver(symmetric)
     this.#abstract = compile(abstract, { ...calls.onBehalf(), memory: calls.layout.memory, prover, seed })
     const { layout, calls: abstractCalls } = this.#abstract
-    // The abstract model is evaluated only after a miss in a step's tree, so its own trees miss often too. Claiming an
-    // infinite number of states prevents the cache from abandoning them as useless.
+    // The call cache abandons a decision tree that misses too often for the number of states. The abstract model is
+    // evaluated only after a miss in a step's tree, so its trees are bound to miss often. Setting the number of states
+    // to infinity keeps them.
     abstractCalls.states = Infinity
     this.#initial = new Set(
       Array.from(abstract.initial.keys(), (index) => encode(layout.plain(this.#abstract.initial(abstract, index), 0))),
@@ -144,14 +160,15 @@ export class Refinement implements OutcomeImageSource {
     }
     this.#parts = layout.slots.map((slot, index) => this.#part(layout, slot, index, mapping))
     this.#allParts = [...this.#parts.keys()]
-    // The steps get their own pool of trees, so that a change in their shape does not invalidate the caches that depend
-    // on the concrete model's trees.
+    // The steps' decision trees are kept apart from the concrete model's. Otherwise, each growth of a step's read set
+    // would invalidate the caches that depend on the concrete model's trees.
     this.#trees = new DecisionTrees(calls.layout, calls.recorder)
     this.#allowed = new AllowedSteps(calls.layout)
   }
 
   /**
-   * The number of calls of the abstract model's actions. Calls of the mapping are counted with the concrete model's.
+   * The number of calls of the abstract model's actions. Calls of the mapping are not included: they count as calls of
+   * the concrete model.
    */
   get userCalls(): number {
     return this.#abstract.calls.userCalls
@@ -224,7 +241,10 @@ export class Refinement implements OutcomeImageSource {
     return count
   }
 
-  /** Whether the step's tree knows that the step is allowed in this state. A hit is copied to the step's table. */
+  /**
+   * Whether the step's decision tree has cached that the step is allowed in this state. If so, the result is also
+   * stored in the step's look-up table.
+   */
   #knows(step: AbstractStep, words: Int32Array, base: number): boolean {
     if (step.shape !== this.#trees.shape) this.#tabulate(step)
     if (this.#trees.walk(step.tree, words, base) !== ALLOWED) return false
@@ -233,18 +253,21 @@ export class Refinement implements OutcomeImageSource {
     return true
   }
 
-  /** Increases whenever the kernel images of outcomes become stale. */
+  /** Increases whenever the structs that {@link imageOf} has written to the kernel's heap become stale. */
   get version(): number {
     this.#revalidate()
     return this.#changes + this.#trees.shape
   }
 
-  /** The kernel image of the step trees. */
+  /** Describes the steps' decision trees in the kernel's heap, and returns the address of that struct. */
   image(heap: Heap): Address {
     return this.#trees.image(heap)
   }
 
-  /** The kernel image of an outcome's step. */
+  /**
+   * Writes the `AbstractStep` struct for the steps with this outcome (their interned writes) to the kernel's heap, and
+   * returns its address. Returns `INVISIBLE_STEP` if they write nothing that the mapping reads.
+   */
   imageOf(heap: Heap, outcome: number): Address {
     const step = this.#stepOf(outcome)
     if (step === null) return INVISIBLE_STEP
@@ -291,13 +314,16 @@ export class Refinement implements OutcomeImageSource {
     return { call, writes }
   }
 
-  /** Invalidates the classification of outcomes if the mapping's read set has grown. */
+  /**
+   * Forgets which class each step belongs to if the mapping's read set has grown. The classes are defined by the writes
+   * to that read set.
+   */
   #revalidate(): void {
     const { trees } = this.#calls
     if (this.#shape !== trees.shape) {
       this.#shape = trees.shape
-      // The shape usually changes because an action's read set has grown, which does not matter here. Read sets never
-      // shrink, so the mapping's read sets have grown exactly if their total size has changed.
+      // The trees' version usually changes because an action's read set has grown, which does not matter here. Read
+      // sets never shrink, so the mapping's read sets have grown exactly if their total size has changed.
       const reads = this.#parts.reduce(
         (sum, { call: { direct, tree } }) => sum + (direct ? ALL_FIELDS : trees.reads(tree).size),
         0,
@@ -375,7 +401,8 @@ export class Refinement implements OutcomeImageSource {
         if (!this.#isMapped(this.#after, part)) this.#after.parts[part] = number
       })
       this.#map(this.#after, step.parts)
-      // Repeat if the mapping has just read more of the written fields, which puts the step in another class.
+      // A step's class depends on its writes to the fields that the mapping reads. Evaluating the mapping may have
+      // extended that read set, so repeat until the class stays the same.
     } while (step !== this.#find(outcome))
     const { allowing, parts } = step
     let tried = 0
@@ -394,9 +421,10 @@ export class Refinement implements OutcomeImageSource {
   }
 
   /**
-   * Whether symmetry reduction is on, and the mapping or an abstract action of this step is evaluated without a tree.
-   * Only trees record the additional fields that the check for symmetry (`equivariance.ts`) has read. A path without
-   * those reads must not be learned, because it would also match states in which the function is not symmetric.
+   * Whether a path for this step would lack the reads of the symmetry check (`equivariance.ts`). That check reads
+   * additional fields, which only decision trees record. So the reads are missing under symmetry reduction if the
+   * mapping or an abstract action is evaluated without a tree. Such a path must not be learned, because it would also
+   * match states in which the function is not symmetric.
    */
   #lacksProofReads({ allowing, parts }: AbstractStep): boolean {
     return this.#calls.prover !== undefined && (
@@ -512,7 +540,8 @@ export class Refinement implements OutcomeImageSource {
     for (let at = 0; at < writes.length; at += 2) {
       const field = writes[at]
       const number = after(layout.get(this.#before.abstract, 0, field), writes[at + 1])
-      // Compare before writing: a newly interned value may not fit its field, and cannot occur in the target state.
+      // Compare before writing, because a newly interned value may not fit in its field's bits. Such a value cannot
+      // occur in the target state, so the comparison rejects it.
       if (layout.get(this.#after.abstract, 0, field) !== number) return false
       layout.set(reached, 0, field, number)
     }
@@ -528,7 +557,8 @@ export class Refinement implements OutcomeImageSource {
     for (const part of parts) {
       if (this.#isMapped(state, part)) continue
       const { call } = this.#parts[part]
-      // One unit of work maps several states, so the result cached for this unit may be another state's.
+      // A call without a decision tree caches its last result until the current step has been checked. That check maps
+      // both the source and the target state, so the cached result may belong to the other one.
       this.#calls.forgetLastResult(call)
       state.parts[part] = this.#calls.evaluate(call, state.vector, 0)
       state.units[part] = this.#calls.slice.unit
@@ -536,7 +566,8 @@ export class Refinement implements OutcomeImageSource {
   }
 
   /**
-   * Builds the abstract vectors of states. It may settle the abstract layout, since no other abstract vector is in use.
+   * Packs the mapped parts of each state into a vector of the abstract model. It first settles the abstract layout,
+   * which may move fields. That is safe because no other abstract vector is in use.
    */
   #pack(states: ReadonlyArray<Mapped>): void {
     const { layout } = this.#abstract

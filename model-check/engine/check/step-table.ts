@@ -16,7 +16,7 @@ import type { Transitions } from "../step/transitions.ts"
 import { STEP_BITS } from "../thresholds.ts"
 import type { Predicate } from "./predicates.ts"
 
-/** The memory needed per outcome and group, in bytes. */
+/** The bytes charged to the memory limit for each pair of an outcome (a step's writes) and a group of predicates. */
 const LOOK_UP_BYTES = 500
 
 /** A table, with 1 where a step is known to satisfy the predicates. */
@@ -33,7 +33,7 @@ interface Group {
   readonly tables: Map<string, Table>
 }
 
-/** The tables to consult for steps with one outcome. */
+/** The tables to consult for the steps that have the same outcome, that is, the same writes. */
 interface OutcomeSteps {
   /** The table for each group of predicates. */
   readonly tables: ReadonlyArray<Table>
@@ -56,7 +56,7 @@ export class StepTable implements OutcomeImageSource {
   #count = -1
   /** The decision trees of `#predicates`. */
   #trees = new Set<number>()
-  /** Whether one of `#trees` has changed shape since the tables were built. */
+  /** Whether the read set of one of `#trees` has changed since the tables were built. */
   #isReshaped = false
   #moves = -1
   #isSettled = false
@@ -64,19 +64,20 @@ export class StepTable implements OutcomeImageSource {
   /** Computes each group's table index from the step's source state. */
   #gather: Gather = gatherer([])
   #indices = new Int32Array(0)
-  /** The state for which the indices were computed. */
+  /** The number of the state for which `#indices` was computed, or -1. */
   #gathered = -1
   /**
-   * The fields that the *wide* predicates read, which are the predicates that read too many bits for a table. Absent if
-   * no predicate is wide.
+   * A predicate is *wide* if it reads too many bits for a table. This set holds the fields that the wide predicates
+   * read. Absent if no predicate is wide.
    */
   #wide: Set<number> | undefined
-  /** Whether some predicate is evaluated directly. Its read set is unknown, so nothing can be cached. */
+  /** Whether some predicate has no decision tree. Its read set is then unknown, so nothing can be cached. */
   #direct = false
   readonly #ofOutcome = new ByOutcome<OutcomeSteps>()
   /**
-   * The last state from which a step satisfied the wide predicates (see `#wide`) without writing their fields. Every
-   * other step from that state that writes none of these fields satisfies them too.
+   * A one-entry cache for the predicates that are too wide for a table. It holds the last state that had a step which
+   * satisfied them and wrote none of their fields. Any other step from that state that writes none of their fields
+   * satisfies them too.
    */
   #wideCheckedState = -1
 
@@ -128,19 +129,22 @@ export class StepTable implements OutcomeImageSource {
     if (!touches) this.#wideCheckedState = state
   }
 
-  /** Whether the tables cover the predicates' whole read sets, which the kernel image requires. */
+  /** Whether every predicate is covered by the tables. The kernel can check steps only if that is so. */
   covers(predicates: ReadonlyArray<Predicate>): boolean {
     if (this.#isStale(predicates)) this.#index(predicates)
     return !this.#direct && this.#wide === undefined
   }
 
-  /** The kernel image of the groups. */
+  /** Writes the bit ranges that index each group's tables to the kernel's heap, and returns the struct's address. */
   image(heap: Heap): Address {
     const groups = this.#groups.map(({ fields }) => heap.list(runsOf(this.#calls.layout, fields)))
     return heap.struct("StepTable", { groups: heap.list(groups), places: heap.room(groups.length) })
   }
 
-  /** The kernel image of an outcome's tables. */
+  /**
+   * Moves the tables for the steps with this outcome (their interned writes) to the kernel's heap. Returns the address
+   * of an array of their addresses.
+   */
   imageOf(heap: Heap, outcome: number): Address {
     const { tables } = this.#ofOutcome.get(outcome) ?? this.#find(outcome)
     return heap.copy(tables.map((table) => (table.cells = heap.house(table.cells)).byteOffset))
@@ -153,8 +157,8 @@ export class StepTable implements OutcomeImageSource {
 
   #isStale(predicates: ReadonlyArray<Predicate>): boolean {
     const { layout } = this.#calls
-    // A field gets its position only when the layout settles. If the tables were built before that, they must be
-    // rebuilt to cover such fields.
+    // A new field gets its bits in the state vector only at the next `layout.settle()`. Tables that were built before
+    // that call must be rebuilt to cover such fields.
     const hasSettled = !this.#isSettled && layout.isSettled
     return hasSettled || this.#isReshaped || this.#moves !== layout.moves || this.#predicates !== predicates ||
       this.#count !== predicates.length
@@ -183,7 +187,7 @@ export class StepTable implements OutcomeImageSource {
         this.#wide ??= new Set()
         for (const field of fields) this.#wide.add(field)
       } else {
-        // Adjacent predicates differ in one argument, and often share fields.
+        // Try to join only the last group. Consecutive predicates typically differ in one argument, and share fields.
         const last = this.#groups.at(-1)
         if (last === undefined || bitsOf(layout, last.fields.union(fields)) > STEP_BITS) {
           this.#groups.push({ fields, tables: new Map() })

@@ -42,8 +42,8 @@ export class Sampler {
   readonly #foreign: Array<number> = []
 
   /**
-   * @param firstUses - for each action instance, the first state that it led to. These join the sample, so that rare
-   * actions are audited too.
+   * @param firstUses - for each action instance, the first new state that it led to. These states are added to the
+   * sample, so that rare actions are audited too.
    */
   constructor(
     search: CheckpointedSearch,

@@ -25,7 +25,8 @@ import { batchOf, SampleSearch } from "./sample-search.ts"
 export interface Audited {
   readonly search: SampleSearch
   /**
-   * Maps a state's index in the sample search to its number in the resumed search, if the visited set stores numbers.
+   * Maps a state's index in the audit's search (see `SampleSearch.ids`) to its number in the resumed search. It is
+   * meaningful only if the visited set stores state numbers.
    */
   readonly numbers: ReadonlyArray<number>
 }
@@ -46,7 +47,7 @@ const changedProperty = (search: SampleSearch, samples: ReadonlyArray<AuditSampl
   })
 }
 
-/** Describes how the counts differ, if they do. The sample must contain all states. */
+/** Describes how the audit's counts differ from the stored counts, if they do. The sample must contain all states. */
 const changedCount = (exploration: Exploration, samples: ReadonlyArray<AuditSample>): string | undefined => {
   const stored = (of: (counts: AuditSample["counts"]) => number) =>
     samples.reduce((sum, one) => sum + of(one.counts), 0)
@@ -66,15 +67,16 @@ const adoptFindings = ({ exploration: audited, reached }: SampleSearch, sampler:
   for (const [property, finding] of audited.checks.found) {
     const step = finding.instance < 0 ? undefined : nameOf(audited, finding.instance)
     const instance = step === undefined ? -1 : instances.findIndex((_, number) => nameOf(exploration, number) === step)
-    // In a cluster, only the runner that expanded the state is sure to know the instance.
+    // In a cluster, this runner may not know the action instance of the deciding step. It then drops the finding: the
+    // runner that expanded the state knows the instance, and keeps the finding.
     if (step !== undefined && instance < 0) found.delete(property)
     else found.set(property, { ...finding, instance, state: sampler.numberOf(reached[finding.state]) })
   }
 }
 
 /**
- * Replaces the stored record of reached milestones and exercised properties with the audit's record. The two records
- * are not compared, because releases of Touchstone differ in their milestones.
+ * Replaces the checkpoint's data for vacuity detection (the milestones reached and the properties exercised) with the
+ * audit's data. The two are not compared, because releases of Touchstone differ in their milestones.
  */
 const adoptExercised = (
   from: Exploration,
@@ -119,8 +121,8 @@ export function* audit(
     if (batch.found.includes(FRESH)) throw differs("a stored state has a new successor")
     for (const number of batch.found) numbers.push(number)
   }
-  // In a cluster, only one runner sees a successor as new. An extra round lets all runners learn of that failure, and
-  // report the same reason.
+  // In a cluster, only one runner is told that an unexpected successor is new. An extra, empty look-up lets all runners
+  // learn of that runner's failure, so that they report the same reason.
   if (samples.length > 1) yield batchOf([], [])
   if (search.hasShortcut) throw differs("a stored state has a shorter path")
   const property = changedProperty(search, samples)

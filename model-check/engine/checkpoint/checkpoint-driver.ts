@@ -22,7 +22,7 @@ type Fingerprints = Pick<FingerprintSet, "count" | "insert">
 /** The search that a driver serves. */
 interface Driven {
   readonly model: AnyModel
-  /** The limits in these options apply to all threads together. */
+  /** The search options. Their limits apply to all threads together. */
   readonly options: SearchOptions
   readonly sizes: {
     /** After a checkpoint that took `t` seconds to write, the next is due in `rest · (1 + t)` seconds. */
@@ -30,7 +30,10 @@ interface Driven {
     /** The audit of a checkpoint samples this many of the earliest states, and some later ones. */
     readonly audit?: number | undefined
   }
-  /** Returns the search. It is a function because the search is created after the driver, whose visited set it uses. */
+  /**
+   * Returns the search. It is a function because the search is created after the driver: the search needs the visited
+   * set that the driver wraps.
+   */
   readonly search: () => CheckpointedSearch
 }
 
@@ -125,7 +128,10 @@ export class CheckpointDriver {
     return performance.now() >= this.#writtenAt + 1000 * this.interval
   }
 
-  /** Writes this thread's part of a checkpoint, by default of the next one. No page may be half expanded. */
+  /**
+   * Writes this thread's part of a checkpoint. `id.number` defaults to the number after the last checkpoint's. Call it
+   * only between two pages of the frontier.
+   */
   write(id: Partial<CheckpointId>, attachments?: Iterable<Int32Array>): void {
     const startedAt = performance.now()
     this.number = id.number ?? this.number + 1

@@ -42,7 +42,7 @@ export const LIVENESS_FORMAT = 4
 
 const SAFETY = "safety"
 
-/** The subfolder to which the files of an earlier release are moved, if its search has to start again. */
+/** The subfolder that keeps the checkpoints of an earlier Touchstone release if the search has to start over. */
 export const SET_ASIDE = `before-${LATEST_RELEASE}`
 
 /** The subfolder in which a search with liveness properties keeps the checkpoints of its safety phase. */
@@ -53,7 +53,7 @@ const UNFINISHED = "search.json.unfinished"
 /** The entries that an unused folder may contain. A fresh volume has `lost+found`. */
 const HARMLESS: ReadonlySet<string> = new Set([UNFINISHED, "lost+found"])
 
-/** A locked folder: where this process writes, and the checkpoint from which it resumes, if there is one. */
+/** A locked checkpoint folder. This process writes to `place`, and resumes from `parts` if there is a checkpoint. */
 export interface OpenFolder {
   readonly place: RunFolder
   readonly parts: ReadonlyArray<Part> | undefined
@@ -96,8 +96,8 @@ const isRunning = (pid: number): boolean => {
 }
 
 /**
- * Locks out other processes, which would delete this one's checkpoints. A lock is taken over if its process has exited,
- * or is on another host and so cannot be checked.
+ * Locks the folder against other processes, which would delete this process's checkpoints. An existing lock is taken
+ * over if its owner has exited. It is also taken over if its owner is on another host, where it cannot be checked.
  */
 const lock = (folder: string): void => {
   const { fs, hostname, join } = node()
@@ -118,7 +118,7 @@ export const release = (folder: string): void => {
   try {
     fs.rmSync(join(folder, "lock"))
   } catch {
-    // A leftover lock is taken over once this process has exited.
+    // Failing to delete the lock is harmless: another process can take it over once this process has exited.
   }
 }
 
@@ -208,9 +208,9 @@ export const hadAnyCheckpoint = (folder: string): boolean =>
   withFileErrors({ folder }, () => runsIn(folder).some((run) => hadCheckpoint({ folder, run })))
 
 /**
- * Creates the `run-N` folder of this process.
+ * Creates the `run-N` folder of this process, and deletes all earlier runs except the one that contains `from`.
  *
- * @param from - the checkpoint from which it resumes. All other runs are deleted.
+ * @param from - the checkpoint from which this process resumes, if any.
  */
 export const createRunFolder = (folder: string, from: Part | undefined): RunFolder =>
   withFileErrors({ folder }, () => {

@@ -31,7 +31,7 @@ export interface CheckpointedSearch {
 
 /** The header fields that identify a checkpoint. */
 export type CheckpointId = Pick<PartHeader, "helpers" | "liveness" | "number" | "session"> & {
-  /** Whether other states of the current level may have been expanded, by any thread. */
+  /** Whether the checkpoint may be in the middle of a level: some thread may have expanded a part of that level. */
   readonly isMidLevel?: boolean
 }
 
@@ -42,7 +42,7 @@ export class CheckpointWriter {
   readonly #journal: Journal
   /** The fingerprints of the states that are not in the journal yet, as two words each. */
   #lanes = new Int32Array(4 * JOURNAL_BATCH)
-  /** The number of states in `#lanes`. */
+  /** The number of states that are buffered, and not in the journal yet. */
   #buffered = 0
   /** The number of states in the journal. */
   #written = 0

@@ -14,16 +14,16 @@ import type { Counts } from "../transfer/partial-report.ts"
 import type { StateTransfer } from "../transfer/state-transfer.ts"
 import { CheckpointFailed, DifferentSearch } from "./checkpoint-failed.ts"
 
-/** The words per stored state: the two fingerprint lanes, the parent state, and the action instance. */
+/** The number of words per stored state: the two halves of its fingerprint, its parent, and the action instance. */
 export const RECORD = 4
 /** The offsets of the words in a record. They are part of the file format. */
 export const Stored = { lo: 0, hi: 1, parent: 2, instance: 3 } as const
 
-/** The error for a checkpoint whose model turns out to differ. */
+/** The error for a checkpoint that was written for a different model than the one that tries to resume from it. */
 export const differentSearch = (folder: string, reason: string): CheckpointFailed =>
   new DifferentSearch(folder, `belongs to a different search: ${reason}; delete it to start over`)
 
-/** The error for a checkpoint whose model has the same identity but behaves differently. */
+/** The error for a model that matches the checkpoint's stored identity, but behaves differently on its states. */
 export const behavesDifferently = (folder: string, how: string): CheckpointFailed =>
   differentSearch(folder, `the model behaves differently now (${how})`)
 
@@ -36,7 +36,9 @@ export const damaged = (folder: string): CheckpointFailed =>
  * format.
  */
 export interface StoredLiveness {
-  /** Identifies the predicates whose results the labels hold. */
+  /**
+   * Identifies the liveness predicates whose results are stored for each state, so that a change to them is detected.
+   */
   readonly meaning: string
   /** The number of the first state of each level. */
   readonly levels: ReadonlyArray<number>
@@ -77,9 +79,9 @@ export interface PartHeader {
   readonly elements: ReadonlyArray<readonly [slot: number, element: unknown]>
   /** For each action instance, in the order of this thread's numbering: the name of the instance, and of its action. */
   readonly instances: ReadonlyArray<readonly [name: string, action: string]>
-  /** Under symmetry reduction: which lists of names are treated as sets. */
+  /** Under symmetry reduction: which lists of symmetric names represent sets, and so are sorted after a permutation. */
   readonly areSets: ReadonlyMap<string, boolean>
-  /** Added in format 4. */
+  /** Present if the search has liveness properties. Added in format 4. */
   readonly liveness?: StoredLiveness
 }
 
@@ -124,7 +126,10 @@ const LENGTH_BYTES = 8
 /** The CRC-32 residue: the checksum of any data followed by its own checksum. */
 const CRC_RESIDUE = 0x2144_df1c
 
-/** On Node 22, releases up to 0.6.0 stored this in place of the checksum of every journal. */
+/**
+ * On Node 22, Touchstone up to 0.6.0 stored this value in place of every journal's checksum. Such a journal is accepted
+ * without verification.
+ */
 const MISSING_CHECKSUM = 0
 
 /** States may contain sensitive data, so only the owner can read the files and folders. */
@@ -132,7 +137,7 @@ export const [PRIVATE_FILE, PRIVATE_FOLDER] = [0o600, 0o700]
 
 /** Fsyncs a folder. Without that, a power failure can undo a rename in it. */
 export const syncFolder = (folder: string): void => {
-  // Windows cannot open a folder.
+  // On Windows a folder cannot be opened as a file, so it cannot be fsynced.
   if (globalThis.process.platform === "win32") return
   const { fs } = node()
   try {
@@ -143,7 +148,8 @@ export const syncFolder = (folder: string): void => {
       fs.closeSync(descriptor)
     }
   } catch (error) {
-    // Some file systems cannot sync a folder, and a parent folder need not be readable.
+    // Ignore two harmless failures: the file system cannot fsync folders, or the folder is not readable. The latter can
+    // happen for the parent of the checkpoint folder.
     if (!["EINVAL", "ENOTSUP", "EACCES"].includes(String((error as NodeJS.ErrnoException).code))) throw error
   }
 }
@@ -385,9 +391,9 @@ export const latestCheckpoint = (place: RunFolder): ReadonlyArray<Part> | undefi
 }
 
 /**
- * Whether a run has ever completed a checkpoint, even if it is no longer readable. A crash cannot leave a partial file,
- * because parts are renamed into place. So a run that has written a part is without a complete checkpoint only if it
- * crashed during its first checkpoint, before all threads had written their parts.
+ * Whether a run has ever completed a checkpoint, even if that checkpoint is no longer readable. The answer is no in two
+ * cases. Either thread 0 has written no part, or its only part belongs to the first checkpoint, which the other threads
+ * may not have finished. An unreadable part is never due to a crash, because parts are renamed into place.
  */
 export const hadCheckpoint = (place: RunFolder): boolean => {
   const [hasEven, hasOdd] = [0, 1].map((parity) => node().fs.existsSync(pathOf(place, 0, parity)))

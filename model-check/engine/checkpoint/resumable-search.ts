@@ -50,8 +50,8 @@ const SIZES: ResumableSizes = { page: FRONTIER_PAGE, rest: 10 }
 /** A frontier that checks before each page whether the search may continue. */
 class GuardedFrontier extends LevelFrontier {
   /**
-   * Set while the checkpoint before a cycle check is written. The current page has been taken but not expanded by then,
-   * so the checkpoint must store that page as part of the frontier.
+   * True while the checkpoint that precedes a cycle check is being written. At that point the current page has been
+   * taken from the frontier but not expanded, so the checkpoint must store it as part of the frontier.
    */
   isHeldBack = false
   readonly #mayTake: () => boolean
@@ -76,7 +76,7 @@ class GuardedFrontier extends LevelFrontier {
   }
 }
 
-/** One search of a model with liveness properties, which several processes may run one after another. */
+/** A search of a model with liveness properties that writes checkpoints, so that a later process can resume it. */
 export class ResumableSearch implements LivenessSearch {
   safety: SafetyResults | undefined
 
@@ -164,11 +164,11 @@ export class ResumableSearch implements LivenessSearch {
   }
 
   /**
-   * Runs between two pages. It loads the checkpoint on the first call, does pending writes, and suspends the search at
-   * a limit.
+   * Whether the search may take the next page of the frontier. The first call loads the checkpoint. Each call writes a
+   * checkpoint if one is due, and suspends the search if it has reached a limit.
    */
   #mayTake(): boolean {
-    // Cycle checks use the frontier too.
+    // A cycle check also takes pages from the frontier. It must not trigger a checkpoint or a suspension.
     if (!this.#isExploring) return true
     const { checks, counts } = this.#search.exploration
     const frontier = this.#frontier as GuardedFrontier
@@ -182,7 +182,7 @@ export class ResumableSearch implements LivenessSearch {
     frontier.turnIfDone()
     if (frontier.size === 0) return true
     const limit = this.#checkpoints.poll(counts.distinct)
-    // After a violation, the search ends at this level anyway.
+    // Ignore the depth limit after a violation, because the search then ends at this level anyway.
     if (limit !== "max-depth" || checks.stopDepth === Infinity) this.#suspension ??= limit
     if (this.#suspension !== undefined || this.#checkpoints.isDue) this.#write(false)
     counts.stopped = this.#suspension
@@ -207,23 +207,23 @@ export class ResumableSearch implements LivenessSearch {
     } finally {
       frontier.isHeldBack = false
     }
-    // If a suspension is pending, stop now: the checkpoint just written makes another one at the next page unnecessary.
+    // If a suspension has been requested, stop now. Waiting for the next page would write a second checkpoint.
     if (isBeforeCheck && !exploration.isExplored) exploration.counts.stopped = this.#suspension
   }
 
   #load(part: Part): void {
     const { exploration, frontier } = this.#checkpointed
     this.#checkpoints.load([part], this.#visited, (audited) => restoreLabels(exploration, part, audited))
-    // With an empty frontier, only the cycle check is left, and it does not count the states that it expands. So
-    // restore the count of expanded states. If the count stayed at 0, the call cache would abandon its decision trees,
-    // and the kernel would never start.
+    // The call cache and the kernel depend on the count of expanded states. If it stayed at 0, the cache would abandon
+    // its decision trees, and the kernel would never start. With an empty frontier only the cycle check is left, which
+    // does not advance the count. So restore the count from the checkpoint.
     if (frontier.size === 0) exploration.calls.states = part.header.states
     this.safety = part.header.liveness?.safety
   }
 
   /**
-   * Replays the paths to new findings, so that the layout has room for the values along them. This process may never
-   * have seen those values, if an earlier process explored the path.
+   * Replays the paths to new counterexamples and examples, so that the state layout has enough bits for the values
+   * along them. If an earlier process explored such a path, this process may never have seen those values.
    */
   #replayFound(): void {
     const { exploration } = this.#search

@@ -86,7 +86,7 @@ class Resumption {
     exploration.counts.distinct = exploration.counts.generated = 0
     found.clear()
     this.#parts.forEach(({ header, thread }, at) => {
-      // Another version may list the actions in another order.
+      // Match the actions by name, because the version that wrote the checkpoint may have listed them in another order.
       const coverage = exploration.transitions.actions.map((action) =>
         header.counts.coverage.find(({ name }) => name === action) ?? { name: action, enabled: 0, fresh: 0 }
       )
@@ -103,7 +103,7 @@ class Resumption {
     })
   }
 
-  /** Maps the instance numbers of a part to local ones. */
+  /** Maps the numbers that a part of the checkpoint uses for action instances to this search's numbers. */
   #instancesOf({ header }: Part): Int32Array {
     const { exploration } = this.#search
     const numbers = new Map(exploration.transitions.instances.map((_, number) => [nameOf(exploration, number), number]))

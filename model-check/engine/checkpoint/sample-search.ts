@@ -136,7 +136,8 @@ export class SampleSearch implements VisitedSet {
   }
 
   /**
-   * Records a step, and returns whether it is the step by which the checkpointed search first reached a sampled state.
+   * Records a step that the audit has taken. Returns whether the audit should enter the step's target. It does so only
+   * if the target is in the sample, and the checkpointed search first reached it by this step.
    */
   #enters(index: number, from: number, instance: number, depth: number): boolean {
     if (from >= 0 && this.exploration.liveness !== undefined) {

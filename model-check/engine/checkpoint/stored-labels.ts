@@ -17,10 +17,13 @@ import { AUDITED_STEPS } from "../thresholds.ts"
 import type { Audited } from "./audit.ts"
 import { behavesDifferently, differentSearch, type Part, type StoredLiveness } from "./checkpoint.ts"
 
-/** How many abstract state numbers one attachment holds. */
+/** The abstract state numbers of a refinement are stored in arrays of at most this length. */
 const CHUNK = 2 ** 16
 
-/** Identifies the predicate at each position of a label. */
+/**
+ * A string that identifies the liveness predicates and their order, and so what a stored label means. A resumed search
+ * must compute the same string.
+ */
 const meaningOf = ({ memoizedCalls, countsStutters }: LivenessChecker): string =>
   encode([countsStutters, memoizedCalls.map(({ callee: { kind, name, parameters } }) => [kind, name, parameters])])
 

@@ -1,6 +1,7 @@
 /**
- * Records which version of the shipped protocols a checkpoint was explored with, in two entries of its identity.
- * Release 0.6.0 wrote only the first entry, and only for replicated services. Earlier releases wrote neither.
+ * Records which version of the protocols that ship with Touchstone a checkpoint was explored with. The search identity
+ * in `search.json` has two entries for this, {@link RULES} and {@link RELEASE}. Release 0.6.0 wrote only `RULES`, and
+ * only for replicated services. Earlier releases wrote neither.
  *
  * @module
  */
@@ -9,9 +10,9 @@ import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { SearchIdentity } from "../transfer/identity.ts"
 
 /**
- * The key of the identity entry for the settings of the shipped protocols. Its value is {@link CURRENT},
- * {@link SEARCHED_AGAIN}, or the `id` of earlier settings. Release 0.6.0 wrote `legacy` for the settings of 0.5.0, and
- * `unconfirmed` if it could not tell.
+ * The key, in a checkpoint's search identity, for the settings of the protocols that ship with Touchstone. Its value is
+ * {@link CURRENT}, {@link SEARCHED_AGAIN}, or the `id` of earlier settings. Release 0.6.0 wrote `legacy` for the
+ * settings of 0.5.0, and `unconfirmed` if it could not tell which settings a checkpoint had used.
  */
 export const RULES = "the profile of the shipped protocols"
 
@@ -19,14 +20,14 @@ export const RULES = "the profile of the shipped protocols"
 export const CURRENT = "current"
 
 /**
- * A value of {@link RULES}: the search has the current settings, and replaces the search of an earlier release, whose
- * files are set aside.
+ * A value of {@link RULES}: the search started over with the current settings, instead of resuming the checkpoint of an
+ * earlier release. The old files are moved to a subfolder.
  */
 export const SEARCHED_AGAIN = "current, searched again"
 
 /**
- * The key of the identity entry that names a release: the last one whose corrections to the shipped protocols were in
- * effect when the checkpoint was explored.
+ * The key, in a checkpoint's search identity, for the version of the protocols that ship with Touchstone. Its value is
+ * the latest release whose corrections to those protocols the search included.
  */
 export const RELEASE = "the release of the shipped protocols"
 
@@ -36,6 +37,9 @@ export const LATEST_RELEASE = "0.7.0"
 /** Whether a stored search is older than the latest changes to the shipped protocols. */
 export const isOutdated = (stored: SearchIdentity): boolean => stored[RELEASE] === undefined
 
-/** The model that a search with this value of {@link RULES} explores. */
+/**
+ * Returns the model with the earlier protocol settings that `rules`, a value of {@link RULES}, names. If it names none,
+ * the model is unchanged.
+ */
 export const modelUnder = (model: AnyModel, rules: string | undefined): AnyModel =>
   systemPartsOf(model).shipped?.earlier.find(({ id }) => id === rules)?.applyTo(model) ?? model

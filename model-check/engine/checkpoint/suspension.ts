@@ -13,7 +13,7 @@ export type Suspension = (typeof SUSPENSIONS)[number]
 /** Whether a search that stops for this reason can be resumed later. */
 export const isSuspension = (why: Stopped): why is Suspension => SUSPENSIONS.some((known) => known === why)
 
-/** The milliseconds within which an abandoned search must finish its current pages. */
+/** After its caller is interrupted, a search gets this many milliseconds to finish its pages and write a checkpoint. */
 const SUSPEND_TIMEOUT = 5_000
 
 /**
@@ -26,6 +26,6 @@ export const finishSuspension = (step: () => boolean): void => {
   try {
     while (performance.now() < deadline && !step());
   } catch {
-    // There is no caller to report to, and the previous checkpoint is intact.
+    // Ignore the error: there is no caller left to report it to, and the previous checkpoint is intact.
   }
 }

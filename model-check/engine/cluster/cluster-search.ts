@@ -48,7 +48,7 @@ export interface Cluster {
 /** How many milliseconds a departing runner waits for the others to agree on a last checkpoint. */
 const LAST_CHECKPOINT_TIMEOUT = 10_000
 
-/** The key of the identity entry that records which runner owns a checkpoint. */
+/** The key, in a checkpoint's search identity, that records which runner of the cluster wrote the checkpoint. */
 export const RUNNER = "the runner"
 
 const BETWEEN_RUNNERS: Wording = {
@@ -80,7 +80,7 @@ export class ClusterSearch implements Search {
   readonly #startedAt = performance.now()
   readonly #upgrade: (() => void) | undefined
   #phase: "greeting" | "loading" | "exploring" | "concluding" = "greeting"
-  /** The seconds spent on loads of checkpoints that have finished. */
+  /** The total seconds spent loading checkpoints, not counting a load that is in progress. */
   #loaded = 0
   /** When the latest load of a checkpoint started, in seconds since the start of the search. */
   #loadingSince = 0
@@ -202,8 +202,9 @@ export class ClusterSearch implements Search {
       "the depth limit": String(maxDepth),
       "the state limit": String(maxStates),
       "the checkpoint folder": checkpoint === undefined ? "not given" : "given",
-      // Each runner takes the settings of the shipped protocols from its own checkpoint folder. The probe explores only
-      // a few states, and may reach none in which different settings matter. So the settings are compared explicitly.
+      // Each runner takes the settings of the shipped protocols from its own checkpoint folder, so they may differ. The
+      // short trial search (`probe`, below) may reach no state in which that difference shows. So the settings are
+      // compared explicitly.
       "the release of the checkpoint's settings": systemPartsOf(this.#model).shipped?.release ?? "current",
     })
     const searched = { ...identity, ...probe(this.#model, this.#options, this.#cluster.sizes.probe) }
@@ -324,7 +325,7 @@ export class ClusterSearch implements Search {
     }
   }
 
-  /** The results so far. Until they are merged, a finding whose trace crosses runners is omitted. */
+  /** The results so far. Until the runners' results are merged, a finding is omitted if its trace crosses runners. */
   report(): Report {
     const { search, traces } = this.#runner
     const report = this.#others === undefined ? interimReport(search, traces) : search.report()

@@ -57,7 +57,10 @@ export class PartitionedSet implements VisitedSet {
     this.pending = undefined
   }
 
-  /** Partitions by the low half of a fingerprint, because the high half selects the slot in the owner's table. */
+  /**
+   * The runner that owns a fingerprint. It depends on the low half, because the high half selects the slot in the
+   * owner's table.
+   */
   #ownerOf(lo: number): number {
     return ((lo >>> 12) * this.#runners) >>> 20
   }

@@ -30,8 +30,8 @@ export interface Runners {
   /** The index of this process in `names`. */
   readonly self: number
   /**
-   * Further named inputs on which the search depends. They must be equal on all runners; an error names any that
-   * differs.
+   * Additional inputs of the search, as named strings. They must be equal on all runners. If one differs, the search
+   * fails with an error that names it.
    */
   readonly given?: SearchIdentity | undefined
   /**
@@ -42,10 +42,10 @@ export interface Runners {
    */
   readonly exchange: <A>(messages: ReadonlyArray<A>) => Promise<ReadonlyArray<A>>
   /**
-   * Called after the last exchange of a search. It waits until all runners have the result of that exchange, which some
-   * may lack if a runner crashed during it.
+   * Called after the last exchange of a search, to wait until all runners have received its result. If a runner crashed
+   * during that exchange, some may not have.
    *
-   * @returns a promise that rejects, like that of an exchange, if a runner was replaced and all must roll back.
+   * @returns a promise that rejects, as {@link exchange} does, if a runner was replaced and all must roll back.
    */
   readonly finish?: () => Promise<void>
 }

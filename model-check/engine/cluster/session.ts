@@ -32,14 +32,17 @@ import { ClusterFailed, type Runners } from "./runners.ts"
 /** The status that each runner broadcasts in each round. */
 interface RunnerStatus extends Progress {
   readonly stopped: Stopped | undefined
-  /** The runner's reason to request a checkpoint from all runners now, if any. */
+  /** Set if the runner asks all runners to write a checkpoint and suspend the search now. The value is its reason. */
   readonly suspension: Suspension | undefined
   readonly isViolated: boolean
   /** Whether the runner has a batch to look up. A runner without one has finished the level. */
   readonly asks: boolean
-  /** Whether its next checkpoint is due. */
+  /** Whether the runner's next periodic checkpoint is due. */
   readonly isDue: boolean
-  /** Under symmetry reduction: which lists of names are treated as sets. Fingerprints depend on this. */
+  /**
+   * Under symmetry reduction: which lists of symmetric names represent sets, and so are sorted after a permutation.
+   * Fingerprints depend on this, so the runners must agree.
+   */
   readonly areSets: ReadonlyMap<string, boolean> | undefined
 }
 
@@ -51,10 +54,10 @@ const MAX_STATES = REMOTE_BASE - 2 ** 24
 /** Milliseconds for which a runner explores before it yields to the event loop. */
 const SLICE = 50
 
-/** Whether this stop reason ends only the local runner. The others then wait for it to return. */
+/** Whether this stop reason ends only the local runner. The other runners then wait for it to rejoin the cluster. */
 export const isLeaving = (why: Stopped | undefined): boolean => why === "max-seconds" || why === "interrupted"
 
-/** The rounds of one runner. */
+/** One runner's side of a session: it runs the rounds of exploration and exchange, in lockstep with the others. */
 export class Session {
   /** The status of each runner in the last round. */
   statuses: ReadonlyArray<RunnerStatus> = []
@@ -63,7 +66,7 @@ export class Session {
    * error was thrown.
    */
   failure: { readonly error: unknown; readonly subject: readonly [state: number, instance: number] } | undefined
-  /** Absent without a checkpoint folder. */
+  /** Writes this runner's checkpoints. Absent without a checkpoint folder. */
   checkpoints: CheckpointDriver | undefined
   readonly #runner: Runner
   readonly #runners: Runners
@@ -132,7 +135,10 @@ export class Session {
     return this.#stopped === undefined
   }
 
-  /** Looks up batches until no runner has any left, and returns the generator's result. */
+  /**
+   * Looks up the generator's batches in the distributed visited set, one per round, until no runner has a batch left.
+   * Returns the generator's return value.
+   */
   async #lookUp<A>(batches: Generator<Batch, A>): Promise<A | undefined> {
     let result: A | undefined
     const next = (): Batch | undefined => {
@@ -198,7 +204,8 @@ export class Session {
       await this.#explore()
       if (exploration.counts.distinct > MAX_STATES) search.stop("memory")
       if (search.stopped === undefined) {
-        // The state limit is checked after the round, when the total is known, so the count passed here is 0.
+        // Pass 0 as the number of states, so that `poll` ignores the state limit. That limit is checked after the
+        // round, when the total of all runners is known.
         const limit = this.locally(() => checkpoints?.poll(0))
         frontier.suspension ??= limit
       }

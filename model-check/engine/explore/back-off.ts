@@ -1,6 +1,7 @@
 /**
- * Back-off from the kernel. While nearly every state needs a call of a model function, the kernel makes no progress,
- * and each attempt still costs as much as a few steps in JavaScript.
+ * Back-off from the WebAssembly kernel. The kernel returns whenever a state needs a call of a model function, so it
+ * makes no progress while nearly every state needs one. Each futile attempt costs as much as a few steps in JavaScript,
+ * so attempts are skipped after repeated failures.
  *
  * @module
  */

@@ -65,14 +65,14 @@ export interface Components {
   readonly recent: Recent | undefined
   /** The WebAssembly fast path. Absent if an observer other than the liveness checker needs every state. */
   readonly accelerator: Accelerator | undefined
-  /** Absent without liveness properties. */
+  /** The checker of liveness properties. Absent if the search checks none. */
   readonly liveness: LivenessChecker | undefined
   /**
    * The minimum depth of each state. Present only in a depth-bounded depth-first search, which must expand a state
    * again if it finds a shorter path to it.
    */
   readonly depths: Depths | undefined
-  /** Whether one step is taken out of each state, instead of all. */
+  /** Whether the search is a walk, which takes one step out of each state instead of all. */
   readonly isWalk: boolean
 }
 

@@ -44,7 +44,7 @@ export class Confirmation {
     const { memory, memory: { limit }, names, paths } = this.#exploration
     const renamed = (trace: Trace): Trace =>
       renaming === undefined ? trace : permutedTrace(this.#model, names!, Int32Array.from(renaming), 0, trace)
-    // A report must not fail at the memory limit.
+    // Lift the memory limit during the replay, so that a search that has reached it can still report its traces.
     memory.lift()
     try {
       const reduced = paths.to(state, instance)

@@ -7,10 +7,10 @@
 import { HEADER, NUMBER } from "../abi.ts"
 import type { Components } from "./components.ts"
 
-/** The growth factor of the interval between cross-checks. */
+/** The interval between two purity checks grows by this factor after each check. */
 const FACTOR = 1.25
 
-/** Decides when to cross-check, and goes through the functions round-robin. */
+/** Decides when to call a model function again to check its cached result. The functions take turns. */
 export class CrossCheck {
   readonly #components: Components
   #at = 1
@@ -25,7 +25,9 @@ export class CrossCheck {
     return this.#at - this.#components.transitions.calls.states
   }
 
-  /** Cross-checks the next function on a record of the current page. */
+  /**
+   * Calls the next function on the state at index `record` of the frontier's page, and compares with the cached result.
+   */
   run(record: number): void {
     const { checks, frontier: { current, stride }, successors, transitions: { instances, calls } } = this.#components
     this.#at = Math.ceil(this.#at * FACTOR) + 1

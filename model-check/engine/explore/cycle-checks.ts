@@ -18,7 +18,7 @@ import type { Components } from "./components.ts"
 import { Expanders } from "./expanders.ts"
 import type { CycleSchedule } from "./parts.ts"
 
-/** The bytes that a check may take beyond the memory limit that stopped the search. */
+/** After the memory limit has stopped the search, the final cycle check may use this many additional bytes. */
 const ALLOWANCE = 2 ** 22
 
 /** The limits after which there is still time and memory to check the whole partial graph. */
@@ -61,7 +61,10 @@ export class CycleChecks {
     return this.#liveness.depthOf(this.next) + 1
   }
 
-  /** Whether the final check after a time limit, memory limit or interrupt has started. */
+  /**
+   * Whether the final cycle check of a stopped search has started in its limited form, which checks growing prefixes of
+   * the graph until time or memory runs out.
+   */
   get isHurried(): boolean {
     return this.#isHurried
   }
@@ -97,10 +100,11 @@ export class CycleChecks {
   }
 
   /**
-   * The check to run after the search has stopped, if any. It replaces a check in progress.
+   * The cycle check to run after the search has stopped, if any. It replaces a check in progress.
    *
-   * @param grace - the milliseconds that it may take, if the search is out of time.
-   * @param isBetweenPages - whether the exploration stopped in its own loop, which leaves the batch empty.
+   * @param grace - the milliseconds that the check may take if the search is out of time.
+   * @param isBetweenPages - whether the exploration stopped between two pages of the frontier, so that no successors
+   * are waiting in the batch.
    */
   after(reason: Stopped, grace: number, isBetweenPages: boolean): CycleCheck | undefined {
     if (reason === "max-depth" && this.#schedule.isDeepened === true) return undefined

@@ -17,7 +17,7 @@ import type { Reducible, Reduction } from "./parts.ts"
 
 /** The settings of the reduction. */
 interface Settings {
-  /** Whether the network is a set. */
+  /** Whether the network stores its messages in a set, so that sending a message that is in flight changes nothing. */
   readonly isSet: boolean
   /** Whether the search compares whole states, and so must not drop a successor for its fingerprint alone. */
   readonly isExact: boolean
@@ -69,8 +69,9 @@ export class DeadMessageReduction implements Reduction {
   steps(accelerator?: Accelerator): void {
     const { checks, successors, transitions } = this.#search
     const { afterBatch, isExact, isSet } = this.#settings
-    // If the network is a set, the real state may still hold a removed message, so sending it again may change nothing.
-    // Such a step must not count as a way out of a deadlock.
+    // If the network is a set, a dead message that was removed here may still be in the unreduced state. Sending it
+    // again then changes nothing, so that step must not hide a deadlock. In that case, do not assume that a state has a
+    // step that changes it.
     const assumed = isSet && checks.predicates.ends.length > 0 ? 0 : CHANGE
     const task = { assumed, recent: this.#recent, removal: this.#removal, sample: this.isSampling ? SCOUT_SAMPLE : 1 }
     let reduced: Reduced = { end: 0, remaining: 0, kinds: assumed }

@@ -41,7 +41,10 @@ export const deadMessageObstacle = (model: AnyModel): string | undefined => {
   return typeof messaging === "string" ? messaging : undefined
 }
 
-/** A check for a refutation is expensive, so the next one waits until the round has grown by this factor. */
+/**
+ * Checking whether a step has refuted the removal of a message is expensive. So the next check waits until the number
+ * of states has grown by this factor.
+ */
 const REVIEW_GROWTH = 1.125
 
 /** @throws Fallback if the list is not empty, that is, if the result of some function may depend on a dead message. */
@@ -67,16 +70,19 @@ export class DeadMessageSearch implements Search {
   #graphs!: LocalGraphs
   #reduction!: DeadMessageReduction
   /**
-   * The confirmed violations from refuted rounds. They are reported if a limit stops the last round before it finds
-   * them again.
+   * The confirmed violations from earlier rounds, which were discarded because they removed a message that was not
+   * dead. These violations are reported if a limit stops the last round before it finds them again.
    */
   readonly #violations = new Map<string, PropertyResult>()
   /**
-   * The number of states at which the round is next checked for a step that refutes a removal. Once the round is
-   * refuted, this is instead the number of states at which the round ends.
+   * When the round has this many states, `#review` next checks whether it has removed a message that was not dead. Once
+   * it has found such a message, this is instead the number of states at which the round ends.
    */
   #reviewAt = 0
-  /** Set once the round is refuted. From then on it proves nothing, and continues only to extend the local graphs. */
+  /**
+   * Set once a removed message turns out not to be dead. The round then proves nothing. It continues only to discover
+   * more local steps of the processes, from which the next round infers the dead messages.
+   */
   #isScouting = false
   /** The number of states of all earlier rounds. */
   #spent = 0
@@ -101,7 +107,7 @@ export class DeadMessageSearch implements Search {
         traces: (memory) => cleared(new ChunkedTraceStore(memory)),
       },
       reduction: (reducible) => this.#reductionOf(reducible, options.exact === true),
-      // `report` fills in the confirmed traces.
+      // The reduced search builds no traces. `report` adds them, after it has replayed them on the unreduced model.
       trace: () => ({ steps: [] }),
     })
     this.#confirmation = new Confirmation(model, this.#messaging, this.#search.exploration)
@@ -187,7 +193,7 @@ export class DeadMessageSearch implements Search {
     )
   }
 
-  /** Runs the round for a slice, and returns whether it is over. */
+  /** Runs the current round of the search for one time slice, and returns whether the round is over. */
   #finishesRound(milliseconds: number): boolean {
     try {
       return this.#search.run(milliseconds)
@@ -207,8 +213,8 @@ export class DeadMessageSearch implements Search {
    */
   #review(): void {
     const { counts } = this.#search.exploration
-    // A confirmed witness is valid even if its property reads dead messages. So `reachable` properties are checked for
-    // such reads only at the end.
+    // Give up the reduction if a function reads dead messages. `reachable` properties are exempt until the search ends,
+    // because a witness that replays on the unreduced model is valid despite such reads.
     assertNone(this.#dependences.filter(({ property }) => this.#model.properties[property!]?.sought !== "example"))
     if (counts.distinct >= this.#reviewAt) {
       if (this.#isScouting) counts.stopped ??= "max-states"
@@ -262,8 +268,8 @@ export class DeadMessageSearch implements Search {
   }
 
   /**
-   * Marks the actions and milestones that dead messages could trigger as exercised, since the search has skipped those
-   * steps.
+   * Corrects the vacuity report. The search has skipped the steps that consume dead messages, so the actions and
+   * milestones that those steps could trigger count as exercised.
    */
   #exercised({ reached, vacuous }: Report): Pick<Report, "reached" | "vacuous"> {
     if (reached === undefined || vacuous === undefined || this.#graphs.removed === 0) return {}

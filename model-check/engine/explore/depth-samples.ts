@@ -16,7 +16,7 @@ const SAMPLES_PER_PAGE = 4
 /** The ratio between successive sampled depths. */
 const DEPTH_GROWTH = 5 / 4
 
-/** The number of recent values reported per slot and level. */
+/** For each variable and sampled level, this many of the most recently discovered values are reported. */
 const NEWEST = 32
 
 /** The distinct values that a variable has taken up to some level. For a set or bag, these are its elements. */
@@ -42,7 +42,7 @@ export class DepthSamples {
   readonly #counts = new Map<number, ReadonlyArray<number>>()
   /** The depth of the deepest sampled level. */
   #depth = 0
-  /** The number of pages of that level that have been seen so far. */
+  /** The number of frontier pages of the deepest sampled level that have been seen so far. */
   #pages = 0
 
   constructor(layout: Layout) {
@@ -88,7 +88,10 @@ export class DepthSamples {
     }))
   }
 
-  /** The values discovered up to a depth. The deepest sampled level also includes all later values. */
+  /**
+   * The values of each variable that were discovered up to a depth. For the deepest sampled level, the result also
+   * includes all values that were discovered later.
+   */
   #discoveredBy(depth: number): ReadonlyMap<string, Discovered> {
     const layout = this.#layout
     return new Map(layout.slots.flatMap(({ name, values }, slot) => {
