@@ -6,16 +6,17 @@
 import type { MemoizedCall } from "../memo/memoized-call.ts"
 
 /**
- * Evaluates predicates on every new state. Unlike an {@link Observer}, it runs at a point where calls of the model may
- * be paused.
+ * Evaluates predicates on every new state. Unlike an {@link Observer}, a labeller may call the model's functions,
+ * because the search can repeat `label` if the time slice ends during such a call.
  */
 export interface Labeller {
   /** The predicates to evaluate. */
   readonly memoizedCalls: ReadonlyArray<MemoizedCall>
   /**
-   * Labels the new state at `words[base]`.
+   * Evaluates the predicates on the new state at `words[base]`, and records the results.
    *
-   * @throws `Paused`; it is then called again, and must record nothing twice.
+   * @throws `Paused` if the time slice ends. The method is then called again for the same state, and must record
+   * nothing twice.
    */
   label(state: number, words: Int32Array, base: number): void
 }
@@ -39,6 +40,6 @@ export interface Observer {
    * @param isFault - whether the step is a fault.
    */
   step?(from: number, instance: number, to: number, isFault: boolean): void
-  /** Called when a state is expanded. All its steps are reported before the search ends. */
+  /** Called when a state is expanded. The search does not end before it has reported all steps from that state. */
   expanded?(state: number): void
 }

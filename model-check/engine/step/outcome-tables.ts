@@ -1,15 +1,17 @@
 /**
- * Outcome tables: the results of many instances' decision trees, side by side.
+ * Outcome tables: caches that hold the results of many action instances side by side, so that one look-up replaces many
+ * walks of decision trees. An *outcome* is the number of a step's list of writes, or "disabled".
  *
  * For example, all instances that deliver a message to one process read that process's state, and read nothing more if
  * the process does not expect the message. Instances that read the same fields share a table, with a row per
  * combination of those fields' values and a column per instance.
  *
- * A cell holds a result only if that result depends on no field outside the table. This always applies to "disabled",
- * and to other outcomes if the table covers all reads of the instance.
+ * A cell holds a result only if that result depends on no field outside the table. A table always covers the reads that
+ * lead to "disabled". It holds an instance's other outcomes only if it covers all reads of that instance.
  *
- * Once a row shows that all instances over some element are disabled, the element's gate is closed in that row, and
- * scans skip it.
+ * An instance that takes a set element, such as a message, has that element's field as its *gate* (`gates.ts`). Once a
+ * row shows that all instances with some gate are disabled, the gate is *closed* in that row: the scan for enabled
+ * instances skips the element.
  *
  * @module
  */
@@ -24,14 +26,14 @@ import type { Transitions } from "./transitions.ts"
 interface Table {
   readonly instances: ReadonlyArray<number>
   /**
-   * Per vector word: the mask of these instances' gates. Each new row starts with a copy of it, so that all its gates
-   * are open.
+   * For each word of the state vector: a mask of the gates of this table's instances. A gate is the field of the set
+   * element that an instance takes. Each new row starts with a copy of these masks, so it skips no element at first.
    */
   readonly open: Int32Array
   readonly fields: ReadonlySet<number>
 }
 
-/** The runs of bits for table 0, a dummy table with no fields. It stands for the instances that have no table. */
+/** The key of table 0, as an empty list of bit ranges. Table 0 is a dummy for the instances that have no table. */
 const NO_TABLE = new Int32Array(0)
 
 /** The length of a table's rows, in words. */
@@ -44,28 +46,32 @@ export class OutcomeTables {
   #candidates: ReadonlyArray<number> = []
   #tables: ReadonlyArray<Table> = []
   /**
-   * The rows of all tables. A row starts with a mask of open gates for each vector word. It continues with one cell per
-   * instance, which is `outcome + 1`, or 0 if unknown.
+   * The rows of all tables. A row starts with one mask per word of the state vector. The masks select the *open gates*:
+   * the set elements that may enable an instance. The row continues with one cell per instance, which is the instance's
+   * `outcome + 1`, or 0 if unknown.
    *
    * The *fallback row*, at offset 0, has all gates open and never holds an outcome. It is used for instances without a
-   * table, and for all new rows once the cells are full.
+   * table, and in place of new rows once this array has reached its size limit.
    */
   #cells: Int32Array<ArrayBuffer>
   #used = 1
-  /** Row offsets, by table and gathered field values. */
+  /** Maps a table's number and the packed values of its fields to the offset of the row in `#cells`. */
   readonly #rows: ChildTable
   /** Per table: the offset of the current state's row. Instances without a table use entry 0, the fallback row. */
   #entered = new Int32Array(1)
   #gather: Gather = gatherer([NO_TABLE])
-  /** The layout's stride when the tables were built. */
+  /** The length of a state vector, in words, when the tables were built. */
   #stride = 0
   /** For each instance: the number of its table, counted from 1, or 0 if it has none. */
   #tableOf = new Int32Array(0)
   /** For each instance: the offset of its cell within a row of its table. */
   #columnOf = new Int32Array(0)
-  /** Per tabulated instance: the columns of all instances in its table that share its gate. */
+  /** For each instance in a table: the columns of all instances in that table that take the same set element. */
   #gateColumns: Array<ReadonlyArray<number> | undefined> = []
-  /** For each word: the bits of the gates that are open in every state, because one of their instances has no table. */
+  /**
+   * For each word of the state vector: the bits of the set elements that the scan for enabled instances must never
+   * skip, because some instance that takes the element has no table.
+   */
   #alwaysOpen: Int32Array<ArrayBuffer>
   /** Per instance: 1 if its table covers its whole read set, not only the reads on paths where it is disabled. */
   #isWhole = new Uint8Array(0)
@@ -77,7 +83,7 @@ export class OutcomeTables {
   readonly #byTree = new Map<number, number>()
   /** The tabulated instances whose trees have changed since the last check. */
   readonly #changed = new Set<number>()
-  /** The number of instances that {@link #alwaysOpen} accounts for. */
+  /** The number of instances that `#check` has seen. Later instances are not reflected in `#alwaysOpen` yet. */
   #checked = 0
 
   constructor(transitions: Transitions) {
@@ -98,8 +104,9 @@ export class OutcomeTables {
     const byReadSet = new Map<string, { readonly fields: ReadonlySet<number>; readonly instances: Array<number> }>()
     for (const number of candidates) {
       const guardFields = this.#guardFields(number)
-      // A table must at least cover the guard fields, which the instance reads when it is disabled. If it also covers
-      // the value fields that the instance reads, it can store enabled outcomes as well.
+      // A table must cover the guard fields: the fields that the instance reads when it is disabled. If the bit limit
+      // allows, the table also covers the instance's other reads, apart from set and bag elements. It can then often
+      // cache the results of enabled steps too.
       if (instances[number].call.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
       const all = guardFields.union(this.#values(number))
       const fields = bitsOf(layout, all) > OUTCOME_BITS ? guardFields : all
@@ -145,7 +152,8 @@ export class OutcomeTables {
     this.#byTree.clear()
     this.#changed.clear()
     this.#checked = 0
-    // Without tables, every gate is open. With tables, `#check` opens the gates of the instances that have none.
+    // If there are no tables, no set element may be skipped. Otherwise start with an empty mask: `#check` then adds the
+    // elements of the instances that have no table.
     this.#alwaysOpen.fill(this.#tables.length === 0 ? -1 : 0)
     this.#tables.forEach(({ instances: members }, table) => {
       const columns = new Map<number | undefined, Array<number>>()
@@ -167,7 +175,7 @@ export class OutcomeTables {
 
   /** Rebuilds the tables if fields have moved, and evicts the instances that now read other fields. */
   revalidate(): void {
-    // The gathered runs and the gate masks depend on field positions.
+    // The tables' keys and masks refer to bit positions in the state vector, so they are invalid once a field moves.
     if (this.#tables.length > 0 && this.#moves !== this.#transitions.layout.moves) this.build(this.#candidates)
     else this.#check()
   }
@@ -183,10 +191,10 @@ export class OutcomeTables {
     }
   }
 
-  /** The mask of the gates in a word that may have enabled instances in the current state. */
+  /** For one word of the state vector: a mask of the set elements that may enable an instance in the current state. */
   open(word: number): number {
     let open = this.#alwaysOpen[word]
-    // Words added after the tables were built hold no tabulated gates.
+    // If the state vector has grown since the tables were built, the rows have no masks for the new words.
     if (word >= this.#stride) return open
     for (let table = this.#tables.length; table > 0; table--) {
       open |= this.#cells[this.#entered[table] + word]
@@ -195,9 +203,10 @@ export class OutcomeTables {
   }
 
   /**
-   * The outcome of an instance in the current state, or -1 if it is unknown.
+   * The cached outcome of an action instance in the current state, or -1 if it is unknown.
    *
-   * @param copies - the number of copies of its element. Tables cover only a count of 1.
+   * @param copies - how many copies of the instance's set or bag element the state holds. Only results for a single
+   * copy are cached.
    */
   outcome(instance: number, copies: number): number {
     // Rows are not indexed by the element's count, so they apply only to a single copy. Instances that were added after
@@ -214,13 +223,17 @@ export class OutcomeTables {
     // Never write to the fallback row (0), which all tables share. Store an enabled outcome only if the table covers
     // all of the instance's reads.
     if (row === 0 || (outcome !== DISABLED && this.#isWhole[instance] === 0)) return
-    // The call may just have added fields to the tree's read set, which the table may not cover.
+    // Evaluating the instance may just have added fields to its read set. The table may lack those fields, so cache
+    // nothing until the next revalidation.
     if (this.#epoch !== this.#transitions.epoch) return
     this.#cells[row + this.#columnOf[instance]] = outcome + 1
     if (outcome === DISABLED) this.#close(instance, row)
   }
 
-  /** The kernel's image of the tables. It is valid until they are revalidated. */
+  /**
+   * Writes the tables to the WebAssembly kernel's heap, and returns their address. The result is valid until the tables
+   * are revalidated.
+   */
   image(heap: Heap): Address {
     const { instances, layout } = this.#transitions
     const perInstance = (numbers: ArrayLike<number>) => heap.copy(instances.map((_, at) => numbers[at] ?? 0))
@@ -237,7 +250,10 @@ export class OutcomeTables {
     })
   }
 
-  /** Closes an instance's gate in a row, if all instances of the table that share the gate are disabled. */
+  /**
+   * Makes a row skip the set element that an instance takes. It does so only if the row shows that all of the table's
+   * instances for that element are disabled.
+   */
   #close(instance: number, row: number): void {
     for (const column of this.#gateColumns[instance] as ReadonlyArray<number>) {
       if (this.#cells[row + column] !== DISABLED + 1) return
@@ -245,7 +261,8 @@ export class OutcomeTables {
     const { instances, layout: { shift, word } } = this.#transitions
     const gate = instances[instance].members[0]
     const at = row + word[gate]
-    // Clear only the lowest bit of the count. With two or more copies, a higher bit is set, and keeps the gate open.
+    // Clear only the mask bit for the lowest bit of the element's count. A bag with two or more copies has a higher bit
+    // set, so the scan still finds the element there.
     this.#cells[at] = this.#cells[at] & ~(1 << shift[gate])
   }
 
@@ -264,8 +281,8 @@ export class OutcomeTables {
         for (const read of reads) if (read >> 1 !== gate && !fields.has(read >> 1)) return false
         return true
       }
-      // The guard now reads a field that the table lacks, so remove the instance from the table. Some rows may have
-      // closed its gate, so open the gate permanently.
+      // The instance has lost its decision tree, or its guard now reads a field that the table lacks. So remove it from
+      // the table. Some rows may already skip its set element, so mark the element as never skipped.
       if (direct || !covers(trees.readsOfZero(tree))) {
         this.#tableOf[number] = 0
         this.#columnOf[number] = this.#stride
@@ -280,7 +297,10 @@ export class OutcomeTables {
     }
   }
 
-  /** Adds the fields that many of a table's instances read when they are enabled, as far as the bit limit allows. */
+  /**
+   * Widens a table's key, so that the table can cache more enabled steps. It adds the fields that many of the table's
+   * instances read, as long as the key fits in `OUTCOME_BITS`.
+   */
   #extended(fields: ReadonlySet<number>, instances: ReadonlyArray<number>): ReadonlySet<number> {
     const { layout, calls: { trees } } = this.#transitions
     const readers = new Map<number, number>()
@@ -298,7 +318,10 @@ export class OutcomeTables {
     return extended
   }
 
-  /** The fields that an instance reads on paths where it is disabled, excluding its gate. */
+  /**
+   * The fields that an instance reads when it turns out to be disabled, except the field of the set element that it
+   * takes.
+   */
   #guardFields(number: number): Set<number> {
     const { members: [gate], call: { tree } } = this.#transitions.instances[number]
     const fields = new Set([...this.#transitions.calls.trees.readsOfZero(tree)].map((read) => read >> 1))
@@ -306,14 +329,17 @@ export class OutcomeTables {
     return fields
   }
 
-  /** The value fields that an instance reads. For a delivery, these are the state of the receiving process. */
+  /**
+   * The fields that an instance reads, except those of set and bag elements. For the delivery of a message, they are
+   * the state of the receiving process.
+   */
   #values(number: number): Set<number> {
     const { instances, layout: { slotOf, valueField }, calls: { trees } } = this.#transitions
     const reads = Array.from(trees.reads(instances[number].call.tree), (read) => read >> 1)
     return new Set(reads.filter((field) => valueField[slotOf[field]] === field))
   }
 
-  /** Sets the bits of the gate that an instance is behind, if it is behind one. */
+  /** In the masks `open`, sets the bits of the set element that an instance takes, if it takes one. */
   #openGate(instance: number, open: Int32Array): void {
     const { members: [gate] } = this.#transitions.instances[instance]
     if (gate === undefined) return
@@ -323,8 +349,8 @@ export class OutcomeTables {
   }
 
   /**
-   * Adds a row for these gathered values to a table, and returns its offset. Returns 0, the fallback row, if the cells
-   * are full.
+   * Adds a row to a table, and returns the row's offset. `values` is the row's key: the packed values of the table's
+   * fields. If the tables have reached their size limit, it returns the shared fallback row, 0.
    */
   #add(number: number, values: number): number {
     const table = this.#tables[number - 1]

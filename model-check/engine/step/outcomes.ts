@@ -120,7 +120,8 @@ export class Outcomes {
   /** Interns an outcome, and returns its number. */
   number({ length, list }: Writes, isFault: boolean): number {
     const bytes = OUTCOME_BYTES + NUMBER_BYTES * length
-    // Reserve the memory first, so that every assigned number has an entry in the lists.
+    // Charge the memory before assigning a number. If the limit were hit afterwards, that number would have no entry in
+    // `lists`.
     this.#memory.take(bytes)
     // The fault flag is appended to the writes, so that it is part of the key.
     list[length] = Number(isFault)

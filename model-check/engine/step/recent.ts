@@ -19,9 +19,9 @@ export class Recent {
   readonly #classOf: ((state: number) => number) | undefined
 
   /**
-   * @param classOf - gives the class of a state's liveness label. If it is given, a successor counts as a duplicate
-   * only if its parent has the same class and depth as the parent of the cached successor. The liveness check needs to
-   * see all other steps.
+   * @param classOf - maps a state to a number that identifies its *labels*, which the liveness check has recorded for
+   * it. With this function, a successor is a duplicate only if its parent has the same labels and depth as the cached
+   * successor's parent. The liveness check must see every other step, even to a known state.
    */
   constructor(memory: Memory, classOf?: (state: number) => number) {
     assertInvariant((RECENT & (RECENT - 1)) === 0, "the size of the cache is a power of two")
@@ -33,8 +33,8 @@ export class Recent {
   /** Forgets all fingerprints. */
   clear(): void {
     this.#lanes.fill(0)
-    // A zeroed slot would match the fingerprint (0, 0), which maps to slot 0. That fingerprint is real: it belongs to a
-    // state that consists only of empty sets and bags.
+    // Make slot 0 match nothing. If it stayed zeroed, it would match the fingerprint (0, 0). That fingerprint does
+    // occur: it belongs to a state that consists only of empty sets and bags.
     this.#lanes[0] = 1
   }
 

@@ -14,22 +14,24 @@ import type { Writes } from "./outcomes.ts"
 
 /** The estimated size of one {@link Counters} object, in bytes. */
 const COUNTERS = 300
-/** The estimated size of one entry of its `images`, in bytes. */
+/** The estimated size of one entry of `Counters.images`, in bytes. */
 const IMAGE = 40
 
 /** The counters in one value or element. */
 interface Counters {
   /**
-   * The distinct counters, as pairs of a scale and a value. A *scale* identifies counters that are renumbered together.
-   * It is `2 · owner + 1` for a counter of the kind `order`, and `2 · owner` for the kind `difference`. The *owner* is
-   * the process that the counter belongs to, counted from 1, or 0 for a shared counter.
+   * The distinct counters, as flat pairs of a scale and a value.
+   *
+   * Counters with the same *scale* are renumbered together. The scale is `2 · owner + 1` if only the counter's order
+   * matters, and `2 · owner` if only differences matter. `owner` is the number of the counter's process, counted from
+   * 1, or 0 for a shared counter.
    */
   readonly numbers: ReadonlyArray<number>
-  /** Whether the value contains a non-zero number that the view erases. */
+  /** Whether the value contains a non-zero number that the view ignores, and so replaces with 0. */
   readonly erases: boolean
   /**
-   * The renumbered versions of the value, keyed by the amounts subtracted from its counters. Each is a value number, or
-   * the field of an element.
+   * Caches the results of renumbering this value. The key encodes the amounts that are subtracted from its counters.
+   * The result is the interned number of the new value or, for a set or bag element, the field of the new element.
    */
   readonly images: Map<number | string, number>
 }
@@ -39,23 +41,26 @@ const NO_COUNTERS: Counters = { numbers: [], erases: false, images: new Map() }
 const scaleOf = (scope: Scope): number => 2 * scope.requireOwner() + (scope.kind === "order" ? 1 : 0)
 
 /**
- * The counter values that differ between a state and its representative, as pairs of an owner and a value. For counters
- * of the kind `order`, both the old and the new value of each changed counter are listed. For the kind `difference`,
- * the single entry `"difference"` stands for all values of that owner.
+ * The counter values that differ between a state and the representative of its equivalence class. Each entry is a pair
+ * of the counter's owner (a process, counted from 1, or 0 if shared) and a value.
+ *
+ * A changed `order` counter has two entries: its old value and its new value. An owner's `difference` counters all
+ * shift together, so they have a single entry, with the value `"difference"`.
  */
 export type Renumbered = ReadonlyArray<readonly [owner: number, number: number | "difference"]>
 
-/** The representatives of the states of one layout. */
+/** Maps each state to the representative of its equivalence class under a view, by renumbering its counters. */
 export class Representation {
   readonly #layout: Layout
   readonly #multiplesOf: number
-  /** Per slot: the scope of its values or elements. */
+  /** For each slot (a variable, or a part of one): the rules by which the view renumbers the numbers in that slot. */
   readonly #scopes: ReadonlyArray<Scope>
   /** The fields that may hold a counter. Only the first `#examined` fields have been considered. */
   readonly #fields: Array<number> = []
   #examined = 0
   /**
-   * Caches the counters in each value, by field and then by value number. The field of an element uses only index 0.
+   * Caches the counters that each value contains, by field and then by the value's interned number. The field of a set
+   * or bag element always stands for that one element, so it uses only index 0.
    */
   readonly #counters: Array<Array<Counters | undefined>> = []
 
@@ -64,9 +69,15 @@ export class Representation {
   /** For each entry of `#held`: the counters in that field. */
   readonly #heldCounters: Array<Counters> = []
   #count = 0
-  /** For each owner: the amount by which its `difference` counters are lowered in the loaded state. */
+  /**
+   * For each owner (a process, or 0 for shared counters): the amount to subtract from its `difference` counters, in the
+   * state that `#load` read last.
+   */
   readonly #surplus: Float64Array
-  /** For each owner: the distinct values of its `order` counters in the loaded state, in ascending order. */
+  /**
+   * For each owner (a process, or 0 for shared counters): the distinct values of its `order` counters in ascending
+   * order, in the state that `#load` read last.
+   */
   readonly #ordered: ReadonlyArray<Array<number>>
 
   constructor(layout: Layout, root: Scope) {
@@ -117,7 +128,7 @@ export class Representation {
     ])
   }
 
-  /** Collects the counters of a state, and returns whether any of them changes. */
+  /** Collects the counters of a state, and returns whether the state differs from its representative. */
   #load(words: Int32Array): boolean {
     const layout = this.#layout
     for (; this.#examined < layout.fieldCount; this.#examined++) {
@@ -160,14 +171,17 @@ export class Representation {
     return changes
   }
 
-  /** The value of a counter in the representative of the loaded state. */
+  /** The value that a counter has in the representative of the state that `#load` read last. */
   #lowered(scale: number, number: number): number {
     return (scale & 1) === 0
       ? number - this.#surplus[scale >> 1]
       : (this.#ordered[scale >> 1] as ReadonlyArray<number>).indexOf(number) + 1
   }
 
-  /** The number of a renumbered value, or the field of a renumbered element; undefined if it is unchanged. */
+  /**
+   * Renumbers the counters in the content of a field. Returns the interned number of the new value or, for a set or bag
+   * element, the field of the new element. Returns `undefined` if nothing changes.
+   */
   #imageOf(field: number, number: number, { erases, images, numbers }: Counters): number | undefined {
     let key: number | string = 0
     for (let at = 0; at < numbers.length; at += 2) {

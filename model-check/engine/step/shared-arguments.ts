@@ -13,7 +13,7 @@ import type { Bound } from "./bindings.ts"
 
 type Container = { readonly [key: string]: unknown }
 
-/** Thrown through a user's function that reads a part on which the instances differ. */
+/** Aborts a call of a user's function when it reads a part of the arguments on which the action instances differ. */
 export const ABORT = new Error("the instances of this action differ in this argument")
 
 /** A path into the arguments. There is one object per path, so parts can be compared by identity. */
@@ -39,7 +39,8 @@ export class Part {
 }
 
 /**
- * The shape of a value: an array's length, or a plain object's keys. A stand-in reveals it without counting as a read.
+ * The shape of a value: an array's length, or a plain object's keys. One proxy can replace several arguments of the
+ * same shape, so a function may inspect the shape without aborting the call.
  */
 const shapeOf = (value: unknown): number | string | undefined =>
   Array.isArray(value) ? value.length : isPlain(value) ? JSON.stringify(Object.keys(value)) : undefined
@@ -50,12 +51,13 @@ type Agreement = "value" | "shape" | "none"
 /** Records how one call has used its shared arguments. */
 export interface ArgumentUse {
   /**
-   * The first part that the call read and on which the instances differ. It is recorded here because the function may
-   * catch {@link ABORT}.
+   * The first part of the arguments that the call read although the action instances differ on it. The read throws
+   * {@link ABORT}, but the function may catch that, so the part is also recorded here.
    */
   differing?: Part
   /**
-   * The first parameter for which the function received a stand-in object. A stand-in is never `===` to a real value.
+   * The first parameter for which the function received a proxy instead of the real object. This matters because a
+   * proxy is never `===` to a real value.
    */
   replaced?: Part
 }
@@ -63,8 +65,8 @@ export interface ArgumentUse {
 let unsupportedUses = 0
 
 /**
- * The number of operations so far that a stand-in could not imitate. If it grows during a call, the result is invalid,
- * even if the function caught the error.
+ * How often user code has applied an unsupported operation, such as a write, to the proxy of an argument. If this count
+ * grows during a call, the call's result is invalid, even if the function caught the error.
  */
 export const countUnsupported = (): number => unsupportedUses
 
@@ -74,8 +76,9 @@ const unsupported = (): never => {
 }
 
 /**
- * Creates the proxy target of a stand-in. `util.inspect` bypasses a proxy's traps, and would print the empty target.
- * But it always reads the target's `Symbol.toStringTag` first, so a getter for that tag reports the use as unsupported.
+ * Creates the target for the proxy of an argument. Printing such a proxy must count as an unsupported operation,
+ * because `util.inspect` bypasses the traps and would show the empty target. `util.inspect` always reads the target's
+ * `Symbol.toStringTag` first, so a getter for that tag detects it.
  */
 const targetOf = (empty: object): Container =>
   Object.defineProperty(empty, Symbol.toStringTag, { configurable: true, get: unsupported }) as Container
@@ -90,8 +93,8 @@ export class SharedArguments {
   readonly #agreements = new Map<Part, Agreement>()
 
   /**
-   * @param isDeep - whether objects within the arguments may have stand-ins. Otherwise instances agree on an object
-   * only if it is identical.
+   * @param isDeep - whether objects within the arguments may be replaced by proxies. If not, the instances agree on an
+   * object only if they all have the very same object.
    */
   constructor(all: ReadonlyArray<Bound>, root: Part, isDeep: boolean) {
     this.#all = all
@@ -100,19 +103,21 @@ export class SharedArguments {
   }
 
   /**
-   * Creates the arguments for one call. They are new objects each time, because Effect's `Equal` caches its results by
-   * object identity, and would not read the parts of a stand-in that it has seen before.
+   * Creates the proxy arguments for one call. Each call gets new proxies, because Effect's `Equal` caches its results
+   * by object identity. With a reused proxy, `Equal` would skip its reads, and they would go undetected.
    */
   standIn(use: ArgumentUse): Bound {
     return this.#standIn(this.#root, this.#all[0], use)
   }
 
   /**
-   * Splits the instances into classes that agree on the value of a part, or at least on its shape. Instances are given
-   * by their position in the group.
+   * Splits the action instances into classes by one part of their arguments. Arrays and objects are split by shape
+   * (length or keys) if proxies are allowed and the shapes differ. Everything else is split by value. Each class lists
+   * the positions of its instances in the group.
    */
   partition(part: Part): ReadonlyArray<ReadonlyArray<number>> {
-    // If the shapes already agree, only a split by value makes progress.
+    // If all instances have the same shape here (array length or object keys), splitting by shape would separate
+    // nothing. Split by value in that case.
     const byShape = this.#isDeep && this.#agreement(part) === "none"
     const shapes = new Map<unknown, Array<number>>()
     const values = new Map<unknown, Array<number>>()

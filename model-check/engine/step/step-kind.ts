@@ -8,7 +8,7 @@
  */
 import { CHANGE, FAIR_STEP, FAULTY, STUTTER } from "../abi.ts"
 
-/** Converts step kinds to the corresponding fault kinds. */
+/** Converts a bit mask of ordinary step kinds to the mask of the same kinds of fault steps. */
 export const faulty = (kinds: number): number => kinds << FAULTY
 
 /**

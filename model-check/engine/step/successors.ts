@@ -35,7 +35,10 @@ import type { Transitions } from "./transitions.ts"
 export interface Chosen {
   /** The instance that takes the step, or -1 if there is none. */
   readonly instance: number
-  /** The kinds of the enabled steps. The scan may stop as soon as it shows that the state is not terminal. */
+  /**
+   * A bit mask of the kinds of the enabled steps (`step-kind.ts`). It may be incomplete, because the `Choice` may stop
+   * evaluating instances once it knows that the state is not terminal.
+   */
   readonly kinds: number
 }
 
@@ -62,7 +65,7 @@ const BATCHED = ["instances", "outcomes", "lo", "hi", "parents", "found"] as con
 /** The batch of successors. The successors of one state are contiguous. */
 export class Successors implements Batch {
   count = 0
-  /** The step kinds of the last listed state. */
+  /** A bit mask of the kinds of steps (`step-kind.ts`) that are enabled in the most recently expanded state. */
   kinds = 0
   /** The stuttering steps of the last listed state, as pairs of instance and outcome, if they are recorded. */
   readonly stutters: Array<number> = []
@@ -89,22 +92,28 @@ export class Successors implements Batch {
    */
   #next = 0
   /**
-   * Whether a record is partly listed, because the time slice ended during a call. The layout must not settle until the
-   * record is finished.
+   * Whether the successors of a state are only partly listed, because the time slice ended during a call of the model.
+   * Until the rest are listed, the layout must not settle (move any fields).
    */
   isPaused = false
-  /** Whether the successors from the clusters have been listed for the current record. */
+  /** Whether the current state's successors have been copied from the clusters' look-up tables into the batch. */
   #areClustersListed = false
-  /** The index of the next ungated candidate to list for the current record. */
+  /** The index in `table.joint.instances` of the next action instance to list. A paused listing resumes there. */
   #ungated = 0
-  /** The index of the next gated candidate to list for the current record. */
+  /** The index in `table.gates.instances` of the next action instance to list. A paused listing resumes there. */
   #gated = 0
-  /** The number of ungated instances that may be enabled in the current record; -1 until the joint tree is walked. */
+  /**
+   * The number of entries in `table.joint.instances`: the instances that take no set element and may be enabled in the
+   * current state. It is -1 until they have been looked up.
+   */
   #walked = -1
-  /** The number of instances that the scan of the gates has found; -1 until that scan. */
+  /**
+   * The number of entries that `table.gates.scan` has found for the current state: the action instances that may be
+   * enabled. It is -1 before the scan.
+   */
   #open = -1
   #enabled = 0
-  /** The number of expanded states at which the instances are clustered again. */
+  /** When the count of expanded states reaches this number, the instances are regrouped into new look-up tables. */
   #rebuildAt = STABLE_MIN
 
   constructor(
@@ -124,7 +133,10 @@ export class Successors implements Batch {
     this.#ensureCapacity()
   }
 
-  /** The number of records that the kernel may list before the tables are due to be rebuilt; 0 if they are stale. */
+  /**
+   * The number of states that the WebAssembly kernel may expand before the look-up tables are due to be rebuilt. It is
+   * 0 if the tables are stale, or if a state is only partly expanded.
+   */
   get steady(): number {
     return this.isPaused || this.table.stale ? 0 : this.#rebuildAt - this.#calls.states
   }
@@ -154,7 +166,8 @@ export class Successors implements Batch {
     if (!this.isPaused) this.#begin(words, at, weight)
     const { clusters, gates } = this.table
     if (clusters.length > 0 && !this.#areClustersListed) {
-      // Filling a cell may pause, so all cells are filled before any list is copied or counted.
+      // Filling a table cell calls the model, so the time slice may end there. Fill all missing cells before copying or
+      // counting any successor, so that a retry repeats nothing.
       this.#findLists(record, words, at)
       this.#listClusters(record, words, at, weight)
     }
@@ -168,7 +181,8 @@ export class Successors implements Batch {
   #begin(words: Int32Array, at: number, weight: 0 | 1): void {
     if (this.table.stale) this.#revalidate()
     if (this.#calls.states >= this.#rebuildAt) {
-      // Schedule a rebuild before the visit counters can overflow. A change to the trees will schedule an earlier one.
+      // A rebuild collects and resets the tables' visit counters, so schedule the next one before they can overflow. If
+      // a decision tree changes, `#revalidate` schedules an earlier rebuild.
       this.#rebuildAt = this.#calls.states + MAX_VISITS
       this.table.rebuild()
     }
@@ -230,7 +244,7 @@ export class Successors implements Batch {
     this.#areClustersListed = true
   }
 
-  /** Lists the steps of the instances that have neither a cluster nor a gate. */
+  /** Lists the steps of the action instances that are in no cluster's table and take no set element as an argument. */
   #listUngated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     const { joint, loose } = this.table
     if (this.#walked < 0) this.#walked = joint.walk(loose, words, at + HEADER)
@@ -245,7 +259,8 @@ export class Successors implements Batch {
       if (outcome === DISABLED) continue
       const listed = this.#next
       this.#listLoose(instance, outcome, record, words, at, weight)
-      // The instances of a group share one outcome, so their successor's fingerprint is computed only once.
+      // Consecutive instances often have the same writes, because they were evaluated as a group. Reuse the successor's
+      // fingerprint for them.
       if (this.#next > listed && joint.outcomes[this.#ungated + 1] === outcome) this.#listRepeats(weight)
     }
   }
@@ -261,7 +276,8 @@ export class Successors implements Batch {
     let next = this.#next
     for (let at = this.#ungated + 1; at < this.#walked && joint.outcomes[at] === outcome; at++, next++) {
       const instance = joint.instances[at]
-      // Fairness affects the step's kind, which only `#listLoose` computes.
+      // An instance with different fairness has a different kind of step. Leave it to `#listLoose`, which records the
+      // kind.
       if (areFair[instance] !== isFair) break
       enabled[instance] += weight
       instances[next] = instance
@@ -276,13 +292,14 @@ export class Successors implements Batch {
   }
 
   /**
-   * Lists the steps of the gated instances. Such an instance ranges over a set, and is evaluated only if the set
-   * contains its element.
+   * Lists the steps of the *gated* action instances: those that take an element of a set or bag as an argument. Such an
+   * instance is evaluated only if the state contains its element.
    */
   #listGated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     const { gates, outcomes } = this.table
     if (this.#open < 0) {
-      // The scan's output starts with the ungated instances, which are listed already.
+      // The scan's output starts with the instances that take no set element. `#listUngated` has listed those, so skip
+      // them.
       this.#gated = gates.ungated
       this.#open = gates.scan(words, at + HEADER, outcomes)
     }
@@ -299,7 +316,10 @@ export class Successors implements Batch {
     }
   }
 
-  /** Lists the chosen successor, even if it stutters. It is up to the `Choice` to avoid such steps. */
+  /**
+   * Lists only the step that `choice` selects. The step is listed even if it stutters, so a `Choice` that wants no
+   * stuttering steps must avoid them itself.
+   */
   #listOne(choice: Choice, record: number): number {
     if (this.table.stale) this.#revalidate()
     const { words } = this.#frontier.current
@@ -320,7 +340,10 @@ export class Successors implements Batch {
     return instance < 0 && kinds === 0 ? 0 : 1
   }
 
-  /** Fills the cell of a cluster for the state of a record, and returns the offset of its list. */
+  /**
+   * Handles a miss in a cluster's look-up table: evaluates the cluster's instances in the state `record`, and caches
+   * their successors. Returns the offset of the new successor list.
+   */
   #fill(cluster: Cluster, place: number, record: number): number {
     const { joint } = this.table
     const { current, stride } = this.#frontier
@@ -355,7 +378,8 @@ export class Successors implements Batch {
         mask[field]
       let after = writes[write + 1]
       if (after < 0) {
-        // A new count needs a key, which may reallocate the key arrays.
+        // A bag count that was not seen before needs a new hash key. Adding one may reallocate `keyHi` and `keyLo`, so
+        // read them again.
         after = layout.count(field, before - after)
         ;({ keyHi, keyLo } = layout)
       }

@@ -31,10 +31,13 @@ import { type Instance, type Transitions } from "./transitions.ts"
  */
 export const STUTTER_WORDS = 2
 
-/** Instances that are looked up together. */
+/** Action instances that together use few fields, so that one table look-up finds all their successors. */
 export interface Cluster {
   readonly instances: ReadonlyArray<number>
-  /** The joint tree that finds the enabled instances on a table miss. */
+  /**
+   * The decision trees of the cluster's instances, merged into one (`joint-trees.ts`). It finds the enabled instances
+   * on a table miss.
+   */
   readonly tree: number
   /**
    * Maps each combination of the values of the cluster's fields to the offset of a successor list, or to 0 if unknown.
@@ -51,23 +54,23 @@ interface Group {
   readonly fields: Set<number>
 }
 
-/** The clusters and loose instances of one model. */
+/** The look-up structures that find the enabled action instances of one model, and their steps. */
 export class TransitionTable {
   /** Every instance is in exactly one cluster, or else in {@link gates}. */
   clusters: ReadonlyArray<Cluster> = []
   /** For each cluster: the index of its table cell, as computed by the last call of {@link TransitionTable.gather}. */
   places: Int32Array<ArrayBuffer>
   gather: Gather = gatherer([])
-  /** The loose instances, indexed by gate. */
+  /** The instances that are in no cluster, indexed by the set element that they take as an argument (their *gate*). */
   readonly gates: Gates
   readonly groups: InstanceGroups
-  /** The number of instances without a gate. */
+  /** The number of instances that take no set or bag element as an argument. */
   ungated = 0
-  /** The trees by which instances without a gate are looked up together. */
+  /** Merged decision trees, each of which evaluates many instances in one traversal. */
   readonly joint: JointTrees
-  /** The joint tree of the loose, ungated instances. */
+  /** The merged tree, in {@link joint}, of the instances that are in no cluster and take no set element. */
   loose: number
-  /** The cached outcomes of gated instances. */
+  /** Caches the results of the instances that are in no cluster and take a set element, such as a message. */
   readonly outcomes: OutcomeTables
   /**
    * Per instance: how often it was enabled. The current clusters and the kernel keep further counts, which {@link
@@ -79,13 +82,13 @@ export class TransitionTable {
   version = 0
 
   readonly #transitions: Transitions
-  /** Per loose instance: how often the kernel has found it enabled. */
+  /** For each instance that is in no cluster: how often the WebAssembly kernel has found it enabled. */
   #kernelCounts: Int32Array<ArrayBuffer>
   /** The value of `Transitions.epoch` at the last revalidation; -1 forces another. */
   #epoch = -1
   /** The number of instances that the table covers. Newer ones are added by the next revalidation. */
   #instances = 0
-  /** Per instance: 1 if the loose joint tree reaches it through a group, instead of directly. */
+  /** For each instance: 1 if it is evaluated as part of a group (`instance-groups.ts`), and 0 if individually. */
   #isGrouped = new Uint8Array(0)
   /** Maps the decision tree of each clustered instance to that instance and its cluster. */
   readonly #clustered = new Map<number, { readonly cluster: Cluster; readonly instance: number }>()
@@ -100,7 +103,8 @@ export class TransitionTable {
     this.places = transitions.layout.memory.words(16)
     this.#kernelCounts = transitions.layout.memory.words(0)
     this.gates = new Gates(transitions.layout)
-    // Groups are off under symmetry reduction, whose proof compares individual instances.
+    // Do not evaluate instances in groups under symmetry reduction: the symmetry check compares the results of
+    // individual instances.
     this.groups = new InstanceGroups(transitions, listsAll && transitions.calls.prover === undefined)
     this.joint = new JointTrees(transitions, this.groups)
     this.loose = this.#createLooseTree()
@@ -116,8 +120,10 @@ export class TransitionTable {
   }
 
   /**
-   * Brings the tables up to date. Clusters whose instances now depend on other fields are dissolved, and such instances
-   * are evicted from outcome tables. New instances start loose. The layout must have settled.
+   * Brings the tables up to date. A cluster is dissolved if one of its instances now uses a field that the cluster's
+   * table lacks. The outcome tables are revalidated too. New instances join no cluster until the next {@link rebuild}.
+   *
+   * The layout must have settled, so that every field has a position.
    */
   revalidate(): void {
     const { instances, layout } = this.#transitions
@@ -148,15 +154,16 @@ export class TransitionTable {
   }
 
   /**
-   * Clusters all instances anew. Each instance greedily joins the cluster with whose fields it shares the most bits.
+   * Clusters all instances anew, greedily. Each instance joins the cluster that has the most bits of state in common
+   * with it, among those that would stay within the size limit.
    */
   rebuild(): void {
     this.revalidate()
     const { layout, calls } = this.#transitions
     for (const cluster of this.clusters) this.#dissolve(cluster)
     /**
-     * Maps a set of fields to the group that an instance with these fields last joined, and to the value of `changes`
-     * at that time.
+     * Caches the choice of a group for each set of fields. An entry also holds the value of `changes` when it was made,
+     * and is valid only while `changes` has that value.
      */
     const joined = new Map<string, readonly [group: Group, changes: number]>()
     let changes = 0
@@ -169,8 +176,8 @@ export class TransitionTable {
     this.loose = this.#createLooseTree()
     instances.forEach((instance, number) => {
       const { members: [gate], call: { direct, tree } } = instance
-      // A cluster needs the read set of a tree, so its instances must have been evaluated, and must still have their
-      // trees.
+      // Clustering needs an instance's read set, which comes from its decision tree. So the instance must have been
+      // evaluated at least once, and its tree must not have been abandoned.
       const mayBeClustered = !direct && calls.trees.paths(tree) > 0 && (gate === undefined || isFew) &&
         this.#isGrouped[number] !== 1
       const fields = mayBeClustered ? this.#fields(instance) : undefined
@@ -192,7 +199,8 @@ export class TransitionTable {
       for (const group of groups) {
         const union = denseBits(layout, group.fields.union(fields))
         const shared = denseBits(layout, group.fields.intersection(fields))
-        // Merging unrelated instances multiplies the number of cells to fill, so it is subject to a lower limit.
+        // If the instance shares no field with the group, adding it multiplies the number of table cells to fill. So a
+        // smaller size limit applies in that case.
         if (union <= (shared > 0 ? CLUSTER_BITS : SMALL_BITS) && shared > maxShared) {
           best = group
           maxShared = shared
@@ -212,9 +220,11 @@ export class TransitionTable {
   }
 
   /**
-   * Fills a cell with the cluster's enabled instances and their outcomes in the state at `words[base]`. If an instance
-   * has started to depend on another field, the entry is valid for this state only. The table is then stale, and the
-   * cluster is dissolved before the next state.
+   * Fills a cell of a cluster's table with the successors of the state at `words[base]`. `enabled` holds pairs of an
+   * enabled instance and its outcome.
+   *
+   * An instance may turn out to use a field that the table lacks. The cell is then valid for this state only, so the
+   * table becomes stale, and the cluster is dissolved before the next state.
    *
    * @returns the offset of the successor list.
    */
@@ -233,7 +243,8 @@ export class TransitionTable {
       let changes = false
       for (let at = 0; at < writes.length; at += 2) {
         const field = writes[at]
-        // Decision trees track only reads, so a first write to a field must be detected here.
+        // The instance may be writing this field for the first time. Decision trees report only new reads, so check
+        // here that the table covers the field.
         if (!cluster.table.fields.has(field)) this.#outgrow(instance)
         const before = layout.get(words, base, field)
         const number = writes[at + 1]
@@ -269,7 +280,7 @@ export class TransitionTable {
     return enabled
   }
 
-  /** The kernel's image of the table, which must not be stale. */
+  /** Writes the table to the WebAssembly kernel's heap, and returns its address. The table must not be stale. */
   image(heap: Heap): Address {
     assertInvariant(!this.stale, "the kernel never reads a stale transition table")
     const { instances, calls: { trees } } = this.#transitions
@@ -297,7 +308,10 @@ export class TransitionTable {
     if (gate === undefined && this.#isGrouped[number] !== 1) this.joint.add(this.loose, number)
   }
 
-  /** Creates the joint tree of the loose instances, and adds the instance groups to it. */
+  /**
+   * Creates the merged decision tree for the instances that are in no cluster. At first it holds only the instances
+   * that are evaluated in groups; `#loosen` adds individual instances.
+   */
   #createLooseTree(): number {
     const tree = this.joint.addTree()
     const useful = this.groups.useful()
@@ -366,7 +380,10 @@ export class TransitionTable {
     memory.free(lists)
   }
 
-  /** Adds the visits of each of a cluster's lists to the counts of the instances in that list. */
+  /**
+   * Adds a cluster's coverage to `enabled`. Each cached successor list counts how often it was used, and every instance
+   * in the list was enabled that often.
+   */
   #count({ lists, used }: Cluster, enabled: Array<number>): void {
     let at = EMPTY + FIRST
     while (at < used) {

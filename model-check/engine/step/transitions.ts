@@ -36,11 +36,14 @@ import { Updates } from "./updates.ts"
 /** An action with its arguments bound. */
 export interface Instance {
   readonly call: MemoizedCall
-  /** The fields of the elements that its parameters range over. It is disabled if any of them is absent. */
+  /**
+   * The fields of the set or bag elements that this instance takes as arguments. The instance is disabled if any of
+   * these elements is absent.
+   */
   readonly members: ReadonlyArray<number>
   /**
-   * The fields that its outcomes have written so far. The set is no longer updated once the call has lost its decision
-   * tree and is evaluated directly.
+   * The fields that this instance has written so far, in any state. The set is no longer updated once the instance's
+   * decision tree has been abandoned.
    */
   readonly writes: ReadonlySet<number>
   /** The index of its action in the model. */
@@ -59,7 +62,7 @@ const NO_WRITES = new Set<number>()
 /** The estimated size of an instance, in bytes. */
 const INSTANCE_BYTES = 1_200
 
-/** Creates a prover for the calls of a model with these actions. */
+/** Creates a `Prover`, which verifies each result of a model's functions before the result is memoised. */
 export type ProverFactory = (calls: CallCache, actions: AnyModel["actions"]) => Prover
 
 /** How to compile a model. */
@@ -70,10 +73,14 @@ export interface CompileOptions extends CallContext {
   readonly seed?: number
   /** Creates the interner. By default, the layout has its own. */
   readonly interner?: (slots: ReadonlyArray<Slot>, memory: Memory) => Interner
-  /** Creates the prover that verifies each result, such as the proof of symmetry. By default, there is none. */
+  /**
+   * Creates a verifier that checks each result before it is memoised, for example for symmetry. By default, there is
+   * none.
+   */
   readonly prover?: ProverFactory | undefined
   /**
-   * The locations whose insertion order is known to vary. The search adds those that it finds.
+   * The places in the state where equal values have been seen with their entries in different insertion orders. The
+   * search adds the places that it finds.
    *
    * @internal
    */
@@ -103,7 +110,7 @@ const ignoresStutters = (property: Property): boolean =>
 
 /** The instances and outcomes of one model. */
 export class Transitions implements OutcomeImageSource {
-  /** Constant, because outcomes are immutable. */
+  /** The version of the outcomes, for the kernel's copy of them. It is constant, because an outcome never changes. */
   readonly version = 0
   readonly calls: CallCache
   readonly layout: Layout
@@ -116,13 +123,13 @@ export class Transitions implements OutcomeImageSource {
   /** Per outcome: whether the step is a fault. */
   readonly faults: ReadonlyArray<boolean>
   /**
-   * The milestones that steps have reached. Memoisation loses no milestone, because the action runs at least once for
-   * each path of its decision tree.
+   * The milestones (named coverage points in actions) that steps have reached. Memoisation loses no milestone, because
+   * the action runs at least once for each path of its decision tree.
    */
   readonly milestones = new Set<string>()
   /**
-   * Set by a reduction that changes the outcomes of steps. It maps an outcome to its reduced form, so that replaying a
-   * path yields the same states as the search.
+   * Maps the writes of a step to the writes that the search applied instead. A state-space reduction that alters steps
+   * sets this function, so that replaying a path yields the same states as the search.
    */
   reduced: ((outcome: number, words: Int32Array) => number) | undefined
 
@@ -132,8 +139,8 @@ export class Transitions implements OutcomeImageSource {
   /** Translates the return values of the model's functions into writes. */
   readonly updates: Updates
   /**
-   * Maps an action's name, and then the name of a sampled parameter, to the function that adds a value to that
-   * parameter.
+   * The functions that add a value to a `sampled(…)` parameter, whose domain lists only examples. They are keyed by the
+   * action's name, and then by the parameter's name.
    */
   readonly #samples = new Map<string, Map<string, Admit>>()
   readonly #outcomes: Outcomes
@@ -183,7 +190,10 @@ export class Transitions implements OutcomeImageSource {
     calls.prover?.assertClosed("action", model.actions)
   }
 
-  /** Adds these arguments to the sampled parameters of an action. A value outside a parameter's domain is ignored. */
+  /**
+   * Adds each of these arguments to the values of its parameter, if that parameter is declared with `sampled(…)`. A
+   * value outside the parameter's domain is ignored.
+   */
   admit(action: string, args: Bound): void {
     for (const [name, admit] of this.#samples.get(action) ?? []) if (Object.hasOwn(args, name)) admit(args[name])
   }
@@ -199,7 +209,10 @@ export class Transitions implements OutcomeImageSource {
     return this.#view !== undefined
   }
 
-  /** The outcome that maps a state to its representative; `DISABLED` if it is its own representative. Never pauses. */
+  /**
+   * The outcome (interned writes) that turns a state into the representative of its equivalence class under the view.
+   * It is `DISABLED` if the state is its own representative. This method never throws `Paused`.
+   */
   represented(words: Int32Array): number {
     if (this.#view === undefined) return DISABLED
     const writes = this.#writes.clear()
@@ -221,7 +234,7 @@ export class Transitions implements OutcomeImageSource {
     return this.#outcomes.number(writes, isFault)
   }
 
-  /** The kernel's image of an outcome. */
+  /** Writes an outcome (the writes of a step) to the WebAssembly kernel's heap, and returns its address. */
   imageOf(heap: Heap, outcome: number): Address {
     const writes = this.outcomes[outcome]
     const address = heap.struct("Outcome", { isFault: Number(this.faults[outcome]), length: writes.length })
@@ -245,8 +258,8 @@ export class Transitions implements OutcomeImageSource {
   }
 
   /**
-   * Whether all writes of an outcome fit their fields. A new value or bag count may fit only once the layout has
-   * settled.
+   * Whether every number that an outcome writes fits the current bit width of its field. A new value or a higher bag
+   * count may need a wider field, which it gets only when the layout next settles.
    */
   #fits(outcome: number, words: Int32Array): boolean {
     return this.outcomes[outcome].every((field, at, writes) => {
@@ -265,8 +278,8 @@ export class Transitions implements OutcomeImageSource {
       // An impure function may now write a new value that does not fit the vector, so the replay cannot continue.
       if (!this.#fits(outcome, words)) return
       const reduced = this.reduced?.(outcome, words) ?? outcome
-      // The reduced outcome may write a new value that does not fit. That can happen only in a last step that the
-      // search has not taken yet, which is then shown unreduced.
+      // The reduced writes may include a new value that is too wide for its field. That happens only in the last step
+      // of a path, if the search has not taken that step yet. Apply the original writes in that case.
       this.apply(this.#fits(reduced, words) ? reduced : outcome, words, 0)
       const represented = this.represented(words)
       if (!this.#fits(represented, words)) return
@@ -328,7 +341,7 @@ export class Transitions implements OutcomeImageSource {
     return words
   }
 
-  /** Runs an instance on the recorder's view, and numbers its outcome. */
+  /** Runs an action instance while its reads are recorded, and returns the number of its outcome. */
   #evaluate(instance: BoundInstance): number {
     const { action, members, call: { callee } } = instance
     // Read the elements through the recorder, so that the tree learns that the instance is disabled if one is absent.
@@ -340,7 +353,8 @@ export class Transitions implements OutcomeImageSource {
       callee,
       () => this.outcomeOfUpdate(action, callee, this.call(action, this.calls.recorder.argumentsOf(callee.parameters))),
     )
-    // No table is built for a direct instance, so its writes are not needed. A trial's writes are hypothetical.
+    // `instance.writes` is used to build look-up tables, which an instance without a decision tree never gets. A trial
+    // (a hypothetical call that tests for dependence on insertion order) must not add to the writes either.
     if (instance.call.direct || this.calls.isTrial) return outcome
     const written = this.outcomes[outcome]
     if (written.length > 0 && instance.writes === NO_WRITES) instance.writes = new Set()
@@ -348,13 +362,16 @@ export class Transitions implements OutcomeImageSource {
     return outcome
   }
 
-  /** Calls an action on the recorder's view. Use it within {@link CallCache.run}. */
+  /** Calls an action on the proxy of the state that records its reads. Use it within {@link CallCache.run}. */
   call(action: number, args: Bound): unknown {
     const { run } = this.#definitions[action]
     return (run as (state: object, args: Bound) => unknown)(this.calls.recorder.view(0), args)
   }
 
-  /** Interns the outcome of an action's return value. Use it within the same {@link CallCache.run}. */
+  /**
+   * Converts an action's return value to writes, and returns the number of that outcome. Use it within the
+   * {@link CallCache.run} in which the action was called.
+   */
   outcomeOfUpdate(action: number, callee: ModelCall, returned: unknown): number {
     return this.#number(callee, returned, this.#definitions[action].fault !== undefined)
   }
@@ -363,7 +380,7 @@ export class Transitions implements OutcomeImageSource {
     if (returned === false || returned === undefined) return DISABLED
     const writes = this.#writes.clear()
     this.updates.write(callee, returned, writes)
-    // A trial is hypothetical, so it reaches no milestone.
+    // A trial is a hypothetical call that tests for dependence on insertion order, so it must not count as coverage.
     if (!this.calls.isTrial) {
       const { size } = this.milestones
       for (const milestone of (returned as Update)[MILESTONES] ?? []) this.milestones.add(milestone)

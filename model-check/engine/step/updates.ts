@@ -20,8 +20,9 @@ import { type Layout, OutsideDomain } from "../state/layout.ts"
 import type { Writes } from "./outcomes.ts"
 
 /**
- * A part of the state: a slot, the slots of a list, or a record of parts. All kinds have the same fields, so that V8
- * gives them one hidden class.
+ * A node in the tree of the state's variables. It is a slot (a part that is read and written as a whole), a list of
+ * slots, or a record of further nodes. All three kinds have the same properties, so that V8 gives them one hidden
+ * class.
  */
 interface Shape {
   readonly kind: "slot" | "list" | "record"
@@ -51,7 +52,7 @@ const shapeOf = (slots: ReadonlyArray<Slot>): Shape => {
   return root
 }
 
-/** Shared by all slots and lists; never modified. */
+/** The empty `parts` of every `Shape` that is not a record. It is shared, and never modified. */
 const NO_PARTS = new Map<string, Shape>()
 
 const isObject = (value: unknown): value is { readonly [key: string]: unknown } =>
@@ -107,8 +108,8 @@ export class Updates {
       if (typeof update === "function") {
         this.#updateSlot(callee, slot, update(this.#calls.recorder.current(slot, writes)), writes)
       } else {
-        // A plain value is computed from the state before the step. Writing it would silently discard an earlier update
-        // of this slot in the same sequence.
+        // An update that is not a function was computed from the state before the step. If an earlier update in the
+        // same sequence has written this slot, overwriting it would silently discard that update.
         if (written?.has(slot) && !this.#isDelta(slot, update)) {
           throw new LostUpdate({
             asked: callee,
@@ -149,7 +150,10 @@ export class Updates {
     return this.#layout.valueField[slot] < 0 && !isIterable(update)
   }
 
-  /** Writes a list to the given subset of its slots. */
+  /**
+   * Writes a list value. `list` holds the slots to write: each stores the length or one item, and others stay
+   * unchanged.
+   */
   #writeList(list: ReadonlyArray<number>, items: unknown, writes: Writes): void {
     for (const slot of list) writes.set(this.#layout.valueField[slot], this.#layout.held(slot, items))
   }
@@ -173,9 +177,9 @@ export class Updates {
     const { name } = this.#layout.slots[slot]
     if (isIterable(update)) {
       const after = this.copies(slot, update)
-      // Reading the whole set leaves a mark in the decision tree, where a read is inserted for each element that is
-      // discovered later. So this outcome is never reused in a state that contains such an element, and it is enough to
-      // clear the current members.
+      // To replace the set, it is enough to clear its current members. Elements that are discovered later are safe too:
+      // `readAll` tells the decision tree that the whole set was read, so the tree will also test each new element.
+      // These cached writes are therefore never reused in a state that contains such an element.
       for (const element of [...this.#calls.recorder.readAll(0, slot), ...writes.fields()]) {
         if (this.#layout.slotOf[element] === slot && !after.has(element)) writes.set(element, 0)
       }
@@ -196,8 +200,9 @@ export class Updates {
   }
 
   /**
-   * A fast path for changing a set, which counts no copies. It applies only if `add` and `remove` are arrays, and
-   * returns false otherwise: another iterable may be a view of this same set, which must not see the writes.
+   * A fast path that applies `{ add, remove }` to a set, without counting copies. It returns false, and writes nothing,
+   * unless `add` and `remove` are arrays. Any other iterable may be a live view of this same set, and must not see the
+   * writes while it is iterated.
    */
   #changeSet(slot: number, change: { readonly [key: string]: unknown }, writes: Writes): boolean {
     const removed = Object.hasOwn(change, "remove") ? change["remove"] : NO_ELEMENTS
@@ -218,8 +223,8 @@ export class Updates {
    */
   #countAfter(element: number, less: number, more: number, writes: Writes): number {
     const written = writes.get(element)
-    // An increment by `n` is written as `−n`. If an earlier update has set the count itself, the new count is written
-    // instead.
+    // Adding `n` copies is encoded as `−n`, so that the old count need not be read. If an earlier update in this step
+    // has written an absolute count, the result is an absolute count too.
     if (less === 0) {
       return written === undefined
         ? -more
@@ -284,7 +289,10 @@ export class Updates {
     }
   }
 
-  /** Validates the value for a record: a plain object with no symbol keys, except the step's markers at the root. */
+  /**
+   * Checks that the value given for a record is a plain object without symbol keys. Only the top level of an update may
+   * have the symbols `MILESTONES`, `FAULT` and `CAUGHT`, which annotate the step.
+   */
   #object(
     callee: ModelCall,
     { parts, path }: Shape,

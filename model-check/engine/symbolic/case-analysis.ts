@@ -6,8 +6,8 @@
  * called.
  *
  * **A function only ever sees values that occur together in a state of the set.** Its input is a member of the
- * projection. If it reads any other field, the input is first extended to a full state of the set. So every error and
- * milestone belongs to a reachable state.
+ * projection. If it reads any other field, the input is first extended to a full state of the set. So any error that
+ * the function throws, and any milestone (coverage point) that it reaches, belongs to a reachable state.
  *
  * @module
  */
@@ -27,13 +27,16 @@ export interface Check {
   readonly fields: Set<number>
   /** Adds to `fields` the fields that the check's decision trees now read. It is called before each projection. */
   readonly refresh: () => void
-  /** Checks the current case. It may be interrupted at any read, and repeated. */
+  /**
+   * Checks the current case. Reading a field outside the projection throws, and the check is then run again later, so
+   * it must be safe to repeat.
+   */
   readonly run: () => void
   /** Whether the remaining cases no longer matter. */
   readonly isOver: () => boolean
   /**
-   * The cases that have already passed, as a projection; they are skipped. The analysis adds to it, and the check's
-   * owner must protect it from garbage collection.
+   * The part of the projection on which this check has already passed, as a decision diagram. The analysis skips these
+   * cases, and adds to them. The check's owner must protect the diagram from garbage collection.
    */
   passed?: number
 }
@@ -72,14 +75,14 @@ export class CaseAnalysis {
   #check: Check | undefined
   /** The levels onto which the set was projected for the running check. */
   #levels: ReadonlySet<number> = new Set()
-  /** The members of that projection that the running check has not passed before. */
+  /** The set projected onto `#levels`, without the members on which the running check has already passed. */
   #projection = EMPTY
   readonly #splits: Array<Split> = []
   /** The value of each field in the current case, or `ANY` if the case is not split by that field. */
   #values = new Int32Array(0)
   /** How often the running check has searched the set for a full state that matches a member of the projection. */
   #completions = 0
-  /** The full state that the last such search found. */
+  /** The full state that `#complete` found last. It is reused as long as it matches the requested fields. */
   #completed: State | undefined
 
   constructor(transitions: Transitions, sets: StateSets) {
@@ -117,7 +120,10 @@ export class CaseAnalysis {
     return this.#check !== undefined
   }
 
-  /** The value of a field in the current case. The first read of a field splits the case. */
+  /**
+   * The value of a field in the current case. The first read of a field splits the case into one subcase per value, and
+   * continues in the first subcase.
+   */
   readonly read = (field: number): number => {
     if (field >= this.#values.length) return 0
     if (this.#values[field] !== ANY) return this.#values[field]
@@ -132,8 +138,8 @@ export class CaseAnalysis {
   }
 
   /**
-   * The result of a decision tree in the current case, or -1 if the tree has not learned that path. If `writes` is
-   * given, the tree belongs to a function of steps, and is evaluated on the step that makes these writes.
+   * The result of a decision tree in the current case, or -1 if the tree has not learned that path. For the tree of a
+   * step predicate, pass the step's `writes`: they give the values of the next state.
    */
   lookUp(trees: DecisionTrees, tree: number, writes?: Written): number {
     let node = trees.next(tree, 0, 0)
@@ -147,7 +153,8 @@ export class CaseAnalysis {
 
   /** Whether a step changes the state in the current case. */
   changes(writes: Written): boolean {
-    // Try the fields that are already split first, since they often decide the result without another split.
+    // The first pass tries only the fields whose value the current case already fixes. They often decide the result,
+    // and reading any other field would split the case further.
     for (const mayRead of [false, true]) {
       for (let at = 0; at < writes.length; at += 2) {
         if (writes[at + 1] < 0) return true
@@ -175,7 +182,8 @@ export class CaseAnalysis {
     recorder.beforeRead = (field) => {
       if (pattern[field] !== ANY) return
       recorder.beforeRead = undefined
-      // The completed state agrees with the pattern, and so with everything that the function has read.
+      // Swap in a full state of the set. This is safe in the middle of the call, because that state agrees with
+      // `pattern`, and so with everything that the function has read.
       const [before, next] = vectors(this.#complete(pattern))
       recorder.load(0, before, 0)
       recorder.load(1, next, 0)
@@ -187,7 +195,7 @@ export class CaseAnalysis {
     }
   }
 
-  /** Teaches a memoised call's tree one path that is consistent with the current case. */
+  /** Evaluates a memoised function on one state of the current case, so that its decision tree learns that path. */
   learn(call: MemoizedCall, writes?: Written): void {
     const { calls } = this.#transitions
     this.call(
@@ -201,13 +209,16 @@ export class CaseAnalysis {
     return this.#complete(this.#pattern())
   }
 
-  /** The members of the projection that agree with the current case, without the fields that are split. */
+  /** The members of the projection that belong to the current case, with the fields that the case fixes set to 0. */
   get #rest(): number {
     const last = this.#splits.at(-1)
     return last === undefined ? this.#projection : last.cofactors[last.at + 1]
   }
 
-  /** A member of the projection in the current case. All other fields are `ANY`. */
+  /**
+   * A partial state of the current case. The projected fields come from one member of the projection, and all other
+   * fields are `ANY`.
+   */
   #pattern(): State {
     const pattern = this.#values.slice()
     for (const level of this.#levels) {
@@ -249,16 +260,18 @@ export class CaseAnalysis {
   }
 
   /**
-   * Runs the checks, each on its own projection. The projections are computed by repeatedly halving the list of checks,
-   * and projecting onto the fields that a half reads. So most projections start from the projection of a larger group
-   * of checks, which is much smaller than the whole set. The stack is explicit, because in a recursion each `yield`
-   * would pass through every enclosing generator.
+   * Runs the checks, each on the projection of `set` onto the fields that the check reads.
+   *
+   * Projecting the whole set for every check would be slow. So the list of checks is halved repeatedly, and each half
+   * starts from the projection of its parent group, which is much smaller than the whole set.
+   *
+   * The stack is explicit, because in a recursion each `yield` would pass through every enclosing generator.
    */
   *#divide(all: ReadonlyArray<Planned>, set: number, again: Array<Check>): Task {
     const { diagrams } = this.#sets
     /**
-     * The groups of checks that remain. `from` is a projection that covers a group's fields, and `width` is its number
-     * of levels.
+     * The stack of the groups of checks that are still to run. `from` is a projection of the set that includes all
+     * fields of the group, and `width` is the number of levels in that projection.
      */
     const groups = [{ planned: all, from: set, width: Infinity }]
     let projection = EMPTY

@@ -8,7 +8,8 @@ import { type Diagrams, type Task, ZEROS } from "./diagrams.ts"
 import type { Relation } from "./relation.ts"
 
 /**
- * Counts the members below every node of a set. The returned function is valid until the next traversal of a diagram.
+ * Returns a function that gives the number of members of the set at each node of this diagram. The function is valid
+ * until the next traversal of any diagram.
  */
 function* sizes(diagrams: Diagrams, set: number): Task<(node: number) => bigint> {
   const known: Array<bigint> = []
@@ -30,8 +31,10 @@ export function* cardinality(diagrams: Diagrams, set: number): Task<bigint> {
 export const rounded = (count: bigint | number): number => Math.min(Number(count), Number.MAX_VALUE)
 
 /**
- * For each relation, counts the pairs of a state in the set and a cube that the state satisfies. The set must be
- * protected from garbage collection, and the cubes may only test for single values. Counts are rounded above 2⁵³.
+ * Counts transitions. For each relation, it counts the pairs of a state in `set` and a cube (a guard) that the state
+ * satisfies. Counts above 2⁵³ are rounded.
+ *
+ * The set must be protected from garbage collection. Each literal of a cube must test its field for one value.
  */
 export function* matches(
   diagrams: Diagrams,

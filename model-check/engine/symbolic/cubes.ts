@@ -20,7 +20,10 @@ export interface Path {
   readonly guard: Cube
 }
 
-/** A path of an action that may change the state. */
+/**
+ * One path of an action instance's decision tree, as a cube of its guard and its writes. Only paths that may change the
+ * state are moves.
+ */
 export interface Move {
   readonly instance: number
   readonly cube: Cube
@@ -71,8 +74,10 @@ export class Cubes {
   }
 
   /**
-   * The guards of the states that have a step of one of these kinds (`step-kind.ts`). `kinds` may include a kind of
-   * stuttering step only if it also includes the corresponding kind of step that changes the state.
+   * Guards that together select the states that have a step of one of these kinds.
+   *
+   * @param kinds - a bit mask (`step-kind.ts`). If it includes `STUTTER`, it must include `CHANGE`; the same holds for
+   * the two kinds of faults.
    */
   *guards(kinds: number): Iterable<Cube> {
     const { faults, instances } = this.#transitions
@@ -85,7 +90,8 @@ export class Cubes {
         )
         if (alwaysChanges || (kinds & kindOf(false, faults[path.outcome])) !== 0) yield path.guard
         else {
-          // A write to a field that was not read changes the state only where the field has another value.
+          // The path writes a field without reading it. That write changes the state only if the field held a different
+          // value, so add this condition to the guard.
           for (const literal of effect) {
             if (literal.operation === SET) yield [...path.guard, { ...literal, operation: UNLESS }]
           }
@@ -139,8 +145,9 @@ export class Cubes {
         continue
       }
       const field = trees.fieldAt(node)
-      // A path can read one field twice: two searches of a set both read an element that was discovered after the path
-      // was learned. The second read must follow the value of the first.
+      // A path can read one field twice. This happens if the function searched a set twice, and the tree later inserted
+      // a read of a new element into both searches. At the second read, follow only the branch for the value of the
+      // first read.
       const earlier = guard.find((literal) => literal.field === field)
       if (earlier !== undefined) open.push([trees.next(tree, node, earlier.read), guard.length])
       else {

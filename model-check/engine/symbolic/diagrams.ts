@@ -24,9 +24,12 @@ export const ZEROS = 1
 
 /** The offset of the level in a node's record. */
 const LEVEL = 0
-/** The offset of the position of the node's first edge. In a free node, this word holds the next free node. */
+/**
+ * The offset, in a node's record, of the index in `edges` at which its edges start. In a free node, this word holds the
+ * next free node instead.
+ */
 const FIRST = 1
-/** The offset of the position after the node's last edge. */
+/** The offset, in a node's record, of the index in `edges` just after its last edge. */
 const END = 2
 /** The offset of the hash of the node's edges. */
 const HASH = 3
@@ -41,9 +44,9 @@ const NODE_BYTES = 256
 const UNION = 0
 const DIFFERENCE = 1
 /**
- * At every level above its own, a node stands for a node with the single edge `(0, node)`. This is the position of that
- * implicit edge, which is not stored. It is -2, so advancing by one edge (two words) gives 0, which serves as the end
- * position.
+ * The pseudo-position of an implicit edge. When a diagram skips a level, it behaves as if that level had a node with a
+ * single edge, for the value 0. That edge is not stored. Its position is -2, so that advancing by one edge (two words)
+ * gives 0, which serves as its end position.
  */
 const IMPLICIT = -2
 const NO_VALUE = 2 ** 30
@@ -107,7 +110,7 @@ export class Diagrams {
     return this.#top
   }
 
-  /** Adds an edge to the innermost open node. */
+  /** Adds an edge to the node that was most recently started with {@link open} and is not closed yet. */
   edge(value: number, child: number): void {
     if (child === EMPTY) return
     this.#pending[this.#top++] = value
@@ -115,10 +118,10 @@ export class Diagrams {
   }
 
   /**
-   * Returns the unique node with the edges that were added since `base`.
+   * Finishes the node that {@link open} started at `base`, and returns the unique node with its edges.
    *
-   * @param likely - a node that may equal the result. It is compared before the unique table is probed, which is much
-   * faster, because the caller has just read this node.
+   * @param likely - a node that may equal the result. It is tried before the unique table. That is much faster than a
+   * probe, because the caller has just read this node.
    * @param alsoLikely - a second such node.
    * @throws LimitReached
    */
@@ -202,8 +205,8 @@ export class Diagrams {
   }
 
   /**
-   * Protects sets from garbage collection until the returned function is called. Each collection calls `roots` to get
-   * them.
+   * Registers garbage collection roots. Each collection calls `roots`, and keeps the sets that it returns. Call the
+   * returned function to unregister them.
    */
   hold(roots: () => Iterable<number>): () => void {
     this.#holders.add(roots)
@@ -215,7 +218,10 @@ export class Diagrams {
     return this.size > Math.max(2 * this.#survivors, Math.min(COLLECT_AFTER, this.#memory.limit / NODE_BYTES))
   }
 
-  /** Frees every node that no held set contains (mark and sweep). The others keep their numbers. */
+  /**
+   * Frees every node that is unreachable from the roots given to {@link hold} (mark and sweep). The surviving nodes
+   * keep their numbers.
+   */
   collect(): void {
     const used = this.#mark()
     const edges = this.#memory.words(Math.max(DIAGRAM_TABLE, used + (used >> 1)))
@@ -271,7 +277,7 @@ export class Diagrams {
     return used
   }
 
-  /** Whether a node has this level and these pending edges. */
+  /** Whether a node is at `level`, and its edges equal the `length` words of `#pending` that start at `base`. */
   #has(node: number, level: number, base: number, length: number): boolean {
     const first = this.first(node)
     if (this.level(node) !== level || this.end(node) - first !== length) return false

@@ -61,7 +61,7 @@ export class Examiner {
   readonly skipped = new Set<string>()
   /** The postponed properties. They are not evaluated until {@link retry}, and so have missed some states or steps. */
   readonly postponed = new Set<string>()
-  /** The properties that are never postponed. */
+  /** The properties that must not be postponed, however many cases they take to evaluate. */
   readonly urgent = new Set<string>()
 
   readonly #transitions: Transitions
@@ -69,8 +69,8 @@ export class Examiner {
   readonly #cases: CaseAnalysis
   readonly #refinements: ReadonlyArray<Refinement>
   /**
-   * The checks that depend on a single decision tree, keyed by its call. They are kept from one set to the next, so
-   * that each check can skip the cases that it has already passed.
+   * The checks that evaluate a single memoised function, keyed by that function. They are reused for later sets of
+   * states, so that each check can skip the cases on which it has already passed.
    */
   readonly #checks = new Map<MemoizedCall, Check>()
   /** For each property, the number of tree paths that were learned for it so far. */
@@ -82,9 +82,14 @@ export class Examiner {
   /** The number of cases that a check may have before its property is postponed. */
   #allowance = FIRST_ALLOWANCE
   readonly #properties: number
-  /** The initial state that is being examined, if any, for the trace of an error. */
+  /**
+   * The initial state that is being examined, if any. If a model function throws, the error's trace shows this state.
+   */
   #initial: State | undefined
-  /** The instance whose step is being examined, or -1, for the trace of an error. */
+  /**
+   * The action instance whose step is being examined, or -1. If a model function throws, the error's trace ends with
+   * this step.
+   */
   #instance = -1
 
   /** @throws a ModelError. */
@@ -115,7 +120,7 @@ export class Examiner {
     return this.#refinements.reduce((sum, { userCalls }) => sum + userCalls, this.#transitions.calls.userCalls)
   }
 
-  /** The state or step on which a function is being called, if it is being examined. */
+  /** The state or step that is being examined, for the trace of an error; `undefined` if none is. */
   get place(): Place | undefined {
     if (this.#initial !== undefined) return { state: this.#initial, instance: -1 }
     return this.#cases.isRunning ? { state: this.#cases.state(), instance: this.#instance } : undefined
@@ -185,18 +190,19 @@ export class Examiner {
   }
 
   /**
-   * Evaluates the step predicates and refinements on all steps from a set. The actions' trees must be complete for it.
+   * Evaluates the step predicates and refinements on all steps from a set. The actions' decision trees must already
+   * have a result for every state of the set: see {@link actions}.
    */
   *steps(set: number): Task {
     const { trees } = this.#transitions.calls
-    // Instances and predicates that are added after this point range over elements that no state of the set has, and
-    // can be ignored.
+    // Take a snapshot of the instances. Any instance or predicate that is added later belongs to a newly discovered set
+    // element. No state of `set` contains that element, so the addition can be ignored.
     const instances = [...this.#transitions.instances.entries()].filter(([, { writes }]) => writes.size > 0)
     const writing = (reads: (field: number) => boolean): ReadonlyArray<number> =>
       instances.filter(([, { writes }]) => writes.values().some(reads)).map(([instance]) => instance)
 
-    // A property counts as exercised, and so as not vacuous, once its function has run. The stuttering steps that are
-    // tried below are hypothetical and must not count, so first evaluate each predicate on a real step.
+    // First evaluate each predicate on a real step. A property counts as exercised (not vacuous) once its function has
+    // run, and the hypothetical stuttering steps that are tried below must not cause that.
     const { steps, tested } = this.predicates
     for (const predicate of [...steps]) {
       const isOver = (): boolean => tested.has(predicate.property) || !this.isOpen(predicate.property)
@@ -205,8 +211,9 @@ export class Examiner {
       }
     }
 
-    // To a predicate, a step that writes none of its fields looks like stuttering. So if it accepts stuttering in every
-    // state of the set, only the steps that write its fields need to be examined.
+    // A predicate cannot tell a stuttering step from a step that writes none of the fields that it reads. So if the
+    // predicate accepts stuttering in every state of the set, only the steps that write those fields need to be
+    // examined.
     const predicates = steps.filter(({ property }) => tested.has(property) && this.isOpen(property))
     const rejectStutter = new Set<Predicate>()
     yield* this.#run(set, predicates.map((predicate) => this.#stutterCheck(predicate, rejectStutter)))
@@ -221,10 +228,11 @@ export class Examiner {
 
     for (const refinement of this.#refinements) {
       const { mappings, property } = refinement
-      // Once the mapping's trees are complete for the set, a step that writes none of their fields is an abstract
-      // stutter.
+      // Learn all fields that the refinement mapping reads on this set. A step that writes none of them leaves the
+      // abstract state unchanged, so it need not be examined.
       yield* this.#run(set, mappings.map((call) => this.#complete(call, property)))
-      // An abandoned tree has lost its read set, so the visible steps cannot be determined.
+      // If a decision tree of the mapping was abandoned, its read set is lost. It is then unknown which steps can
+      // change the abstract state, so give up on the property.
       if (mappings.some(({ direct }) => direct)) this.#abandon(property)
       const isVisible = (field: number): boolean => mappings.some(({ tree }) => trees.reads(tree).has(2 * field))
       yield* this.#run(set, writing(isVisible).map((instance) => this.#refinementCheck(refinement, instance)))
@@ -254,7 +262,7 @@ export class Examiner {
     this.undecided.set(property, READS_TOO_MUCH)
   }
 
-  /** Counts one unit of work against a property's budget, and abandons the property if that is exhausted. */
+  /** Adds 1 to a property's count in `spent`. If the count exceeds `budget`, the property is abandoned as undecided. */
   #charge(property: string, spent: Map<string, number>, budget: number): void {
     const total = (spent.get(property) ?? 0) + 1
     spent.set(property, total)
@@ -275,8 +283,8 @@ export class Examiner {
   }
 
   /**
-   * Creates a check that depends on the trees of these memoised calls. If a property is given, the cases are charged to
-   * it.
+   * Creates a check for the case analysis, which reads the same fields as the decision trees of `calls`. If a property
+   * is given, each case counts against that property's budget.
    */
   #check(calls: ReadonlyArray<MemoizedCall>, property: string | undefined, run: () => void, instance = -1): Check {
     const { trees } = this.#transitions.calls
@@ -305,9 +313,10 @@ export class Examiner {
   }
 
   /**
-   * The result of a memoised state function in the current case; -1 if its property was abandoned.
+   * The result of a memoised state function in the current case. If the function's decision tree has been abandoned,
+   * its property becomes undecided, and the result is -1.
    *
-   * @throws {@link TreeAbandoned} if the function belongs to no property.
+   * @throws {@link TreeAbandoned} if the tree has been abandoned and no property is given, as for an action.
    */
   #evaluate(call: MemoizedCall, property?: string): number {
     for (;;) {
@@ -371,8 +380,8 @@ export class Examiner {
   }
 
   /**
-   * Whether a stuttering step would be the first step to satisfy a predicate's premise. Evaluating that hypothetical
-   * step would make a vacuous property look exercised.
+   * Whether a stuttering step in the current case would satisfy a predicate's premise, although no real step has yet.
+   * The caller must then not evaluate this hypothetical step, which would make a vacuous property look exercised.
    */
   #satisfiesPremise({ property, call }: Predicate): boolean {
     const { premises } = this.predicates
@@ -417,7 +426,7 @@ export class Examiner {
         if (tree === undefined) return
         visited.add(tree)
         if (this.#cases.lookUp(stepTrees, tree) === ALLOWED) return
-        // The refinement maps the whole state, so it needs a complete one.
+        // The refinement mapping may read any field, so it needs a full state, not only the projected fields.
         const state = this.#cases.state()
         this.#sets.admitStep(outcomes[outcome])
         if (!refinement.allows(outcome, this.#sets.settled(state), 0)) this.findings.set(property, { state, instance })

@@ -17,7 +17,10 @@ export interface Behaviour {
   readonly instances: ReadonlyArray<number>
 }
 
-/** The pattern of the states from which a cube leads to the given state; `undefined` if there are none. */
+/**
+ * The states from which a cube (a guard with writes) leads to `state`, or `undefined` if there are none. The result is
+ * a pattern: a field that may have had any value is `ANY`.
+ */
 const predecessors = (state: State, cube: Cube, fields: number): State | undefined => {
   const before = cube.map(({ field, operand, operation, read }) => {
     const value = state[field] ?? 0

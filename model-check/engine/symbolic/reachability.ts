@@ -78,7 +78,7 @@ export class Reachability {
   readonly #warmUp: WarmUp
   readonly #relations = new Relations()
   readonly #initial: Array<State> = []
-  /** The number of fields when the levels were last ordered. */
+  /** The number of fields that the layout had when the variable order was last computed from scratch. */
   #ordered = 0
   /** Relations by name, with the version of the cubes from which they were built. */
   readonly #built = new Map<string, { readonly version: number; readonly relation: Relation | undefined }>()
@@ -89,7 +89,10 @@ export class Reachability {
    * found.
    */
   #expanded = EMPTY
-  /** Whether the set that is being examined is the initial states or the next layer. */
+  /**
+   * Whether the states that are being examined have a known depth: they are the initial states, or the next
+   * breadth-first layer.
+   */
   #isInLayer = true
 
   /** @throws a ModelError. */
@@ -103,7 +106,8 @@ export class Reachability {
       varying: options.varying,
       trace: () => this.#errorTrace(),
     })
-    // The trees are the transition relation, so they must not be abandoned for a high miss rate.
+    // A decision tree is normally abandoned if it misses too often per state. Here the trees are the transition
+    // relation, so an infinite state count disables that rule.
     transitions.calls.states = Infinity
     const sets = this.#sets = new StateSets(transitions.layout)
     this.diagrams = sets.diagrams
@@ -161,7 +165,10 @@ export class Reachability {
     }
   }
 
-  /** Stops evaluating the properties that were examined on all explored states without a finding. */
+  /**
+   * Stops evaluating each property that has been examined on all explored states, and has no counterexample or witness.
+   * Adds it to `cleared` if that result holds for the whole state space.
+   */
   #clear(isExamined: (property: Property) => boolean): void {
     const { examiner, totals: { outside, stopped } } = this
     for (const [name, property] of Object.entries(this.#model.properties)) {
@@ -227,7 +234,10 @@ export class Reachability {
     this.#sets.arrange(extendedOrder(this.transitions, fieldAt.slice(1)), true)
   }
 
-  /** The relation of some cubes. It is valid until the next call. */
+  /**
+   * Builds the relation for some cubes, and caches it under `name` until `version` changes. The result is valid until
+   * the next call, which may renumber the levels.
+   */
   *#relation(name: string, cubes: () => Iterable<Cube>, version = this.#cubes.version): Task<Relation | undefined> {
     this.#extend()
     const known = this.#built.get(name)
@@ -238,7 +248,8 @@ export class Reachability {
   }
 
   *#moves(): Task<Relation | undefined> {
-    // A tree that was abandoned during a walk has lost its paths.
+    // The random walks may have abandoned an action's decision tree. Its paths are then lost, so the relation cannot be
+    // built.
     const abandoned = this.transitions.instances.find(({ call }) => call.direct)
     if (abandoned !== undefined) throw new TreeAbandoned(abandoned.call)
     return yield* this.#relation("moves", () => Iterator.from(this.#cubes.moves()).map(({ cube }) => cube))
@@ -274,20 +285,25 @@ export class Reachability {
     return this.diagrams.difference(yield* image(this.diagrams, this.#reached, relation), this.#reached)
   }
 
-  /** Runs rounds. Returns true when all reachable states are found, and false at a violation or a limit. */
+  /**
+   * Alternates saturation with learning new steps, until no new state appears. Returns true when all reachable states
+   * are found, and false at a violation or a limit.
+   */
   *#saturate(): Task<boolean> {
     const { diagrams, examiner } = this
     const { layout } = this.transitions
     const sets = this.#sets
     /**
-     * Maps the field of a bag element to the greatest count that saturation may give it. The bound is doubled whenever
-     * a step exceeds it. A field has no entry until then: see `boundOf`.
+     * Maps the field of a bag element to the greatest count that saturation may give it. These bounds keep each round
+     * finite. A bound is doubled whenever a step exceeds it. Before the first doubling, the field has no entry, and
+     * `boundOf` gives the default.
      */
     const bounds = new Map<number, number>()
     const boundOf = (field: number): number => Math.max(bounds.get(field) ?? 1, sets.greatest[field] ?? 0)
     /**
-     * The labels of the cubes that have already been fired on all states found so far. Undefined before the first
-     * round, and after a round that dropped a step for exceeding a bound.
+     * The labels of the cubes under which the states found so far are already closed. A round needs to start only from
+     * the states that other cubes add. It is undefined before the first round, and after a round in which a bag count
+     * exceeded its bound.
      */
     let fired: ReadonlySet<string> | undefined
     let added = EMPTY
@@ -335,8 +351,8 @@ export class Reachability {
   /**
    * Searches breadth-first, and stops after the first level that has a violation.
    *
-   * @param onlyTraces - set if the actions' trees are complete and the counts are known. The search then ends as soon
-   * as every finding has its trace.
+   * @param onlyTraces - true if an earlier pass has already explored and counted the states, so that only traces are
+   * missing. The search then ends as soon as every counterexample and witness has its trace.
    */
   *#searchLayers(onlyTraces: boolean): Task {
     const { diagrams, examiner, totals } = this
@@ -383,7 +399,8 @@ export class Reachability {
         yield* this.#retry()
         this.#isInLayer = true
         if (this.#untraced.length > 0) {
-          // The retried property may have a finding in an earlier layer, so start again.
+          // A postponed property now has a counterexample or witness, which may lie in an earlier layer. Restart from
+          // the initial states to find its shortest trace.
           release()
           return yield* this.#searchLayers(false)
         }
@@ -394,8 +411,8 @@ export class Reachability {
     }
     release()
     if (onlyTraces) throw new Error("internal error: the layers do not contain a state that saturation found")
-    // A violation of a property that was postponed earlier may have stopped this search before it reached the findings
-    // of an earlier search. Drop the evidence for the findings that this search did not reach.
+    // This pass may have stopped at a shallower depth than an earlier pass, because it found a violation of a property
+    // that the earlier pass had postponed. Drop the traces of the findings that this pass did not reach.
     for (const name of this.evidence.keys()) if (!examiner.findings.has(name)) this.evidence.delete(name)
     yield* this.#count(this.#expanded)
   }
@@ -405,8 +422,8 @@ export class Reachability {
     if (constraint === undefined) return set
     yield* this.examiner.constraint(set, constraint)
     const paths = this.#cubes.paths(constraint)
-    // `#relation` needs a version that changes whenever the paths do, and the number of paths suffices. The paths can
-    // otherwise change only by reading a new field, and a new field discards all cached relations anyway.
+    // The number of paths serves as the version of the cached relation. The paths can also change while their number
+    // stays the same, but only when a new field appears, and that discards all cached relations anyway.
     const relation = yield* this.#relation("constraint", () => paths.map(({ guard }) => guard), paths.length)
     return yield* image(this.diagrams, set, relation)
   }

@@ -28,12 +28,18 @@ export interface Literal {
 /** A conjunction of literals on distinct fields. All other fields keep their values. */
 export type Cube = ReadonlyArray<Literal>
 
-/** The effect that some cubes share at one level, and the relation of their remaining literals. */
+/**
+ * An edge of a relation's diagram: an operation on the field at this level. `below` holds the remaining literals of the
+ * cubes that share this operation.
+ */
 export interface Arc extends Pick<Literal, "operation" | "operand"> {
   readonly below: Relation
 }
 
-/** A union of cubes. At level 0 it is the identity. */
+/**
+ * A transition relation: a union of cubes (guards with writes), stored as a decision diagram. The terminal node, at
+ * level 0, is the identity relation.
+ */
 export interface Relation {
   /** Unique among the relations of one search. */
   readonly id: number
@@ -45,7 +51,10 @@ export interface Relation {
   readonly always: ReadonlyArray<Arc>
   /** The cubes that do not mention this level. */
   readonly rest: Relation | undefined
-  /** In a relation at level 0, the number of cubes that end here. It is 0 at all other levels. */
+  /**
+   * In a terminal node (level 0): the number of cubes whose path ends here, for counting transitions. It is 0 in all
+   * other nodes.
+   */
   readonly cubes: number
 }
 
@@ -64,8 +73,9 @@ interface Prefix {
 const NO_ARCS: Relation["byValue"] = []
 
 /**
- * An identity relation that no cube produces. Firing any other identity relation returns the set immediately, since the
- * set is assumed to be saturated. Firing this relation traverses the set, and so saturates it.
+ * A special identity relation, with which saturation starts. Firing an ordinary identity relation returns the set
+ * immediately, since the set is assumed to be saturated already. Firing this relation traverses the set, and so
+ * saturates it.
  */
 export const UNSATURATED: Relation = { id: 0, level: 0, byValue: NO_ARCS, always: [], rest: undefined, cubes: 1 }
 
@@ -109,8 +119,8 @@ export class Relations {
   }
 
   /**
-   * Converts a prefix to a relation. Its children are grouped by level, and chained through `rest` from the lowest
-   * level up.
+   * Converts a node of the prefix tree to a relation. The node's children may be at different levels. Each of those
+   * levels becomes one `Relation`, whose `rest` points to the relation for the next lower one.
    */
   #convert({ children, ending }: Prefix, shared: Map<string, Relation>): Relation | undefined {
     const unique = (key: string, make: () => Omit<Relation, "id">): Relation => {

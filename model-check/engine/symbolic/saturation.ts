@@ -42,8 +42,8 @@ class Frame {
   /** Whether a step was dropped because it exceeded `bound`. */
   overflowed = false
   /**
-   * The highest level, at or below this level, at which a local cube applies to the value 0. A diagram omits the levels
-   * whose value is 0, but the traversal must still visit such a level, to fire that cube.
+   * The highest level, at or below this one, that the traversal must not skip. A diagram omits the levels whose value
+   * is 0. But if one of a level's `local` cubes applies to the value 0, that level must be visited to fire the cube.
    */
   unskippable = 0
 
@@ -53,15 +53,21 @@ class Frame {
   relation = UNSATURATED
   /** The frame that receives the call's result. */
   caller: Frame | undefined = undefined
-  /** The value in the caller's node to whose child the result is added. */
+  /** Where the result goes: it is added to `caller.children[target]`. */
   target = 0
-  /** The height of the stack of pending calls when this frame was entered. The calls below belong to its callers. */
+  /**
+   * The height of the stack of pending calls when this frame was entered. The entries under that height belong to the
+   * frame's callers.
+   */
   base = 0
   /** The children of the node under construction, indexed by value. */
   readonly children: Array<number> = []
   /** The values whose child is not empty. */
   readonly values: Array<number> = []
-  /** A queue of the values whose children have grown since the local cubes were last fired from them. */
+  /**
+   * The worklist of the fixed point at this level: the values whose child has grown since the `local` cubes were last
+   * fired on it.
+   */
   readonly queue: Array<number> = []
   head = 0
   readonly isQueued: Array<boolean> = []
@@ -77,11 +83,14 @@ class Firing {
   result = EMPTY
 
   readonly #diagrams: Diagrams
-  /** The set of each pending call. This array and the next two form one stack of pending calls for all frames. */
+  /**
+   * For each pending recursive call, the set on which it fires. `#sets`, `#relations` and `#targets` together form one
+   * stack, which all frames share.
+   */
   readonly #sets: Array<number> = []
   /** The relation of each pending call. */
   readonly #relations: Array<Relation> = []
-  /** For each pending call, the value to whose child its result is added. */
+  /** For each pending call, the index in its frame's `children` to which the result is added. */
   readonly #targets: Array<number> = []
   #calls = 0
   #current: Frame | undefined = undefined
@@ -132,12 +141,14 @@ class Firing {
   #call(set: number, relation: Relation, upTo: number, target: number): number {
     const diagrams = this.#diagrams
     const own = diagrams.level(set)
-    // A set has only zeros above its own level. So skip the cubes that need another value there.
+    // At the levels above a set's top node, all its states have the value 0. So skip the cubes that require another
+    // value at such a level.
     while (relation.level > own && !appliesToZero(relation)) {
       if (relation.rest === undefined) return EMPTY
       relation = relation.rest
     }
-    // This relation is the identity. The set is the child of a saturated node, so it is already saturated.
+    // A relation at level 0 is the identity. The set is the child of a saturated node, so it needs no further
+    // saturation.
     if (relation.level === 0 && relation !== UNSATURATED) return set
     const level = Math.max(own, relation.level, this.frames[upTo].unskippable)
     if (level === 0) return set
@@ -180,10 +191,10 @@ class Firing {
   }
 
   /**
-   * Pushes a pending call.
+   * Pushes a pending call, which will fire `relation` on `set`.
    *
-   * @param target - the value to whose child the result is added, or -1 if the step exceeds the bound. Such a step is
-   * fired anyway, to find out whether it is enabled.
+   * @param target - the index in the frame's `children` to which the result is added. It is -1 if the step would exceed
+   * the level's bound. Such a step is still fired, because it counts as an overflow only if it is enabled.
    */
   #defer(set: number, relation: Relation, target: number): void {
     const call = this.#calls++
@@ -219,7 +230,7 @@ class Firing {
       diagrams.edge(values[at], children[values[at]])
       children[values[at]] = EMPTY
     }
-    // Popping keeps the capacity of an array, which setting its length to 0 would release.
+    // Empty the arrays by popping. Setting `length` to 0 would free their storage, which the next call reuses.
     while (values.length > 0) values.pop()
     while (queue.length > 0) queue.pop()
     frame.head = 0

@@ -27,7 +27,7 @@ export class StateSets {
   fieldAt: ReadonlyArray<number> = [-1]
   /** The level of each field. */
   levelOf: ReadonlyArray<number> = []
-  /** For each field, an upper bound on its value in all states that have been admitted: see {@link admit}. */
+  /** For each field, an upper bound on its value in all states that were passed to {@link admit} or {@link settled}. */
   readonly greatest: Array<number> = []
 
   readonly #layout: Layout
@@ -85,8 +85,8 @@ export class StateSets {
     const { diagrams, fieldAt } = this
     if (set === EMPTY || pattern.subarray(this.levelOf.length).some((value) => value > 0)) return undefined
     /**
-     * For each level: the highest level below it at which the pattern is positive. An edge must not skip that level,
-     * since a skipped level has the value 0.
+     * For each level: the highest lower level at which the pattern requires a non-zero value. An edge that skips that
+     * lower level cannot match, since a skipped level has the value 0.
      */
     const required = [0]
     for (let level = 0; level < fieldAt.length; level++) {
@@ -118,8 +118,8 @@ export class StateSets {
   }
 
   /**
-   * *Admits* a set: makes room in the layout for all its values. This is needed because saturation can produce higher
-   * counts than any call has written.
+   * *Admits* a set: widens the layout's fields, so that every state of the set can be packed into a vector. This is
+   * needed because saturation can produce higher bag counts than any call of the model has written.
    */
   admit(set: number): void {
     const { diagrams } = this
@@ -128,14 +128,19 @@ export class StateSets {
     }
   }
 
-  /** Makes room in the layout for the counts that a step can produce from any admitted state. */
+  /**
+   * Widens the layout's fields for the bag counts that these writes can produce, starting from the `greatest` values.
+   */
   admitStep(writes: Written): void {
     for (let at = 0; at < writes.length; at += 2) {
       if (writes[at + 1] < 0) this.#layout.count(writes[at], after(this.greatest[writes[at]] ?? 0, writes[at + 1]))
     }
   }
 
-  /** Admits a state, lets the layout settle, and packs the state. No model function may be running. */
+  /**
+   * Packs a state into a vector, after widening and repositioning the layout's fields as needed. Fields may move, so no
+   * model function may be running.
+   */
   settled(state: State): Int32Array {
     for (let field = 0; field < state.length; field++) if (state[field] > 0) this.#admit(field, state[field])
     this.#layout.settle()

@@ -151,7 +151,7 @@ export class SymbolicSearch implements Search {
     return this.#reachability.evidence.get(property)?.faults ?? NO_FAULTS
   }
 
-  /** There is nothing to release but memory. */
+  /** Does nothing: a symbolic search holds no resources except memory, which is garbage collected. */
   end(): void {}
 
   *#explore(): Task {
@@ -160,13 +160,14 @@ export class SymbolicSearch implements Search {
     } catch (error) {
       const { examiner, hasTraces, memory } = this.#reachability
       if (hasTraces || !isModelError(error)) throw error
-      // Search again by layers, which finds the shortest trace to the error, or a violation before it. The model is
-      // compiled again, because the error may have interrupted the registration of an element.
+      // The error has no trace yet. Search again breadth-first, which finds the shortest trace to the error, or an
+      // earlier violation. Compile the model again too, because the error may have left a new set element half
+      // registered.
       this.#former = { userCalls: examiner.userCalls, peak: memory.peak }
       const again = this.#reachability = new Reachability(this.#model, this.#options)
       yield* again.run(true)
-      // The second search did not throw the error. That is legitimate if the search stopped early, or if the error came
-      // from a property that the second search decided in an earlier state. Otherwise, throw the original error.
+      // The second search did not hit the error. There are two legitimate reasons: it stopped early, or it decided the
+      // failing property before it reached the failing state. In any other case, throw the original error.
       if (again.totals.stopped === undefined && !(isRepeatable(error) && again.evidence.size > 0)) throw error
     }
   }

@@ -1,11 +1,12 @@
 /**
- * The order of the levels, chosen from the fields that each action instance reads and writes. Aloul, Markov and Sakallah,
- * *FORCE: A Fast and Easy-To-Implement Variable-Ordering Heuristic* (GLSVLSI 2003).
+ * Chooses the variable order of the decision diagrams, from the fields that each action instance reads and writes.
+ * Aloul, Markov and Sakallah, *FORCE: A Fast and Easy-To-Implement Variable-Ordering Heuristic* (GLSVLSI 2003).
  *
  * A diagram stays small if fields that change together are close. FORCE repeatedly moves each field to the mean centre
- * of the instances that use it. It finds only a local optimum, so it is run from several starting orders. Short spans
- * do not guarantee narrow diagrams, so its results are compared, by estimated width, with an order that groups fields
- * by process.
+ * of the instances that use it. It finds only a local optimum, so it is run from several starting orders.
+ *
+ * FORCE minimises the distance between related fields, which does not guarantee narrow diagrams. So an order that
+ * simply groups the fields by process is a candidate too, and the candidate with the least estimated width wins.
  *
  * @module
  */
@@ -20,16 +21,17 @@ interface Edge {
 }
 
 /**
- * The order that groups fields by process is reversed only if that lowers the top levels of the edges by more than this
- * fraction. The unreversed order puts each local state above the observed fields that it determines, which is worth
- * more than a small gain.
+ * The minimum gain for reversing the variable order that groups fields by process. The gain is the fraction by which
+ * reversal lowers the highest levels that the steps use. A small gain is not worth it, because the unreversed order has
+ * an advantage: it puts each process's local state above the fields that are derived from that state.
  */
 const WORTH_REVERSING = 0.15
 
 /**
- * The distinct hyperedges of the instances that can change the state. An edge's weight is divided among the overlapping
- * edges of its action. So an action with many instances over the same fields, such as one instance per quorum, gets no
- * more weight than an action with a single instance.
+ * The hypergraph for FORCE: one edge for each distinct set of fields that the writing instances of an action use.
+ *
+ * Overlapping edges of one action share their weight. So an action with many instances over the same fields, such as
+ * one instance per quorum, weighs no more than an action with a single instance.
  */
 const edgesOf = ({ instances, calls: { trees } }: Transitions): ReadonlyArray<Edge> =>
   [...Map.groupBy(instances.filter(({ writes }) => writes.size > 0), ({ action }) => action).values()].flatMap(
@@ -64,9 +66,11 @@ const degreesOf = (edges: ReadonlyArray<Edge>, fields: number): ReadonlyArray<nu
 }
 
 /**
- * For each field, the weighted mean of the centres of its edges, or NaN if it has no edge. The centre of an edge is the
- * weighted mean position of its fields, ignoring fields that have no position yet. A field that many edges share, such
- * as a fault budget, has little weight in their centres, because it says little about where an edge belongs.
+ * One step of FORCE: the position towards which each field is pulled, or NaN if the field is in no hyperedge.
+ *
+ * That position is the weighted mean of the centres of the field's edges. The centre of an edge is the weighted mean
+ * position of those of its fields that have a position. A field that is in many edges, such as a fault budget, has
+ * little weight in their centres, because it says little about where an edge belongs.
  */
 const pulls = (
   edges: ReadonlyArray<Edge>,
@@ -92,7 +96,10 @@ const pulls = (
   return sums.map((sum, field) => sum / weights[field])
 }
 
-/** The sum of the spans of the edges, and the sum of their highest positions. */
+/**
+ * Two costs of a variable order, each a weighted sum over the hyperedges. `span` sums the distance between an edge's
+ * lowest and highest field. `top` sums the position of its highest field.
+ */
 const measure = (edges: ReadonlyArray<Edge>, order: ReadonlyArray<number>): { span: number; top: number } => {
   const positions = inverse(order)
   let [span, top] = [0, 0]
@@ -131,11 +138,14 @@ const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyAr
     connect(used, written)
   }
   /**
-   * The sum of this array up to index `cut` is the number of fields at or below position `cut` that interact with a
-   * field above it.
+   * A difference array. Its prefix sum at index `cut` counts the fields at or below position `cut` that interact with a
+   * field above that position.
    */
   const below = new Int32Array(order.length)
-  /** Likewise, the prefix sums count the fields above position `cut` that interact with a field at or below it. */
+  /**
+   * A difference array. Its prefix sum at index `cut` counts the fields above position `cut` that interact with a field
+   * at or below that position.
+   */
   const above = new Int32Array(order.length)
   for (const position of order.keys()) {
     below[position]++
@@ -162,7 +172,7 @@ const force = (edges: ReadonlyArray<Edge>, start: ReadonlyArray<number>): Readon
   return best
 }
 
-/** The strings and keys in a value. */
+/** All strings in a value, at any depth. Object keys are not included. */
 const wordsIn = (value: unknown): ReadonlyArray<string> =>
   typeof value === "string"
     ? [value]
@@ -170,7 +180,10 @@ const wordsIn = (value: unknown): ReadonlyArray<string> =>
     ? Object.values(value).flatMap(wordsIn)
     : []
 
-/** Groups the fields by the record keys that they mention, which are usually process names. Shared fields come first. */
+/**
+ * A variable order that keeps the fields of each process together. A field belongs to the processes that its path or
+ * its set element names; the names are taken from the keys of the state's records. Shared fields come first.
+ */
 const byOwner = (layout: Layout): ReadonlyArray<number> => {
   const records = layout.slots.filter(({ path, place }) => path.length > (place === undefined ? 1 : 2))
   const local = records.filter(({ path }) => path[0] === "state")
@@ -203,8 +216,8 @@ export const variableOrder = (transitions: Transitions): ReadonlyArray<number> =
   const owned = byOwner(layout)
   const [{ order: best }] = [owned, force(edges, owned), force(edges, [...layout.slotOf.keys()])]
     .map((order) => ({ order, width: widthOf(transitions, order) })).toSorted((one, other) => one.width - other.width)
-  // Saturation is fastest if most steps are local to low levels.
-  // Fields that no step uses, such as the budgets of absent faults, cost nothing wherever they are.
+  // Saturation is fastest if most steps use only low levels, so reverse the order if that helps. The comparison ignores
+  // the fields that no step uses, such as the budget of a disabled fault: they cost nothing at any level.
   const degrees = degreesOf(edges, best.length)
   const used = best.filter((field) => degrees[field] > 0)
   const gain = 1 - measure(edges, used.toReversed()).top / measure(edges, used).top

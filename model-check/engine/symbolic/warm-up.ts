@@ -36,14 +36,15 @@ export class WarmUp {
   readonly draw = (count: number): number => (mix(mix(1, ++this.#draws), count) >>> 0) % count;
 
   /**
-   * Walks until new paths have become rare.
+   * Takes random walks, until they rarely add a new path to the actions' decision trees.
    *
-   * @param start - returns a reachable state.
+   * @param start - returns a reachable state, from which a walk starts.
    * @throws a ModelError.
    */
   *run(start: () => State): Task {
     const { layout, calls } = this.#transitions
-    // A small model needs only a few steps.
+    // The number of steps that may learn nothing before the walks stop. It grows with the number of calls so far, so a
+    // small model stops early.
     const budget = (): number => Math.min(WARM_UP_STEPS, 4 * calls.userCalls + 1)
     let state: State | undefined
     for (let steps = 0, idle = 0, depth = 0; idle < budget() && steps < MAX_WARM_UP * WARM_UP_STEPS; steps++) {
@@ -62,7 +63,8 @@ export class WarmUp {
     const { instances, outcomes, calls } = this.#transitions
     const changing: Array<number> = []
     if (!this.#predicates.isWithin(this.#sets.settled(state), 0)) return changing
-    // The constraint may have discovered a new set element. Its field needs a position before the gates index it.
+    // Settle the layout again: evaluating the constraint may have discovered a new set element. The element's field
+    // needs a position in the vector before `#gates` can index it.
     const words = this.#sets.settled(state)
     for (; this.#gated < instances.length; this.#gated++) {
       this.#gates.add(instances[this.#gated].members[0], this.#gated)

@@ -47,8 +47,9 @@ const precedes = (one: Ranked, other: Ranked): boolean =>
 const keyOf = (lo: number, hi: number): string => `${lo} ${hi}`
 
 /**
- * A visited set that confines a search to some paths. It reports a state as new only if the state is on one of them, or
- * is among the first `initial` look-ups, which are the initial states.
+ * A visited set that confines a search to the given paths, by reporting all other states as already visited. `paths`
+ * holds the fingerprints of the states on the paths. The first `initial` look-ups are the initial states, which are
+ * allowed too.
  */
 export const confinedTo = (paths: ReadonlySet<string>, initial: number): VisitedSet => {
   const seen = new Set<string>()
@@ -72,7 +73,7 @@ export const confinedTo = (paths: ReadonlySet<string>, initial: number): Visited
 class Distance {
   /** For each word of a vector, a mask of the top bit of every field in that word. */
   readonly #top: Int32Array
-  /** For each word of a vector, a mask of the other bits of every field in that word. */
+  /** For each word of a vector, a mask of all bits of its fields except the top bit of each field. */
   readonly #rest: Int32Array
 
   constructor({ fieldCount, mask, shift, stride, word }: Layout) {
@@ -91,7 +92,8 @@ class Distance {
     for (let at = 0; at < this.#top.length && distance <= limit; at++) {
       const differing = one[oneBase + at] ^ other[otherBase + at]
       const rest = this.#rest[at]
-      // For each field, the addition carries into the top bit if any lower bit differs.
+      // Compute one bit per differing field. Adding `rest` carries into a field's top bit if any of its lower bits
+      // differs.
       let fields = (((differing & rest) + rest) | differing) & this.#top[at]
       for (; fields !== 0; fields &= fields - 1) distance++
     }
@@ -107,7 +109,8 @@ export class CanonicalPaths {
   /** For each thread, the vectors of the states of that thread that have been rebuilt so far. */
   readonly #vectors: ReadonlyArray<VectorStore>
   /**
-   * For each thread, a map from that thread's instance numbers to the local ones. An entry is -1 until it is needed.
+   * For each thread, a map from that thread's numbers for action instances to the main thread's numbers. An entry is -1
+   * until it is first needed.
    */
   readonly #instances: ReadonlyArray<Int32Array>
   readonly #scratch: VectorStore
@@ -167,8 +170,11 @@ export class CanonicalPaths {
   }
 
   /**
-   * Rebuilds a batch of a thread's states, and returns the next state to rebuild. It stops at a state whose parent is
-   * not available yet. `known` has the number of available states of each thread.
+   * Recomputes the vectors of a batch of one thread's states, starting at state `from`. Returns the first state that it
+   * has not recomputed.
+   *
+   * @param known - for each thread, the number of its states in earlier levels. The batch ends at the first state whose
+   * parent is not among them.
    */
   #rebuildRun(thread: number, from: number, known: ReadonlyArray<number>): number {
     const end = Math.min(from + REBUILD_WORK, this.#trees[thread].steps.length / 2)
@@ -191,8 +197,8 @@ export class CanonicalPaths {
   }
 
   /**
-   * Translates a thread's number for an action instance to the local number. The instance exists locally once a state
-   * that enables it has been rebuilt.
+   * Translates another thread's number for an action instance to the main thread's number. Instances are created
+   * lazily, so a state that enables this instance must already have been rebuilt here.
    */
   #instanceOf(thread: number, there: number): number {
     const known = this.#instances[thread]
@@ -208,13 +214,16 @@ export class CanonicalPaths {
     return known[there]
   }
 
-  /** Writes the successor of a rebuilt state to a vector, unless the instance is disabled. The layout settles. */
+  /**
+   * Takes a step from a rebuilt state, and writes the successor to position `vector` of `store`. Returns false if the
+   * instance is disabled. It settles the layout, so fields may move.
+   */
   #step({ state, thread }: StateId, instance: number, store: VectorStore, vector: number): boolean {
     const { calls, transitions } = this.#exploration
     const layout = this.#layout
     const source = this.#vectors[thread]
-    // Start a new unit of work. A function without a decision tree caches its result for the current unit, and that
-    // result may belong to another state.
+    // Invalidate the cached results of functions that have no decision tree. Such a function reuses its last result
+    // until `slice.done` is called, and that result may belong to another state.
     calls.slice.done(0)
     const outcome = transitions.outcome(instance, source.chunk(state), source.base(state))
     layout.settle()
@@ -223,7 +232,7 @@ export class CanonicalPaths {
     for (let at = 0; at < writes.length; at += 2) {
       const field = writes[at]
       const number = writes[at + 1]
-      // A count in a bag may need another bit.
+      // Adding to a bag may produce a count that needs a wider field.
       if (number < 0) layout.count(field, after(layout.get(source.chunk(state), source.base(state), field), number))
     }
     layout.settle()
@@ -273,7 +282,7 @@ export class CanonicalPaths {
     return best
   }
 
-  /** The metric for the layout as it is now. */
+  /** The `Distance` for the current layout. It is rebuilt whenever the layout has changed. */
   get #metric(): Distance {
     const { settled } = this.#layout
     if (this.#distance?.settled !== settled) this.#distance = { settled, metric: new Distance(this.#layout) }
@@ -295,7 +304,7 @@ export class CanonicalPaths {
     const { checks: { predicates }, calls, transitions } = this.#exploration
     const [store, scratch] = [this.#vectors[id.thread], this.#scratch]
     calls.slice.done(0)
-    // The search has not expanded a state outside the constraint.
+    // The search never expands a state outside the constraint, so such a state cannot be a predecessor.
     if (predicates.constraint !== undefined && !predicates.isWithin(store.chunk(id.state), store.base(id.state))) {
       return false
     }

@@ -12,8 +12,8 @@ import { withRemarks } from "../remarks.ts"
 import type { Report, Stopped } from "../report.ts"
 
 /**
- * Finds the threads' violations again on one thread. If it is stopped early, the threads' counterexamples are reported
- * instead.
+ * Repeats the search on one thread, to get deterministic counterexamples for the violations that a parallel search
+ * found. If this search is stopped early, the parallel search's counterexamples are reported instead.
  */
 export class FirstCounterexamples {
   readonly #properties: ReadonlyArray<string>
@@ -24,8 +24,8 @@ export class FirstCounterexamples {
   #isDone = false
 
   /**
-   * @param preparing - a task whose result is a new single-threaded search for these properties, or `undefined` if that
-   * search would take too long.
+   * @param preparing - a task that creates the single-threaded search for these properties. The task returns
+   * `undefined` if it creates none, for example because the search would take too long.
    */
   constructor(properties: ReadonlyArray<string>, preparing: Iterator<undefined, ExplicitSearch | undefined>) {
     this.#properties = properties
@@ -41,8 +41,8 @@ export class FirstCounterexamples {
     const search = this.#search
     if (search === undefined || this.#isDone) return true
     const hasAll = () => this.#properties.every((property) => search.found.has(property))
-    // Other arguments may violate the property in the same state, so the counterexample is final only once the search
-    // has moved past that state.
+    // A property with parameters may be violated in one state by several bindings. So the counterexample is final only
+    // once the search has moved past that state.
     const before = hasAll() ? search.progress().generated : Infinity
     const isOver = search.run(milliseconds)
     this.#isDone = isOver ? hasAll() : search.progress().generated > before

@@ -32,7 +32,7 @@ export class LevelBarrier {
   readonly #words: Int32Array<SharedArrayBuffer>
   readonly #sequentialStates: number
   /**
-   * The minimum number of states in a level for admitting workers. A smaller level has no work to share, so workers
+   * Workers may join only at a level with at least this many states. A smaller level has no work to share, so workers
    * would only add waiting.
    */
   readonly #minWidth: number
@@ -62,7 +62,10 @@ export class LevelBarrier {
     for (let at = Word.threads; at < this.#words.length; at++) Atomics.notify(this.#words, at)
   }
 
-  /** Asks all threads to go idle before their next page. The first reason wins. */
+  /**
+   * Asks all threads to go idle before they take their next page of states, so that a checkpoint can be written. If it
+   * is called several times, the first reason is kept.
+   */
   suspend(why: Suspension): void {
     Atomics.compareExchange(this.#words, Word.suspension, 0, 1 + SUSPENSIONS.indexOf(why))
   }
@@ -88,8 +91,8 @@ export class LevelBarrier {
   }
 
   /**
-   * Whether this thread is idle. It stays true until the thread notices that it has been woken, so the other threads
-   * may already be in the next level.
+   * Whether this thread is idle. The flag stays true until this thread notices that it has been woken. So the other
+   * threads may already be in the next level while it is true.
    */
   get isIdle(): boolean {
     return this.#isIdle
@@ -113,7 +116,10 @@ export class LevelBarrier {
     Atomics.wait(this.#words, Word.over, Atomics.load(this.#words, Word.over), 1)
   }
 
-  /** Reserves a thread that is idle in this level, or returns -1. The caller must then {@link feed} it. */
+  /**
+   * Reserves a thread that is idle in this level, in order to send it states. Returns the thread's number, or -1 if
+   * none is idle. The caller must then wake the reserved thread with {@link feed}.
+   */
   claim(): number {
     const words = this.#words
     if (Atomics.load(words, Word.resting) <= 0) return -1

@@ -140,9 +140,9 @@ export class ParallelSearch implements Search {
         barrier.end("error")
         // Report an impure function immediately, because a second search might not notice it.
         if (error instanceof ImpureFunction) throw error
-        // To choose a canonical counterexample, the search keeps evaluating a violated property, and collects all
-        // states that violate it. A single-threaded search would have stopped evaluating the property, and so might
-        // never hit this error.
+        // The error may be an artefact of collecting violators. To choose a canonical counterexample, the search keeps
+        // evaluating a property after its first violation. An ordinary search would stop evaluating it, and might never
+        // hit this error. So rethrow only if no violator was collected and no worker has joined.
         const hasViolators = (search.exploration.checks.violators?.size ?? 0) > 0
         if (this.#workers.length === 0 && !hasViolators) throw error
       }
@@ -161,7 +161,8 @@ export class ParallelSearch implements Search {
     this.#isOver = this.#conclude()
     if (this.#failed !== undefined) throw this.#failed
     if (this.#isOver) return true
-    // Which thread hits an error first is a race, so a single-threaded search must find it again.
+    // Which thread hits an error first is a race, and a lost thread takes its results with it. In both cases, fall back
+    // to a single-threaded search.
     const text = barrier.ending === "error" ? "the parallel search met an error" : "a worker thread was lost"
     throw new Fallback({ feature: "threads", text })
   }
@@ -198,7 +199,8 @@ export class ParallelSearch implements Search {
           repaysLearning(this.#levels, expectedStates))
     }
     if (alone === 0 || (expectedStates ?? 0) >= 4 * alone) return true
-    // If half of all states are still queued, each level is at least twice as wide as the previous one.
+    // Recruit early if the search grows fast: if half of all states found are still queued, the levels are roughly
+    // doubling in width.
     return queue >= transferSize * page && (distinct >= alone / 2 || 2 * queue >= distinct)
   }
 
@@ -207,7 +209,7 @@ export class ParallelSearch implements Search {
     const { available = () => Infinity, source, threads } = this.#parallel
     const wanted = threads.numbers.slice(this.#recruited, available() - 1)
     if (wanted.length === 0) return
-    // The workers load the engine while this thread probes the model.
+    // Start the workers first, so that they load the engine while this thread computes the model's identity below.
     threads.start(wanted)
     if (this.#task === undefined) {
       const { maxStates: _, onCall: __, varying, ...options } = this.#options
@@ -292,7 +294,7 @@ export class ParallelSearch implements Search {
   /** Prepares a repetition of the whole search on one thread. */
   *#rerun(isWorthIt: boolean): Generator<undefined, ExplicitSearch | undefined> {
     yield
-    // The number of states is known now, so the visited set need not grow step by step.
+    // The parallel search has counted the states, so the visited set can be allocated at its final size.
     const { distinct: expectedStates } = this.#main.search.exploration.counts
     return isWorthIt ? new ExplicitSearch(this.#model, { ...this.#remainingOptions, expectedStates }) : undefined
   }
@@ -330,7 +332,7 @@ export class ParallelSearch implements Search {
   /** As {@link Search.stop}. */
   stop(why: Stopped): void {
     const { barrier } = this.#main
-    // After all threads are suspended, the main thread must still run to write its part of the checkpoint.
+    // If the search is already suspended, do not stop the main thread: it must still write its part of the checkpoint.
     const isSuspending = this.#canSuspend || (barrier.ending === "suspended" && !this.#isOver)
     if (isSuspending && isSuspension(why)) barrier.suspend(why)
     else (this.#first ?? this.#main.search).stop(why)
@@ -342,7 +344,7 @@ export class ParallelSearch implements Search {
     return this.#parallel.folder !== undefined && hasStarted && barrier.ending === "" && search.stopped === undefined
   }
 
-  /** Writes a checkpoint if the search was abandoned, and ends all other threads. */
+  /** Ends the search and all worker threads. If the search is unfinished and has checkpoints, it first writes one. */
   end(): void {
     if (this.#canSuspend) {
       this.stop("interrupted")
@@ -388,7 +390,10 @@ export class ParallelSearch implements Search {
     }
   }
 
-  /** As {@link Search.report}. Until the search ends, a finding whose trace crosses threads is omitted. */
+  /**
+   * As {@link Search.report}. While the search runs, the report omits any counterexample or witness whose trace
+   * includes states of another thread.
+   */
   report(): Report {
     const { search, traces } = this.#main
     if (!this.#isOver) return { ...interimReport(search, traces), ...this.progress() }

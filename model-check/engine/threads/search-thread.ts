@@ -23,7 +23,10 @@ import { SharedFrontier } from "./shared-frontier.ts"
 import { clock, publish, publishedTotal, type SharedMemory, tableBytes, Word } from "./shared-memory.ts"
 import { SharedSet } from "./shared-set.ts"
 
-/** A worker found a new initial state, so it must have loaded a different model. */
+/**
+ * Thrown if a worker finds an initial state that the main thread has not visited. The worker must then have loaded a
+ * different model.
+ */
 class ModelMismatch extends Error {}
 
 /** One of the threads that search a model together. */
@@ -31,7 +34,7 @@ export class SearchThread {
   readonly search: ExplicitSearch
   readonly barrier: LevelBarrier
   readonly traces: PartitionedTraceStore
-  /** Absent without checkpoints. */
+  /** Writes and loads this thread's part of each checkpoint. It is `undefined` if checkpoints are off. */
   readonly checkpoints: CheckpointDriver | undefined
   readonly #shared: SharedMemory
   readonly #thread: number
@@ -42,7 +45,7 @@ export class SearchThread {
   #hasStarted = false
   /** The memory usage that this thread last published, in bytes. */
   #held = -1
-  /** The folder, until its checkpoint has been loaded. */
+  /** The checkpoint folder. It is reset to `undefined` once its checkpoint has been loaded. */
   #folder: OpenFolder | undefined
   #frontier: SharedFrontier | undefined
   /** How many properties were decided before any worker joined. */
@@ -102,8 +105,8 @@ export class SearchThread {
     const { names, transitions } = this.search.exploration
     this.#isCanonical = shared.sizes.canonical === true && options.keepGoing !== true && checkpoints === undefined &&
       names === undefined && !transitions.hasView
-    // Symmetry reduction decides for each list of symmetric names whether its order matters. Fingerprints depend on
-    // these decisions, so they must match the decisions of the other threads and of the checkpoint.
+    // Symmetry reduction decides at run time which lists of symmetric names to treat as unordered sets. Fingerprints
+    // depend on these decisions, so all threads and the checkpoint must use the same ones.
     if (names !== undefined) names.areSets = new SharedDecisions(shared.decisions)
     for (const [key, areSets] of folder?.parts?.flatMap(({ header }) => [...header.areSets]) ?? []) {
       names?.areSets.set(key, areSets)
@@ -115,7 +118,10 @@ export class SearchThread {
     return this.#hasStarted
   }
 
-  /** This thread's progress. Only the main thread counts the shared table and the initial states. */
+  /**
+   * This thread's progress. To avoid double counting, only the main thread includes the memory of the shared visited
+   * set, and counts the initial states as generated.
+   */
   progress(): Progress {
     const own = this.search.progress()
     const progress = { ...own, seconds: own.seconds + (this.checkpoints?.earlierSeconds ?? 0) }
@@ -130,16 +136,16 @@ export class SearchThread {
     if (!this.#hasStarted && this.#thread > 0 && distinct > 0) throw new ModelMismatch()
     this.#hasStarted = true
     if (this.checkpoints !== undefined) this.#betweenPages(this.checkpoints)
-    // The canonical counterexample is chosen among all violating states. Start collecting these states at the first
-    // level at which workers could join, even if none does: joining depends on timing, which must not affect the
+    // Start collecting all violating states, among which the canonical counterexample is chosen. Do so at the first
+    // level at which workers could join, even if none joins. Joining depends on timing, which must not affect the
     // counterexample.
     if (this.#isCanonical && Atomics.load(this.#shared.words, Word.before) >= this.#shared.sizes.alone) {
       this.search.exploration.checks.violators ??= new Map()
     }
     const isAlone = this.#shared.words[Word.helpers] === 0
     if (isAlone) this.decidedAlone = this.search.found.size
-    // In narrow levels, publishing costs more than searching. Until a worker joins, publish only if the memory usage
-    // has changed.
+    // If levels have few states, publishing the progress costs more than the search itself. So until a worker joins,
+    // publish only if the memory usage has changed.
     if (isAlone && memory.held === this.#held) return
     this.#held = memory.held
     publish(this.#shared, this.#thread, this.progress())
@@ -153,8 +159,8 @@ export class SearchThread {
   }
 
   /**
-   * Runs between two pages. It loads the checkpoint on the first call, does pending writes, and suspends the search at
-   * a limit.
+   * Does the checkpoint work between two pages of the frontier. The first call loads the checkpoint, if there is one.
+   * Every call writes any checkpoint that has been requested, and suspends the search if it has reached a limit.
    */
   #betweenPages(checkpoints: CheckpointDriver): void {
     const folder = this.#folder
@@ -167,8 +173,8 @@ export class SearchThread {
     // The checkpoint number changes only at the end of a level, so all threads read the same one before they expand the
     // next level.
     const number = Atomics.load(words, Word.checkpoint)
-    // An idle thread writes its part only after it is woken, because the thread that ends the level may still be
-    // admitting workers.
+    // An idle thread must not write its part of the checkpoint until it is woken. The checkpoint records which workers
+    // take part, and the thread that ends the level may still be admitting some.
     if (number === checkpoints.number || this.barrier.isIdle) return
     checkpoints.write({ number, helpers: Atomics.load(words, Word.helpers) })
     Atomics.store(words, Word.due, clock() + checkpoints.interval)
@@ -177,7 +183,8 @@ export class SearchThread {
   /** Writes the checkpoint of a suspended search. All threads are between two pages, and none will take another. */
   #finish(): void {
     const { words } = this.#shared
-    // A counterexample that ends the search is never stored: a resumed search finds it again, and stops there too.
+    // Write no checkpoint after a violation that ends the search. A search that resumes from an earlier checkpoint
+    // finds the violation again, and stops there too.
     if (this.barrier.ending !== "suspended" || Atomics.load(words, Word.violated) !== 0) return
     const number = Atomics.load(words, Word.checkpoint) + 1
     this.checkpoints!.write({ number, helpers: Atomics.load(words, Word.helpers), isMidLevel: true })
@@ -210,7 +217,10 @@ const v8 = () => globalThis.process.getBuiltinModule("node:v8")
 /** The size of a transfer's length prefix, in bytes. */
 const LENGTH_BYTES = 8
 
-/** Writes a transfer to a thread's buffer. If it is absent or too large, empties the buffer and returns false. */
+/**
+ * Serialises a batch of states into a thread's receive buffer. If `transfer` is undefined or too large, it leaves the
+ * buffer empty and returns false.
+ */
 const send = ({ transfers }: SharedMemory, thread: number, transfer: StateTransfer | undefined): boolean => {
   const buffer = transfers[thread]
   const length = new Float64Array(buffer.buffer, 0, 1)

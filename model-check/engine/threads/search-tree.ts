@@ -39,7 +39,10 @@ export const searchTreeOf = (exploration: Exploration, traces: PartitionedTraceS
   violators: exploration.checks.violators ?? new Map(),
 })
 
-/** Resolves a thread's state number to the thread that found the state, following any transfers. */
+/**
+ * Finds the thread that first found a state, and the state's number there. A state that `thread` received from another
+ * thread is followed back through its senders.
+ */
 export const identify = (trees: ReadonlyArray<SearchTree>, thread: number, state: number): StateId => {
   while (state >= REMOTE_BASE) {
     const { origins } = trees[thread]

@@ -1,7 +1,9 @@
 /**
- * Symmetry reduction decides, for each key under which the state stores lists of symmetric names, whether those lists
- * represent sets (`SymmetricNames.areSets`). Orbits depend on these decisions, so this module shares them between all
- * threads.
+ * Shares the run-time decisions of symmetry reduction between threads.
+ *
+ * A state may store lists of symmetric names, such as process IDs. For each key that holds such lists, symmetry
+ * reduction decides whether they represent unordered sets (`SymmetricNames.areSets`). Orbits depend on these decisions,
+ * so all threads must use the same ones.
  *
  * The first thread to see a list decides, as a single-threaded search does. A decision is one word of shared memory:
  * the hash of the key, with the result in the lowest bit.
@@ -10,12 +12,18 @@
  */
 import { key } from "../state/fingerprint.ts"
 
-/** Two threads made conflicting decisions concurrently, or the table is full. A single-threaded search avoids both. */
+/**
+ * Thrown if two threads concurrently made opposite decisions on whether some lists are sets, or if the shared table of
+ * decisions is full. A single-threaded search avoids both cases.
+ */
 export class DecisionConflict extends Error {}
 
 const hashOf = (name: string): number => (key(0, [], name)[0] | 2) & ~1
 
-/** One thread's cache of the shared decisions. Iteration yields only those that this thread has used. */
+/**
+ * Maps a key in the state to whether its lists of symmetric names are sets. It is one thread's cache of a table that
+ * all threads share, so iteration yields only the entries that this thread has used.
+ */
 export class SharedDecisions extends Map<string, boolean> {
   readonly #words: Int32Array<SharedArrayBuffer>
 

@@ -18,13 +18,13 @@ export interface Host {
   readonly thread: number
   readonly barrier: LevelBarrier
   readonly traces: PartitionedTraceStore
-  /** Called before each page. */
+  /** Called before the frontier takes each page of states. */
   readonly beforePage: () => void
   /** Called when the search is over. */
   readonly finish: () => void
   /** Whether this thread has found a counterexample that ends the search. */
   readonly isViolated: () => boolean
-  /** Writes a transfer to another thread's buffer; returns false if it is absent or too large. */
+  /** Writes a batch of states to another thread's buffer. Returns false if `transfer` is undefined or too large. */
   readonly send: (thread: number, transfer: StateTransfer | undefined) => boolean
   /** Reads the transfer in this thread's buffer, if any. */
   readonly receive: () => StateTransfer | undefined
@@ -83,7 +83,8 @@ export class SharedFrontier extends LevelFrontier {
       if (half.length < this.#minTransferPages) return
       const other = barrier.claim()
       if (other < 0) return
-      // Records fill at most half of the transfer buffer; the other half is for their values.
+      // Limit the packed states to about half of the transfer buffer. The other half is for the interned values that
+      // they refer to.
       const fitting = half.slice(-Math.ceil(this.#transfer / 2 / this.current.words.byteLength))
       const sent = [fitting, half.slice(-1)].find((pages) => send(other, this.#packed(pages))) ?? []
       this.now.remove(sent.length)
@@ -92,8 +93,8 @@ export class SharedFrontier extends LevelFrontier {
   }
 
   /**
-   * Packs pages for a transfer. If their states hold class instances that no Schema describes, it returns `undefined`
-   * and disables sharing.
+   * Packs pages of states for sending to another thread. An instance of a class that no Schema describes cannot be
+   * sent. If a state holds one, this returns `undefined`, and this thread stops sharing work.
    */
   #packed(pages: ReadonlyArray<Page>): StateTransfer | undefined {
     try {

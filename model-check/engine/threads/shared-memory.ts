@@ -1,5 +1,6 @@
 /**
- * The shared memory of a parallel search. It contains no values, because each thread numbers them differently.
+ * The shared memory of a parallel search. It contains no interned model values, because each thread numbers those
+ * differently.
  *
  * @module
  */
@@ -37,7 +38,9 @@ export const Word = {
   checkpoint: 12,
   /** The earliest time for the next checkpoint, as a reading of {@link clock}. */
   due: 13,
-  /** Why the search is to be suspended: the position in `SUSPENSIONS` plus 1, or 0. */
+  /**
+   * Why the search is to be suspended, as 1 plus an index into `SUSPENSIONS`. It is 0 if no suspension is requested.
+   */
   suspension: 14,
   /** The first of the per-thread status words. */
   threads: 16,
@@ -65,8 +68,8 @@ const FIGURES = 5
 export const MAX_THREADS = 32
 
 /**
- * The capacity of the table of `shared-decisions.ts`, which has one entry for each key under which the state stores
- * lists of symmetric names.
+ * The capacity of the table in which threads share which lists of symmetric names are sets (`shared-decisions.ts`). The
+ * table has one entry for each key in the state that holds such lists.
  */
 const MAX_DECISIONS = 2 ** 12
 
@@ -77,9 +80,12 @@ export const OVERFLOW_CELLS = 2 ** 12
 export interface SharedMemory {
   readonly words: Int32Array<SharedArrayBuffer>
   readonly figures: Float64Array<SharedArrayBuffer>
-  /** A single number: how many bytes the table may still grow, given the other searches in this process. */
+  /**
+   * A single number: by how many bytes the fingerprint table may still grow, given the memory that other searches in
+   * this process use.
+   */
   readonly room: Float64Array<SharedArrayBuffer>
-  /** The table of `shared-decisions.ts`. */
+  /** For symmetry reduction: which lists of symmetric names are treated as sets. See `shared-decisions.ts`. */
   readonly decisions: Int32Array<SharedArrayBuffer>
   /** For each thread, the buffer in which that thread receives states. */
   readonly transfers: ReadonlyArray<Uint8Array<SharedArrayBuffer>>
@@ -118,13 +124,13 @@ export interface Sizes {
    */
   readonly alone: number
   /**
-   * Whether to look for a canonical counterexample if a violation is found after the first `alone` states: see
-   * `canonical-paths.ts`.
+   * Whether to choose a canonical counterexample, which does not depend on thread timing (`canonical-paths.ts`). This
+   * applies only to violations that are found after the first `alone` states.
    */
   readonly canonical?: boolean
   /**
-   * If there is no canonical counterexample, a search of up to this many states is repeated on one thread, to make its
-   * counterexample deterministic.
+   * The maximum number of states for which the whole search is repeated on one thread, to get a deterministic
+   * counterexample. The repetition is needed only if `canonical-paths.ts` does not apply.
    */
   readonly again: number
   /** The number of states per frontier page. Threads transfer whole pages. */
@@ -148,7 +154,10 @@ export interface Sizes {
    * Default: `PROBE_STATES`.
    */
   readonly probe?: number
-  /** The audit of a checkpoint samples this many of the earliest states, and some later ones. Default: `AUDITED`. */
+  /**
+   * When a search resumes, it audits a sample of the checkpoint's states. The sample has this many of the earliest
+   * states, and some later ones. Default: `AUDITED`.
+   */
   readonly audit?: number
 }
 
