@@ -86,8 +86,8 @@ export class SharedSet implements VisitedSet {
     }
     this.#leave(count - fresh)
     const known = Atomics.add(words, Word.distinct, fresh)
-    // The state limit does not apply to initial states. A search with checkpoints must drop no state: it is suspended
-    // instead.
+    // `surplus` is the number of states beyond `maxStates`, which are dropped. Initial states (level 1) are never
+    // dropped. Nor are the states of a search with checkpoints (`place` is set): that search is suspended instead.
     const surplus = place !== undefined || Atomics.load(words, Word.level) === 1 ? 0 : known + fresh - maxStates
     if (surplus > 0) {
       this.#barrier.end("max-states")
@@ -155,7 +155,8 @@ export class SharedSet implements VisitedSet {
     const capacity = 2 ** words[Word.log2]
     const more = capacity * (2 ** times - 1)
     if (8 * more > room[0]) return false
-    // The table grows in place, and the published memory usage already includes its current size.
+    // Only the added cells (`more`, 8 bytes each) need new memory. The table grows in place, and the memory usage that
+    // the threads have published already includes its current size.
     return 2 * (capacity + more + OVERFLOW_CELLS) <= this.#table.length &&
       8 * more + publishedTotal(this.#shared, "memoryBytes") <= memory
   }

@@ -32,8 +32,8 @@ const BREAK_EVEN = 3
 const MAX_GROWTH = 4
 
 /**
- * Once the search has run this many times longer than learning takes, a thread is added without a forecast. Even a
- * useless thread then costs at most a tenth of the time.
+ * A thread is added regardless of the forecast once the search has run for this multiple of the thread's start-up time
+ * (loading the model and filling its call cache). Even a useless thread then costs at most a tenth of the time.
  */
 const PATIENCE = 10
 
@@ -63,7 +63,7 @@ export const projectedStates = (samples: ReadonlyArray<LevelSample>): number => 
 }
 
 /**
- * Whether the rest of a search is likely to repay another thread's learning.
+ * Whether another thread is likely to save more time than it needs to load the model and fill its call cache.
  *
  * @param samples - at most one sample per level, in the order of the levels.
  * @param expected - the total number of states, if it is known.
@@ -76,7 +76,8 @@ export const repaysLearning = (samples: ReadonlyArray<LevelSample>, expected?: n
   )
   // Garbage collection and table resizing slow down some windows, so the fastest recent one predicts best.
   const perState = Math.min(...rates.slice(-1 - WINDOW))
-  // Estimate the learning time as the time that the search has taken in excess of its current rate.
+  // Estimate how long a new thread needs to fill its call cache, from how long this thread needed. That is the elapsed
+  // time, minus the time that the same states would take at the current rate.
   const learning = STARTUP_SECONDS + Math.max(0, last.seconds - perState * (last.expanded - first.expanded))
   if (last.seconds >= PATIENCE * learning) return true
   const total = expected ?? Math.min(projectedStates(samples), MAX_GROWTH * last.found)

@@ -7,7 +7,10 @@ import { LimitReached, type Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
 import { VECTOR_CHUNK_LOG2 } from "../thresholds.ts"
 
-/** Stores vectors by number. The results of {@link chunk} and {@link base} are valid until the layout settles. */
+/**
+ * Stores state vectors by number. The results of {@link chunk} and {@link base} are valid until the next
+ * `layout.settle()`, which may move the vectors.
+ */
 export class VectorStore {
   readonly #layout: Layout
   readonly #memory: Memory
@@ -30,7 +33,8 @@ export class VectorStore {
           memory.free(chunk)
         })
       } catch (error) {
-        // The layout must still relocate its other vectors, so the error is postponed until the next access.
+        // Running out of memory must not interrupt the layout, which still has to relocate the vectors of other stores.
+        // So drop this store's vectors, and let the next call of `chunk` throw.
         if (!(error instanceof LimitReached)) throw error
         this.clear()
       }

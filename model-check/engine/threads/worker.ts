@@ -31,8 +31,8 @@ const loadModel = async ({ given, model, module, rules }: ModelSource): Promise<
 }
 
 /**
- * Describes the first read of a clock or a random source while a model was loading, if there was one. A module is
- * evaluated only once, so a later search would not see the read again, and the description is kept.
+ * Describes the first read of a clock or a random source while a model was loading, if there was one. The description
+ * is kept for later searches. They would not observe the read themselves, because a module is evaluated only once.
  */
 let nondeterminism: string | undefined
 
@@ -86,7 +86,7 @@ port.on("message", async (request: Request) => {
       searchThread.barrier.end("disk")
       return respond({ search, partial: portableReport(searchThread), reason: error.reason })
     }
-    // The single-threaded rerun hits the same error, and reports it.
+    // Do not send the error. The search will be repeated on one thread, which hits the same error and reports it.
     searchThread.barrier.end("error")
     respond({ search })
   } finally {

@@ -39,7 +39,7 @@ const SINCE_CHECKPOINT: Wording = {
 export const difference = (then: SearchIdentity, now: SearchIdentity, words = SINCE_CHECKPOINT): string | undefined => {
   const name = Object.keys({ ...then, ...now }).find((name) => then[name] !== now[name])
   if (name === undefined) {
-    // Stored and transferred states refer to variables by position.
+    // The order of the variables must match too, because stored and transferred states refer to variables by position.
     const order = (search: SearchIdentity) => Object.keys(search).filter((name) => name.startsWith(VARIABLE)).join()
     return order(then) === order(now) ? undefined : `the order of the variables ${words.changed}`
   }
@@ -191,8 +191,8 @@ export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): Search
 })
 
 /**
- * Describes the first difference in the inputs that only a user changes. It ignores the inputs that an upgrade of
- * Touchstone may change: built-in functions, and the variables and fairness of a shipped protocol.
+ * Describes the first difference between two identities that must come from a change in the user's program. It ignores
+ * the entries that an upgrade of Touchstone may change: built-in functions, variables and fairness.
  */
 export const differenceInProgram = (then: SearchIdentity, now: SearchIdentity): string | undefined => {
   // A model without a constraint has the digest of the string "undefined".

@@ -52,12 +52,14 @@ export abstract class LevelFrontier implements Frontier {
     ;[this.now, this.next] = [this.next, this.now]
   }
 
-  /** The unexpanded pages of the current level. They are valid until the layout settles. */
+  /**
+   * The unexpanded pages of the current level. They are valid until the next `layout.settle()`, which may move states.
+   */
   get waiting(): ReadonlyArray<Page> {
     return this.now.waiting
   }
 
-  /** The pages of the next level. They are valid until the layout settles. */
+  /** The pages of the next level. They are valid until the next `layout.settle()`, which may move states. */
   get coming(): ReadonlyArray<Page> {
     return this.next.waiting
   }

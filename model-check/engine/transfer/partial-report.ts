@@ -33,7 +33,7 @@ export interface Counts
 export interface PortableFinding extends Pick<Found, "parameters" | "renaming"> {
   readonly property: string
   readonly path: PortableTrace
-  /** The step from the last state, if a step decides the property. */
+  /** If a step (and not a state) violates or witnesses the property: the name of that step, which follows `path`. */
   readonly step?: string
 }
 
@@ -110,7 +110,8 @@ export const mergeFindings = (
 }
 
 /**
- * The report of one search while others are still running. It includes only findings whose paths are entirely local.
+ * The report of one thread or runner while the others are still searching. It omits findings whose path passes through
+ * a state of another thread or runner.
  */
 export const interimReport = (search: ExplicitSearch, traces: PartitionedTraceStore): Report => {
   const { reached: _, vacuous: __, ...report } = search.report()

@@ -34,8 +34,8 @@ export const portableTraceTo = (
 export class NoSuchStep extends Error {}
 
 /**
- * The state at the end of a path from an initial state. Replay stops at a value for which the layout has no room, so
- * this function settles the layout and retries until the whole path fits.
+ * The state at the end of a path from an initial state. A replay stops early if it meets a new value that does not fit
+ * in its field. This function then widens the fields (`layout.settle()`) and retries, until the whole path fits.
  */
 export const stateAfterPath = (
   { initial, transitions }: Exploration,
@@ -49,7 +49,10 @@ export const stateAfterPath = (
   }
 }
 
-/** Replays named steps from an initial state, and returns their local instance numbers. The layout settles. */
+/**
+ * Replays named steps from an initial state, and returns their local instance numbers. It calls `layout.settle()`, so
+ * fields and stored vectors may move.
+ */
 export const retrace = (
   exploration: Exploration,
   initial: number,
@@ -59,7 +62,7 @@ export const retrace = (
   const numbers = new Map<string, number>()
   const taken: Array<number> = []
   for (const step of steps) {
-    // An element discovered along the path adds instances.
+    // Replaying a step may discover a new element of a set, which creates new action instances. Index their names too.
     for (let number = numbers.size; number < transitions.instances.length; number++) {
       numbers.set(nameOf(exploration, number), number)
     }

@@ -81,7 +81,7 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
     ]
     const isValue = layout.valueField[slot] === field
     const maxCount = (bits[HEADER + word] >>> shift) & mask
-    // Most elements occur in none of the states.
+    // Skip the field of a set or bag element that occurs in none of the packed states. That applies to most elements.
     if (!isValue && maxCount === 0) continue
     fields.push({
       slot,
@@ -118,21 +118,25 @@ interface Translation {
    */
   readonly moves: Int32Array
   /**
-   * The fields whose values are numbered differently in the receiver. `bits` maps each of the sender's numbers to the
-   * receiver's, shifted into position.
+   * The fields whose values have different numbers in the sender and the receiver. `bits[n]` is the receiver's number
+   * for the sender's value `n`, already shifted to its position in the target word `to`.
    */
   readonly others: ReadonlyArray<
     Pick<SentField, "word" | "shift" | "mask"> & { readonly to: number; readonly bits: Int32Array }
   >
 }
 
-/** Interns the values of a transfer, and computes its translation. The layout settles. */
+/**
+ * Interns the values of a transfer, and computes how to convert its vectors to the local layout. It calls
+ * `layout.settle()`, so fields and stored vectors may move.
+ */
 const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): Translation => {
   const known = fields.map((sent) => {
     const { element, slot, values } = sent
     const received = (value: unknown) => hasInstances ? revived(value, layout.slots[slot]) : value
     const field = element === undefined ? layout.valueField[slot] : layout.element(slot, received(element.it))
-    // An element's field holds a count, which needs no translation, but may need a wider field.
+    // The field of a bag element holds a count, which means the same in all threads. But the local field may have to be
+    // widened to hold the largest count received.
     if (element !== undefined && layout.slots[slot]?.kind === "bag") layout.count(field, element.most)
     return {
       sent,
@@ -158,7 +162,7 @@ const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): T
   return { moves: Int32Array.from([...moves.values()].flat()), others }
 }
 
-/** Unpacks states onto a frontier. The layout settles. */
+/** Unpacks states onto a frontier. It calls `layout.settle()`, so fields and stored vectors may move. */
 export const unpack = (
   layout: Layout,
   transfer: StateTransfer,

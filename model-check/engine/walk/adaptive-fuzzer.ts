@@ -20,16 +20,19 @@ import { draw } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
 import type { WalkerOptions } from "./walk.ts"
 
-/** Up to this many new outcomes per step, a guided walk is not much slower than a direct one. */
+/**
+ * The tolerated number of cache misses per step, where a miss is an action result (an outcome) that was not seen
+ * before. Up to this rate, a memoised, guided walk is not much slower than a direct walk on plain values.
+ */
 const TOLERATED_MISS_RATE = 0.35
 /**
- * The first this many new outcomes in excess of `TOLERATED_MISS_RATE` are ignored, because every cache starts empty. A
- * short run therefore makes no direct walks.
+ * Every cache starts empty, so this many cache misses beyond `TOLERATED_MISS_RATE` are ignored at the start. A short
+ * run therefore makes no direct (unmemoised) walks.
  */
 const WARM_UP_MISSES = 300
 /**
- * After the warm-up, each new outcome in excess of `TOLERATED_MISS_RATE` adds this many steps to the budget for direct
- * walks. Even if no call ever recurs, guided walks still get about a fifth of the time.
+ * Each cache miss beyond `TOLERATED_MISS_RATE` adds this many steps to the budget for direct (unmemoised) walks, once
+ * `WARM_UP_MISSES` are used up. Even if no call ever recurs, guided walks still get about a fifth of the time.
  */
 const STEPS_PER_MISS = 200
 /**
@@ -49,7 +52,10 @@ export class AdaptiveFuzzer {
   readonly #walkers: RenewingWalker
   readonly #witnesses: ReadonlyArray<string>
   #guidedWalks = 0
-  /** The number of direct steps that have been earned but not taken. It stays negative if memoisation pays. */
+  /**
+   * The remaining budget for direct walks, in steps. Cache misses in guided walks raise it, and direct walks spend it.
+   * It stays negative while memoisation pays off.
+   */
   #credit = -STEPS_PER_MISS * WARM_UP_MISSES
 
   /** @throws a ModelError. */
@@ -71,14 +77,15 @@ export class AdaptiveFuzzer {
       const walk = this.profiles.walk(draw(seed, index, 2 ** 32), depth, isOpen)
       this.#credit -= depth
       if (walk.length === depth || (walk.violation !== undefined && isOpen(walk.violation.property))) return walk
-      // The direct walk ended early, so walks can reach the model's bounds, and the model's calls will recur. Make a
-      // guided walk instead. So a model whose behaviours are all shorter than the depth still gets all its guided
-      // walks.
+      // The direct walk ended early, which suggests that the model is bounded, and that memoisation will pay off. So
+      // discard that walk, and make a guided walk instead. If all behaviours are shorter than `depth`, the model thus
+      // loses no guided walk.
       this.#credit = 0
     }
     const { outcomes } = this.#walkers.next().transitions
     const known = outcomes.length
-    // Guided walks have their own index, so that they are the same walks as under the scheduler `swarm`.
+    // Guided walks are counted separately from direct walks, so that they get the same seeds as under the scheduler
+    // `swarm`.
     const walk = this.#guided.guided(draw(seed, this.#guidedWalks++, 2 ** 32), depth)
     // A test may require witnesses for its `reachable` properties, and guided walks find rare ones sooner. So there are
     // no direct walks until all witnesses are found.

@@ -3,9 +3,9 @@
  *
  * A walk continues from the end of an earlier burst, and adds a few more bursts. The end of a burst is saved if it
  * reaches some *feature* in fewer bursts than any saved end. There are two kinds of features (see
- * `counting-abstraction.ts`). A *pair* is two abstract facts, called marks, that hold in the same state. A *change* is
- * a difference that a fault and its recovery have made to a process's state. Changes are needed because a replica that
- * has recovered into the protocol's first view looks like one that never left it.
+ * `counting-abstraction.ts`). A *pair* is two abstract facts that hold in the same state. A *change* is a difference
+ * that a fault and its recovery have made to a process's state. Pairs alone would miss some recoveries: a replica that
+ * restarts in the protocol's first view looks like a replica that never left that view.
  *
  * @module
  */
@@ -26,7 +26,10 @@ const RESTART_ONE_IN = 12
  */
 const BACKTRACK_ONE_IN = 3
 
-/** Several choices are derived from a walk's seed. Each passes its own round number to `draw`, to be independent. */
+/**
+ * The `round` argument of `draw` for each choice that is derived from a walk's seed. Distinct values make the choices
+ * independent.
+ */
 const ROUND = { afresh: 0, changes: 1, pick: 2, back: 3 }
 
 /** The end of a burst, and the path to it. */
@@ -49,14 +52,14 @@ interface Boundary {
   readonly burst: Burst | undefined
 }
 
-/** Makes walks in bursts, and saves the ends that are new. */
+/** Makes walks that consist of bursts. If a burst ends with new coverage, later walks can continue from its end. */
 export class BurstWalker {
   readonly #walkers: RenewingWalker
   readonly #burstsOf = perWalker(({ transitions }) => new Bursts(transitions))
   readonly #outlinesOf = perWalker(({ transitions }) => new Outlines(transitions.layout))
   /**
-   * Pairs and changes have separate archives, so that each kind of feature gets half of the walks, although there are
-   * thousands of pairs and only dozens of changes.
+   * The two kinds of coverage features have separate archives: pairs of facts about a state, and changes caused by a
+   * fault. Each kind thus gets half of the walks, although there are thousands of pairs and only dozens of changes.
    */
   readonly #pairs = new NoveltyArchive<End>()
   readonly #changes = new NoveltyArchive<End>()

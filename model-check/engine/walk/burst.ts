@@ -31,7 +31,10 @@ interface Kind {
   readonly waiting: "nothing" | "before" | "directly" | "steps" | "all"
 }
 
-/** Runs all consequences of the first step. */
+/**
+ * The kind of burst in which all processes take part, and only the steps that were pending before the burst are
+ * delayed.
+ */
 const WHOLE: Kind = { others: "all", waiting: "before" }
 
 /** A kind that is listed twice is twice as likely. */
@@ -53,8 +56,8 @@ const KINDS: ReadonlyArray<Kind> = [
 ]
 
 /**
- * Several choices are derived from one step's random number. Each passes its own round number to `draw`, to be
- * independent. The rounds from `actions` on are for choices that are made once per action.
+ * The `round` argument of `draw` for each choice that is derived from one step's random number. Distinct values make
+ * the choices independent. Choices that are made once per action use the values from `ROUND.actions` upwards.
  */
 const ROUND = { step: 0, fault: 1, anyProcess: 2, whole: 3, kind: 4, quarters: 5, among: 6, actions: 7 }
 
@@ -102,7 +105,7 @@ export class Bursts {
   readonly #actors: Array<number> = []
   /** The actions that have been seen to be faults. They can only start a burst. */
   readonly #faults = new Set<number>()
-  /** Per action: how often it has continued a burst. */
+  /** Per action: how many of its steps were taken within bursts, not counting the first step of a burst. */
   readonly #followed: Array<number>
 
   constructor(transitions: Transitions) {
@@ -115,8 +118,8 @@ export class Bursts {
    * however many instances they have.
    *
    * @param last - the previous step, or -1.
-   * @param former - the previous burst, if known. If only one process ran in it, a fault is more likely, and hits that
-   * process.
+   * @param former - the previous burst, if known. If only one process ran in that burst, the new burst is more likely
+   * to start with a fault, which then hits that process.
    */
   start(point: ChoicePoint, choice: number, last: number, former: Burst | undefined): Burst | undefined {
     const isAlone = former?.kind.others === "none"
@@ -145,8 +148,8 @@ export class Bursts {
     const isAmong = (quarters: number, hash: number): boolean => draw(seed ^ hash, ROUND.among, 4) < quarters
     const takingPart = { none: 0, some: 1 + draw(seed, ROUND.quarters, 3), all: 4 }[others]
     const recovers = kind === WHOLE && this.#faults.has(ownAction)
-    // Find the action that has most often continued a burst. In a system, that is message delivery. Timers and inputs
-    // mostly have to wait for a burst of their own.
+    // The action that has most often continued a burst may always continue this one. In a system, that action is
+    // message delivery. Other actions, such as timers and inputs, usually have to start a burst of their own.
     const mostFrequent = this.#followed.indexOf(Math.max(...this.#followed))
     const mayContinue = this.#followed.map((_, action) =>
       action === mostFrequent || (waiting === "nothing" && action === ownAction) ||

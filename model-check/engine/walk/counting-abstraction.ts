@@ -10,10 +10,13 @@ import type { Layout } from "../state/layout.ts"
 import { draw } from "./random.ts"
 import { hashOf } from "./walk.ts"
 
-/** The nesting depth up to which a shape includes a value's contents. Below it, a shape has only tags and sizes. */
+/**
+ * A *shape* (a value without its details) keeps the value's contents down to this nesting depth. A deeper object is
+ * reduced to its tag, or to its size if it has no tag.
+ */
 const DEPTH = 2
 
-/** The exclusive upper bound of an outline's marks. */
+/** All hashes in `Outline.marks` are below this number. */
 const MARKS = 2 ** 30
 
 /** The shape of a value, which omits deep details and the digits in strings: `s1` and `s2` have the same shape. */
@@ -29,32 +32,38 @@ const shapeOf = (value: unknown, depth: number): string => {
 /** The abstraction of one state. */
 export interface Outline {
   /**
-   * One hash, called a *mark*, for each shape in the state. If the shape belongs to single values (see `singles`), the
-   * hash also includes how many of them have that shape.
+   * One hash, called a *mark*, for each shape (a value without its details) that occurs in the state. For the variables
+   * in `singles`, the mark also covers how many of them have that shape.
    */
   readonly marks: ReadonlySet<number>
   /**
-   * By field: the shape of each *single value*, such as the state of a process. Sets, bags, lists and channels are left
-   * out.
+   * For each field that holds a *single value*, such as the state of a process: the hash of that value's shape (the
+   * value without its details). Sets, bags, lists and channels are not single values.
    */
   readonly singles: ReadonlyMap<number, number>
 }
 
-/** Returns a hash for each pair of marks in the second outline of which at least one is absent from `before`. */
+/**
+ * Returns the new combinations of abstract facts (marks) in a state. There is one hash for each pair of marks in the
+ * second outline, except for pairs whose marks were both in `before`.
+ */
 export const newPairs = (before: Outline, { marks }: Outline): ReadonlyArray<number> => {
   const pairs: Array<number> = []
   for (const one of marks) if (!before.marks.has(one)) { for (const other of marks) pairs.push((one + other) % MARKS) }
   return pairs
 }
 
-/** A hash of the old and new shape of each single value whose shape has changed. */
+/**
+ * Describes how the variables in `singles` differ between two outlines. Returns one hash of the old and new shape (the
+ * value without its details) for each variable whose shape has changed.
+ */
 export const changes = (before: Outline, now: Outline): ReadonlyArray<number> =>
   [...before.singles].flatMap(([field, was]) => {
     const is = now.singles.get(field) ?? was
     return is === was ? [] : [draw(was, is, MARKS)]
   })
 
-/** The hash of a shape, and whether the shape belongs to a single value. */
+/** The hash of a value without its details. `isSingle` is false if the value comes from a set, bag, list or channel. */
 interface Shape {
   readonly hash: number
   readonly isSingle: boolean
@@ -66,7 +75,10 @@ interface Shape {
  */
 export class Outlines {
   readonly #layout: Layout
-  /** A cache by field and value number; `null` if the value has no shape. */
+  /**
+   * Caches the results of `#shape`, by field and value number. An entry is `null` if the outline ignores the value, as
+   * it does for an empty channel or an absent element.
+   */
   readonly #shapes: Array<Array<Shape | null>> = []
 
   constructor(layout: Layout) {
@@ -108,7 +120,8 @@ export class Outlines {
     const { kind, name, place } = layout.slots[layout.slotOf[field]]
     if (place === "length" || (kind !== "value" && number === 0)) return null
     const value = kind === "value" ? layout.value(field, number) : layout.elementOf(field)
-    // Only the first message of a channel counts. The slot of a list item is an array too, with one item or none.
+    // An array is represented by its first item. For a channel, that is its first message. Each position of a list is
+    // also stored as an array, which has one item or none.
     const isSingle = kind === "value" && !Array.isArray(value)
     const shown: ReadonlyArray<unknown> = kind === "value" && Array.isArray(value) ? value : [value]
     return shown.length === 0 ? null : { hash: hashOf(shapeOf(name, 0), shapeOf(shown[0], DEPTH)), isSingle }

@@ -17,7 +17,10 @@ import { declared, type Path } from "../memo/views.ts"
 import { snapshot } from "../state/snapshot.ts"
 
 type Elements = ReadonlyArray<unknown>
-/** The structure of a part of the state: either the index of a slot, or a record with the shape of each key. */
+/**
+ * The structure of a part of the state. A leaf is the index of a slot. A record maps each of its keys to the structure
+ * of the part under that key.
+ */
 type Shape = number | ReadonlyMap<string, Shape>
 
 /**
@@ -42,7 +45,10 @@ export const isEqual = (one: any, other: any): boolean => {
   return keys === Object.keys(other).length
 }
 
-/** Whether an element has all fields of a pattern, or equals a pattern that has no fields. */
+/**
+ * Whether an element matches a pattern. If the pattern is a plain object or an array, the element must agree with it on
+ * all keys of the pattern. Any other pattern must equal the element.
+ */
 export const matches = (pattern: any, element: any): boolean => {
   if (pattern?.constructor !== Object && !Array.isArray(pattern)) return isEqual(pattern, element)
   for (const key in pattern) if (!isEqual(pattern[key], element?.[key])) return false
@@ -101,7 +107,7 @@ type Write =
   /** If `remove` is undefined, `add` replaces the whole set or bag. */
   | { readonly kind: "elements"; readonly slot: number; readonly add: Elements; readonly remove: Elements | undefined }
 
-/** An update that can be applied repeatedly. */
+/** An action's update as a list of writes to slots. The list can be cached, and applied again in later states. */
 export type Writes = ReadonlyArray<Write>
 
 /** One version of the state: the current one, or the one before the last update. */
@@ -173,7 +179,7 @@ export class DirectState {
     return this.#current.values[slot] as Elements
   }
 
-  /** Attributes the following reads to a call, or to none. */
+  /** Records all further reads of the state as dependencies of `call`. Pass `undefined` to stop recording. */
   track(call: CachedCall | undefined): void {
     this.#reader = call
   }
@@ -246,8 +252,8 @@ export class DirectState {
     const isWhole = Symbol.iterator in update
     const add: Array<unknown> = []
     for (const element of isWhole ? update : update.add ?? NO_ELEMENTS) {
-      // An element that is added again, such as a timer, keeps its identity, so the cached results of its steps stay
-      // valid.
+      // If the set already has an equal element, such as a timer that is set again, reuse that object. Steps are cached
+      // by the identity of their element, so their cached results stay valid.
       const known = this.#slots[slot].kind === "set" ? indexOf(this.elements(slot), element) : -1
       add.push(known < 0 ? this.#stored(slot, element) : this.elements(slot)[known])
     }
@@ -301,7 +307,8 @@ export class DirectState {
       const collection = collectionView(read as () => Elements)
       return () => collection
     }
-    // Only reads of undeclared keys reach the prototype, so other reads do not pay for the proxy.
+    // A proxy handles reads of undeclared keys. It is the record's prototype, so that it does not slow down reads of
+    // declared keys.
     const record: object = Object.create(new Proxy({}, { get: (target, key) => declared(target, path, key) }))
     for (const [key, part] of shape) {
       Object.defineProperty(record, key, { enumerable: true, get: this.#viewOf(part, [...path, key], version) })

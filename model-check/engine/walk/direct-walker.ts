@@ -54,8 +54,9 @@ const bindings = (layout: Layout, of: string, parameters: DependentParameters): 
 }
 
 /**
- * Whether an action has the same steps in all states. This includes a process's input (an action with a dot in its
- * name) whose parameters depend on each other, as long as none ranges over a set in the state.
+ * Whether an action has the same argument bindings in all states. An input of a process (an action with a dot in its
+ * name) may have parameters that depend on each other. It still qualifies, unless a parameter ranges over a set in the
+ * state.
  */
 const hasFixedSteps = (name: string, { parameters }: Action<any>): boolean =>
   isStatic(parameters) || (name.includes(".") && !Object.values(parameters).some(isEach))
@@ -86,11 +87,11 @@ export const isCheckedDirectly = ({ properties }: AnyModel): boolean =>
 
 /** Makes one direct walk at a time. Its methods throw whatever the model's functions throw. */
 export class DirectWalker {
-  /** By action name. */
+  /** The candidate steps of each action, by the action's name. */
   readonly candidates: ReadonlyMap<string, Candidates>
   /**
-   * The report remarks that steps have triggered, and the errors that steps have caught. Both are encoded as the
-   * compiled model encodes them among its milestones.
+   * The remarks for the report that steps have triggered, and the errors that steps have caught. The strings have the
+   * same format as in `Transitions.milestones`, so that the two sets can be merged.
    */
   readonly remarks = new Set<string>()
   readonly state: DirectState

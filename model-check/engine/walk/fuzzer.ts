@@ -21,9 +21,14 @@ import { NO_STEP, type Scheduler, type Walk, type Walker } from "./walk.ts"
 
 /** The share of guided walks that use bursts. */
 const BURSTS = 0.35
-/** The share of the other guided walks that continue an earlier walk. */
+/**
+ * The probability that a guided walk without bursts continues an earlier walk, instead of starting in an initial state.
+ */
 const CONTINUED = 0.7
-/** The novelty archive measures distances in bursts. For a swarm walk, this many steps count as one burst. */
+/**
+ * `NoveltyArchive` measures the distance from the initial state in bursts. A swarm walk has no bursts, so this many of
+ * its steps count as one burst.
+ */
 const STEPS_PER_BURST = 4
 
 /** The first steps of an earlier walk. */
@@ -91,8 +96,8 @@ export class Fuzzer {
     const [traits, outlines] = [this.#traitsOf(walker), this.#outlinesOf(walker)]
     const { path: earlier = [], start = random.seed(), steps: replayed = 0 } = prefix ?? {}
     const endsFairly = random.chance(this.#fairSuffixShare)
-    // `own` is the number of steps for the swarm phases. Prefer few, because short walks are cheap, and most bugs are
-    // near a new state. A fair suffix also needs some of the depth.
+    // `own` is the number of steps that the swarm scheduler chooses after the replayed prefix. It is usually small:
+    // short walks are cheap, and most bugs are near a new state. A fair suffix also needs part of the remaining depth.
     const room = Math.max(0, depth - replayed)
     const own = endsFairly
       ? Math.max(this.#minSteps - replayed, random.below(1 + Math.floor(room / random.oneOf([2, 4, 8]))))

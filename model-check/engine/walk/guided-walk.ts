@@ -30,11 +30,13 @@ export interface GuidedWalk extends Walk {
   readonly segments: Segments
 }
 
-/** A place, and the walk that reaches it. */
+/**
+ * A saved point from which later walks can continue: the hash of a state (see `placeOf`), and a walk that reaches it.
+ */
 interface CorpusEntry {
   readonly place: number
   readonly segments: Segments
-  /** How many steps of these segments lead there. */
+  /** The number of steps of `segments` that lead to the saved state. */
   readonly steps: number
   /** How many walks have continued from here. */
   picked: number
@@ -58,16 +60,18 @@ const placeOf = (layout: Layout, words: Int32Array, base: number): number => {
   return (hi >>> 11) * 2 ** 32 + (lo >>> 0)
 }
 
-/** The maximum number of saved places. */
+/** The maximum number of saved points from which later walks can continue. */
 const MAX_CORPUS = 2 ** 16
 /** One walk in this many starts from an initial state. */
 const RESTART_ONE_IN = 8
-/** A walk draws this many random places, and continues from the one that has been picked least often. */
+/**
+ * A walk draws this many random entries of the corpus, and continues from the entry that has been picked least often.
+ */
 const TOURNAMENT_SIZE = 6
 
 /**
- * The `draw` round that decides whether a walk makes some instances rare. The next round gives the seed that selects
- * them.
+ * The `round` argument of `draw` for deciding whether a walk makes some action instances rare. `SLOWNESS + 1` draws the
+ * seed that selects those instances.
  */
 const SLOWNESS = TOURNAMENT_SIZE + 1
 
@@ -92,12 +96,14 @@ export const numbersOf = (seed: number, walk: number, steps: number): ReadonlyAr
   return Array.from({ length: steps + 1 }, (_, step) => draw(from, step, 2 ** 32))
 }
 
-/** Makes guided walks, and saves the places that they discover. */
+/**
+ * Makes coverage-guided walks. It saves the new states that they discover, so that later walks can continue from there.
+ */
 export class GuidedWalker {
   readonly #model: AnyModel
   readonly #slows: boolean
   readonly walkers: RenewingWalker
-  /** The place after each step of the last walk. */
+  /** For each step of the last walk: the hash of the resulting state (see `placeOf`). */
   readonly #places: Array<number> = []
   readonly #corpus: Array<CorpusEntry> = []
   /** The index of each place in `#corpus`. */

@@ -35,8 +35,8 @@ export interface FoundLasso {
   /** The same walk as a trace, with its `loop`. */
   readonly trace: Trace
   /**
-   * How the cycle meets its fairness obligations. Absent if the model has a view (a counter abstraction), because a
-   * view may rename the obligations.
+   * For each fairness obligation that is enabled in the cycle: the step at which it is fulfilled or disabled. Absent if
+   * the model has a view (a counter abstraction), because a view may rename the obligations.
    */
   readonly fairness?: ReadonlyArray<FairnessWitness>
 }
@@ -51,10 +51,13 @@ interface Candidate {
   readonly end: number
 }
 
-/** The fairness obligations of a state in the walk, and the effect of the next step on them. */
+/**
+ * The fairness obligations (the instances of the fairness assumptions) that are enabled in one state of the walk, and
+ * those that are fulfilled there.
+ */
 interface FairnessRecord {
   readonly enabled: ReadonlySet<number>
-  /** The obligations that the step, or any stuttering step, fulfils. */
+  /** The obligations that are fulfilled by the walk's next step, or by any stuttering step from this state. */
   readonly fulfilled: ReadonlyMap<number, Fulfilment>
   readonly mayRecur: boolean
 }
@@ -164,8 +167,9 @@ export class LassoFinder {
   }
 
   /**
-   * Evaluates the goals' predicates along the walk. Returns a candidate for each position in `ends` at which a goal is
-   * due and has not been met, earliest first.
+   * Evaluates the liveness properties along the walk, and returns the positions in `ends` at which a lasso could
+   * violate a property, earliest first. At such a position the property requires its goal, but the goal has not been
+   * met.
    */
   #candidates({ start, taken }: WalkPath, ends: ReadonlyMap<Goal, ReadonlyArray<number>>): ReadonlyArray<Candidate> {
     if (ends.size === 0) return []
@@ -226,11 +230,14 @@ export class LassoFinder {
     end: number,
   ): number | undefined {
     if (records[end].enabled.size === 0) return end
-    // Under a view (a counter abstraction), a step may fulfil an obligation by renaming it. Only the full validation
-    // detects that, so under a view strong fairness is checked here only as weak fairness.
+    // Under a view (a counter abstraction), a step may rename a fairness obligation, which can count as fulfilling it.
+    // This quick filter cannot see that; only `validateLasso` can. So under a view, the filter treats strong fairness
+    // as weak fairness.
     const isStrict = this.#model.numbers === undefined
     const met = new Set<number>()
-    /** The unfulfilled obligations, each with the number of states in which it is enabled. */
+    /**
+     * For each fairness obligation that the cycle has not fulfilled: the number of the cycle's states that enable it.
+     */
     const unfulfilled = new Map<number, number>()
     for (let loop = end - 1; loop >= from && records[loop].mayRecur; loop--) {
       const { fulfilled, enabled } = records[loop]

@@ -52,7 +52,9 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
       usable: steps.filter(({ to }) => to === next || to === here),
     }
   })
-  // Greatest fixed point: the largest set of steps that fulfils all the obligations that its own steps need.
+  // Some steps can recur forever only if certain fairness obligations (their `needs`) are fulfilled infinitely often.
+  // Compute the steps that can recur as a greatest fixed point: repeatedly drop each step whose needs the remaining
+  // steps do not fulfil.
   let recurring = states.flatMap(({ usable }) => usable).filter((step) => roleOf(step).mayRecur)
   let fulfilled = new Set<number>()
   for (let before = -1; before !== recurring.length;) {

@@ -9,16 +9,22 @@
 import { draw } from "./random.ts"
 
 /**
- * A walk continues only from places at most this many bursts from the start. Nearer places are picked more often,
- * because distant ones would otherwise dominate by their number.
+ * A walk may continue an earlier walk from a position that is at most this many bursts from the initial state. Nearer
+ * positions are picked more often, because the many distant positions would otherwise dominate.
  */
 const MAX_DEPTH = 24
-/** A pick draws this many random features, and takes the least used one. */
+/**
+ * To choose where a walk continues, `pick` draws this many random features, and takes the one with the lowest
+ * `usageScore`.
+ */
 const TOURNAMENT_SIZE = 8
 /** The maximum number of saved features. */
 const MAX_FEATURES = 2 ** 20
 
-/** The rounds of `draw` for the other random choices. The tournament uses those below `TOURNAMENT_SIZE`. */
+/**
+ * The `round` arguments of `draw` with which `pick` chooses a distance. The values below `TOURNAMENT_SIZE` are taken,
+ * because `pick` draws its candidate features with them.
+ */
 const ROUND = { deepest: TOURNAMENT_SIZE, bursts: TOURNAMENT_SIZE + 1 }
 
 /** The distance of a place from the start, in bursts (at least one). Steps break ties. */
@@ -32,7 +38,7 @@ interface FeatureEntry<P> {
   nearest: P
   /** The number of walks that have produced the feature. */
   found: number
-  /** The number of walks that have continued from its nearest place. */
+  /** How often `nearest` was picked, on behalf of this feature, as the starting point of a new walk. */
   picked: number
 }
 
@@ -40,17 +46,21 @@ interface FeatureEntry<P> {
 const usageScore = ({ found, picked }: FeatureEntry<unknown>): number => (1 + picked) * Math.log(1 + found)
 
 /**
- * An archive for one kind of feature. It maps the hash of each feature to the nearest place `P` that has the feature.
+ * Stores the positions from which later walks can continue. For each feature (a hash of an abstract fact), it keeps the
+ * position `P` that has the feature and is nearest to the initial state.
  */
 export class NoveltyArchive<P extends Distance> {
   readonly #known = new Map<number, FeatureEntry<P>>()
   /**
-   * Layer `i` lists the features whose nearest place is `i + 1` bursts from the start. A feature that has since moved
-   * to a nearer layer is removed from its old layer only when `pick` draws it.
+   * The features, grouped by distance. Layer `i` lists the features that walks have reached in `i + 1` bursts, and no
+   * fewer. If a feature is later reached in fewer bursts, its old entry stays until `pick` draws and removes it.
    */
   readonly #layers: Array<Array<FeatureEntry<P>>> = []
 
-  /** Records the features of a place. On a tie the newer place wins, because the older one may be a dead end. */
+  /**
+   * Records that a position in a walk has these features. Each feature keeps the position that is nearest to the
+   * initial state. On a tie the newer position wins, because the older one may be a dead end.
+   */
   remember(place: P, features: ReadonlyArray<number>): void {
     for (const feature of features) {
       let known = this.#known.get(feature)
@@ -65,7 +75,10 @@ export class NoveltyArchive<P extends Distance> {
     }
   }
 
-  /** Picks a place at a random distance, by tournament; `undefined` if no feature is at that distance. */
+  /**
+   * Picks a position from which a walk can continue. It chooses a random distance from the initial state, and then
+   * holds a tournament among the features at that distance. Returns `undefined` if there is no such feature.
+   */
   pick(seed: number): P | undefined {
     const deepest = Math.min(this.#layers.length, 1 + draw(seed, ROUND.deepest, MAX_DEPTH))
     const bursts = 1 + draw(seed, ROUND.bursts, deepest)

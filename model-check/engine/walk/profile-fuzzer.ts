@@ -23,7 +23,10 @@ const SHRINK_EFFORT = 100_000
 
 /** The result of a walk. */
 export interface ProfileWalk extends Pick<Walk, "length" | "reached" | "violation"> {
-  /** Set if the walk has decided nothing new, and so was not replayed on the compiled model. */
+  /**
+   * Set if the walk ran only on plain values. It found no violation and no new witness, so it was not replayed on the
+   * compiled model.
+   */
   readonly isDirect?: true
 }
 
@@ -107,7 +110,8 @@ export class ProfileFuzzer {
       this.#scheduler.settle(new Random(seed), depth)
       return faulty
     } catch (error) {
-      // The replay throws the same error as a ModelError, with its trace.
+      // A direct walk throws the model's raw error. Replay the walk on the compiled model, which throws that error as a
+      // ModelError with a trace.
       this.#replay(this.#walkers.current, seed)
       throw error
     }

@@ -18,13 +18,19 @@ import { hashOf } from "./walk.ts"
 /** The action by which a model itself ends all faults, if it has one. It starts the fair suffix. */
 const STABILIZE = "stabilize"
 const RECOVERIES = ["restart", "replace", "resume", "heal", "healLink"]
-/** The possible probabilities that an input is a candidate for a step. Each walk picks one value per kind of input. */
+/**
+ * Each walk picks one of these rates per kind of input. The rate is the probability that the scheduler considers that
+ * input when it chooses a step.
+ */
 const INPUT_RATES = [1, 1, 0.2, 0.01]
 /** A crash is this many times likelier just after an input, because inputs are rare and start new work. */
 const CRASH_AFTER_INPUT = 4
 /** The fair suffix fires a timer after at most this many other steps. */
 const PATIENCE = 64
-/** A search for a step starts at a random offset below this bound, which keeps offsets within V8's small integers. */
+/**
+ * The scheduler scans an action's steps cyclically, from a random offset. Offsets are below this bound, so that V8
+ * stores them as small integers.
+ */
 const OFFSETS = 2 ** 30
 
 interface Link {
@@ -56,7 +62,8 @@ export class ProfileScheduler {
     const scheduled = new Set([STABILIZE, "deliver", "timeout", "tick", ...RECOVERIES])
     this.#walker = walker
     this.#processes = processes
-    // Timeouts are candidates too, because a timeout that wrongly suspects a process counts as a fault.
+    // The action `timeout` is listed among the faults, because a timeout that wrongly suspects a process counts as a
+    // fault.
     this.#faults = names.filter((name) => actions[name].fault === "alone" || name === "timeout")
     this.#crashesInStep = names.filter((name) => actions[name].fault === "in a step")
     this.#inputs = names.filter((name) => actions[name].fault === undefined && !scheduled.has(name))
@@ -105,7 +112,10 @@ export class ProfileScheduler {
     }
   }
 
-  /** Returns a function that delivers or loses one message, unless all are held back. */
+  /**
+   * Returns a function that delivers or loses one message. That function returns false if no message can be delivered
+   * or lost, for example because all are delayed.
+   */
   #network(random: Random, { delay, miss, onset, partition, reordering, span }: Profile): () => boolean {
     const walker = this.#walker
     const [deliveries, losses] = [this.#of("deliver"), this.#of("lose")]

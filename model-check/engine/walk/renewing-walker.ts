@@ -45,7 +45,7 @@ export class RenewingWalker {
     return { held, peak: Math.max(peak, this.#formerPeak) }
   }
 
-  /** The milestones that steps have reached. */
+  /** The milestones that steps have reached: markers that actions attach to their updates, for example for coverage. */
   get milestones(): ReadonlySet<string> {
     return this.#formerMilestones.union(this.#walker.milestones)
   }

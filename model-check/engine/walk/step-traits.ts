@@ -31,7 +31,7 @@ const kindOf = (value: unknown, depth: number): string => {
   return Object.entries(value).map(([key, part]) => `${key}:${kindOf(part, depth - 1)}`).toSorted().join()
 }
 
-/** The traits that a scheduler knows without running the instance. Names are hashed. */
+/** The facts about an action instance that a scheduler knows without running it. Process names are stored as hashes. */
 export interface Traits {
   /** The position of its action in the model. */
   readonly action: number
@@ -53,8 +53,8 @@ export interface Traits {
    */
   readonly isGated: boolean
   /**
-   * Counts the instances that are alternatives of one choice, such as an input with different arguments. All of them
-   * share this object.
+   * The number of instances that are alternatives of one choice, such as one input of one process with different
+   * arguments. These instances share this counter. The swarm scheduler divides their weights by the count.
    */
   readonly alternatives: { count: number }
 }

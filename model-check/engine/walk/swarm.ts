@@ -14,8 +14,8 @@ import type { StepTraits, Traits } from "./step-traits.ts"
 import { type ChoicePoint, NO_STEP, type Scheduler } from "./walk.ts"
 
 /**
- * How unequal the weights within a group are: 0 for equal weights, 4 for ratios up to 64 to 1, and 1024 for nearly
- * strict priorities.
+ * How unequal a phase makes the weights of step kinds, of processes or of action instances. 0 gives equal weights, 4
+ * gives ratios up to 64 to 1, and 1024 gives nearly strict priorities.
  */
 type Spread = 0 | 4 | 1024
 
@@ -24,8 +24,9 @@ interface Phase {
   /** The seed that determines the weights, and which steps are held back. */
   readonly seed: number
   /**
-   * The seed of the weights of step kinds. It is often the same in all phases, for example so that all participants
-   * vote the same way.
+   * The seed that determines the weight of each kind of step (an action and its arguments, ignoring numbers). Half of
+   * the walks use one such seed in all phases. A preference then lasts, so that, for example, all participants vote the
+   * same way.
    */
   readonly kindSeed: number
   readonly steps: number
@@ -51,8 +52,8 @@ interface Phase {
 }
 
 /**
- * Several choices are derived from the seed of a phase or a step. Each passes its own round number to `draw`, to be
- * independent.
+ * The `round` argument of `draw` for each choice that is derived from the seed of a phase or a step. Distinct values
+ * make the choices independent.
  */
 const ROUND = { weight: 0, held: 1, rank: 2 }
 
@@ -67,7 +68,8 @@ const isHeld = (seed: number, hash: number, eighths: number): boolean =>
 
 /** The phases of one walk. */
 function* phases(random: Random): Generator<Phase, never> {
-  // Some walks have no faults, or no early timeouts, at all. Only such walks complete a long protocol.
+  // Some walks get no faults at all, and some get no early timeouts. Only such undisturbed walks complete a long
+  // protocol.
   const faultiness = random.oneOf([0, 0.1, 0.25, 0.5])
   const timeouts = random.oneOf([[0], [0, 0, 0.03, 0.1], [0, 0.03, 0.1, 0.3], [0, 0.1, 0.3, 0.7]])
   const holding = random.oneOf([0, 0.3, 0.7, 1])

@@ -91,7 +91,7 @@ export class WalkSearch implements Search {
   readonly #next: (seed: number, index: number, depth: number) => ProfileWalk
   /** Makes the direct walks, if the run has any. */
   readonly #profiles: ProfileFuzzer | undefined
-  /** Absent without liveness properties. */
+  /** Returns the lasso finder of a walker. Undefined if the model has no liveness property. */
   readonly #lassosOf: ((walker: Walker) => LassoFinder) | undefined
   /** Per `reachable` property: the number of walks that reached it. */
   readonly #reachedBy = new Map<string, number>()
@@ -202,13 +202,14 @@ export class WalkSearch implements Search {
     }
   }
 
-  /** Walks have no levels. */
+  /** Always empty, because samples describe the levels of a search, and random walks have no levels. */
   samples(): ReadonlyArray<Sample> {
     return []
   }
 
   #auditRemarks(): ReadonlyArray<Remark> {
-    // A shipped configuration is audited by a test instead.
+    // Direct walks skip the audits, which deserves a remark. Shipped configurations need no remark: they are declared
+    // order-independent, and a test audits them.
     if (this.#direct === 0 || isOrderIndependent(this.#model)) return []
     const [direct, made] = [this.#direct, this.#made].map((walks) => walks.toLocaleString("en-US"))
     const text = `${direct} of ${made} walks skipped memoisation, and with it the audits of purity and insertion ` +
@@ -243,7 +244,8 @@ export class WalkSearch implements Search {
     this.#shortenings = decided.filter(this.#isOpen).map((property) => this.#shorten(property, path))
     const lassos = this.#lassosOf?.(walker)
     if (lassos === undefined) return
-    // Replay numbers do not name their property, and one walk may violate several. So a replay looks for each.
+    // The numbers of a replay do not say which property was violated, and one walk may violate several. So a replay
+    // looks for a lasso for every liveness property.
     const found = replay === undefined ? [lassos.find(path, this.#isOpen, this.#goals)] : lassos.findEach(path)
     for (const lasso of found) if (lasso !== undefined) this.#shortenings.push(this.#shortenLasso(lassos, lasso))
   }
@@ -304,8 +306,9 @@ export class WalkSearch implements Search {
   }
 
   #replayOf(path: WalkPath, isDeadlock: boolean): ReadonlyArray<number> {
-    // The frugal way to find replay numbers (see `Walker.numbers`) changes what the walker caches, which would change
-    // later guided walks. So it is used only with `profiles`, whose walks do not depend on the cache.
+    // The last argument finds the same replay numbers with fewer calls of the model. That changes the walker's cache,
+    // and with it any later guided walks. So only the scheduler `profiles` sets it, since its walks do not depend on
+    // the cache.
     return this.#walkers.current.replayOf(path, isDeadlock, this.#options.scheduler === "profiles")
   }
 

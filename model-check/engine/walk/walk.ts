@@ -6,9 +6,10 @@
  * number tends to select the same step wherever that step is enabled, and a walk shrinks well when numbers are removed.
  * Users store these numbers: their meaning must never change.
  *
- * The numbers come in *segments*. The first of each is a *swarm seed*, which takes no step and makes some actions rarer
- * than others (Groce, Zhang, Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012). The seed 0 makes all equally likely. The
- * bits of a seed above the lowest 32 make single instances rarer, which slows down one process or one message.
+ * The numbers come in *segments*. The first number of a segment is a *swarm seed*, which takes no step and makes some
+ * actions rarer than others (Groce, Zhang, Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012). The seed 0 makes all
+ * actions equally likely. The bits of a seed above the lowest 32 make individual action instances rarer, which slows
+ * down one process or one message.
  *
  * A walk is an explicit search that takes one step per state. Later walks reuse its memoised results.
  *
@@ -79,13 +80,16 @@ const smallest = (matches: (number: number) => boolean): number => {
 
 /** A *rarity* is the inverse of a step's weight in the random choice. Rarities are powers of this number. */
 const RARER = 4
-/** The highest exponent of `RARER` in a rarity. */
+/** The rarest steps have a rarity (inverse weight) of `RARER ** RAREST`. */
 const RAREST = 3
 
-/** The quotient of a swarm seed by this number is a second seed, which makes individual instances rarer. */
+/**
+ * A swarm seed (the first number of a segment) packs two seeds. `seed % SLOW` makes some actions rarer. The quotient
+ * `seed / SLOW` makes individual action instances rarer.
+ */
 export const SLOW = 2 ** 32
 
-/** The rarity that a seed gives to an action or an instance with this hash. */
+/** The rarity (inverse weight) that a seed gives to the action or action instance with this hash. */
 const rarityOf = (seed: number, hash: number): number => seed === 0 ? 1 : RARER ** (mix(seed, hash) % (RAREST + 1))
 
 /** Ends a walk without a deadlock check, since a step may still be enabled. */
@@ -147,7 +151,10 @@ export interface WalkerOptions {
   readonly varying?: VaryingLocations | undefined
   /** Whether walks take stuttering steps. */
   readonly stutters?: boolean
-  /** Whether a given path may leave a deadlock by a fault, as the trace of an exhaustive search may. */
+  /**
+   * Whether `follow` and `extend` continue when the path leaves a deadlocked state by a fault. The trace of an
+   * exhaustive search may contain such a step.
+   */
   readonly passesDeadlocks?: boolean
   /** Creates an observer of the walks. The states of each walk are numbered from 0. */
   readonly observe?: (transitions: Transitions) => Observer
@@ -171,10 +178,10 @@ export class Walker {
   readonly #hashes: Array<number> = []
   /** Per action: how rare it is in this segment. */
   readonly #rarities: Array<number> = []
-  /** The seed of the additional per-instance rarities; 0 disables them. */
+  /** The seed that makes individual action instances rarer, on top of the rarity of their action. 0 turns this off. */
   #slow = 0
   #transitions!: Transitions
-  /** The frontier's current page holds the last state of the walk, even after that state was dequeued. */
+  /** Kept to read the walk's last state, which stays on the frontier's current page even after it was dequeued. */
   #frontier!: Frontier
   /** How the next step is chosen. */
   #choose: Choice = () => END_WALK
@@ -273,7 +280,7 @@ export class Walker {
     return this.#transitions
   }
 
-  /** The milestones that steps have reached. */
+  /** The milestones that steps have reached: markers that actions attach to their updates, for example for coverage. */
   get milestones(): ReadonlySet<string> {
     return this.#transitions.milestones
   }
@@ -328,9 +335,8 @@ export class Walker {
   /**
    * The smallest numbers that reproduce a path, as one segment.
    *
-   * @param isFrugal - whether to find the same numbers with far fewer calls of the model. The cache then fills more
-   * slowly and the walker is replaced later, which would change later guided walks. So set it only in a run without
-   * guided walks.
+   * @param isFrugal - whether to find the same numbers with far fewer calls of the model. Set it only in a run without
+   * guided walks. Those walks depend on when the walker is replaced, and fewer calls fill its cache more slowly.
    */
   numbers({ start, taken }: WalkPath, isFrugal = false): ReadonlyArray<number> {
     const swarmSeed = smallest((number) => this.startOf(number) === start)
@@ -356,7 +362,7 @@ export class Walker {
     return [...this.numbers(path, isFrugal), ...isDeadlock ? [0] : []]
   }
 
-  /** The smallest number that picks an instance. Finding it evaluates nearly all other instances. */
+  /** The smallest number for which `#pick` chooses this instance. Finding it evaluates nearly all other instances. */
   #numberByPicks(instance: number, { isEnabled, open }: ChoicePoint): number {
     // Many numbers are tried in one state, so each instance is evaluated once, and dropped if it is disabled.
     const [candidates, enabled] = [new Set(open), new Set<number>()]
@@ -402,8 +408,8 @@ export class Walker {
         const outcome = this.#transitions.outcome(instance, words, base)
         if (outcome === DISABLED || !(this.#stutters || this.#changes(outcome, words, base))) continue
         next++
-        // Stop at a deadlock, as a replay by numbers would. Otherwise a shrunk path could continue past a deadlock that
-        // ends its replay.
+        // A path may leave a deadlocked state by a fault, but a replay from the walk's numbers stops there. So
+        // `#chosen` stops there too. Otherwise shrinking could produce a path that its numbers do not reproduce.
         return this.#passesDeadlocks ? { instance, kinds: CHANGE } : this.#chosen(instance, open, count, words, base)
       }
       return { instance: -1, kinds: this.#kinds(open, count, words, base) }
@@ -436,7 +442,7 @@ export class Walker {
     const { found } = this.#search
     const decided = found.size === 0 ? [] : this.#properties.filter(([name]) => found.has(name))
     const violations = decided.filter(([, { sought }]) => sought === "counterexample")
-    // A violation by a step takes precedence over one in the state to which it leads.
+    // If a step property and a property of the step's target state are both violated, report the step property.
     const violated = violations.find(([name]) => (found.get(name) as Found).instance >= 0) ?? violations[0]
     const trace = (): Trace => this.#initial.path(start, taken)
     return {
@@ -478,7 +484,10 @@ export class Walker {
     return { instance, kinds: makesProgress ? CHANGE : this.#kinds(open, count, words, base) }
   }
 
-  /** The kinds of the enabled steps. The scan stops at the first ordinary state change, which rules out a deadlock. */
+  /**
+   * A bit set of the kinds of steps that are enabled (see `kindOf`), for the deadlock check. The scan stops at the
+   * first step that changes the state and is not a fault, since that step rules out a deadlock.
+   */
   #kinds(open: Int32Array, count: number, words: Int32Array, base: number): number {
     let kinds = 0
     for (let index = 0; index < count && (kinds & CHANGE) === 0; index++) {
@@ -511,8 +520,8 @@ export class Walker {
   }
 
   /**
-   * The rank of an instance for a choice. Ranks form a race of exponential clocks, so an instance's chance of ranking
-   * highest is proportional to the inverse of its rarity.
+   * The rank of an instance for the random number `choice`. The rank is a negated exponential variate, scaled by the
+   * instance's rarity. So the chance of ranking highest is inversely proportional to the rarity.
    */
   #rank(choice: number, instance: number): number {
     const hash = this.#hashes[instance]
