@@ -13,7 +13,7 @@ export class LimitReached extends Error {}
 
 /** The maximum size of a JavaScript `Map` or `Set`. */
 const MAX_ENTRIES = 2 ** 24
-/** Array indices are 32-bit integers. */
+/** The maximum length of an array, so that every index is a signed 32-bit integer. */
 const MAX_LENGTH = 2 ** 31 - 1
 
 /** The bytes of a `Map` entry, including the header of its string key. */
@@ -32,7 +32,7 @@ export interface MemoryPool {
 
 /** The memory of one exploration. */
 export class Memory {
-  /** The memory pool of all explorations in this thread, if it belongs to a thread pool. */
+  /** The memory that this thread shares with other worker threads. Only the command line sets it. */
   static neighbours: MemoryPool | undefined
 
   /** The limit, in bytes. */
@@ -41,9 +41,15 @@ export class Memory {
   held = 0
   /** The peak usage, in bytes. */
   peak = 0
-  /** Whether a limit was reached. A user's function may have caught the error, so its result must be discarded. */
+  /**
+   * Whether a memory limit was reached. The flag is needed because a user's function may catch `LimitReached`. That
+   * function's result must then be discarded.
+   */
   exceeded = false
-  /** The number of arrays that have been freed in the kernel's heap. When it grows, cached addresses may be stale. */
+  /**
+   * The number of arrays that have been freed in the WebAssembly kernel's heap. When this count changes, cached
+   * addresses into that heap may be stale.
+   */
   released = 0
 
   /** The usage in bytes up to which this exploration may grow before it must check the memory pool again. */
@@ -73,8 +79,8 @@ export class Memory {
   ensure(bytes: number): void {
     if (!this.fits(bytes)) throw this.#exceed()
     if (this.held + bytes <= this.#granted || this.limit === Infinity) return
-    // Only `ensure` consults the pool; `fits` does not. So other threads' memory use can stop this search, but never
-    // change its decisions.
+    // The pool that is shared with other threads is checked here, but not in `fits`. So the memory use of other threads
+    // can stop this search, but cannot change a decision that is based on `fits`.
     if (bytes + POOL_CHECK_BYTES > (Memory.neighbours?.room() ?? Infinity)) throw this.#exceed()
     this.#granted = this.held + bytes + POOL_CHECK_BYTES
   }
@@ -127,7 +133,8 @@ export class Memory {
    */
   free(array: Int32Array<ArrayBuffer>): void {
     this.give(array.byteLength)
-    // Address 0 of the kernel's heap is reserved, so an array at offset 0 owns its buffer.
+    // An array in the kernel's heap never has offset 0, which is reserved there. So offset 0 means that the array has a
+    // buffer of its own, which can be detached.
     if (array.byteOffset === 0) array.buffer.transfer(0)
     else this.released++
   }

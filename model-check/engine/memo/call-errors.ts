@@ -109,7 +109,10 @@ export const modelErrorOf = (callee: ModelCall, cause: unknown, trace: () => Tra
   return new FunctionThrew({ asked: callee, cause, ...at, trace: trace() })
 }
 
-/** The error for two runs of a call that differ. Pass equal results if the runs differed only in their reads. */
+/**
+ * Creates the error for an impure function, given the results of two runs of one call. Pass equal results if the runs
+ * differed only in their reads.
+ */
 export const impurityError = (
   { callee, show }: MemoizedCall,
   first: number,

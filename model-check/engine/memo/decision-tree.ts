@@ -29,13 +29,13 @@ export class Inconsistent extends Error {}
 const LOG2 = 7
 /** The size of a chunk in words, which is enough for any node. */
 const CHUNK = 1 << LOG2
-/** The estimated size of an empty tree with its memoised call. */
+/** The estimated size in bytes of an empty tree, including the `MemoizedCall` that owns it. */
 const TREE_BYTES = 300
 /** The estimated size of an empty read set. */
 const READ_SET_BYTES = 200
 /** The estimated size of one entry in a read set. */
 const READ_BYTES = 50
-/** The estimated size of a mark. */
+/** The estimated size of a {@link Mark}, in bytes. */
 const MARK_BYTES = 80
 
 /** Shared by all trees that have read nothing; never modified. */
@@ -45,11 +45,14 @@ const NO_READS = new Set<number>()
 export interface Reader {
   /** Returns the value number in a field. */
   readonly read: (field: number) => number
-  /** Called when a search has examined all known matching elements. */
+  /** Called at each mark, which is the node where a search of a set or bag has read all known matching elements. */
   readonly mark: (search: number) => void
 }
 
-/** The node at which a search ends. When a matching element is discovered later, its read is inserted there. */
+/**
+ * The tree node at which a search of a set or bag ends. If a matching element is discovered later, a read of that
+ * element is inserted at this node.
+ */
 interface Mark {
   readonly tree: number
   readonly side: number
@@ -66,8 +69,9 @@ export class DecisionTrees {
   shape = 0
 
   /**
-   * A version number for structures that copy nodes or results, such as joint trees. It increases when a read is
-   * inserted at a mark. It also increases when a tree is emptied, since that tree no longer notices new elements.
+   * A version number for structures that copy nodes or results from the trees (see `step/joint-trees.ts`). It increases
+   * when the read of a newly discovered set element is inserted into a tree. It also increases when a tree is emptied,
+   * since such reads are no longer inserted into that tree.
    */
   changes = 0
 
@@ -98,26 +102,28 @@ export class DecisionTrees {
   readonly #ends: Array<number> = []
   /** Per tree: its share of {@link bytes}. */
   readonly #bytesOf: Array<number> = []
-  /** Per tree: the bytes of its read sets and marks, which are given back to the memory account when it is emptied. */
+  /**
+   * Per tree: the bytes of its read sets and `Mark` objects. They are returned to `Memory` when the tree is emptied.
+   */
   readonly #bytesOfObjects: Array<number> = []
-  /** Per tree: its read set, as `2 · field + side`. */
+  /** Per tree: its read set. A read is `2 · field + side`, where the side is 0 before a step and 1 after it. */
   readonly #reads: Array<Set<number>> = []
   /**
    * Per tree: the read set of its paths to result 0, a subset of `#reads`. For an action, result 0 means "disabled", so
    * these are the reads of its guard.
    */
   readonly #readsOfZero: Array<Set<number>> = []
-  /** Per search: the marks at which newly discovered matching elements must be inserted. */
+  /** Per search of a set or bag: the nodes at which it ends. Reads of newly discovered elements are inserted there. */
   readonly #marks: Array<Array<Mark>> = []
-  /** Per tree: the number of its entries outside the pool, which are marks and overflow children. */
+  /** Per tree: the number of its *entries*. An entry is an item of `#marks` or of `#overflow`. */
   readonly #entriesOf: Array<number> = []
-  /** The total number of marks and overflow children. */
+  /** The number of entries in `#marks` and `#overflow`, over all trees. */
   #entries = 0
-  /** How many of these entries belong to forgotten trees, and await a sweep. */
+  /** The number of entries in `#marks` and `#overflow` that belong to emptied trees. `#sweep` removes them. */
   #deadEntries = 0
   /**
-   * The chunks of forgotten trees to which marks or overflow children may still refer. Reusing one before a sweep would
-   * attach those stale entries to the nodes of another tree.
+   * The chunks of emptied trees that cannot be reused before the next `#sweep`. Stale entries of `#marks` or
+   * `#overflow` may still point into these chunks, and would otherwise become part of another tree.
    */
   readonly #retired = new Set<number>()
   readonly #onReshape: Array<(tree: number) => void> = []
@@ -129,10 +135,11 @@ export class DecisionTrees {
     this.#pool = this.#memory.words(SMALLEST_POOL)
     this.#chunkLinks = this.#memory.words(SMALLEST_POOL / CHUNK)
     this.#overflow = new ChildTable(this.#memory)
-    // The recorder's listener runs first, so its searches already include the element.
+    // The recorder subscribed to new elements earlier, so it has already added this element to the matching searches.
     layout.onElement((_slot, field) => {
       recorder.searches.forEach((search, number) => {
-        // A search lists its fields in order of discovery, so the new element is the last if it matches.
+        // `search.fields` is in order of discovery. So if the new element matches, its field is at the end of that
+        // list.
         if (search.fields.at(-1) === field) this.#splice(number, field)
       })
     })
@@ -156,7 +163,7 @@ export class DecisionTrees {
     this.#onReshape.push(listener)
   }
 
-  /** The read set of a tree, as `2 · field + side`. */
+  /** The read set of a tree. A read is `2 · field + side`, where the side is 0 before a step and 1 after it. */
   reads(tree: number): ReadonlySet<number> {
     return this.#reads[tree]
   }
@@ -202,7 +209,7 @@ export class DecisionTrees {
     let child = this.#roots[tree]
     while (child > 0) {
       const field = pool[child + FIELD]
-      // A mark reads nothing.
+      // A negative field denotes a mark (the end of a set search). It reads nothing, and has a single child.
       if (field < 0) {
         child = pool[child + CHILDREN]
         continue
@@ -213,7 +220,7 @@ export class DecisionTrees {
         ? pool[child + CHILDREN + value]
         : this.#overflow.get(child, value)
     }
-    // A missing child is 0, which yields -1.
+    // A leaf is stored as `−1 − result`. A child that has not been learned is 0, so this returns -1 for it.
     return -1 - child
   }
 
@@ -239,8 +246,10 @@ export class DecisionTrees {
   }
 
   /**
-   * Returns the child of a node for a value, skipping marks. The child is a node that reads a field, 0 if it has not
-   * been learned yet, or `−1 − result`. Pass node 0 to get the root.
+   * Returns the child of a node for a value. Marks (the nodes that end a set search) are skipped. Pass node 0 to get
+   * the root.
+   *
+   * @returns the index of a node that reads a field, `−1 − result` for a leaf, or 0 if the child has not been learned.
    */
   next(tree: number, node: number, value: number): number {
     let child = this.#child(tree, node, value)
@@ -266,13 +275,16 @@ export class DecisionTrees {
     return -1 - child
   }
 
-  /** The reads and marks on the path that the recorder's loaded states take through a tree, encoded as in the log. */
+  /**
+   * Follows the path that the recorder's loaded states select in a tree. Returns the path's reads and marks (ends of
+   * set searches), encoded like the keys of `Recorder.log`.
+   */
   path(tree: number, steps: boolean): ReadonlyArray<number> {
     const reads: Array<number> = []
     for (let node = this.#roots[tree]; node > 0;) {
       const field = this.#pool[node + FIELD]
-      // The side says whether a read is of the state before a step (0) or after it (1). Only the nodes of a tree for
-      // steps store it. Other trees always read side 0.
+      // A logged read is `2 · field + side`, where the side is 0 before a step and 1 after it. If `steps` is set, the
+      // nodes already use this encoding. Otherwise they store only the field, and the side is always 0.
       const read = field < 0 || steps ? field : 2 * field
       reads.push(read)
       node = this.#child(tree, node, read < 0 ? 0 : this.#recorder.loaded((read & 1) as Side, read >> 1))
@@ -289,7 +301,8 @@ export class DecisionTrees {
   learn(tree: number, result: number, steps: boolean): void {
     assertInvariant(result >= 0, "a result is not negative, so that its leaf differs from a node")
     const { log } = this.#recorder
-    // The current edge leaves the node `from` by the value `by`. The edge from node 0 leads to the root.
+    // The current position in the tree is an edge: the child of the node `from` for the value `by`. Node 0 stands for
+    // the parent of the root.
     let from = 0
     let by = 0
     /** Maps each read before the current log entry to its value. It is built lazily, since it is rarely needed. */
@@ -306,8 +319,8 @@ export class DecisionTrees {
       return logged < 0 || steps ? logged : logged >> 1
     }
     /**
-     * Follows the current edge, and skips nodes that repeat an earlier read. A new element is inserted at the mark of
-     * every search that it matches, so the tree may read it twice, whereas the log has each read once.
+     * Follows the current edge, and skips nodes that repeat an earlier read. The log has each read only once, but a
+     * path may have it twice: the read of a new set element is inserted after every search that the element matches.
      */
     const skip = (at: number, wanted?: number): number => {
       for (;;) {
@@ -348,7 +361,7 @@ export class DecisionTrees {
       }
     }
     this.#paths[tree] = this.#paths[tree] + 1
-    // The root has changed, even if this path reads nothing and so has not grown the read set.
+    // The first path gives the tree a root. Notify the listeners even if the path reads nothing.
     if (this.#paths[tree] === 1) this.#reshape(tree)
   }
 
@@ -357,18 +370,18 @@ export class DecisionTrees {
     const entries = this.#entriesOf[tree]
     for (let chunk = (this.#ends[tree] - 1) >> LOG2; chunk > 0;) {
       const before = this.#chunkLinks[chunk]
-      // Marks and overflow children refer to nodes by index, so these chunks cannot be reused before a sweep.
+      // Entries of `#marks` and `#overflow` may still point into this chunk. If so, only `#sweep` can free it.
       if (entries > 0) this.#retired.add(chunk)
       else this.#release(chunk)
       chunk = before
     }
     this.#deadEntries += entries
-    // A sweep visits all entries, so it waits until a fixed share of them is dead.
+    // A sweep visits the entries of all trees. To amortise that, wait until emptied trees own a fixed share of them.
     if (entries > 0 && this.#deadEntries >= SWEEP_AT * this.#entries) this.#sweep()
     this.#reset(tree)
   }
 
-  /** Drops the entries of forgotten trees, and frees their chunks. */
+  /** Removes the entries of emptied trees from `#marks` and `#overflow`, and then frees the chunks of those trees. */
   #sweep(): void {
     this.#overflow.keep((node) => this.#isLive(node))
     this.#marks.forEach((marks, search) => {
@@ -466,13 +479,17 @@ export class DecisionTrees {
     const field = read >> 1
     this.#recordRead(tree, read)
     const values = this.#layout.room(field)
-    // A dense field never widens, so all its children are inline. A sparse one may have any number of values.
+    // A dense field has a small, fixed range of values, so the node holds all children. A sparse field may have any
+    // number of values, so the children beyond a limit go to `#overflow`.
     const node = this.#allocate(tree, this.#layout.sparse[field] === 0 ? values : Math.min(values, MAX_INLINE_CHILDREN))
     this.#pool[node + FIELD] = steps ? read : field
     return node
   }
 
-  /** Adds a mark. It has room for two children, because `#splice` turns it into a node that reads the new element. */
+  /**
+   * Adds a mark, the node that ends a search of a set or bag. It needs one child, but has room for two: `#splice` later
+   * turns it into a node that reads a newly discovered element.
+   */
   #addMark(tree: number, mark: number, steps: boolean): number {
     this.#chargeObject(tree, MARK_BYTES)
     const node = this.#allocate(tree, 2)
@@ -510,16 +527,16 @@ export class DecisionTrees {
   }
 
   /**
-   * Inserts a read of a newly discovered element at each mark of a search. The element was absent from all earlier
-   * states, so the learned paths become the child for 0.
+   * Inserts a read of a newly discovered element at each mark (end node) of a search. The element was absent from all
+   * earlier states, so the subtree learned so far becomes the child for the value 0, which means "absent".
    */
   #splice(search: number, field: number): void {
     for (const mark of this.#marks[search] ?? []) {
-      // The marks of a forgotten tree stay listed until the next sweep.
+      // Skip the marks of emptied trees, which stay in `#marks` until the next sweep.
       if (!this.#isLive(mark.node)) continue
       assertInvariant(this.#pool[mark.node + FIELD] < 0, "a listed mark still refers to a mark node")
       this.changes++
-      // The parent points at the old node, so that node becomes the read, and the mark moves to a new node below it.
+      // The parent still points at the mark's node. So turn that node into the read, and move the mark to a new child.
       const rest = this.#allocate(mark.tree, 2)
       this.#pool[rest + FIELD] = this.#pool[mark.node + FIELD]
       this.#pool[rest + CHILDREN] = this.#pool[mark.node + CHILDREN]

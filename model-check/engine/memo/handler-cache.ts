@@ -9,7 +9,10 @@ import type { Memory } from "../memory.ts"
 import { holdsInstance, snapshot } from "../state/snapshot.ts"
 import { MEMOISED_HANDLERS, MEMOISED_SHARE } from "../thresholds.ts"
 
-/** The estimated bytes of an entry. Its result shares most parts with interned values. */
+/**
+ * The estimated size of an entry, in bytes. It assumes that a handler's result shares most of its objects with
+ * interned values.
+ */
 const ENTRY_BYTES = 800
 
 /** A memoised handler call. The entries with the same local state and event form a linked list. */
@@ -38,7 +41,7 @@ export class HandlerCache implements HandlerMemo {
     const result = immutableCopy(returned)
     if (result === undefined) return
     if (this.#size >= Math.min(MEMOISED_HANDLERS, MEMOISED_SHARE * this.#memory.limit / ENTRY_BYTES)) this.#clear()
-    // The memo only saves time, so it must never be the cause of a memory limit.
+    // This cache only saves time, so skip the entry rather than let it exceed the memory limit.
     if (!this.#memory.fits(ENTRY_BYTES)) return
     this.#memory.take(ENTRY_BYTES)
     this.#size++
@@ -54,9 +57,10 @@ export class HandlerCache implements HandlerMemo {
 }
 
 /**
- * Copies a handler's result, since the handler may later reuse the objects in it. Returns undefined if the result must
- * not be memoised. That applies to class instances, which cannot be frozen, and to values that are not data, for which
- * the caller must report an error.
+ * Copies a handler's result, since the handler may later reuse the objects in it.
+ *
+ * Returns undefined in two cases, in which the result must not be memoised. A class instance in the result cannot be
+ * frozen. A value that is not plain data must be reported as an error by the caller.
  */
 const immutableCopy = (result: object): object | undefined => {
   try {

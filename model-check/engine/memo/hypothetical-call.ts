@@ -12,10 +12,10 @@ import { isUnchanged } from "../state/snapshot.ts"
 import type { CallCache } from "./call-cache.ts"
 import type { AuditedCall } from "./trial.ts"
 
-/** A function of the values of some fields. */
+/** A function that receives the values of the call's state fields, in the order in which the fields were given. */
 type OfValues<A> = (values: ReadonlyArray<any>) => A
 
-/** The inputs of one hypothetical call. */
+/** The inputs for calling a user's function outside any step, to learn what a step would do. */
 export class HypotheticalCall {
   readonly #calls: CallCache
   readonly #callee: ModelCall
@@ -44,7 +44,7 @@ export class HypotheticalCall {
   }
 
   /**
-   * Calls a function twice, without the memo of handlers.
+   * Checks that a function is pure by calling it twice. Memoisation of handlers is off, so that both calls really run.
    *
    * @throws ImpureFunction; InputMutated.
    */
@@ -59,7 +59,7 @@ export class HypotheticalCall {
         lendHandlerMemo(memo)
       }
     }
-    // A handler may reuse the object that it has returned, so each outcome is read before the next call.
+    // A handler may reuse the object that it has returned, so encode the first result before making the second call.
     const [first, second] = [1, 2].map(() => {
       const outcome = this.run(outcomeOf)
       return { key: this.#keyOf(outcome), text: show(outcome) }
@@ -87,8 +87,9 @@ export class HypotheticalCall {
   }
 
   /**
-   * Encodes a result for comparison. Each slot's encoder knows only the classes of its own Schema, so all are tried. If
-   * none succeeds, the result is undefined here, and a real step reports the error.
+   * Encodes a result, so that two results can be compared. The encoder of a state slot knows only the classes of that
+   * slot's Schema, so the encoders of all input slots are tried. Returns undefined if none succeeds. A real step will
+   * report that error.
    */
   #keyOf(outcome: unknown): string | undefined {
     for (const slot of this.#slots) {

@@ -23,24 +23,28 @@ import type { Suspicion } from "../state/varying-locations.ts"
 import { type AuditedCall, runTrial } from "./trial.ts"
 
 /**
- * The zeros in a call's inputs are first negated all together. Up to this many of them are then negated one at a time,
- * because `Object.is` on two zeros changes its result only if just one is negated.
+ * The maximum number of zeros in a call's inputs that are replaced by `-0` one at a time. Negating all zeros together
+ * is not enough: `Object.is(a, b)` changes its result only if exactly one of the two zeros is negated.
  */
 const SINGLE_ZEROS = 8
 
 /**
- * Only this many hypothetical calls (`hypothetical-call.ts`) are audited. They do not count as calls of any memoised
- * function, so they need their own limit.
+ * The maximum number of hypothetical calls (`hypothetical-call.ts`) that are audited for object identity. They belong
+ * to no memoised function, so they need their own limit.
  */
 const HYPOTHETICAL_CALLS = 1_024
 
 /**
- * How many of the audit's three extreme cases a call is repeated in. With `one`, successive calls rotate through the
- * cases.
+ * How thoroughly a call is audited. The audit can vary the inputs in three ways: it shares equal objects, copies
+ * repeated objects, or restores the model's constants. `all` tries each way. `one` tries a single way, and successive
+ * calls take turns.
  */
 export type Effort = "all" | "one" | "none"
 
-/** Replaces a value with an equal one. The same function is applied to all inputs of a trial. */
+/**
+ * Replaces a value with an equal one, which may differ in object identity or in the sign of a zero. One variation is
+ * applied to all inputs of a repeated call.
+ */
 type Variation = (value: unknown, at: Location) => unknown
 
 interface Input {
@@ -54,14 +58,14 @@ interface Occurrence {
   readonly key: string
 }
 
-/** The cache of occurrences is cleared at this size. */
+/** The cache of the objects within each value (`#occurrences`) is cleared once it lists more objects than this. */
 const MAX_OCCURRENCES = 2 ** 15
 
 const NONE: ModelCall["parameters"] = {}
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 
-/** Replaces each object by the first one that equals it. */
+/** Returns a variation that makes equal objects identical: it replaces each object by the first equal one. */
 const sharing = (): Variation => {
   const firsts = new Map<string, object>()
   const vary: Variation = (value, at) => {
@@ -87,7 +91,10 @@ export class IdentityAudit {
   readonly #orders: InsertionOrders
   readonly #memory: Memory
   readonly #isAbstract: boolean
-  /** A location for the arguments of each parameter, keyed by its name. These locations are not part of any state. */
+  /**
+   * For each parameter name, a `Location` that stands for the parameter's arguments. The audit needs a location for
+   * every input, although arguments are not part of the state.
+   */
   readonly #parameters = new Map<string, Location>()
   /** The objects among the arguments that have already been registered as constants. */
   readonly #arguments = new WeakSet<object>()
@@ -102,7 +109,7 @@ export class IdentityAudit {
     this.#isAbstract = isAbstract
   }
 
-  /** Counts a call that a reduction makes outside any step, and returns the effort for it. */
+  /** Counts a call that a reduction makes outside any step, and returns how thoroughly to audit that call. */
   nextHypotheticalEffort(): Effort {
     return ++this.#hypothetical <= HYPOTHETICAL_CALLS ? "all" : "none"
   }
@@ -121,7 +128,10 @@ export class IdentityAudit {
     call.inputs((key, value, at) => void (inputs.has(key) || inputs.set(key, { value, at })))
     if (inputs.size === 0) return
 
-    /** Runs a trial, unless the variation changes no input. Returns whether it ran. */
+    /**
+     * Repeats the call on varied inputs, and reports a changed result as a suspicion. Returns false, without calling
+     * the function, if the variation changes no input.
+     */
     const attempt = (cause: Suspicion["cause"], vary: Variation, originals = NONE): boolean => {
       const substitutes = substitutesOf(inputs, vary)
       for (const name in originals) substitutes.set(name, originals[name])
@@ -153,8 +163,8 @@ export class IdentityAudit {
   }
 
   /**
-   * Determines which of the three extreme cases could change the inputs. For most calls none could, so no trial is
-   * needed.
+   * Checks whether the inputs contain distinct but equal objects, the same object twice, or a copy of a model constant.
+   * Most inputs contain none of these, so the call need not be repeated.
    */
   #survey(inputs: ReadonlyMap<unknown, Input>): { hasEqual: boolean; hasRepeated: boolean; hasConstant: boolean } {
     const [objects, keys] = [new Set<object>(), new Set<string>()]
@@ -190,7 +200,10 @@ export class IdentityAudit {
   readonly #restoring: Variation = (value, at) =>
     isObject(value) ? this.#orders.constants.find(value, at) ?? mapParts(value, at, this.#restoring) : value
 
-  /** Numbers the zeros that may stand for `-0`, and negates the chosen ones. */
+  /**
+   * Returns a variation that replaces some zeros by `-0`. It counts the zeros at locations to which `-0` has been
+   * written, and `isChosen` selects among them by index. `zeros` returns the count so far.
+   */
   #negating(isChosen: (zero: number) => boolean): { readonly vary: Variation; readonly zeros: () => number } {
     let zeros = 0
     const vary: Variation = (value, at) => {
@@ -208,7 +221,7 @@ export class IdentityAudit {
   }
 }
 
-/** The inputs that a variation changes. */
+/** Applies a variation to all inputs, and returns the new values of the inputs that it changes. */
 const substitutesOf = <K>(inputs: ReadonlyMap<K, Input>, vary: Variation): Map<K, unknown> => {
   const substitutes = new Map<K, unknown>()
   const varied = new Map<unknown, Input>()

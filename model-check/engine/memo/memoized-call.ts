@@ -9,8 +9,8 @@ import type { Layout } from "../state/layout.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 
 /**
- * Decodes a result into its writes to a state. `kind` distinguishes results that have the same writes, such as a fault
- * and an ordinary step.
+ * Decodes the integer result of a call into the writes that it makes to a state. `kind` distinguishes results that have
+ * the same writes, such as a fault and an ordinary step.
  */
 export interface ResultDecoder {
   readonly layout: Layout
@@ -23,23 +23,23 @@ export interface ResultDecoder {
 /** Actions or properties, by name. */
 export type Parameterised = { readonly [name: string]: { readonly parameters: DependentParameters } }
 
-/** Verifies results before they are memoised. */
+/** Verifies that each result respects the model's symmetry, before the result is memoised. */
 export interface Prover {
   readonly names: SymmetricNames
   /** Registers a call before it is first evaluated. */
   add(call: MemoizedCall): void
   /**
-   * Checks that the parameter bindings are closed under permutation, since the search may never evaluate some
-   * instances. Call it once the parameters are bound.
+   * Checks that permuting the arguments of any action or property instance gives another instance. This needs its own
+   * check, because the search may never evaluate some instances. Call it once the parameters are bound.
    *
    * @throws a ModelError.
    */
   assertClosed(kind: "action" | "property", definitions: Parameterised): void
   /**
-   * Evaluates a call on the loaded states, and verifies the result. Unless the call is direct, the recorder's log then
-   * holds the reads of both the evaluation and the verification.
+   * Evaluates a call on the loaded states, and verifies the result. If the call has a decision tree, the recorder's log
+   * then holds the reads of both the evaluation and the verification.
    *
-   * @throws a ModelError, or `PermutedWitness` when searching for an example.
+   * @throws a ModelError; or `PermutedWitness` if a permuted state satisfies a `reachable` predicate.
    */
   evaluate(call: MemoizedCall): number
 }
@@ -51,17 +51,20 @@ export interface FunctionStats {
   /** The number of results that were computed, not looked up. */
   computed: number
   /**
-   * For each slot, the number of times that the function's calls have read it, up to a small limit. The identity audit
-   * examines the calls that make these first reads.
+   * For each slot of the state, how often the function has read it, counted up to a small limit. This selects calls for
+   * the identity audit, which examines the first few calls that read each slot.
    */
   slotReads: Uint8Array | undefined
   /** Whether any of its calls has read the state. */
   hasRead: boolean
-  /** The names of state objects that the function received but did not read, from the first call that had any. */
+  /**
+   * The names of the state objects that the function received but never looked into, for use in diagnostics. They come
+   * from the first call that left an object unread.
+   */
   unread: string | undefined
 }
 
-/** One user's function with its arguments bound. */
+/** A user's function, together with one binding of its arguments. */
 export interface MemoizedCall {
   /** The function and its arguments, as errors name them. */
   readonly callee: ModelCall
@@ -69,22 +72,22 @@ export interface MemoizedCall {
   readonly tree: number
   /** Whether it reads the states before and after a step. */
   readonly steps: boolean
-  /** Runs the function on the recorder's views, and encodes its result as a non-negative integer. */
+  /** Runs the function on the recorder's proxies of the state, and encodes its result as a non-negative integer. */
   readonly compute: () => number
   /** Formats a result for error messages. */
   readonly show: (result: number) => string
   /**
-   * Set if several calls each compute one part of a result, such as one variable of a refinement mapping. It names the
-   * part, and is the suffix of the callee's name.
+   * The name of the part of a result that this call computes, such as one variable of a refinement mapping. It is set
+   * only if several calls compute one result together. `callee.name` ends with it.
    */
   readonly part?: string | undefined
-  /** The result that makes a state an example, if the property looks for one. */
+  /** For a property that looks for a witness state, such as `reachable`: the result that makes a state a witness. */
   readonly example?: number | undefined
   /** Decodes the results, if they stand for writes to a state. */
   readonly decoder?: ResultDecoder | undefined
   /**
-   * Whether a result comes from a call that was aborted before the function returned. Such a call does not count as a
-   * purity check.
+   * Tests whether a result means that the call was aborted before the function returned (see
+   * `step/instance-groups.ts`). An aborted call does not count as a purity check.
    */
   readonly isPartial?: ((result: number) => boolean) | undefined
   /** Whether this call only repeats the work of another memoised call. That call is audited, so this one is not. */
@@ -97,8 +100,11 @@ export interface MemoizedCall {
   direct: boolean
   /** The number of learned paths that read the whole state, and so cannot be reused for another state. */
   fullPaths: number
-  /** The unit of work in which the call was last evaluated directly. */
+  /**
+   * The unit of work in which the call was last evaluated without its tree. A unit of work is the part of the search
+   * that is repeated if a time slice ends in the middle of it.
+   */
   lastUnit: number
-  /** The result of that evaluation. It is reused if the unit is restarted after a pause. */
+  /** The result of the evaluation in `lastUnit`. It is reused if that unit of work is repeated after a pause. */
   lastResult: number
 }

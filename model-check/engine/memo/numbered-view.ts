@@ -26,8 +26,9 @@ const copier = (getters: Getters, path: Path): () => View => {
       Object.getPrototypeOf(receiver) === guard ? Reflect.get(plain, key) as unknown : declared(keys, path, key),
   })
   /**
-   * A proxy cannot hide the prototype of a frozen target. So the copy is frozen only if the user's function requires
-   * it. It then loses the prototype that rejects undeclared keys, and a `get` trap rejects them instead.
+   * Freezes the copy, which is done only if the user's function performs an operation that needs a frozen object. A
+   * proxy cannot hide the prototype of a frozen target, so the copy loses the prototype that rejects undeclared keys. A
+   * `get` trap rejects them from then on.
    */
   const frozen = (copy: object): object => {
     handler.get = (target, key) => declared(target, path, key)
@@ -45,7 +46,7 @@ const copier = (getters: Getters, path: Path): () => View => {
   }
   let copy: {} | undefined
   return () => {
-    // Setting a prototype is slow, so one copy is overwritten for each state, unless it had to be frozen.
+    // Setting a prototype is slow, so reuse the same object for every state. A frozen object cannot be reused.
     copy = copy !== undefined && Object.isExtensible(copy)
       ? filled(copy)
       : Object.setPrototypeOf(filled({}), guard) as {}

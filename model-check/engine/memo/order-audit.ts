@@ -29,9 +29,15 @@ import { TrialMemo } from "./trial-memo.ts"
 import { countOrders, isReversal, reorderings, reversed, shuffled, unpermuted } from "./trial-orders.ts"
 import { type AuditedCall, runTrial } from "./trial.ts"
 
-/** After the budget is spent, every n-th call is repeated in a random order as well as in reverse. */
+/**
+ * Once its budget of trials is spent, a call is repeated only in reverse order. One in this many such calls is also
+ * repeated in a random order.
+ */
 const SHUFFLE_EVERY = 8
-/** Up to this many orders are tried without checking whether the function iterates at all. */
+/**
+ * If a call's containers have at most this many combinations of orders, they are tried without first checking which
+ * containers the function iterates.
+ */
 const FEW_ORDERS = 4
 
 const UNCHANGED: Reordering = new Map()
@@ -54,13 +60,13 @@ interface Spying {
   /** The containers that the function has iterated in at least one trial. */
   readonly iterated: Set<Container>
   /**
-   * The containers that the trial with spies reversed and that the function iterated. Their reversal need not be tried
-   * again. Undefined if that trial was inconclusive, so that the reversal must still be tried.
+   * The iterated containers whose reversal was already tried while spying, and need not be tried again. Undefined if
+   * that trial was inconclusive.
    */
   readonly reversed: ReadonlyArray<Container> | undefined
 }
 
-/** The trials of one call. */
+/** Runs the trials of one call. A trial repeats the call on inputs with other insertion orders. */
 class Trials<K> implements Finder {
   readonly minRank: number
   readonly found: Array<Container> = []
@@ -96,13 +102,14 @@ class Trials<K> implements Finder {
   run(seed: number, memo: TrialMemo): void {
     this.#call.inputs(this.#addInput)
     if (this.found.length === 0) return
-    // A rule takes effect only if all the locations that its trial reordered vary. So the varying locations are tried
-    // first, without the others.
+    // Try the locations whose order is known to vary first, without reordering any others. A dependence that a trial
+    // finds counts only once all the locations that the trial reordered are known to vary.
     this.#tryVarying(seed, memo)
     if (this.found.every(({ location }) => location.varies)) return
     const fixed = locationsOf(this.found).filter(({ varies }) => !varies)
     for (const location of fixed) this.#tryGroup((other) => other === location, seed)
-    // A result may change only if two orders change together, as when the first entries of two sets are compared.
+    // Also reorder several locations together. Some results change only then, for example if the function compares the
+    // first entries of two sets.
     if (fixed.some(isIterable) && locationsOf(this.found).filter(isIterable).length > 1) {
       this.#tryGroup(isIterable, seed)
     }
@@ -115,20 +122,23 @@ class Trials<K> implements Finder {
     this.#substitutes.set(key, value)
   }
 
-  /** Tries the locations that vary, unless the memo has an equivalent call that gave the same result in all orders. */
+  /**
+   * Tries other orders at the locations whose insertion order is known to vary. This is skipped if `memo` has an
+   * equivalent call that gave the same result in all orders.
+   */
   #tryVarying(seed: number, memo: TrialMemo): void {
     const before = this.#call.reads
     if (before !== undefined && memo.has(before, this.#substitutes)) return
     const iterated = this.#tryGroup(isVarying, seed)
-    // No other group has been tried yet, so `count` covers exactly the trials of the varying locations.
+    // Update the statistics. All trials so far were for the varying locations, so `count` is their number.
     this.#orders.trials += this.count
     for (const { location } of this.found) if (location.varies) location.trials += this.count
     const { reads } = this.#call
     if (iterated === undefined || reads === undefined) return
     const lookUps = new Map<K, ReadonlyArray<LookUp>>()
     for (const { key, value } of this.#inputs) {
-      // The call may have read one object as two inputs. It is then unknown through which input it iterated the object,
-      // so the memo must not treat either input as merely looked up.
+      // If the call received the same object as two inputs, we cannot tell through which input it iterated the object.
+      // Neither input may then be memoised as "only looked up".
       const [container, ...others] = this.found.filter((one) => one.value === value)
       if (container?.lookUps === undefined || others.length > 0 || iterated.has(container)) continue
       lookUps.set(key, container.lookUps)
@@ -137,10 +147,10 @@ class Trials<K> implements Finder {
   }
 
   /**
-   * Tries combinations of orders of the containers at some locations.
+   * Tries combinations of orders for the containers whose locations satisfy `isMember`.
    *
-   * @returns the containers that the call iterates. Undefined unless spies have identified them and all combinations of
-   * their orders were tried.
+   * @returns the containers that the call iterates, if they were identified and all combinations of their orders were
+   * tried. Otherwise undefined.
    */
   #tryGroup(isMember: (location: Location) => boolean, seed: number): ReadonlySet<Container> | undefined {
     const first = membersOf(this.found, isMember)
@@ -151,7 +161,7 @@ class Trials<K> implements Finder {
       this.#tryAll(seed % SHUFFLE_EVERY === 0 ? [reversed(first), shuffled(first, seed)] : [reversed(first)])
       return undefined
     }
-    // Functions do not iterate most of the containers that they read. Spies find the few whose orders matter.
+    // Order matters only for the few containers that the function iterates. `#spy` finds them with proxies.
     const spying = countOrders(first) > FEW_ORDERS ? this.#spy(first) : undefined
     const iterated = spying?.iterated
     const trials = this.#tryAll(reorderings(() => membersOf(iterated ?? this.found, isMember), limit, seed), spying)
@@ -182,26 +192,29 @@ class Trials<K> implements Finder {
   }
 
   /**
-   * Runs a trial in reverse order, with spies. Returns undefined if the result changes. That also happens if the
-   * function cannot run on proxies, for example because it calls `structuredClone`.
+   * Finds the containers that the function iterates, by repeating the call on reversed containers behind proxies.
+   * Returns undefined if the result changes. That also happens if the function cannot run on proxies, for example
+   * because it calls `structuredClone`.
    */
   #spy(containers: ReadonlyArray<Container>): Spying | undefined {
     const iterated = new Set<Container>()
     const known = this.found.length
     if (this.#repeat(reversed(containers), iterated) !== this.#call.result) return undefined
     const seen = containers.filter((one) => iterated.has(one))
-    // This trial must be repeated if it read new containers, which had no spies, or wrote a different order somewhere.
+    // The reversal must be tried again in two cases: the trial read further containers, which were not being watched,
+    // or it wrote a value in a different insertion order.
     const isFinal = this.found.length === known && this.#targets.size === 0
-    // The order of one container may decide whether another is iterated, so spy on the original order too.
+    // One container's order may decide whether another is iterated. So also watch a run in the original order.
     const isMixed = seen.length > 0 && seen.length < containers.length
     if (isMixed && this.#repeat(UNCHANGED, iterated) !== this.#call.result) return undefined
     return { iterated, reversed: isFinal ? seen : undefined }
   }
 
   /**
-   * Runs a trial, and returns whether the reordering changes the result. If it does not, the trial may still have
-   * written a value in a different order to some location. A rule then records that this location varies if the
-   * reordered locations do.
+   * Repeats the call on reordered inputs, and returns whether the result changes.
+   *
+   * Even with the same result, the call may write a value to some location in a different insertion order. In that case
+   * a rule is added: if the order varies at the reordered locations, then it also varies at the written location.
    */
   #changesResult(reordering: Reordering, iterated?: Set<Container>): boolean {
     const known = this.found.length
@@ -215,7 +228,8 @@ class Trials<K> implements Finder {
     }
     // The trial read new containers, which had no spies yet, so repeat it.
     if (iterated !== undefined && this.found.length > known) return this.#changesResult(reordering, iterated)
-    // A function that compares objects with `===` reacts to any copy. Rule that out with a copy in the original order.
+    // The result may have changed only because the inputs are copies, which `===` can detect. To rule that out, compare
+    // it with the result for copies in the original order.
     if (result !== this.#call.result && result !== this.#repeat(unpermuted(reordering))) return true
     for (const target of targets) {
       const premises = locationsOf(reordering.keys())
@@ -224,7 +238,10 @@ class Trials<K> implements Finder {
     return false
   }
 
-  /** Minimises a reordering that changes the result, and adds a rule for it. Returns the rule's premises. */
+  /**
+   * Records that the call's result depends on insertion order. The reordering that changed the result is first reduced
+   * to the locations that are needed for the change. Returns those locations.
+   */
   #addDependence(reordering: Reordering): ReadonlyArray<Location> {
     let needed = reordering
     for (const location of locationsOf(reordering.keys())) {
@@ -264,7 +281,7 @@ export class OrderAudit {
     this.#orders = orders
   }
 
-  /** Counts a call, and returns whether it may need trials. */
+  /** Counts a call of a user's function, and returns whether the call should be passed to {@link check}. */
   isDue(): boolean {
     this.#budget.earn()
     return this.#orders.rank >= this.#budget.minRank
@@ -272,7 +289,8 @@ export class OrderAudit {
 
   /** @throws OrderDependent */
   check<K>(call: AuditedCall<K>): void {
-    // A location has started to vary. The calls in the memo were not tried with other orders of that location.
+    // If another location has started to vary in order, the memo is stale: its calls were not tried with other orders
+    // at that location.
     if (this.#variations < this.#orders.variations) this.#memo.clear()
     this.#variations = this.#orders.variations
     const trials = new Trials(this.#orders, call, this.#budget, this.#reorderer)

@@ -11,9 +11,12 @@ import type { FunctionProfile } from "../report.ts"
 import type { Layout } from "../state/layout.ts"
 import type { CallCache } from "./call-cache.ts"
 
-/** The profiler records the reads of each function's first this many calls. */
+/** The number of initial calls of each function whose reads are all recorded. Later calls are sampled. */
 const SAMPLE_FIRST = 256
-/** After `SAMPLE_FIRST` calls, the profiler records the reads of one call in this many. The number is prime. */
+/**
+ * The sampling interval: after its first `SAMPLE_FIRST` calls, a function has its reads recorded once in this many
+ * calls. The number is prime.
+ */
 const SAMPLE_EVERY = 61
 
 /**
@@ -36,10 +39,13 @@ interface Totals extends Pick<FunctionProfile, "kind" | "name" | "handler"> {
   readonly reads: Map<string, number>
 }
 
-/** The part of the state that a slot belongs to: a list as a whole, otherwise the slot itself. */
+/** The path under which a slot is reported. All slots of a list are reported under the path of the list. */
 const pathOf = ({ path, place }: Slot): Slot["path"] => place === undefined ? path : path.slice(0, -1)
 
-/** Names the slots that were read, the most often read first. A record whose slots were all read is named once. */
+/**
+ * Returns the names of the variables that a function read, the most frequently read first. If it read all parts of a
+ * record, the record's name replaces the names of the parts.
+ */
 const variablesRead = ({ reads, slots }: Totals): ReadonlyArray<string> => {
   const prefixes = (slot: Slot) => pathOf(slot).map((_, at, path) => path.slice(0, at + 1).join("."))
   const partlyUnread = new Set(
@@ -85,7 +91,10 @@ export class Profiler {
     }
   }
 
-  /** The profiles of all called functions, the costliest first. Each `share` is a fraction of `seconds`. */
+  /**
+   * The profiles of all called functions, the costliest first. A profile's `share` is the function's time divided by
+   * the total time, `seconds`.
+   */
   profile(seconds: number): ReadonlyArray<FunctionProfile> {
     return Array.from(this.#totals.values(), (totals): FunctionProfile => ({
       kind: totals.kind,
@@ -105,7 +114,7 @@ export class Profiler {
     const handler = kind === "action" ? this.#handlerOf?.(callee, (slot) => this.#valueOf(caller, slot)) : undefined
     const key = `${kind}\n${name}\n${handler ?? ""}`
     let totals = this.#totals.get(key)
-    // A function that was first called without a caller has no slots yet.
+    // The slots come from `caller`. If earlier calls of this function had no `caller`, fill the slots in now.
     if (totals === undefined || (totals.slots.length === 0 && caller !== undefined)) {
       const counts = totals ?? { calls: 0, milliseconds: 0, samples: 0, fields: 0, reads: new Map() }
       totals = { ...counts, kind, name, ...(handler !== undefined && { handler }), slots: caller?.layout.slots ?? [] }

@@ -23,20 +23,25 @@ const partsOf = (names: ReadonlyMap<number, string>): string => [...new Set(name
 
 const isLike = (one: Run, other: Run): boolean => one.result === other.result && one.log.join() === other.log.join()
 
-/** Runs the function with the tracker's placeholders. Returns undefined if they make it throw. */
+/**
+ * Runs the function while the state objects that it left unread are replaced by a placeholder. Returns undefined if the
+ * function throws in such a run.
+ */
 const withPlaceholders = (run: () => Run, { replaced }: ArgumentTracker): Run | undefined => {
   try {
     return run()
   } catch (cause) {
-    // Without placeholders, the error is the function's own.
+    // If no object was replaced by a placeholder, the error is genuine, and must be reported.
     if (replaced.size === 0 || cause instanceof LimitReached) throw cause
     return undefined
   }
 }
 
 /**
- * Runs a call twice, and returns its result. The second run receives one placeholder for all state objects that the
- * first did not read.
+ * Checks that a call is pure by running it twice, and returns its result.
+ *
+ * The second run also detects comparisons of state objects with `===`. In that run, a single placeholder replaces all
+ * the objects that the first run received but did not read (see `argument-tracking.ts`).
  *
  * @param run - runs the call on the recorder's loaded states.
  * @throws ImpureFunction if the runs differ; {@link NeverEqual} if only the placeholder makes them differ.
@@ -56,7 +61,7 @@ export const checkPurity = (call: MemoizedCall, recorder: Recorder, run: () => n
       replaced = tracker.replaced = tracker.unread
       const second = withPlaceholders(logged, tracker)
       if (second !== undefined && isLike(first, second)) return first.result
-      // The runs differ. A run without placeholders shows whether the placeholders or impurity are the cause.
+      // The runs differ. Run once more without placeholders: if that run differs too, the function is impure.
       tracker.replaced = new Map()
       const third = second !== undefined && replaced.size === 0 ? second : logged()
       if (!isLike(first, third)) throw impurityError(call, first.result, third.result, trace())

@@ -23,7 +23,7 @@ export type Input = number | string
 export class RecordedCall implements AuditedCall<Input> {
   readonly callee: ModelCall
   readonly result: number
-  /** The result of a trial that was cut short, if there was one. */
+  /** The result of a trial that was aborted before the function returned (see `MemoizedCall.isPartial`), if any. */
   partial: number | undefined
   readonly #memoized: MemoizedCall
   readonly #layout: Layout
@@ -31,7 +31,7 @@ export class RecordedCall implements AuditedCall<Input> {
   readonly #call: () => number
   /** A copy of the original call's log, saved before the first trial overwrites it. */
   #log: ReadonlyArray<number> | undefined
-  /** The reads in which trials have deviated from the original log. */
+  /** The reads of repeated calls that differ from the entry at the same position in the original log. */
   #deviating: Set<number> | undefined
 
   constructor(layout: Layout, recorder: Recorder, memoized: MemoizedCall, result: number, call: () => number) {
@@ -45,7 +45,8 @@ export class RecordedCall implements AuditedCall<Input> {
 
   get reads(): Reads | undefined {
     if (this.#deviating !== undefined || this.partial !== undefined) return undefined
-    // In a sequence of updates, later updates read intermediate values, which the log does not contain.
+    // If the call returned a sequence of updates, a later update may have read what an earlier one wrote. The log lacks
+    // those reads, so it does not describe the call.
     if (this.#recorder.intermediates.length > 0) return undefined
     return { tree: this.#memoized.tree, log: this.#log ?? this.#recorder.log }
   }
@@ -76,8 +77,9 @@ export class RecordedCall implements AuditedCall<Input> {
     try {
       const again = this.#call()
       if (this.#memoized.isPartial?.(again) !== true) return again
-      // On these copies, the function reads an argument that differs between the instances of its group. This is not a
-      // dependence, but the group must be split, and its parts need their own trials.
+      // This call stands for a group of action instances (`step/instance-groups.ts`). The trial was aborted, because it
+      // read an argument on which these instances differ. That does not show a dependence on order or identity. But the
+      // group must be split, and each subgroup needs its own trials.
       this.partial = again
       return this.result
     } finally {
@@ -88,7 +90,10 @@ export class RecordedCall implements AuditedCall<Input> {
     }
   }
 
-  /** Restores the original log, and returns the reads and marks that only trials have made. */
+  /**
+   * Restores the log of the original call. Returns the log keys (reads and ends of searches) that occurred only when
+   * the call was repeated.
+   */
   finish(): ReadonlyArray<number> {
     if (this.#log === undefined) return []
     const { log } = this.#recorder

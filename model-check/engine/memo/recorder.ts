@@ -29,11 +29,11 @@ interface Search {
 
 /** The result of a search of a set or bag. */
 interface Members {
-  /** The sequence number of the loaded state that was searched. */
+  /** Identifies the state that was searched: the value of `Recorder.#states` at that time. */
   readonly state: number
   /** The fields of the matching elements that are present, in order of discovery. */
   readonly fields: ReadonlyArray<number>
-  /** The same elements in sorted order, computed lazily. */
+  /** The matching elements that are present, in sorted order. They are computed lazily. */
   values: ReadonlyArray<unknown> | undefined
 }
 
@@ -72,7 +72,7 @@ const checkedLookup = <A>(lookup: () => A): A => {
   }
 }
 
-/** Whether a trial could replace any of these arguments. Only objects and zeros are ever replaced. */
+/** Whether an audit could replace any of these arguments by an equal value. It replaces only objects and zeros. */
 const maySubstitute = (args: object): boolean => {
   for (const key in args) {
     if (typeof args[key as keyof object] === "object" || args[key as keyof object] === 0) return true
@@ -103,7 +103,7 @@ export const matcher = (
 /** The pattern that matches all elements. Iteration and `size` search for it. */
 const everything = {}
 
-/** The pending writes of a step, by field. A negative number `−n` means an increment by `n`. */
+/** The pending writes of a step, by field. A negative number `−n` adds `n` copies of an element to a bag. */
 interface PendingWrites {
   readonly get: (field: number) => number | undefined
 }
@@ -122,8 +122,8 @@ export interface StateOverride {
 }
 
 /**
- * Observes every access to a view. Unlike the log, it includes repeated reads, and excludes the reads that the engine
- * replays.
+ * Observes every read that a user's function makes of the state. Unlike the recorder's log, a watcher also sees
+ * repeated reads. It does not see the reads that the engine replays.
  */
 export interface Watcher {
   read(field: number): void
@@ -134,20 +134,25 @@ export interface Watcher {
 export class Recorder {
   watcher: Watcher | undefined
   /**
-   * The reads of the last run, in order, as pairs of key and value number. The key is `2 · field + side`, or `−1 − (2 ·
-   * search + side)` for a mark (with value 0).
+   * The reads of the last run, in order, as pairs of a key and a value number.
+   *
+   * For a field, the key is `2 · field + side` (see {@link Side}). For a *mark*, which ends a search of a set or bag,
+   * the key is `−1 − (2 · search + side)` and the value is 0.
    */
   readonly log: Array<number> = []
   /**
-   * The objects that one update of a sequence wrote and a later update read back, during the last run. The log does not
-   * contain these reads.
+   * The objects that the last run read back from its own writes. This happens in a sequence of updates, where a later
+   * update sees what an earlier one wrote. The log does not contain these reads.
    */
   readonly intermediates: Array<{ readonly key: string; readonly field: number; readonly value: object }> = []
-  /** The searches that marks refer to. */
+  /** All distinct pattern searches of sets and bags so far. The log refers to a search by its index here. */
   readonly searches: Array<Search> = []
-  /** Writes overlaid on side 0 in recorded runs, to show the state after a step. Reads of them are not recorded. */
+  /**
+   * Pending writes that recorded runs see on top of the loaded state (side 0), so that they see the state after a step.
+   * Reading an overwritten field is not recorded.
+   */
   written: PendingWrites = NOTHING_WRITTEN
-  /** If set, supplies the field values in place of the loaded states. Every read must then go through it. */
+  /** If set, this object supplies the field values in place of the loaded states. No read may bypass it. */
   shown: StateOverride | undefined
   /**
    * Called before a recorded run first reads a field. The callback may load another state, provided that it agrees with
@@ -155,11 +160,14 @@ export class Recorder {
    */
   beforeRead: ((field: number) => void) | undefined
   /**
-   * During a trial, or a search on plain objects: the values to show instead of the interned ones. The keys are
-   * `Input`s, as in `recorded-call.ts`.
+   * Values that the function receives instead of the interned ones, keyed by `Input` (`recorded-call.ts`). They are set
+   * while an audit repeats a call, and during a search on plain objects.
    */
   substitutes: ReadonlyMap<number | string, unknown> | undefined
-  /** The comparison error thrown in this run, stored because the function may have caught it. */
+  /**
+   * Set if this run compared a whole set or bag with another value. The error is stored because the user's function may
+   * have caught it.
+   */
   compared: ComparedWhole | undefined
   /** If set, tracks which state objects the function receives and reads. */
   given: ArgumentTracker | undefined
@@ -167,11 +175,11 @@ export class Recorder {
   readonly #views: readonly [before: () => object, after: () => object]
   /** Per side: a copy of the loaded state. */
   readonly #vectors: [Int32Array<ArrayBuffer>, Int32Array<ArrayBuffer>]
-  /** Per side and field: the last run that has logged it. A run logs each field at most once. */
+  /** Indexed by side and field: the number of the last run that logged the field. A run logs a field only once. */
   readonly #read: readonly [Array<number>, Array<number>] = [[], []]
-  /** Per side and search: the last run that has logged its mark. A run logs each mark at most once. */
+  /** Indexed by side and search: the number of the last run that logged the search's end. A run logs it only once. */
   readonly #marked: readonly [Array<number>, Array<number>] = [[], []]
-  /** Per side and search: the last result, cached for unrecorded runs. */
+  /** Indexed by side and search: the search's latest result. Only runs that record no reads use this cache. */
   readonly #known: readonly [Array<Members | undefined>, Array<Members | undefined>] = [[], []]
   /** Per side: a sequence number that changes whenever a different state is loaded. It validates `#known`. */
   readonly #states: [number, number] = [0, 0]
@@ -202,12 +210,12 @@ export class Recorder {
     return [this.view(0), this.view(1)]
   }
 
-  /** The view of one side. */
+  /** Returns a proxy of the state before a step (side 0) or after it (side 1). */
   view(side: Side): object {
     return this.#views[side]()
   }
 
-  /** Sets the state that a side's view shows. */
+  /** Loads the state at `words[base]` as the state before a step (side 0) or after it (side 1). */
   load(side: Side, words: Int32Array, base: number): void {
     const { stride } = this.#layout
     if (this.#vectors[side].length < stride) {
@@ -216,8 +224,8 @@ export class Recorder {
       this.#vectors[side] = longer
     }
     const vector = this.#vectors[side]
-    // Bits are never reassigned to another field, and unused bits are 0. So equal words mean equal states, even after
-    // fields have moved, and reloading the same state can keep the cached searches.
+    // If the same state is loaded again, the cached search results stay valid. Comparing words detects this even after
+    // fields have moved, because bits are never reassigned to another field, and unused bits are 0.
     let index = 0
     while (index < vector.length && vector[index] === words[base + index]) index++
     if (index === vector.length) return
@@ -250,7 +258,7 @@ export class Recorder {
     )) as A
   }
 
-  /** Replaces the log with these reads and marks, as if a function had made them in this order. */
+  /** Replaces the log, as if a function had just made these reads in this order. `reads` holds keys of {@link log}. */
   replay(reads: ReadonlyArray<number>): void {
     this.begin()
     for (const read of reads) {
@@ -292,7 +300,7 @@ export class Recorder {
   /** The value of a field on side 0 after the given writes. It counts as a read unless the field is overwritten. */
   readAfter(field: number, written: PendingWrites): number {
     const number = written.get(field)
-    // An increment is negative. Its result depends on the old count, so it still reads the field.
+    // A negative number adds copies to a bag. The new count depends on the old one, so the field must still be read.
     if (number !== undefined && number >= 0) return number
     return this.#readBefore(0, field) - (number ?? 0)
   }
@@ -348,7 +356,10 @@ export class Recorder {
     return this.#intermediate(field, number, value)
   }
 
-  /** A value or element that an earlier update of the same sequence has written. */
+  /**
+   * Returns a value or element that an earlier update in a sequence of updates has written. An object is also noted in
+   * {@link intermediates}, and an audit may substitute a copy for it.
+   */
   #intermediate(field: number, number: number, value: unknown): unknown {
     if (typeof value !== "object" || value === null) return value
     const key = `${field} ${number}`
@@ -363,20 +374,20 @@ export class Recorder {
   }
 
   /**
-   * Returns the number of a search that is derived from `search`. The derived search runs in `slot`, and looks for the
-   * result of applying the function `pattern` to the original search's pattern.
+   * Registers a transformed copy of a search, and returns the copy's number. The copy searches `slot`, and its pattern
+   * is the result of applying `pattern` to the original pattern.
    */
   searchLike(search: number, slot: number, pattern: (of: unknown) => unknown): number {
     const like = this.searches[search]
     return like.pattern === everything ? this.#searchAll(slot) : this.#search(slot, pattern(like.pattern))
   }
 
-  /** The number of the search for all elements. */
+  /** Returns the index in {@link searches} of the search for all elements of a slot. */
   #searchAll(slot: number): number {
     return this.#searchesForAll[slot] ??= this.#search(slot, everything)
   }
 
-  /** The number of a search for a pattern. */
+  /** Returns the index in {@link searches} of the search of a slot for a pattern. A new search is registered first. */
   #search(slot: number, pattern: unknown): number {
     const encode = (value: unknown) => this.#layout.encode(slot, value)
     const name = `${slot} ${pattern === everything ? "all" : encode([pattern])}`
@@ -403,7 +414,8 @@ export class Recorder {
    * of discovery.
    */
   #found(side: Side, number: number, read?: (field: number) => number): Members {
-    // A recorded run must log its reads, and a custom reader shows pending writes. Neither can use a cached result.
+    // The cache is bypassed in two cases. A recorded run must log its reads. A custom `read` function includes pending
+    // writes, which the cached result lacks.
     const isCached = read === undefined && !this.#isRecorded
     const state = this.#states[side]
     const known = isCached ? this.#known[side][number] : undefined
@@ -424,7 +436,7 @@ export class Recorder {
   /** Records that a search has examined all known matching elements. */
   mark(side: Side, number: number): void {
     this.#shownReads?.add(-1 - (2 * number + side))
-    // A `StateOverride` (`shown`) tracks searches itself, so no mark is logged while one is set.
+    // While `shown` overrides the state, it tracks the searches itself, so nothing is logged here.
     if (!this.#isRecorded || this.shown !== undefined || this.#marked[side][number] === this.#run) return
     this.#marked[side][number] = this.#run
     this.log.push(-1 - (2 * number + side), 0)
@@ -479,7 +491,10 @@ export class Recorder {
     return part([...this.#layout.slots.keys()], [])
   }
 
-  /** The sequence number of the state loaded on a side; −1 while reads are tracked or the state is overridden. */
+  /**
+   * Returns a number that identifies the state loaded on a side, so that a view can cache that state's values. Returns
+   * −1 if caching is not allowed, because reads are being tracked or the state is overridden.
+   */
   #untrackedState(side: Side): number {
     const isTracked = this.#isRecorded || this.given !== undefined
     return isTracked || this.shown !== undefined || this.written !== NOTHING_WRITTEN ? -1 : this.#states[side]
@@ -539,8 +554,8 @@ export class Recorder {
       const field = checkedLookup(() => layout.knownElement(slot, element))
       if (field !== undefined) return readElement(field)
       if (this.substitutes === undefined) return readElement(checkedLookup(() => layout.element(slot, element)))
-      // The element is unknown, and a trial must not intern it. Search for it instead. That leaves a mark, where the
-      // tree will insert a read if the element is ever discovered.
+      // The element has never been seen, and an audit's repeated call must not intern it. Search for it instead. The
+      // decision tree then inserts a read of the element here if the element is ever discovered.
       found(element)
       return 0
     }
@@ -552,7 +567,8 @@ export class Recorder {
         const number = search(pattern)
         this.shown?.search(side, number)
         const { fields } = this.searches[number]
-        // One present element decides the result, whatever is discovered later. Only a failed search needs a mark.
+        // If a match is present, elements that are discovered later cannot change the result. So only a failed search
+        // logs a mark, which is where the decision tree inserts reads of such elements.
         if (fields.some((field) => read(field) > 0)) return true
         this.mark(side, number)
         return false

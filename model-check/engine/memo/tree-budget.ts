@@ -18,7 +18,7 @@ import {
 import type { DecisionTrees } from "./decision-tree.ts"
 import type { MemoizedCall } from "./memoized-call.ts"
 
-/** The circumstances in which a tree has learned a path. */
+/** Statistics about the search, taken when a tree has just learned a path. */
 interface Usage {
   /** The number of states evaluated so far. */
   readonly states: number
@@ -27,7 +27,7 @@ interface Usage {
   readonly memoryLimit: number
 }
 
-/** Whether to abandon the tree of a call, which has just learned a path. */
+/** Whether a call should stop using its decision tree. This is decided whenever the tree has learned a path. */
 export const shouldAbandon = (
   { fullPaths, tree }: MemoizedCall,
   trees: DecisionTrees,
@@ -38,7 +38,7 @@ export const shouldAbandon = (
   const bytes = trees.bytesOf(tree)
   if (bytes > MAX_TREE_BYTES) return true
   const paths = trees.paths(tree)
-  // The tree has served a good share of the states, so it pays for its memory.
+  // Each path stands for one miss. If the miss rate is low, the tree is worth its memory.
   if (paths <= MAX_MISS_RATE * states) return false
   // The tree misses in most states. Tolerate that only while it is small, because every new tree starts with misses.
   if (bytes > FEW_BYTES || (paths > LONG_PATHS && pathLength > LONG_PATH)) return true

@@ -18,9 +18,12 @@ const BUDGETS: { readonly [kind in ContainerKind]: { readonly fixed: number; rea
   table: { fixed: 24, varying: 120 },
   collection: { fixed: 720, varying: 720 },
 }
-/** All containers of at least this size share one budget. */
+/** Budgets are kept per container size. All sizes from this one upwards share one budget. */
 const MAX_SIZE = 32
-/** The initial size of the pool of trials that all budgets share. */
+/**
+ * The initial size of the *pool*, a global allowance of trials. Trials that are charged to a function's budget are
+ * charged to the pool too.
+ */
 const POOL = 4_096
 /** The number of trials that each call of the model adds to the pool. */
 const POOL_PER_CALL = 1 / 8
@@ -30,17 +33,17 @@ const POOL_PER_CALL = 1 / 8
  */
 const GUARANTEED = 120
 /**
- * The initial *credit*: a second, much smaller pool of trials for structs and tables that do not vary yet. Nearly every
- * call reads such objects, so trying them all would be too slow.
+ * The initial *credit*, a small allowance of trials for plain objects with fixed keys (the kinds `struct` and `table`)
+ * whose key order has not varied yet. Nearly every call reads such objects, so trying them all would be too slow.
  */
 const CREDIT = 256
 const CREDIT_PER_CALL = 1 / 64
-/** Structs are tried only while this much credit is left. */
+/** Structs are the least likely to be iterated, so they get trials only while this much of `CREDIT` is left. */
 const CREDIT_FOR_STRUCTS = 224
-/** The credit that it costs to search a call's inputs for structs and tables. */
+/** The amount of `CREDIT` that is charged for scanning one call's inputs for plain objects to reorder. */
 const SEARCH = 1 / 4
 
-/** The trials that one function has used, by location and size. */
+/** The number of trials that one function has used, keyed by a container's location and size (see `keyOf`). */
 export type Account = Map<number, number>
 
 const keyOf = ({ location, size }: Container): number => MAX_SIZE * location.id + Math.min(size, MAX_SIZE)
@@ -51,23 +54,26 @@ export class TrialBudget {
   #pool = POOL
   #credit = CREDIT
 
-  /** The lowest rank (see `RANKS`) of the locations that currently get trials. It rises as the credit runs out. */
+  /**
+   * The lowest priority (see `RANKS`) that a container's location needs to get trials now. As the credit runs out,
+   * first structs and then tables stop getting trials.
+   */
   get minRank(): number {
     return this.#credit >= CREDIT_FOR_STRUCTS ? RANKS.struct : this.#credit >= 1 ? RANKS.table : RANKS.collection
   }
 
-  /** Counts a call of the model. */
+  /** Adds the allowance of trials that one call of a user's function earns. */
   earn(): void {
     this.#pool += POOL_PER_CALL
     this.#credit += CREDIT_PER_CALL
   }
 
   /**
-   * Starts the trials of a call, and returns the account to charge. Calls that find an action disabled have their own
-   * account, because they are often the majority and would use up the budget.
+   * Starts the trials of a call, and returns the function's `Account`, to which they are charged. Calls in which an
+   * action is disabled have a separate account. They are often the majority, and would otherwise use up the budget.
    */
   open(name: string, isDisabled: boolean): Account {
-    // While structs or tables are tried, every value must be searched for them, even if no trial follows.
+    // Scanning the inputs for plain objects (structs and tables) takes time, so charge for it even if no trial follows.
     if (this.minRank < RANKS.collection) this.#credit -= SEARCH
     let accounts = this.#accounts.get(name)
     if (accounts === undefined) this.#accounts.set(name, accounts = [new Map(), new Map()])
@@ -79,12 +85,12 @@ export class TrialBudget {
     const { kind = "struct", varies } = container.location
     const spent = account.get(keyOf(container)) ?? 0
     const limit = Math.min(BUDGETS[kind].varying, this.#pool > 0 ? Infinity : GUARANTEED)
-    // An order that has not varied rarely matters, so it gets the `fixed` budget. If it starts to vary later, the
-    // review (`check/order-review.ts`) tries the call again.
+    // Until a location's insertion order is seen to vary, it gets only the `fixed` budget, since its order rarely
+    // matters. If the order varies later, a second search (`check/order-review.ts`) audits the call again.
     return spent < limit && (varies || spent < BUDGETS[kind].fixed) ? limit : 0
   }
 
-  /** Charges trials to the containers whose orders they have tried, and to the shared pools. */
+  /** Charges a number of trials to the budget of each of these containers, and to the global allowances. */
   spend(account: Account, containers: ReadonlyArray<Container>, trials: number): void {
     for (const key of new Set(containers.map(keyOf))) account.set(key, (account.get(key) ?? 0) + trials)
     this.#pool -= trials

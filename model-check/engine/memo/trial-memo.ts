@@ -20,7 +20,10 @@ interface Node {
   read: number | undefined
   /** The children, keyed by the number of the value that was read. */
   byNumber: Map<number, Node> | undefined
-  /** The children for a collection that the call did not iterate. Each is selected by look-ups and their results. */
+  /**
+   * The children to use if the value read is a `Set` or `Map` that the call did not iterate. A child applies if the
+   * collection gives the recorded answers to all of the child's `lookUps`.
+   */
   byLookUps: Array<{ readonly lookUps: ReadonlyArray<LookUp>; readonly next: Node }> | undefined
   isEnd: boolean
 }
@@ -51,7 +54,10 @@ const matches = (node: Node | undefined, log: Log, at: number, values: ReadonlyM
   return false
 }
 
-/** The calls of one model that need no further trials of the locations that vary. */
+/**
+ * Remembers the calls of one model that gave the same result in all insertion orders at the locations whose order
+ * varies. Equivalent calls need no trials at those locations.
+ */
 export class TrialMemo {
   readonly #roots = new Map<number, Node>()
   #nodes = 0
@@ -80,7 +86,8 @@ export class TrialMemo {
     let node = this.#roots.get(tree) ?? this.#node()
     this.#roots.set(tree, node)
     for (let at = 0; at < log.length; at += 2) {
-      // Under symmetry reduction the log also has the reads of permuted runs, which may differ between equal calls.
+      // Give up if the trie expects another read here. Under symmetry reduction, the log includes reads of permuted
+      // states, and these may differ between equivalent calls.
       if ((node.read ??= log[at]) !== log[at]) return
       const made = lookUps.get(log[at])
       node = made === undefined ? this.#afterNumber(node, log[at + 1]) : this.#afterLookUps(node, made)

@@ -5,9 +5,12 @@
  */
 import type { Container, Reordering } from "../state/reordering.ts"
 
-/** The number of random reorderings in a sample, and the maximum number of rotations. */
+/**
+ * If there are too many orders to try them all, a sample is tried. It has this many random shuffles, and at most this
+ * many rotations.
+ */
 const SAMPLE = 16
-/** For containers up to this size, a sample includes every order. */
+/** Even when orders are only sampled, a container with at most this many entries is tried in every order. */
 const SMALL = 4
 
 const positions = (size: number): Array<number> => {
@@ -50,7 +53,7 @@ export const countOrders = (containers: ReadonlyArray<Container>): number => {
   return count
 }
 
-/** The reversing permutations of small sizes, which nearly every trial uses. */
+/** For each small size, the permutation that reverses a container. Precomputed, since nearly every trial needs one. */
 const REVERSALS = positions(2 * SAMPLE).map((size) => positions(size).toReversed())
 
 /** Reverses every container, which changes its first entry, its last entry, and the order of every pair. */
@@ -75,7 +78,7 @@ export const shuffled = (containers: ReadonlyArray<Container>, seed: number): Re
   return reorderingOf(containers, (size) => picked(size, pick))
 }
 
-/** Copies the containers of a reordering without changing their orders. */
+/** Returns a reordering that copies the same containers, but leaves each in its original order. */
 export const unpermuted = (reordering: Reordering): Reordering =>
   new Map(reordering.keys().map((container) => [container, positions(container.size)]))
 
@@ -91,7 +94,8 @@ export function* reorderings(
   limit: number,
   seed: number,
 ): Iterable<Reordering> {
-  // The index is a mixed-radix number, in which later containers are the higher digits.
+  // Each `index` encodes one combination of orders as a mixed-radix number. Later containers are the higher digits, so
+  // the list of containers can grow without changing the meaning of earlier indices.
   for (let index = 1;; index++) {
     const known = containers()
     const orders = countOrders(known)

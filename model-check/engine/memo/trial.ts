@@ -14,7 +14,10 @@ const FAILED = Symbol("failed")
 
 /** The reads of a memoised call. */
 export interface Reads {
-  /** Identifies the call. Its callee does not: a group of instances shares that with its first instance. */
+  /**
+   * The number of the call's decision tree, which identifies the call. The callee would be ambiguous, because a group
+   * of action instances has the same callee as its first instance.
+   */
   readonly tree: number
   /** As in `Recorder.log`. */
   readonly log: ReadonlyArray<number>
@@ -23,11 +26,11 @@ export interface Reads {
 /** A completed call of a model's function. `K` identifies its inputs. */
 export interface AuditedCall<K> {
   readonly callee: ModelCall
-  /** Results are compared with `===`. */
+  /** The result of the original call. The result of each trial is compared with it by `===`. */
   readonly result: unknown
-  /** Undefined once a trial has made different reads, or was cut short. */
+  /** The reads of the original call. Undefined once a trial has made different reads, or was aborted. */
   readonly reads?: Reads | undefined
-  /** Lists the snapshots that the latest run has received. */
+  /** Calls `add` for each input value that the latest run of the function received. */
   readonly inputs: (add: (key: K, value: unknown, location: Location) => void) => void
   /** Runs the function again with some inputs replaced, and returns its result. */
   readonly repeat: (substitutes: ReadonlyMap<K, unknown>) => unknown

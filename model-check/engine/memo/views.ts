@@ -21,9 +21,10 @@ export type Path = ReadonlyArray<string | number>
 export type View<A extends object = object> = (onAccess?: () => void) => A
 
 /**
- * Creates views with this target and handler. `onAccess` is attached by wrapping the handler, and not with a second
- * proxy around the view. `console.log` bypasses only the outermost proxy, so an inner one would throw on the keys that
- * it probes.
+ * Returns a factory of proxies with this target and handler.
+ *
+ * `onAccess` is attached by wrapping the handler, rather than by nesting two proxies. `console.log` bypasses only the
+ * outermost proxy, so an inner proxy would throw on the keys that `console.log` probes.
  */
 export const viewOf = <A extends object>(target: A, handler: ProxyHandler<A>): View<A> => (onAccess) =>
   new Proxy(
@@ -58,10 +59,16 @@ export const declared = (object: object, path: Path, key: string | symbol): unkn
   return Reflect.get(object, key)
 }
 
-/** The method by which `util.inspect` gets a view's contents. It bypasses the traps, and looks this up on the target. */
+/**
+ * The key of the method that `util.inspect` calls to get a view's contents. `util.inspect` bypasses proxy traps, so the
+ * method must be on the proxy's target.
+ */
 export const INSPECT = Symbol.for("nodejs.util.inspect.custom")
 
-/** The hidden prototype of a record view's target. */
+/**
+ * The prototype of the proxy target behind a record's view. It lets `console.log` show the record's values. The proxy
+ * hides this prototype from the user's function.
+ */
 export const INSPECTABLE = {
   [INSPECT](this: object): object {
     return { ...this }
@@ -76,8 +83,9 @@ export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Pa
     return viewOf(record, handler)
   }
   /**
-   * A proxy cannot hide the prototype of a frozen target. So the target is frozen only if the user's function requires
-   * it, and later views then get a new target.
+   * Freezes the proxy's target, which is done only if the user's function performs an operation that needs a frozen
+   * object. A proxy cannot hide the prototype of a frozen target, so the target loses its custom prototype. Later views
+   * get a new target.
    */
   const frozen = (record: object): object => {
     view = create()
@@ -109,7 +117,7 @@ export const freezingTraps = (frozen: (target: object) => object): ProxyHandler<
 })
 
 /**
- * Makes views of a set or a bag, which have these methods.
+ * Returns a factory of proxies for a set or bag. The proxies expose `methods`.
  *
  * @param compared - throws when the view is compared as a whole.
  */

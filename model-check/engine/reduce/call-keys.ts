@@ -13,7 +13,10 @@ import { Images } from "./images.ts"
 /** The size of a {@link Part} beyond its text, in bytes. */
 const PART = 200
 
-/** The name or one argument of a call, with its encoding and the encodings of its images. Many calls share one part. */
+/**
+ * One component of a call's key: the call's name, or one of its arguments. It caches its own encoding, and its
+ * encodings under permutations. Many calls share one part.
+ */
 interface Part {
   readonly value: unknown
   readonly listKey: string
@@ -25,7 +28,10 @@ interface Part {
 export class CallKeys {
   readonly #names: SymmetricNames
   readonly #memory: Memory
-  /** The cached parts, indexed by list key (see `symmetric-names.ts`) and then by value. */
+  /**
+   * The cached parts, indexed by list key and then by value. The list key determines whether lists of names in the
+   * value are treated as sets (see `symmetric-names.ts`).
+   */
   readonly #parts = new Map<string, Map<unknown, Part>>()
 
   constructor(names: SymmetricNames, memory: Memory) {
@@ -33,7 +39,7 @@ export class CallKeys {
     this.#memory = memory
   }
 
-  /** The names that occur in a call. */
+  /** The symmetric names that occur in a call's name or arguments. */
   namesIn(call: MemoizedCall): ReadonlyArray<number> {
     const { name, parameters } = call.callee
     const parts = Object.keys(parameters).map((parameter) => this.#argument(name, parameter, parameters[parameter]))

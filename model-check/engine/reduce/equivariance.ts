@@ -65,13 +65,16 @@ export class TooManyPermutations extends NotSymmetric {
   }
 }
 
-/** A memoised call, with its proof data. */
+/** A memoised call, with the data needed to prove that its results are equivariant. */
 interface Subject {
   readonly call: MemoizedCall
   /** The root node of the call's runs in the `RunMemo`. */
   readonly root: number
   readonly images: Images<Subject>
-  /** If the call is equivariant by construction: its premise, which is proved instead of the call. */
+  /**
+   * Set if the call is a library action that is equivariant whenever its *premise* is. The premise is a predicate that
+   * contains all of the action's user-defined code. Only the premise is then proved.
+   */
   readonly premise: Subject | undefined
 }
 
@@ -84,7 +87,7 @@ class Equivariance implements Prover {
   readonly #keys: CallKeys
   readonly #byKey = new Map<string, MemoizedCall>()
   readonly #subjects = new Map<MemoizedCall, Subject>()
-  /** The premises, by the name of their action. */
+  /** The premise of each library action that has one (see `Subject.premise`), by the action's name. */
   readonly #premises = new Map<string, Subject>()
   readonly #memo: RunMemo
   readonly #reads: ReadSet
@@ -96,13 +99,13 @@ class Equivariance implements Prover {
   #call: MemoizedCall | undefined
   /** The result that is being proved. */
   #result = 0
-  /** The transpositions that are known to fix the result. */
+  /** The transpositions of two names that are known to leave `#result` unchanged, each encoded as one integer. */
   readonly #fixing = new Set<number>()
-  /** The number of items in the read set when it last grew. */
+  /** The size of the proof's read set when `#noteGrowth` last checked it. */
   #size = 0
   /**
-   * The memo nodes at which runs have ended since the read set last grew. A node is stored negated if its run read only
-   * part of the read set.
+   * For each run of the function since the read set last grew, the `RunMemo` node at which the run ended. The node is
+   * stored negated if the run read only part of the read set.
    */
   readonly #leaves: Array<number> = []
 
@@ -117,8 +120,8 @@ class Equivariance implements Prover {
     this.#run = new PermutedRun(calls, this.#facts, this.#reads, this.#memo)
     this.#permutation = new LazyPermutation(names)
     this.#swap = new Int32Array(names.names.length)
-    // Permuting names reorders keys. So an order dependence found here may not exist without the reduction, and is
-    // reported as an asymmetry.
+    // Permuting names reorders keys, so a dependence on key order may be harmless without symmetry reduction. It is
+    // therefore reported as an asymmetry.
     layout.orders.errorOf = (dependence) => {
       const { asked: callee, reason } = new OrderDependent(dependence)
       return new NotSymmetric({ asked: callee, names: [], reason: `it ${reason}`, trace: { steps: [] } })
@@ -138,19 +141,23 @@ class Equivariance implements Prover {
     const subject = this.#subjectOf(call)
     this.#reads.clear()
     let result = this.#proved(subject.premise ?? subject)
-    // Only the premise was proved, so the action itself has yet to run. Its reads join those of the premise.
+    // So far, only the action's premise (the predicate with its user-defined code) has run. Now run the action itself,
+    // which adds its reads to the same read set.
     if (subject.premise !== undefined) result = this.#run.evaluate(call, UNRECORDED)
-    // A direct call has no decision tree that could learn from the log of reads, so only an audit needs that log.
+    // The log of reads is needed by the call's decision tree, or by an audit. A direct call has no tree.
     if (!call.direct || this.#calls.isAuditing) this.#reads.log()
     return result
   }
 
-  /** Evaluates a call on the loaded states, and proves equation (1) for its result. */
+  /**
+   * Evaluates a call on the loaded states, and proves that permuting the arguments and states only permutes the result.
+   * That is equation (1) at the top of this file.
+   */
   #proved(subject: Subject): number {
     const { call, root } = subject
     const result = this.#run.evaluate(call, root)
-    // This result makes the state an example of the property. It needs no proof: the state is a witness whether or not
-    // the predicate is symmetric.
+    // No proof is needed in two cases. A witness of a `reachable` property is valid even if the predicate is not
+    // symmetric. And an earlier proof may already cover this run.
     if (result === call.example || this.#memo.kind(this.#run.node) === PROVED) return result
     this.#call = call
     this.#result = result
@@ -162,7 +169,8 @@ class Equivariance implements Prover {
     } catch (cause) {
       throw this.#asAsymmetry(cause)
     }
-    // If one run has read the whole read set, the proof holds in any state that leads to the same run.
+    // A run with a positive leaf made every read that the proof depends on. So the proof also holds in any other state
+    // in which the function makes the same run.
     for (const leaf of this.#leaves) if (leaf > 0) this.#memo.mark(leaf, PROVED)
     return result
   }
@@ -182,7 +190,7 @@ class Equivariance implements Prover {
       }
       this.#checkOne(subject)
       this.#noteLeaf()
-      // Equation (1) holds in a whole orbit if it holds in one of its states.
+      // This permuted state has been proved before. Equivariance in one state of an orbit implies it in all of them.
       if (this.#memo.kind(this.#run.node) === PROVED) return
       const { classes: known, isWide } = permutation
       // Classes of interchangeable names are first computed when the permutation meets a choice with many options.
@@ -191,7 +199,8 @@ class Equivariance implements Prover {
         const classes = this.#classify(subject)
         this.#noteGrowth()
         classifiedAt = this.#size
-        // The permutations tried so far were pruned by the old classes.
+        // If the classes have changed, start over: the enumeration so far skipped permutations based on the old
+        // classes.
         if (classes.some((first, name) => first !== known?.[name])) {
           permutation.start(classes)
           continue
@@ -199,13 +208,14 @@ class Equivariance implements Prover {
       }
       if (!permutation.next()) break
     }
-    // Permutations within a class were skipped, which is sound only if they fix the result too.
+    // The enumeration skipped permutations that only exchange names within a class of interchangeable names. That is
+    // sound only if such an exchange also leaves the result unchanged.
     permutation.classes?.forEach((first, name) => {
       if (first !== name) this.#assertFixed(first, name)
     })
   }
 
-  /** Remembers the memo node at which the last run ended. */
+  /** Adds the `RunMemo` node at which the latest run of the function ended to `#leaves`. */
   #noteLeaf(): void {
     this.#noteGrowth()
     const { items, node } = this.#run
@@ -224,26 +234,31 @@ class Equivariance implements Prover {
     this.#leaves.length = 0
   }
 
-  /** Checks (1) for one partial permutation. */
+  /**
+   * Evaluates the permuted call in the permuted state, for the next partial permutation. Throws unless the result is
+   * the permuted original result.
+   */
   #checkOne(subject: Subject): void {
     const permutation = this.#permutation
     permutation.chooseImages(subject.images.names)
     const { call: other, root } = this.#imageOf(subject, permutation.images)
     const result = this.#run.evaluate(other, root, permutation)
-    // The result must not depend on how the permutation is completed.
+    // The function never met the names that are still unassigned. So swapping two of them must not change the result.
     permutation.complete(this.#assertFixed)
-    // The predicate is false in this state, but true in its image, which is reachable by symmetry.
+    // The `reachable` predicate is false in this state, but true in the permuted state. That state is reachable by
+    // symmetry, so it is a witness.
     if (result === subject.call.example) throw new PermutedWitness([...permutation.images], other.callee.parameters)
     if (!this.#mapsTo(other, result, permutation.images)) {
       throw this.#asymmetry(`after permuting them, its result is different: ${other.show(result)}`)
     }
   }
 
-  /** Checks that a transposition fixes the result. */
+  /** Checks that swapping two names leaves the result that is being proved unchanged. */
   readonly #assertFixed = (one: number, other: number): void => {
     const call = this.#call as MemoizedCall
     const pair = this.names.names.length * one + other
-    // Without a decoder, the result is a plain number such as a truth value, which contains no names.
+    // A call without a decoder returns a plain number such as a truth value. It contains no names, so no swap changes
+    // it.
     if (call.decoder === undefined || this.#fixing.has(pair)) return
     if (!this.#mapsTo(call, this.#result, this.#transposition(one, other))) {
       throw this.#asymmetry("it singles out one of them", [one, other])
@@ -251,15 +266,15 @@ class Equivariance implements Prover {
     this.#fixing.add(pair)
   }
 
-  /** The image of a call under a permutation. */
+  /** Returns the call that results from permuting the names in this call's name and arguments. */
   #imageOf(subject: Subject, permutation: Permutation): Subject {
     const { images, call } = subject
     const known = images.names.length === 0 ? subject : images.get(permutation)
     if (known !== undefined) return known
     const { layout } = this.#facts
     const key = this.#keys.of(call, permutation)
-    // An instance that ranges over the members of a set exists only once its element has a field in the layout. So the
-    // image of the call may not exist yet. Permuting the element's field creates the permuted field, and with it the
+    // The permuted call may not exist yet: an instance whose argument is a set element is created only when that
+    // element gets a field in the layout. Permuting the element's field allocates the new field, which creates the
     // instance.
     if (!this.#byKey.has(key)) {
       const given = new Set(Object.values(call.callee.parameters))
@@ -286,8 +301,8 @@ class Equivariance implements Prover {
   }
 
   /**
-   * If an action is equivariant by construction, returns its premise. This applies only if every permutation of its
-   * arguments is an instance too.
+   * Returns the premise of a library action (see `Subject.premise`), which can be proved instead of the action. Returns
+   * undefined if the action has no premise, or if permuting its arguments does not always give another instance.
    */
   #premiseOf(call: MemoizedCall): Subject | undefined {
     const { kind, name } = call.callee
@@ -308,7 +323,7 @@ class Equivariance implements Prover {
     return premise
   }
 
-  /** A transposition, which is valid until the next call. */
+  /** Returns the permutation that swaps two names. Its array is overwritten by the next call of this method. */
   #transposition(one: number, other: number): Permutation {
     const swap = this.#swap
     for (let name = 0; name < swap.length; name++) swap[name] = name === one ? other : name === other ? one : name
@@ -322,7 +337,8 @@ class Equivariance implements Prover {
   #classify({ images: { names: inCall } }: Subject): Int32Array {
     const { items } = this.#reads
     const classes = new Int32Array(this.names.names.length)
-    // Testing for an automorphism can add reads, which may separate names that were already merged.
+    // Repeat until the read set stops growing. `#isAutomorphism` can add reads, and a new read may distinguish two
+    // names that were already put in one class.
     for (let before = -1; before < items.length;) {
       before = items.length
       this.names.group.forEach((group, name) => {
@@ -334,7 +350,10 @@ class Equivariance implements Prover {
     return classes
   }
 
-  /** Whether a transposition fixes everything that was read. The reads that decide this join the read set. */
+  /**
+   * Whether swapping two names leaves everything in the read set unchanged. The fields that this test reads are added
+   * to the read set.
+   */
   #isAutomorphism(one: number, other: number): boolean {
     const [facts, reads, swap] = [this.#facts, this.#reads, this.#transposition(one, other)]
     const isMoved = (names: ReadonlyArray<number>) => names.includes(one) || names.includes(other)
@@ -343,7 +362,7 @@ class Equivariance implements Prover {
       return (!isMoved(facts.namesInField(field)) && !isMoved(facts.namesInValue(field, number))) ||
         reads.read(side, facts.field(field, swap)) === facts.number(field, number, swap)
     }
-    // The loop also visits the items that it adds.
+    // The loop body may append to `reads.items`, and the loop visits those new items too.
     for (const read of reads.items) {
       const side = sideOf(read)
       if (read >= 0) {
@@ -351,7 +370,7 @@ class Equivariance implements Prover {
         continue
       }
       if (!reads.members(side, searchOf(read)).every((field) => isFixed(side, field))) return false
-      // The swapped search may find other members, so the result depends on it too.
+      // With the two names swapped, the search may find other elements. Add that search to the read set too.
       if (isMoved(this.#run.namesIn(searchOf(read)))) reads.members(side, this.#run.searchUnder(searchOf(read), swap))
     }
     return true
@@ -367,8 +386,9 @@ class Equivariance implements Prover {
     const after = other.decoder.writes(otherResult)
     // A refinement mapping writes to the layout of the abstract model.
     const facts = decoder.layout === this.#facts.layout ? this.#facts : FactPermutation.of(decoder.layout, this.names)
-    // First record the order of the lists in the other result. If one of them is unsorted, then no list with the same
-    // list key is a set, and permuting must not sort such lists (see `symmetric-names.ts`).
+    // Record the order of the names in the other result's lists before permuting anything. A sorted list of names is
+    // treated as a set, and is sorted again after permuting. One unsorted list turns this off for all lists under the
+    // same property name (see `symmetric-names.ts`).
     for (let at = 0; at < after.length; at += 2) {
       facts.noteOrder(after[at], Math.max(0, after[at + 1]))
     }
@@ -376,7 +396,7 @@ class Equivariance implements Prover {
     for (let at = 0; at < written.length; at += 2) {
       const field = facts.field(written[at], permutation)
       const number = facts.number(written[at], written[at + 1], permutation)
-      // Permuting changes the order of the fields, so the image is searched for.
+      // Permuting changes the order of the writes, so search the other result for the permuted field.
       let place = 0
       while (place < after.length && after[place] !== field) place += 2
       if (after[place + 1] !== number) return false
@@ -401,8 +421,8 @@ class Equivariance implements Prover {
   }
 
   /**
-   * Converts an error from a permuted run. The function succeeded in the original state, so failing in its image is an
-   * asymmetry.
+   * Converts an error that the function threw in a permuted state to `NotSymmetric`. The function succeeded in the
+   * original state, so the failure shows an asymmetry.
    */
   #asAsymmetry(cause: unknown): unknown {
     if (cause instanceof NotSymmetric) return cause

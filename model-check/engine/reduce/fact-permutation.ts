@@ -12,7 +12,10 @@ import { Images } from "./images.ts"
 /** The size of the entry for a field or value, in bytes. */
 const ENTRY = 300
 
-/** The images of a value in a field. They depend on the names in the value and in the field's path. */
+/**
+ * Caches what one value of a field becomes under permutations. The result depends on the names in the value, and on the
+ * names in the field's path.
+ */
 class ValueImages extends Images<number> {
   readonly inValue: ReadonlyArray<number>
 
@@ -25,21 +28,21 @@ class ValueImages extends Images<number> {
 const NONE: ReadonlyArray<number> = []
 const shared = new WeakMap<Layout, FactPermutation>()
 
-/** Permutes the facts of one layout. */
+/** Applies permutations of names to the *facts* of one layout. A fact is a field together with its value. */
 export class FactPermutation {
   readonly names: SymmetricNames
   readonly layout: Layout
   readonly #slots: ReadonlyMap<string, number>
   /** The path of each slot, as strings. */
   readonly #paths: ReadonlyArray<ReadonlyArray<string>>
-  /** The cached images of each slot. */
+  /** For each slot, a cache of the slots to which permutations map it. */
   readonly #slotImages: Array<Images<number> | undefined> = []
   /**
-   * The cached images of each field. They depend on the names in the field's path and, for a set or bag, on the names
-   * in the field's element.
+   * For each field, a cache of the fields to which permutations map it. The result depends on the names in the field's
+   * path. For a set or bag, it also depends on the names in the field's element.
    */
   readonly #fields: Array<Images<number> | undefined> = []
-  /** The cached images of values, indexed by field and then by the value's number. */
+  /** Caches of permuted values, indexed by field and then by the number of the original value. */
   readonly #values: Array<Array<ValueImages | undefined>> = []
 
   /** Returns the instance for a layout. All callers share it, and so share its memoised images. */
@@ -55,7 +58,7 @@ export class FactPermutation {
     this.#slots = new Map(this.#paths.map((path, slot) => [JSON.stringify(path), slot]))
   }
 
-  /** The image of a slot. */
+  /** Returns the slot whose path results from permuting the names in this slot's path. */
   slotOf(slot: number, permutation: Permutation): number {
     const images = this.#imagesOfSlot(slot)
     const known = images.names.length === 0 ? slot : images.get(permutation)
@@ -84,8 +87,8 @@ export class FactPermutation {
   }
 
   /**
-   * All names that a fact depends on. The value of a bipartition lists only the names on one side, but it also
-   * determines the other side, so it depends on every name.
+   * All symmetric names on which a field and its value depend. A `Bipartition` (a split of the names in two) is stored
+   * as just one of its sides. That side also determines the other, so such a value depends on every name.
    */
   namesInFact(field: number, number: number): ReadonlyArray<number> {
     const [inField, inValue] = [this.namesInField(field), this.namesInValue(field, number)]
@@ -95,7 +98,7 @@ export class FactPermutation {
     return inValue.length === 0 ? inField : inField.length === 0 ? inValue : [...new Set([...inField, ...inValue])]
   }
 
-  /** The image of a field. Allocates a field if the permuted element is new. */
+  /** Returns the field to which a permutation maps this field. Allocates a field if the permuted element is new. */
   field(field: number, permutation: Permutation): number {
     const images = this.#fieldEntry(field)
     const known = images.names.length === 0 ? field : images.get(permutation)
@@ -108,7 +111,10 @@ export class FactPermutation {
     return images.set(permutation, found, layout.memory)
   }
 
-  /** The number that the permuted fact has: the number of the permuted value, or the unchanged count of an element. */
+  /**
+   * Returns the number that the permuted field holds in the permuted state. For a variable, that is the number of the
+   * permuted value. For an element of a set or bag, it is the unchanged count.
+   */
   number(field: number, number: number, permutation: Permutation): number {
     if (!this.#isValue(field)) return this.#copies(this.field(field, permutation), number)
     const images = this.#valueEntry(field, number)
@@ -120,11 +126,11 @@ export class FactPermutation {
     return images.set(permutation, layout.number(this.field(field, permutation), image), layout.memory)
   }
 
-  /** The fingerprint key of a fact's image. Interns nothing. */
+  /** The fingerprint key of a field and its value after a permutation. The permuted value is not interned. */
   key(field: number, number: number, permutation: Permutation): Key {
     const { layout } = this
     const isValue = this.#isValue(field)
-    // Reuse the stored key if the image is interned. The proof of equivariance has usually interned it already.
+    // Reuse the stored key if the permuted field and value are interned, as they usually are after the symmetry check.
     const other = this.#fieldEntry(field).names.length === 0 ? field : this.#fieldEntry(field).get(permutation)
     const image = isValue ? this.#valueEntry(field, number).get(permutation) : number
     if (other !== undefined && image !== undefined && image < layout.room(other)) {
@@ -140,7 +146,10 @@ export class FactPermutation {
     )
   }
 
-  /** Describes the role of a name in a fact, as a string that is invariant under permutation. */
+  /**
+   * Describes where a name occurs in a field's path and value. The description stays the same if the name, the field
+   * and the value are all permuted together.
+   */
   signature(name: number, field: number, number: number): string {
     const { layout, names } = this
     const slot = layout.slotOf[field]
@@ -151,7 +160,8 @@ export class FactPermutation {
   }
 
   /**
-   * Records the order of the names in the lists of a value or element.
+   * Records whether the lists of names in a value or element are sorted. That determines whether such lists are treated
+   * as sets (see `symmetric-names.ts`).
    *
    * @throws OrderMatters
    */

@@ -10,7 +10,10 @@ import type { Permutation } from "../state/symmetric-names.ts"
 /** The size of an entry, in bytes. */
 const ENTRY = 40
 
-/** The images of one object, keyed by the images of the names that occur in it. */
+/**
+ * Caches what one object becomes under permutations. The cache key is the list of names to which a permutation maps the
+ * names in the object.
+ */
 export class Images<A> {
   /** The names that occur in the object. A permutation must assign all of them. */
   readonly names: ReadonlyArray<number>
@@ -32,8 +35,8 @@ export class Images<A> {
   }
 
   /**
-   * The cache key: the images of the names, as the digits of one integer. It is a string if the integer would be too
-   * large to be exact.
+   * The cache key for a permutation. The permuted names are packed as the digits of one integer. If that integer would
+   * be too large to be exact, they are joined into a string instead.
    */
   #key(permutation: Permutation): number | string {
     const { names } = this

@@ -21,13 +21,13 @@ import type { Layout } from "../state/layout.ts"
 import { OrderMatters, type Permutation, type SymmetricNames } from "../state/symmetric-names.ts"
 import { bind, type Bound, domainOf } from "../step/bindings.ts"
 
-/** The overhead of a checked binding beyond its text, in bytes. */
+/** The size in bytes of an entry of `#checkedBindings`, not counting its text. */
 const ENTRY = 60
 
 type Domain = ReadonlyArray<unknown> | Each<unknown>
 type Domains = ReadonlyMap<string, Domain>
 
-/** An action or property, with arguments for its independent parameters. */
+/** An action or property, with arguments for those parameters whose domains do not depend on other arguments. */
 interface Binding {
   readonly name: string
   readonly args: Bound
@@ -46,7 +46,10 @@ const showDomain = (domain: Domain): string => {
   return `the members of ${pathOf(domain).join(".")}${isAll ? "" : ` that match ${show(domain.pattern)}`}`
 }
 
-/** Checks the actions of one model, or one of its properties. */
+/**
+ * Checks that permuting the names in an instance always gives another instance. It checks either all actions of a
+ * model, or one property.
+ */
 export class InstanceClosure {
   readonly #layout: Layout
   readonly #names: SymmetricNames
@@ -68,7 +71,8 @@ export class InstanceClosure {
   }
 
   /**
-   * Checks the domains now, and again whenever a domain depends on an element that is new.
+   * Checks that the parameter domains are symmetric. A domain that depends on a set element is checked later too, for
+   * each element that is discovered.
    *
    * @throws NotSymmetric
    */
@@ -79,7 +83,8 @@ export class InstanceClosure {
       if (isOverSet) this.#checkIndependent(name)
       if (Object.keys(independent).length === Object.keys(parameters).length) continue
       bind(this.#layout, `${this.#kind} ${name}`, independent, (args) => {
-        // Instances that range over no set all exist from the start, so the proof of equivariance covers them.
+        // If no parameter ranges over a set in the state, all instances exist from the start. `equivariance.ts` then
+        // checks them, so nothing is needed here.
         if (!isOverSet && !hasEach(this.#dependent({ name, args }))) return
         this.#checkIndependent(name)
         this.#checkOrbit({ name, args })
@@ -97,7 +102,10 @@ export class InstanceClosure {
     )
   }
 
-  /** Visits the whole orbit of a binding, because the search may never see the permuted elements. */
+  /**
+   * Checks the dependent domains of a binding and of all its permutations. The permutations are generated here, because
+   * the search may never discover the permuted elements.
+   */
   #checkOrbit(start: Binding): void {
     const { isExhaustive, limit } = this.#names.budget
     const orbit: Array<Binding> = []
@@ -122,14 +130,17 @@ export class InstanceClosure {
     }
   }
 
-  /** Compares a binding with its image under each generator. `compare` returns the difference, if there is one. */
+  /**
+   * For each swap of two adjacent names, calls `compare` with the permuted binding. Throws `NotSymmetric` if `compare`
+   * returns a description of a difference.
+   */
   #forTranspositions(
     binding: Binding,
     compare: (transposition: Permutation, image: Binding) => string | undefined,
   ): void {
     const names = this.#names
     for (const { pair, transposition } of names.generators) {
-      // As in the proof of equivariance, each property must be symmetric on its own.
+      // A permutation may map an action to another action. A property keeps its name: it must be symmetric on its own.
       const name = this.#kind === "action" ? names.permuted(binding.name, transposition, "") as string : binding.name
       if (!Object.hasOwn(this.#definitions, name)) throw this.#asymmetry(binding, pair, `there is no action ${name}`)
       let difference: string | undefined
@@ -147,7 +158,10 @@ export class InstanceClosure {
     }
   }
 
-  /** Describes a domain that the transposition does not map onto its counterpart. */
+  /**
+   * Checks that a transposition maps each of `domains` onto the same parameter's domain in `images`. Returns a
+   * description of the first mismatch, if any.
+   */
   #difference(name: string, domains: Domains, images: Domains, transposition: Permutation): string | undefined {
     if (domains.size !== images.size) return "after permuting them, its parameters are different"
     for (const [parameter, domain] of domains) {

@@ -16,11 +16,11 @@ export class LazyPermutation {
   /** The inverse of {@link images}. */
   readonly preimages: Permutation
   /**
-   * The classes of interchangeable names, which map each name to the first name of its class. Of the permutations that
-   * differ only within classes, just one is enumerated. Absent until the caller passes classes to {@link start}.
+   * Maps each name to the first name of its *class*, a set of interchangeable names. Permutations that differ only
+   * within classes are equivalent, so just one of them is enumerated. Absent until it is passed to {@link start}.
    */
   classes: Int32Array | undefined
-  /** Whether a choice had enough options to make classes worth computing. */
+  /** Whether some choice had so many options that it is worth finding interchangeable names (see {@link classes}). */
   isWide = false
 
   readonly #group: SymmetricNames["group"]
@@ -38,8 +38,8 @@ export class LazyPermutation {
   }
 
   /**
-   * Starts an enumeration with the empty permutation. The classes determine the options of each choice, so they must
-   * not change until the next start.
+   * Starts an enumeration with the empty permutation. `classes` (see {@link classes}) determines the options of each
+   * choice, so the array must not change until the next start.
    */
   start(classes?: Int32Array): void {
     assertInvariant(
@@ -74,7 +74,10 @@ export class LazyPermutation {
     this.#backtracking.skipTo(depth)
   }
 
-  /** Chooses the preimages of some names, trying one candidate per class. */
+  /**
+   * For each of these names, chooses which name the permutation maps to it. Among interchangeable candidates, only one
+   * is tried.
+   */
   choosePreimages(names: ReadonlyArray<number>): void {
     const { classes, images, preimages } = this
     const options = this.#options
@@ -85,7 +88,7 @@ export class LazyPermutation {
       const group = this.#group[name]
       for (let other = group[0], end = other + group.length; other < end; other++) {
         if (images[other] !== UNASSIGNED) continue
-        // Offer this name only if no earlier option is in its class.
+        // Add `other` as an option only if it is not interchangeable with an earlier option.
         let at = classes === undefined ? count : 0
         while (at < count && classes?.[options[at]] !== classes?.[other]) at++
         if (at === count) options[count++] = other
@@ -95,7 +98,7 @@ export class LazyPermutation {
     }
   }
 
-  /** Chooses the images of the names in a call: all candidates are tried. */
+  /** Chooses what the permutation maps each of these names to. Over all runs, every free candidate is tried. */
   chooseImages(names: ReadonlyArray<number>): void {
     for (let at = 0; at < names.length; at++) {
       const name = names[at]
@@ -126,12 +129,16 @@ export class LazyPermutation {
     }
   }
 
-  /** Completes the permutation arbitrarily, and calls `onPair` with consecutive unassigned names of each group. */
+  /**
+   * Completes the permutation by mapping the unassigned names to the unused ones, in order. Calls `onPair` for each two
+   * consecutive unassigned names that belong to the same symmetry group.
+   */
   complete(onPair: (one: number, other: number) => void): void {
     const { images, preimages } = this
     let before = UNASSIGNED
     let image = 0
-    // Groups are ranges of names, and each has as many free images as unassigned names.
+    // A single pass keeps each name within its symmetry group. Each group is a contiguous range of names, and has as
+    // many unused images as unassigned names.
     for (let name = 0; name < images.length; name++) {
       if (images[name] !== UNASSIGNED) continue
       while (preimages[image] !== UNASSIGNED) image++
@@ -146,7 +153,10 @@ export class LazyPermutation {
     return this.images[name] === UNASSIGNED && this.classes?.[name] === first
   }
 
-  /** Chooses a free image above `last`, leaving at least `left` higher images free for the rest of the class. */
+  /**
+   * Chooses and returns the name to which `name` is mapped. It must be unused and greater than `last`. At least `left`
+   * greater names must stay unused, for the remaining names that are interchangeable with `name`.
+   */
   #chooseImage(name: number, last: number, left: number): number {
     const options = this.#options
     let count = 0

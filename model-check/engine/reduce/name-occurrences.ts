@@ -1,6 +1,7 @@
 /**
- * Occurrences of names in a state. From them, this file computes the *signature* of each name, which is a hash of the
- * name's roles in the state, and the *delta* of a permutation, which is the change that it makes to the fingerprint.
+ * Finds where symmetric names occur in a state, and computes two things from these occurrences. The *signature* of a
+ * name is a hash of the places in which it occurs. The *delta* of a permutation is the change that it makes to the
+ * state's fingerprint.
  *
  * One word of a state vector takes few distinct values, compared with the number of states. So signatures and deltas
  * are computed word by word, and memoised. The cache key is a *content*: a word's id together with its value.
@@ -22,9 +23,12 @@ const UNKNOWN = 0
 const OCCURRENCE = 400
 /** The offset of the word's id in a content's record. */
 const WORD_ID = 0
-/** The offset of the word's value in a content's record. */
+/** The offset of the state word's value, within a record of `#contents`. */
 const WORD_VALUE = 1
-/** The offset at which the sums start in a content's record. Each {@link Sum} has one array, indexed by name. */
+/**
+ * The offset at which the sums start, within a record of `#contents`. For each kind of {@link Sum}, the record has one
+ * integer per name.
+ */
 const HEAD = 2
 
 /** Selects the sum of the low 32 bits of a name's signatures in all facts. */
@@ -35,41 +39,41 @@ export const SUM_HI = 1
 export const SUM_SHARED = 2
 type Sum = typeof SUM_LO | typeof SUM_HI | typeof SUM_SHARED
 const SUMS = 3
-/** The offset of the content's number in an entry of the delta cache. */
+/** The offset, within an entry of `#deltas`, of the number that identifies a state word and its value. */
 const DELTA_CONTENT = 0
-/** The offset of the integer that encodes the permutation. */
+/** The offset, within an entry of `#deltas`, of the integer that encodes the permutation. */
 const DELTA_CODE = 1
-/** The offset of the low 32 bits of the delta. */
+/** The offset, within an entry of `#deltas`, of the low 32 bits of the change to the fingerprint. */
 const DELTA_LO = 2
-/** The offset of the high 32 bits of the delta. */
+/** The offset, within an entry of `#deltas`, of the high 32 bits of the change to the fingerprint. */
 const DELTA_HI = 3
 /** The length of an entry of the delta cache. */
 const DELTA = 4
 
 /** The offset, in an entry of `Occurrence.dense`, of a flag that is 1 once the delta has been computed. */
 const DENSE_FILLED = 0
-/** The offset of the low 32 bits of the delta. */
+/** The offset, within an entry of `Occurrence.dense`, of the low 32 bits of the change to the fingerprint. */
 const DENSE_LO = 1
-/** The offset of the high 32 bits of the delta. */
+/** The offset, within an entry of `Occurrence.dense`, of the high 32 bits of the change to the fingerprint. */
 const DENSE_HI = 2
 /** The length of an entry of `Occurrence.dense`. */
 const DENSE = 3
 
-/** A fact in which names occur. */
+/** A *fact* (a field together with its value number) in which symmetric names occur. */
 export interface Occurrence {
   readonly field: number
   readonly number: number
   readonly names: ReadonlyArray<number>
-  /** For each of `names`, the low 32 bits of the signature of its role in this fact. */
+  /** For each of `names`, the low 32 bits of its signature: a hash of where the name occurs in this field and value. */
   readonly lo: ReadonlyArray<number>
   /** The high 32 bits of the same signatures. */
   readonly hi: ReadonlyArray<number>
   /**
-   * The cached deltas of this fact, indexed by the images of its names. Absent if there are more than `DENSE_IMAGES`
-   * combinations of images.
+   * Caches the change to the fingerprint when this fact is permuted, indexed by what its names are mapped to. Absent if
+   * the names can be mapped in more than `DENSE_IMAGES` ways.
    */
   readonly dense: Int32Array | undefined
-  /** The cached deltas if `dense` is absent, keyed by the images of the names. */
+  /** Replaces `dense` if that is absent. The key is the comma-separated list of the permuted names. */
   readonly sparse: Map<string, readonly [lo: number, hi: number]>
 }
 
@@ -82,7 +86,7 @@ const mix = (one: number, other: number): number => {
 export class NameOccurrences {
   /** The low 32 bits of the result of the last call of {@link delta}. */
   lo = 0
-  /** The high 32 bits of that result. */
+  /** The high 32 bits of the result of the last call of {@link delta}. */
   hi = 0
 
   readonly #layout: Layout
@@ -105,33 +109,40 @@ export class NameOccurrences {
   #values: ReadonlyArray<ReadonlyArray<number>> = []
   /** For each word of a vector, the mask of the bits that belong to elements of sets and bags. */
   #elements = new Int32Array(0)
-  /** For each of those bits, at `32 * word + bit`, the field of the element. */
+  /** For each bit of a vector that belongs to an element of a set or bag, at `32 * word + bit`: the element's field. */
   #fieldAt = new Int32Array(0)
   #isElement = new Uint8Array(0)
   #settled = -1
   /**
-   * For each word: an ID that changes when its value fields change, which invalidates its cached contents. Adding an
-   * element keeps the ID, because the element's bits are 0 in all cached contents.
+   * For each word of a vector, an ID under which its values are cached. The ID changes when the word's list in
+   * `#values` changes, which invalidates those cache entries. Adding a set element to the word keeps the ID, because
+   * the element's bits are 0 in all cached values.
    */
   #wordIds = new Int32Array(0)
   #lastWordId = 0
 
   /** A copy of the loaded state's vector. */
   #words = new Int32Array(0)
-  /** The content number of each word of the loaded state. A word that holds only absent elements has the number 0. */
+  /**
+   * For each word of the loaded state, the index of its record in `#contents`. The index is 0 if the word holds only
+   * absent set elements.
+   */
   #numbers = new Int32Array(0)
   /**
    * A hash table with linear probing, from a word's id and value to the content's number. It is never more than half
    * full.
    */
   #table = new Int32Array(0)
-  /** The record of each content, indexed by content number: see {@link HEAD} for the offsets. */
+  /**
+   * One record for each *content* (a word of the state vector with a particular value), indexed by the content's
+   * number. {@link WORD_ID}, {@link WORD_VALUE} and {@link HEAD} are the offsets within a record.
+   */
   #contents: Int32Array<ArrayBuffer>
   readonly #recordLength: number
   #lastContent = 0
   /**
-   * A direct-mapped cache of the delta of a content under a permutation. Absent if the groups are so large that a
-   * permutation cannot be encoded as one small integer.
+   * A direct-mapped cache of how a permutation changes the fingerprint, for one word with one value. Absent if there
+   * are so many names that a permutation cannot be encoded as one small integer.
    */
   readonly #deltas: Int32Array | undefined
 
@@ -145,7 +156,8 @@ export class NameOccurrences {
     this.#sizes = Int32Array.from(facts.names.group, ({ length }) => length)
     this.#recordLength = HEAD + SUMS * this.#count
     this.#contents = memory.words(64 * this.#recordLength)
-    // A permutation's code has one digit per name, in the radix of its group's size.
+    // The cache needs each permutation encoded as a small integer. The code has one digit per name, and the digit's
+    // radix is the size of the name's symmetry group.
     if (this.#groups.reduce((codes, { length }) => codes * length ** length, 1) < MAX_PERMUTATION_CODE) {
       this.#deltas = memory.words(DELTA_CACHE * DELTA)
     }
@@ -167,8 +179,8 @@ export class NameOccurrences {
   }
 
   /**
-   * Computes one of the sums for each name, over all facts of the loaded state. Addition makes it independent of the
-   * facts' order.
+   * For each name, computes the sum that `kind` selects over the whole loaded state, and stores it in `sums`. Addition
+   * is commutative, so the result does not depend on the order of the fields.
    */
   sum(kind: Sum, sums: Int32Array): void {
     const contents = this.#contents
@@ -227,9 +239,10 @@ export class NameOccurrences {
     return all
   }
 
-  /** Interns the content of a word. */
+  /** Returns the index of the record in `#contents` for this word and value, adding the record if it is new. */
   #numberOfContent(word: number, content: number): number {
-    // In a value field, 0 is a value that may contain names. In an element's field, it means absence.
+    // A zero word can be skipped only if it holds nothing but set elements, for which 0 means "absent". For a variable,
+    // 0 is the number of a value, which may contain names.
     if (content === 0 && this.#values[word].length === 0) return 0
     const length = this.#recordLength
     const wordId = this.#wordIds[word]
@@ -243,7 +256,7 @@ export class NameOccurrences {
     return table[place] = this.#add(word, content)
   }
 
-  /** Numbers a new content, and sums its signatures. */
+  /** Adds a record for a new value of a word, with the sums of each name's signatures. Returns the record's index. */
   #add(word: number, content: number): number {
     const occurrences = this.#collectWord(word, content, [])
     const number = ++this.#lastContent
@@ -267,14 +280,14 @@ export class NameOccurrences {
   /** Empties the caches of contents and deltas, and unloads the state. */
   #resetCache(): void {
     const { memory, stride } = this.#layout
-    // Leave room for the contents that can be added before the next capacity check.
+    // Keep the table at most half full. It can exceed `SIGNATURE_CACHE` entries, since only `load` checks that limit.
     const room = 2 ** Math.ceil(Math.log2(2 * (SIGNATURE_CACHE + 3 * stride)))
     if (room > this.#table.length) {
       memory.free(this.#table)
       this.#table = memory.words(room)
     } else this.#table.fill(0)
     this.#lastContent = 0
-    // Content numbers will be reused, so deltas that are keyed by them would be wrong.
+    // The records of `#contents` will be renumbered, so the entries of `#deltas` that refer to them would be wrong.
     this.#deltas?.fill(0)
     this.#clear()
   }
@@ -297,7 +310,10 @@ export class NameOccurrences {
     return occurrences
   }
 
-  /** Appends a field's fact if names occur in it. An absent element is not a fact. */
+  /**
+   * Appends the occurrence for a field's value in the word `content`, if names occur in the field or the value. Absent
+   * set elements are skipped.
+   */
   #collectField(field: number, content: number, occurrences: Array<Occurrence>): void {
     const { keyBase, mask, shift } = this.#layout
     const number = (content >>> shift[field]) & mask[field]
@@ -337,7 +353,7 @@ export class NameOccurrences {
     return occurrence
   }
 
-  /** Hashes a signature. All images of a fact have the same signatures, so the hashes are cached. */
+  /** Hashes a signature. The hashes are cached, because the same signatures recur in every permutation of a value. */
   #hash(signature: string): Key {
     const known = this.#hashes.get(signature)
     if (known !== undefined) return known
@@ -385,7 +401,10 @@ export class NameOccurrences {
     else this.#clear()
   }
 
-  /** Whether these facts are invariant under all permutations. Adjacent transpositions generate them. */
+  /**
+   * Whether every permutation maps this set of occurrences to itself. It suffices to test the swaps of adjacent names,
+   * since these generate all permutations.
+   */
   #isSymmetric(occurrences: ReadonlyArray<Occurrence>): boolean {
     return this.#groups.every((group) =>
       group.slice(1).every((name, before) => {

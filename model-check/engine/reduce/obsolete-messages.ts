@@ -10,7 +10,7 @@ import type { Layout } from "../state/layout.ts"
 import type { Batch, VisitedSet } from "../state/visited-set.ts"
 import { OBSOLETE, ObsoleteTable, type TableListener, UNKNOWN } from "./obsolete-table.ts"
 
-/** The slot of a variable, or -1. */
+/** Returns the index of the slot that has this path, or -1 if there is none. */
 export const slotAt = ({ slots }: Pick<Layout, "slots">, path: ReadonlyArray<string>): number =>
   slots.findIndex((slot) => slot.path.length === path.length && slot.path.every((key, at) => key === path[at]))
 
@@ -20,14 +20,15 @@ export class ObsoleteMessages {
 
   readonly #layout: Layout
   /**
-   * For the field of each message, the table of the message's receiver, if that receiver declares obsolete messages.
+   * Indexed by a message's field: the table of the message's receiver. Undefined if the receiver declares no obsolete
+   * messages.
    */
   readonly #tableOf: Array<ObsoleteTable | undefined> = []
-  /** For the field of each message, the message's column in that table. */
+  /** Indexed by a message's field: the message's column in its receiver's table. */
   readonly #columnOf: Array<number> = []
   /**
-   * For each word of a vector, the mask of the bits of the messages that may become obsolete. It is valid until the
-   * layout settles again.
+   * For each word of a state vector, a mask of the bits that hold messages that may become obsolete. It is valid until
+   * the next `Layout.settle`, which may move fields.
    */
   #masks = new Int32Array(0)
   /** For each bit in `#masks`, at `32 * word + bit`, the field of the message. */

@@ -16,7 +16,7 @@ import type { CallCache } from "../memo/call-cache.ts"
 import { bind } from "../step/bindings.ts"
 import type { TableListener } from "./obsolete-table.ts"
 
-/** The readers of the messages in one slot. */
+/** Tracks which functions read the messages in one state variable, to detect reads of dropped (obsolete) messages. */
 export class ObsoleteReaders implements TableListener {
   /** The first reason found why the reduction may be unsound for the model. */
   obstacle: string | undefined
@@ -69,8 +69,8 @@ export class ObsoleteReaders implements TableListener {
 
   /**
    * Watches the parameters that range over messages. An instance whose argument is a message counts as reading that
-   * message. Its real reads may never be seen: if only states that the reduction skips contain the message, the
-   * instance never runs.
+   * message, even before the instance runs. It might never run, because the reduction may skip all states that contain
+   * the message.
    */
   #watch(parameters: DependentParameters, reader: string): void {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
@@ -79,7 +79,7 @@ export class ObsoleteReaders implements TableListener {
     })
   }
 
-  /** @param log - as in `Recorder.log`. */
+  /** Records the reads and searches of one call. `log` has the format of `Recorder.log`. */
   #note(log: ReadonlyArray<number>, reader: () => string): void {
     for (let at = 0; at < log.length; at += 2) {
       const read = log[at]

@@ -110,7 +110,7 @@ export class ObsoleteTable {
     }
   }
 
-  /** Follows an obsolete message into all local states that are reachable from this one. */
+  /** Propagates the obsolescence of a message to all local states that are reachable from `start`, checking each. */
   #spread(start: number, column: number): void {
     const stack = [start]
     for (let local = stack.pop(); local !== undefined; local = stack.pop()) {

@@ -25,7 +25,7 @@ const mix = (one: number, other: number): number => {
 export class Orbits {
   /** The low 32 bits of the fingerprint that the last call of {@link find} computed. */
   lo = 0
-  /** The high 32 bits of that fingerprint. */
+  /** The high 32 bits of the fingerprint that the last call of {@link find} computed. */
   hi = 0
 
   readonly #occurrences: NameOccurrences
@@ -39,12 +39,12 @@ export class Orbits {
   readonly #lo: Int32Array
   /** The high 32 bits of each name's signature. They are computed only if the low bits leave a tie. */
   readonly #hi: Int32Array
-  /** For each name, the number of facts in which it occurs with other names. It is computed together with `#hi`. */
+  /** For each name, the number of fields in which it occurs together with other names. It is computed with `#hi`. */
   readonly #shared: Int32Array
   #hasAllSums = false
   /**
-   * The ordered partition. The rank of a name is the number of names of its group in earlier cells, so tied names have
-   * equal ranks.
+   * The rank of each name: the number of names in its symmetry group that sort strictly before it. Tied names have
+   * equal ranks, and form one *cell* of the ordered partition.
    */
   #rank: Int32Array
   /** Scratch space for the next ranks. */
@@ -83,7 +83,7 @@ export class Orbits {
     if (colours === undefined) this.#rank.fill(0)
     else this.#rank.set(colours)
     this.#refine()
-    // In most states, the signatures alone leave no tie that matters.
+    // In most states, sorting by signature suffices: any names that remain tied can be swapped without effect.
     if (this.#targetCell() === undefined) this.#visitLeaf()
     else this.#individualize(this.#occurrences.all())
   }
@@ -99,8 +99,8 @@ export class Orbits {
       const first = group[0]
       for (let name = first; name < first + group.length; name++) {
         labelling[name] = first
-        // Compare all pairs. The new rank of a name is the number of smaller names in its group. Its image in
-        // `labelling` also counts the tied names with a lower index, so that all images are distinct.
+        // Sort by comparing all pairs. A name's new rank is the number of names in its group that compare as smaller.
+        // `labelling` is computed likewise, but breaks ties by index, so that it is a permutation.
         for (let other = first; other < name; other++) {
           const difference = this.#compare(other, name)
           if (difference > 0) {
@@ -120,7 +120,7 @@ export class Orbits {
   }
 
   #compare(one: number, other: number): number {
-    // Earlier ranks take precedence, so that cells are only ever split.
+    // Compare the existing ranks first, so that refinement can break ties, but never reorders names.
     const difference = this.#rank[one] - this.#rank[other]
     if (difference !== 0) return difference
     if (this.#lo[one] !== this.#lo[other]) return this.#lo[one] < this.#lo[other] ? -1 : 1
@@ -133,18 +133,21 @@ export class Orbits {
     return this.#hi[one] < this.#hi[other] ? -1 : 1
   }
 
-  /** Finds a cell of tied names in which the order of the names affects the fingerprint, if there is such a cell. */
+  /**
+   * Finds a *cell* (a set of names with equal rank) in which swapping two names changes the state. Returns undefined if
+   * all remaining ties are harmless.
+   */
   #targetCell(): ReadonlyArray<number> | undefined {
     const labelling = this.#labelling
     const rank = this.#rank
     for (const group of this.#groups) {
       const start = group[0]
       for (let name = start; name < start + group.length; name++) {
-        // Skip the first name of each cell. The others are compared with it.
+        // Among names of equal rank, each is compared with the first. So skip the first name itself.
         if (labelling[name] === start + rank[name]) continue
         let first = start
         while (rank[first] !== rank[name]) first++
-        // Tied names are interchangeable if neither shares a fact with another name.
+        // Two tied names can be swapped without effect if neither occurs in a field together with another name.
         if (this.#shared[name] === 0 && this.#shared[first] === 0) continue
         if (!this.#isAutomorphism(first, name)) return this.#cellOf(group, name)
       }
@@ -157,24 +160,30 @@ export class Orbits {
     return group.filter((other) => this.#rank[other] === this.#rank[name])
   }
 
-  /** Individualisation and refinement: visits every labelling that may give another fingerprint. */
+  /**
+   * Breaks the remaining ties by individualisation and refinement. It visits every ordering of the tied names that may
+   * give a different fingerprint.
+   */
   #individualize(occurrences: ReadonlyArray<Occurrence>): void {
     do this.#hashNeighbours(occurrences)
     while (this.#refine())
     const cell = this.#targetCell()
     if (cell === undefined) return this.#visitLeaf()
-    // Names that an automorphism swaps lead to the same fingerprints, so only one of them is tried.
+    // If swapping two names leaves the state unchanged, both lead to the same fingerprints. Try only one of them.
     const candidates = cell.filter((other, at) => !cell.slice(0, at).some((one) => this.#isAutomorphism(one, other)))
     const before = this.#rank.slice()
     for (const first of candidates) {
       this.#rank.set(before)
-      // Give `first` a cell of its own, ahead of the rest.
+      // Break the tie in favour of `first`: it keeps its rank, and the other tied names move behind it.
       for (const other of cell) if (other !== first) this.#rank[other]++
       this.#individualize(occurrences)
     }
   }
 
-  /** One round of colour refinement: hashes each name's facts with the ranks of the names in them. */
+  /**
+   * One round of colour refinement. It recomputes each name's signature from the fields in which the name occurs, and
+   * from the current ranks of all names in those fields.
+   */
   #hashNeighbours(occurrences: ReadonlyArray<Occurrence>): void {
     const rank = this.#rank
     for (const sums of [this.#lo, this.#hi, this.#shared]) sums.fill(0)
@@ -182,7 +191,7 @@ export class Orbits {
       let allLo = 0
       let allHi = 0
       for (let index = 0; index < names.length; index++) {
-        // A fact about a single name has no neighbours to distinguish it by.
+        // If only one name occurs in this field, there are no other names to refine by, so the rank is left out.
         const place = names.length === 1 ? 0 : rank[names[index]]
         allLo += mix(lo[index], place)
         allHi += mix(hi[index], place)
@@ -205,11 +214,11 @@ export class Orbits {
     occurrences.delta(transposition)
     transposition[one] = one
     transposition[other] = other
-    // The state is fixed if its fingerprint is, up to the usual probability of a collision.
+    // The swap leaves the state unchanged if it leaves the fingerprint unchanged, barring a hash collision.
     return occurrences.lo === 0 && occurrences.hi === 0
   }
 
-  /** Keeps the fingerprint under the current labelling if it is the least so far. */
+  /** Computes the fingerprint of the state permuted by `#labelling`, and keeps it if it is the least so far. */
   #visitLeaf(): void {
     this.#occurrences.delta(this.#labelling)
     const lo = this.#rawLo ^ this.#occurrences.lo

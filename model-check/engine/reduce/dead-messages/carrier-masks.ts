@@ -8,11 +8,14 @@ import type { Address, Heap } from "../../heap.ts"
 import type { Layout } from "../../state/layout.ts"
 import type { MessageIndex } from "./message-index.ts"
 
-/** The masks of one layout. They are valid from {@link update} until the layout settles. */
+/**
+ * For each process, a bit mask that selects the state fields holding its incoming and outgoing messages. The masks are
+ * valid from {@link update} until the next `Layout.settle`, which may move fields.
+ */
 export class CarrierMasks {
   /** The bits of the carriers from and to each process, at `process * stride + word`. */
   masks: Int32Array<ArrayBuffer>
-  /** The field that each bit of a carrier belongs to, at `32 * word + bit`. */
+  /** For each bit of the state vector that stores messages, at `32 * word + bit`: the field that contains the bit. */
   fields: Int32Array<ArrayBuffer>
   /** The sender of each carrier at `2 * field`, and its receiver at `2 * field + 1`. */
   ends: Int32Array<ArrayBuffer>
@@ -43,7 +46,8 @@ export class CarrierMasks {
     this.ends = memory.grown(this.ends, 2 * fieldCount)
     for (let field = 0; field < fieldCount; field++) {
       const carrier = this.#index.carrier(field)
-      // A property may look for a message from or to an unknown process, which creates a carrier with an end of -1.
+      // Skip carriers whose sender or receiver is -1. These arise if a property looks for a message from or to an
+      // unknown process.
       if (carrier === undefined || carrier.from < 0 || carrier.to < 0) continue
       this.ends[2 * field] = carrier.from
       this.ends[2 * field + 1] = carrier.to
@@ -55,7 +59,10 @@ export class CarrierMasks {
     this.#settled = settled
   }
 
-  /** Describes the masks to the kernel in a struct, and returns its address. It is valid until the layout settles. */
+  /**
+   * Writes a struct that describes the masks into the kernel's heap, and returns its address. The struct is valid until
+   * the next `Layout.settle`.
+   */
   image(heap: Heap): Address {
     this.update()
     return heap.struct("CarrierMasks", {

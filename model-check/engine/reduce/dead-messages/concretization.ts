@@ -17,13 +17,16 @@ import { kindOf } from "../../step/step-kind.ts"
 import { slotAt } from "../obsolete-messages.ts"
 import { MessageIndex } from "./message-index.ts"
 
-/** The number of states that one attempt may visit, per step of the trace. */
+/** The budget of one search for a concrete behaviour: it may visit this many states per step of the reduced trace. */
 const EFFORT = 100
 
-/** Tests a candidate behaviour. `kinds` returns the kinds of the steps that are enabled in its last state. */
+/**
+ * Tests whether a candidate behaviour is the one sought. `kinds` returns a bit set of the kinds of steps (see
+ * `step-kind.ts`) that are enabled in the behaviour's last state.
+ */
 export type Goal = (trace: () => Trace, kinds: () => number) => boolean
 
-/** A state of the search, which matches the trace's state at `position`. */
+/** A node of the depth-first search. Its state matches the state at index `position` of the reduced trace. */
 interface Node {
   readonly position: number
   readonly state: CompiledState
@@ -111,7 +114,8 @@ export class Concretization {
   }
 
   /**
-   * The steps that consume a message. Steps on the channel that the trace uses next come first, and faults come last.
+   * The successors of `parent` by steps that consume a message, in the order in which to try them. Steps with the
+   * parameters `wanted`, those of the trace's next step, come first. Otherwise, ordinary steps precede faults.
    */
   #consuming(parent: Node, wanted: unknown): ReadonlyArray<Node> {
     const rank = ({ isFault, parameters }: CompiledStep) =>
@@ -121,7 +125,10 @@ export class Concretization {
       .map((step) => ({ position: parent.position, state: step.state, via: { step, parent } }))
   }
 
-  /** Whether a state equals the target, apart from additional messages and frozen variables. */
+  /**
+   * Whether a state equals the target, except that it may have more messages. Variables that the reduced model never
+   * updates (`#frozen`) are ignored.
+   */
   #covers(state: CompiledState, target: CompiledState): boolean {
     for (let field = 0; field < this.#compiled.layout.fieldCount; field++) {
       const [actual, wanted] = [state[field] ?? 0, target[field] ?? 0]

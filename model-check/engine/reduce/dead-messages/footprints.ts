@@ -1,6 +1,7 @@
 /**
- * Footprints. The *footprint* of an outcome says which process's local state it writes, and lists its writes to
- * carriers (the fields that hold messages). Footprints are packed for the kernel; `abi.ts` has their layout.
+ * Footprints. An *outcome* is the interned list of writes that a step makes. Its *footprint* says which process's local
+ * state it changes, and lists its writes to carriers (the fields that hold messages). Footprints are packed for the
+ * kernel; `abi.ts` has their layout.
  *
  * @module
  */
@@ -9,7 +10,10 @@ import type { Address, Heap } from "../../heap.ts"
 import type { Transitions } from "../../step/transitions.ts"
 import type { MessageIndex } from "./message-index.ts"
 
-/** The footprints of one model's outcomes, computed on demand. */
+/**
+ * For each outcome (the interned writes of a step), a summary of the process and the message fields that it changes.
+ * These *footprints* are computed on demand.
+ */
 export class Footprints {
   pool: Int32Array<ArrayBuffer>
 
@@ -30,7 +34,7 @@ export class Footprints {
     this.#offsets = transitions.layout.memory.words(64)
   }
 
-  /** The offset of an outcome's footprint. It may replace the pool. */
+  /** Returns the offset in {@link pool} of an outcome's footprint. Computing a new footprint may reallocate `pool`. */
   of(outcome: number): number {
     return (outcome < this.#offsets.length && this.#offsets[outcome]) || this.#add(outcome)
   }

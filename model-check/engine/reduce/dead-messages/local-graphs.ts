@@ -29,22 +29,26 @@ const NODE = 300
 const LINK = 50
 
 /**
- * The longest chain of replies that a dead message may cause. A message that causes an endless chain is therefore live.
+ * The maximum length of the chain of replies (a reply, a reply to that, and so on) that a dead message may cause. A
+ * message that can cause a longer or endless chain counts as live.
  */
 const MAX_ECHOES = 2
 
-/** The number of local states in which the delivery of each message is repeated, as a purity check. */
+/**
+ * As a purity check, each message is delivered twice in the first few local states in which it is examined. This is the
+ * number of those states.
+ */
 const PURITY_CHECKS = 4
 
-/** The values of a process's state and ghosts. */
+/** The local state of one process: the values of its state and of its ghost variables. */
 interface LocalState {
   readonly id: number
   readonly process: number
   readonly numbers: ReadonlyArray<number>
   readonly successors: Set<LocalState>
   /**
-   * The future of each message in this local state, indexed by `Message.column`. The array is padded with `undefined`
-   * to avoid holes.
+   * For each message to this process, a summary of what delivering it can do in this local state or a later one. The
+   * array is indexed by `Message.column`, and padded with `undefined` to avoid holes.
    */
   readonly futures: Array<Future | undefined>
 }
@@ -54,11 +58,11 @@ interface Future {
   readonly message: Message
   /** The replies that a delivery may send, in this local state or a later one. Undefined if the message is live. */
   replies: ReadonlyArray<Message> | undefined
-  /** The milestones of the delivery in this local state. */
+  /** The milestones (named events that a step can report as reached) of delivering the message in this local state. */
   readonly milestones: ReadonlyArray<string>
   /**
-   * The futures that include this future. Each comes with the transposition, if any, that it applies to this future's
-   * replies.
+   * The futures to which changes of this future propagate. If a dependent is a symmetric image of this future, it is
+   * paired with the transposition to apply to the replies.
    */
   readonly dependents: Array<readonly [Future, Permutation | undefined]>
   /** The results of `isDead` in this round, by the local state of the sender. */
@@ -78,17 +82,17 @@ export class LocalGraphs {
   readonly #read: ReadonlySet<number>
   readonly #facts: FactPermutation | undefined
   readonly #ids: NumberLists
-  /** The futures that were not live when they were created. */
+  /** The futures that were created with no known effect other than replies. Some may have become live since. */
   readonly #inert: Array<Future> = []
-  /** The futures that are not yet linked to their successors. */
+  /** The worklist of `#solve`: new futures that do not yet include the futures of later or permuted local states. */
   readonly #unlinked: Array<Future> = []
   /** The futures for which `isDead` has cached a result in this round. */
   #consulted: Array<Future> = []
   readonly #purityChecks = new Map<Message, number>()
 
   /**
-   * @param read - the fields of the carriers that some function reads, whose messages must not be removed. The set may
-   * grow.
+   * @param read - the message fields that some function of the model reads. Messages in these fields must not be
+   * removed. The set may grow later.
    */
   constructor(calls: CallCache, messaging: Messaging<unknown>, index: MessageIndex, read: ReadonlySet<number>) {
     const { layout, prover } = this.#calls = calls
@@ -102,8 +106,8 @@ export class LocalGraphs {
   }
 
   /**
-   * Interns the local state of a process whose fields hold these numbers. The array is modified: the process is stored
-   * after the last of these numbers, to form the key.
+   * Interns the local state of a process, given the value number of each of its fields. To form the look-up key, the
+   * process's index is written into `numbers`, after the value numbers.
    */
   local(process: number, numbers: Array<number>): LocalState {
     const { length } = this.fields[process]
@@ -128,8 +132,8 @@ export class LocalGraphs {
   }
 
   /**
-   * Whether a message is dead. The result stays the same throughout a round of the search, even if a later step shows
-   * that the message is live. Rebuilding a path must remove the same messages as the search did.
+   * Whether a message is dead. The result is fixed for the current round of the search, even if a later step shows that
+   * the message is live. This is needed because rebuilding a trace must remove the same messages as the search did.
    */
   isDead(message: Message, receiver: LocalState, sender: LocalState): boolean {
     const future = this.#future(receiver, message)
@@ -152,7 +156,10 @@ export class LocalGraphs {
     return replies === undefined && verdicts === undefined
   }
 
-  /** Whether this round has removed a message that is not dead according to the current graphs and readers. */
+  /**
+   * Whether a removal in this round has turned out to be wrong. That is the case if steps or reads that were found
+   * later show that a removed message is live.
+   */
   isRefuted(): boolean {
     // Repeat until the set of carriers that are read stops growing. Evaluating a future can intern a new reply, and a
     // property that ranges over all messages then reads that reply's carrier.
@@ -168,7 +175,7 @@ export class LocalGraphs {
     return false
   }
 
-  /** Forgets the verdicts, for a new round. */
+  /** Starts a new round of the search, by forgetting the cached results of {@link isDead}. */
   startRound(): void {
     for (const future of this.#consulted) {
       this.#calls.layout.memory.give(LINK * future.verdicts!.size)
@@ -253,7 +260,10 @@ export class LocalGraphs {
     if (orders.isOn) orders.observeSigns(layout.location(layout.slotOf[field]), value)
   }
 
-  /** Links each new future to the futures that it includes. That may create more futures, which are linked too. */
+  /**
+   * Makes each new future include the futures of the same message in the successor local states, and the futures of its
+   * symmetric images. That may create more futures, which are processed too.
+   */
   #solve(): void {
     for (let future = this.#unlinked.pop(); future !== undefined; future = this.#unlinked.pop()) {
       const { local, message } = future
@@ -294,7 +304,10 @@ export class LocalGraphs {
     return transposition ? attempt(() => replies?.map((reply) => this.#permuted(reply, transposition))) : replies
   }
 
-  /** Adds replies to a future, or makes it live, and propagates the change. */
+  /**
+   * Adds replies to a future, or marks it as live if `replies` is undefined. The change propagates to all futures that
+   * depend on it.
+   */
   #include(start: Future, replies: Future["replies"]): void {
     const pending = [[start, replies] as const]
     for (const [future, more] of pending) {
@@ -309,8 +322,8 @@ export class LocalGraphs {
 }
 
 /**
- * These errors cannot be ignored like other errors of one delivery: they invalidate values and results that the search
- * has stored.
+ * The errors of a hypothetical delivery that must be rethrown. Other errors only keep the message live, but these
+ * invalidate values and results that the search has stored.
  */
 const FATAL_ERRORS = [LimitReached, ImpureFunction, InputMutated]
 

@@ -19,14 +19,17 @@ export interface Carrier {
   readonly from: number
   readonly to: number
   readonly isQueue: boolean
-  /** The cached contents for each number that the field can hold. It is padded with `undefined` to avoid holes. */
+  /**
+   * For each value number of the field, the cached messages that this value contains. The array is padded with
+   * `undefined` to avoid holes.
+   */
   readonly contents: Array<Contents | undefined>
 }
 
 /** The messages in a carrier. Copies in a bag count as one. */
 interface Contents {
   readonly messages: ReadonlyArray<Message>
-  /** For each position in `messages`, the number that the carrier holds once that message is removed. */
+  /** For each position in `messages`, the value number of the field after that message is removed. Filled lazily. */
   readonly without: Array<number>
 }
 
@@ -38,7 +41,7 @@ export interface Message extends StoredMessage {
   readonly column: number
 }
 
-/** The carriers and messages of one layout. */
+/** An index of the messages in one layout, and of their *carriers* (the state fields that hold messages). */
 export class MessageIndex {
   /** The slot of an unordered network, or -1. */
   readonly slot: number
@@ -47,7 +50,7 @@ export class MessageIndex {
 
   readonly #layout: Layout
   readonly #names: ReadonlyArray<string>
-  /** Indexed by field, and padded with `undefined` to avoid holes. */
+  /** The carrier for each field that holds messages. Other fields have `undefined`, so that the array has no holes. */
   readonly #carriers: Array<Carrier | undefined> = []
   /** For each process, the number of distinct messages to it that are known so far. */
   readonly #columns: Array<number>
@@ -63,17 +66,17 @@ export class MessageIndex {
     layout.onElement((slot, field) => slot === this.slot && add(field))
   }
 
-  /** The carrier in a field, if it is one. */
+  /** Returns the description of a field that holds messages, or undefined for any other field. */
   carrier(field: number): Carrier | undefined {
     return field < this.#carriers.length ? this.#carriers[field] : undefined
   }
 
-  /** The messages in a carrier that has this number. */
+  /** The messages in a carrier when its field holds the value number `number`. */
   contents(carrier: Carrier, number: number): Contents {
     return (number < carrier.contents.length ? carrier.contents[number] : undefined) ?? this.#unpack(carrier, number)
   }
 
-  /** The number of a carrier after one of its messages is removed. */
+  /** The value number of a carrier's field after removing the message at `position` from the value `number`. */
   without(carrier: Carrier, number: number, position: number): number {
     if (!carrier.isQueue) return 0
     return this.contents(carrier, number).without[position] ??= this.#layout.number(
@@ -82,7 +85,9 @@ export class MessageIndex {
     )
   }
 
-  /** The message that a carrier contains when it holds `number`. That number must stand for exactly one message. */
+  /**
+   * Returns the only message in a field, given the field's value number. The value must contain exactly one message.
+   */
   message(field: number, number: number): Message {
     return this.contents(this.carrier(field)!, number).messages[0]
   }

@@ -18,13 +18,16 @@ type Reader = Pick<ModelCall, "kind" | "name">
 
 const matchesAll = (pattern: unknown): boolean => Object.keys(Object(pattern)).every((key) => key === "_tag")
 
-/** The reads of messages in one search. */
+/** Records which messages the model's own functions read during one search. Those messages must not be removed. */
 export class MessageReaders implements Watcher {
   /** The fields of the carriers that have been read. */
   readonly fields = new Set<number>()
-  /** The names of the functions that read them, for the report. */
+  /** The names of the functions that read messages, for the report. */
   readonly names = new Set<string>()
-  /** The reads that rule out the removal of any dead message. */
+  /**
+   * The reads whose result any dead message could change, such as a search for all messages. Each of them rules out the
+   * removal of dead messages altogether.
+   */
   readonly dependences: Array<Dependence> = []
 
   readonly #calls: CallCache
@@ -47,7 +50,8 @@ export class MessageReaders implements Watcher {
     this.#propertyOf = propertyOf
     this.#tainted = new Set([...messaging.tainted, ...messaging.frozen].map((path) => slotAt(layout, path)))
     recorder.watcher = this
-    // A search also depends on the absence of matching messages, so it counts as reading those that are sent later.
+    // A pattern search also depends on which matching messages are absent. So when a new message matches an earlier
+    // search, it counts as read too.
     layout.onElement((slot, field, element) => {
       if (slot !== index.slot) return
       if (this.#searches.values().some((search) => recorder.searches[search].matches(element))) this.fields.add(field)
@@ -79,14 +83,14 @@ export class MessageReaders implements Watcher {
   }
 
   /**
-   * Watches parameters over messages. An instance that ranges over a message counts as reading it, because removing the
-   * message would keep the instance from running.
+   * Watches the parameters that range over messages. An instance whose argument is a message counts as reading that
+   * message, because removing the message would keep the instance from running.
    */
   #watch(parameters: DependentParameters, reader: Reader): void {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
-    // A slot is *tainted* if a dead message can change it, or if the reduced model never updates it. The elements of a
-    // tainted set may never be interned, so `bind` would not reveal a parameter over that set. Inspect the declarations
-    // instead, and assume that a dependent parameter may range over any variable.
+    // Find parameters that range over a *tainted* set, which is one that a dead message can change, or that the reduced
+    // model never updates. `bind` below could miss them, because the elements of such a set may never be interned. So
+    // inspect the declarations, and assume that a domain given by a function may range over any variable.
     for (const slot of this.#tainted) {
       const { kind, path: [variable] } = this.#calls.layout.slots[slot]
       const mayRange = Object.values(parameters)

@@ -1,11 +1,13 @@
 /**
- * Extends the outcome of a step by the removal of the messages that are dead after it.
+ * Adds writes to a step that remove the messages that are dead after the step. A step's writes are interned as an
+ * *outcome*, so the result is another outcome.
  *
- * A step changes the local state of at most one process. So only the messages from and to that process, and the
- * carriers that the step writes, are examined. Every result is stored in a table, from which
- * `kernel/assembly/removal.ts` repeats the same look-ups in the same order.
+ * A step changes the local state of at most one process. So only the messages from and to that process, and the message
+ * fields that the step writes, are examined. Every result is stored in a table. `kernel/assembly/removal.ts` repeats
+ * the same look-ups in these tables, in the same order.
  *
- * The tables identify a field together with its number by `keyBase[field] + number`. These positions are never reused.
+ * The tables identify a field together with its value number by the key `keyBase[field] + number`. A key is never
+ * reused for another pair.
  *
  * @module
  */
@@ -38,11 +40,11 @@ const isNever = (): boolean => false
 export class MessageRemoval {
   /** The low 32 bits of the change that the removals make to the successor's fingerprint. */
   lo = 0
-  /** The high 32 bits of that change. */
+  /** The high 32 bits of the change that the removals make to the successor's fingerprint. */
   hi = 0
   /**
-   * The number of table entries added in this round: new local steps, and new combinations of a carrier with local
-   * states. A successor that adds one is called *novel*.
+   * The number of table entries added so far. An entry is added for each new local step, and for each new combination
+   * of a message field's value with local states. A successor that adds an entry is called *novel*.
    */
   novelty = 0
 
@@ -58,7 +60,7 @@ export class MessageRemoval {
   readonly #received: ChildTable
   readonly #cleaned: ChildTable
   readonly #extended: ChildTable
-  /** The last number that was given to an inner node of `#ids`, or to an entry of `#received`. */
+  /** The most recently allocated ID. Inner nodes of `#ids` and entries of `#received` take their IDs from here. */
   #node = Math.max(LOCALS_ROOT, ALL_LIVE)
   /** The value of `novelty` when `#clear` last emptied the tables. */
   #clearedAt = 0
@@ -68,7 +70,7 @@ export class MessageRemoval {
   #base = 0
   /** The ID of each process's local state in the loaded state. */
   readonly #locals: Int32Array
-  /** The outcome of the step that {@link step} recorded last. */
+  /** The outcome (the number of the interned writes) that was last passed to {@link step}. */
   #outcome = 0
   /** The ID of the local state that this step leads to, or -1 if the step changes no local state. */
   #next = -1
@@ -108,7 +110,7 @@ export class MessageRemoval {
     if (this.novelty - this.#clearedAt > REMOVAL_BUDGET) this.#clear()
   }
 
-  /** Loads the state at `words[base]`. It is valid until the layout settles. */
+  /** Loads the state at `words[base]`. It stays loaded only until the next `Layout.settle`, which may move fields. */
   load(words: Int32Array, base: number): void {
     const layout = this.#layout
     this.#words = words
@@ -159,7 +161,7 @@ export class MessageRemoval {
     return this.#removed > 0
   }
 
-  /** The outcome of the step together with the removals. */
+  /** Returns the outcome (interned list of writes) that combines the step's own writes with the removals. */
   outcome(): number {
     let outcome = this.#outcome
     for (let at = 0; at < this.#removed; at += 2) {
@@ -172,8 +174,8 @@ export class MessageRemoval {
   }
 
   /**
-   * Describes the tables to the kernel in a struct, and returns its address. The struct is valid until the layout
-   * settles, or an array is replaced.
+   * Writes a struct that describes the tables into the kernel's heap, and returns its address. The struct is valid
+   * until the next `Layout.settle`, or until one of the arrays is reallocated.
    */
   image(heap: Heap): Address {
     const { fields } = this.#graphs
@@ -202,8 +204,8 @@ export class MessageRemoval {
   }
 
   /**
-   * Removes dead messages from the carriers from and to a process. It skips the carriers that the step writes, which
-   * the footprint lists from `first` to `end`.
+   * Removes dead messages from the fields that hold a process's incoming and outgoing messages. Fields that the step
+   * writes are skipped, because the caller handles them. The footprint pool lists them between `first` and `end`.
    */
   #cleanOwn(process: number, first: number, end: number): void {
     this.#carriers.update()
@@ -223,7 +225,7 @@ export class MessageRemoval {
     }
   }
 
-  /** Removes the dead messages from a carrier that has this number after the step. */
+  /** Removes the dead messages from one field. `number` is the field's value number after the step. */
   #clean(field: number, number: number, from: number, to: number): void {
     const key = this.#layout.keyBase[field] + number
     const receiver = this.#locals[to]
