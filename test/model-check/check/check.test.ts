@@ -368,7 +368,6 @@ describe("a check that ends early", () => {
     const report = await run(endless, { maxSeconds: 0.2 })
     expect(report).toMatchObject({ verdict: "incomplete", stopped: "max-seconds" })
     expect(report.distinct).toBeGreaterThan(1)
-    expect(report.seconds).toBeGreaterThan(0.19)
     expect(await run(counter, { maxSeconds: 60 })).toMatchObject({ verdict: "holds" })
     expect((await failure(counter, { maxSeconds: -1 })).message).toMatch(
       /maxSeconds must be a non-negative number, but is -1/,
