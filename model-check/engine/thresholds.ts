@@ -361,7 +361,7 @@ export const STEM_WORK = 1 << 16
 export const COMPONENT_WORK = 1 << 20
 /** The number of steps that the search for a shortest cycle takes between two chances to pause. */
 export const LASSO_WORK = 1 << 12
-/** The search for a shortest cycle caches the effects of this many steps on the fairness obligations. */
+/** The search for a shortest cycle caches which fairness obligations a step meets, for at most this many steps. */
 export const LASSO_CACHE = 1 << 16
 
 /**

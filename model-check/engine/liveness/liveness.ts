@@ -367,8 +367,8 @@ export class LivenessChecker implements Observer, Labeller {
     const differs = (position: number): boolean =>
       numbers.some((state, there) => this.#labels.is(state, position) !== other.#labels.is(there, position))
     const predicate = this.#labelCalls.find((_, at) => differs(FIRST + at))
-    // `restore` recomputed each abstract state from a single concrete state. Check that all other concrete states with
-    // the same stored number still map to the same abstract state.
+    // `restore` recomputed each abstract state from a single concrete state. Check that concrete states which
+    // shared an abstract state in the checkpoint still share one.
     const refinement = this.#abstract.find((_, at) => {
       const [own, others, images] = [this.#abstractStates[at], other.#abstractStates[at], new Array<number>()]
       return numbers.some((state, there) => (images[own[state]] ??= others[there]) !== others[there])

@@ -276,8 +276,8 @@ export class DecisionTrees {
   }
 
   /**
-   * Follows the path that the recorder's loaded states select in a tree. Returns the path's reads and marks (ends of
-   * set searches), encoded like the keys of `Recorder.log`.
+   * Follows the path that the recorder's loaded states select in a tree. Returns the reads along that path, encoded
+   * like the keys of `Recorder.log`. The end of each pattern search in a set is an entry too.
    */
   path(tree: number, steps: boolean): ReadonlyArray<number> {
     const reads: Array<number> = []

@@ -148,7 +148,7 @@ export class Recorder {
   /** All distinct pattern searches of sets and bags so far. The log refers to a search by its index here. */
   readonly searches: Array<Search> = []
   /**
-   * Pending writes that recorded runs see on top of the loaded state (side 0), so that they see the state after a step.
+   * The writes of a step. A function sees them on top of the loaded state (side 0), and so reads the state after the step.
    * Reading an overwritten field is not recorded.
    */
   written: PendingWrites = NOTHING_WRITTEN
@@ -160,8 +160,8 @@ export class Recorder {
    */
   beforeRead: ((field: number) => void) | undefined
   /**
-   * Values that the function receives instead of the interned ones, keyed by `Input` (`recorded-call.ts`). They are set
-   * while an audit repeats a call, and during a search on plain objects.
+   * Replacements for the values that a function reads, keyed by `Input` (`recorded-call.ts`). With them an audit repeats
+   * a call on reordered or shared objects, and a search on plain objects passes the very objects that a step wrote.
    */
   substitutes: ReadonlyMap<number | string, unknown> | undefined
   /**

@@ -42,7 +42,7 @@ export class Gates {
   #moves = -1
   /** The instances that the last {@link scan} found. */
   #open: Int32Array<ArrayBuffer>
-  /** For each entry of `#open`: the number of copies of the instance's element. It is always as long as `#open`. */
+  /** For each entry of `#open`: how many copies its set or bag has of the element that the instance ranges over. */
   #copies: Int32Array<ArrayBuffer>
 
   constructor(layout: Layout) {

@@ -181,8 +181,9 @@ const wordsIn = (value: unknown): ReadonlyArray<string> =>
     : []
 
 /**
- * A variable order that keeps the fields of each process together. A field belongs to the processes that its path or
- * its set element names; the names are taken from the keys of the state's records. Shared fields come first.
+ * A variable order that keeps the fields of each process together. The keys of the state's records are taken
+ * as process names. A field belongs to each process whose name occurs in its path or its set element. Shared fields
+ * come first.
  */
 const byOwner = (layout: Layout): ReadonlyArray<number> => {
   const records = layout.slots.filter(({ path, place }) => path.length > (place === undefined ? 1 : 2))
