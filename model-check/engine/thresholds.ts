@@ -10,7 +10,10 @@
 
 /** Fields share a word of the vector if their total width is at most this. */
 export const WORD_BITS = 32
-/** A field wider than this is *sparse*: data indexed by its value is stored in hash tables, not arrays. */
+/**
+ * A field is *sparse* if it is wider than this, or may widen. Data indexed by its value is stored in hash tables, not
+ * arrays.
+ */
 export const DENSE_BITS = 6
 /** The initial width in bits of a field of interned values. Any field that overflows is widened by this many bits. */
 export const INTERNED_BITS = 4
@@ -18,8 +21,8 @@ export const INTERNED_BITS = 4
 export const COUNT_BITS = 2
 
 /**
- * A decision tree node that reads a sparse field (one wider than `DENSE_BITS`) stores at most this many children
- * inline. Further children go to a hash table.
+ * A decision tree node that reads a sparse field (see `DENSE_BITS`) stores at most this many children inline.
+ * Further children go to a hash table.
  */
 export const MAX_INLINE_CHILDREN = 16
 /**
