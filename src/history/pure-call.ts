@@ -7,7 +7,7 @@
  * @module
  */
 import { encode } from "../model/values/encoding.ts"
-import { type Arrangement, isSameInOrder, rearranged } from "../model/values/insertion-order.ts"
+import { type Arrangement, isSameInOrder, rearranged, unchanged } from "../model/values/insertion-order.ts"
 import { intactParts } from "./intact-parts.ts"
 import { ImpureObject } from "./object-errors.ts"
 
@@ -23,7 +23,6 @@ type Impurity = Pick<ImpureObject, "first" | "operation" | "second">
 
 const twins = new WeakMap<object, { readonly state: unknown; readonly cause: Impurity }>()
 
-const unchanged: Arrangement = (entries) => entries
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 const isSame = (one: unknown, other: unknown): boolean => isSameInOrder(one, other) || encode(one) === encode(other)
 

@@ -5,8 +5,8 @@
  */
 import { validateFlags } from "../../../src/model/validation/flags.ts"
 import {
+  HistoryBuilder,
   type HistoryEvent,
-  HistoryRecorder,
   InvalidHistory,
   type RecordedOperation,
   validateHistory,
@@ -19,7 +19,7 @@ import { type TimedOperation, withNumbers } from "./written-time.ts"
 export class RecordingReader {
   readonly #values: TextValues | TextLines
   readonly #parse: (written: WrittenValue) => HistoryEvent | TimedOperation | undefined
-  readonly #recorder = new HistoryRecorder<any, any>()
+  readonly #history = new HistoryBuilder<any, any>()
   /** The operations that were written with their times, instead of as events. */
   readonly #timed: Array<TimedOperation> = []
   /** The line of each operation. An array of a million numbers is built only if it is needed, for an explanation. */
@@ -89,8 +89,8 @@ export class RecordingReader {
     if (this.#count === 0 && !allowEmpty) {
       this.#fail(this.#values.line, 1, "no operations found; is the file in another format?")
     }
-    // The recorder has already rejected events that are out of order.
-    if (this.#timed.length === 0) return this.#recorder.operations
+    // The builder has already rejected events that are out of order.
+    if (this.#timed.length === 0) return this.#history.operations
     const operations = withNumbers(this.#timed)
     try {
       validateHistory(operations)
@@ -115,7 +115,7 @@ export class RecordingReader {
       return
     }
     try {
-      this.#recorder.record(read)
+      this.#history.add(read)
       if (read._tag === "Invoked") this.#addLine(line)
     } catch (error) {
       if (error instanceof InvalidHistory) this.#fail(line, column, error.reason)

@@ -22,6 +22,7 @@ import { withCurrentNames } from "../../../src/model/validation/renamed-options.
 import { encode } from "../../../src/model/values/encoding.ts"
 import { orderOf } from "../../../src/model/values/insertion-order.ts"
 import { show } from "../../../src/model/values/show.ts"
+import { Snapshots } from "../../../src/model/values/snapshots.ts"
 import type { JudgedObject } from "./consistency.ts"
 import { type HistoryEvent, InvalidHistory, PendingOperations } from "./recorded-operation.ts"
 
@@ -439,6 +440,7 @@ export class OnlineJudge<Operation, Result> {
   readonly #maxConfigurations: number
   readonly #open = new PendingOperations<Pending & { readonly frontier: Frontier }>()
   readonly #frontiers = new Map<string | undefined, Frontier>()
+  readonly #snapshots = new Snapshots()
   #verdict: OnlineVerdict<Operation, Result> = { verdict: "consistent" }
 
   /**
@@ -461,7 +463,7 @@ export class OnlineJudge<Operation, Result> {
   }
 
   /**
-   * Adds the next event, in real-time order.
+   * Adds the next event, in real-time order. Its operation or result is copied.
    *
    * @returns the verdict so far.
    * @throws {@link InvalidHistory} as {@link HistoryRecorder} does.
@@ -471,7 +473,7 @@ export class OnlineJudge<Operation, Result> {
   record(event: HistoryEvent<Operation, Result>): OnlineVerdict<Operation, Result> {
     const { process } = event
     if (event._tag === "Invoked") {
-      const { operation } = event
+      const operation = this.#snapshots.of(event.operation)
       const words = operationSchemasOf(this.#object)
       const reason = words && unknownOperation(words, operation)
       if (reason !== undefined) throw new InvalidHistory({ what: "event", index: this.#open.at, reason })
@@ -485,7 +487,7 @@ export class OnlineJudge<Operation, Result> {
     }
     const { frontier, ...open } = this.#open.completed(process, event._tag)
     if (this.#verdict.verdict !== "consistent") return this.#verdict
-    const result = event._tag === "Ok" ? event.result : undefined
+    const result = event._tag === "Ok" ? this.#snapshots.of(event.result) : undefined
     const answer = event._tag === "Ok" ? { result } : undefined
     const isConsistent = frontier.take({ _tag: event._tag, operation: open, answer })
     if (isConsistent === undefined) this.#verdict = { verdict: "unknown", reached: "memory" }

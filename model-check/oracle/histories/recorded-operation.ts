@@ -6,6 +6,7 @@
 import { Data, Effect } from "effect"
 import { knownOptions } from "../../../src/model/validation/options.ts"
 import { show } from "../../../src/model/values/show.ts"
+import { Snapshots } from "../../../src/model/values/snapshots.ts"
 
 /**
  * The outcome of an operation (Jepsen's `:ok`, `:fail` and `:info`):
@@ -163,6 +164,55 @@ class Counted<Operation, Result> extends PlainRecord implements RecordedOperatio
 /** Whether the times of an operation are logical (event numbers), rather than clock readings. */
 export const isCounted = (recorded: RecordedOperation): boolean => Counted.is(recorded)
 
+/** Pairs events into operations. Without `snapshots` it keeps their values, which nothing must mutate. */
+export class HistoryBuilder<Operation, Result> {
+  readonly operations: Array<RecordedOperation<Operation, Result>> = []
+  readonly #clock: (() => number) | undefined
+  readonly #snapshots: Snapshots | undefined
+  /** The index of each process's pending operation. */
+  readonly #open = new PendingOperations<number>()
+
+  constructor(clock?: () => number, snapshots?: Snapshots) {
+    this.#clock = clock
+    this.#snapshots = snapshots
+  }
+
+  isPending(process: string): boolean {
+    return this.#open.has(process)
+  }
+
+  /** Adds an event, and returns the index of its operation. */
+  add(event: HistoryEvent<Operation, Result>): number {
+    const { process } = event
+    const { at } = this.#open
+    const time = event.milliseconds ?? this.#clock?.()
+    // Histories from other tools may use this field for something else.
+    const isTimed = typeof time === "number"
+    if (event._tag === "Invoked") {
+      const index = this.operations.length
+      const operation = this.#kept(event.operation)
+      this.#open.invoked(process, index)
+      const milliseconds = isTimed ? { invoked: time } : undefined
+      this.operations.push(new Counted(process, operation, at, { _tag: "Unknown" }, milliseconds))
+      return index
+    }
+    const outcome: OperationOutcome<Result> = event._tag === "Ok"
+      ? { _tag: "Ok", result: this.#kept(event.result), at }
+      : event._tag === "Failed"
+      ? { _tag: "Failed", at }
+      : { _tag: "Unknown" }
+    const place = this.#open.completed(process, event._tag)
+    const { invoked, milliseconds, operation } = this.operations[place]
+    const times = milliseconds !== undefined && isTimed ? { invoked: milliseconds.invoked, at: time } : milliseconds
+    this.operations[place] = new Counted(process, operation, invoked, outcome, times)
+    return place
+  }
+
+  #kept<A>(value: A): A {
+    return this.#snapshots === undefined ? value : this.#snapshots.of(value)
+  }
+}
+
 /**
  * Records the history of a real system, for linearizability checking. An operation without a response is `Unknown`, and
  * after an `Unknown` outcome its process may invoke another.
@@ -185,53 +235,29 @@ export const isCounted = (recorded: RecordedOperation): boolean => Counted.is(re
  * @category Recording histories
  */
 export class HistoryRecorder<Operation = unknown, Result = unknown> {
-  readonly #clock: (() => number) | undefined
-  readonly #operations: Array<RecordedOperation<Operation, Result>> = []
-  /** The index of each process's pending operation. */
-  readonly #open = new PendingOperations<number>()
+  readonly #history: HistoryBuilder<Operation, Result>
 
   /**
    * @param options - `clock`: returns the time in milliseconds, like `() => performance.now()`, for timed objects.
    * Without it, only the order of events is recorded.
    */
   constructor(options: { readonly clock?: () => number } = {}) {
-    this.#clock = knownOptions("HistoryRecorder", options, ["clock"]).clock
+    this.#history = new HistoryBuilder(knownOptions("HistoryRecorder", options, ["clock"]).clock, new Snapshots())
   }
 
   /** The recorded operations, in invocation order. */
   get operations(): ReadonlyArray<RecordedOperation<Operation, Result>> {
-    return this.#operations
+    return this.#history.operations
   }
 
   /**
-   * Records an event.
+   * Records an event, with a copy of its operation or result.
    *
    * @returns the index of its operation in {@link operations}.
    * @throws {@link InvalidHistory} for an outcome without a pending operation, or an invocation while one is pending.
    */
   record(event: HistoryEvent<Operation, Result>): number {
-    const { process } = event
-    const { at } = this.#open
-    const time = event.milliseconds ?? this.#clock?.()
-    // Histories from other tools may use this field for something else.
-    const isTimed = typeof time === "number"
-    if (event._tag === "Invoked") {
-      const index = this.#operations.length
-      this.#open.invoked(process, index)
-      const milliseconds = isTimed ? { invoked: time } : undefined
-      this.#operations.push(new Counted(process, event.operation, at, { _tag: "Unknown" }, milliseconds))
-      return index
-    }
-    const place = this.#open.completed(process, event._tag)
-    const outcome: OperationOutcome<Result> = event._tag === "Ok"
-      ? { _tag: "Ok", result: event.result, at }
-      : event._tag === "Failed"
-      ? { _tag: "Failed", at }
-      : { _tag: "Unknown" }
-    const { invoked, milliseconds, operation } = this.#operations[place]
-    const times = milliseconds !== undefined && isTimed ? { invoked: milliseconds.invoked, at: time } : milliseconds
-    this.#operations[place] = new Counted(process, operation, invoked, outcome, times)
-    return place
+    return this.#history.add(event)
   }
 
   /**
@@ -256,7 +282,7 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
       this.record({ process, _tag: "Ok", result })
       return result
     } catch (error) {
-      if (this.#open.has(process)) this.record({ process, _tag: "Unknown" })
+      if (this.#history.isPending(process)) this.record({ process, _tag: "Unknown" })
       throw error
     }
   }
@@ -283,9 +309,9 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
 export const operationsOf = <const Operation, const Result>(
   events: Iterable<HistoryEvent<Operation, Result>>,
 ): ReadonlyArray<RecordedOperation<Operation, Result>> => {
-  const recorder = new HistoryRecorder<Operation, Result>()
-  for (const event of events) recorder.record(event)
-  return recorder.operations
+  const history = new HistoryBuilder<Operation, Result>()
+  for (const event of events) history.add(event)
+  return history.operations
 }
 
 /** The completion time of an operation; `Infinity` if its outcome is unknown. */

@@ -18,6 +18,7 @@ import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts
 import type { EarlierSettings } from "../../../src/model/shipped-rules.ts"
 import { correctionsIn, earlierSettingsOf, rulesIn } from "../../../src/model/system-parts.ts"
 import { show } from "../../../src/model/values/show.ts"
+import { Snapshots } from "../../../src/model/values/snapshots.ts"
 import { caughtIn } from "../../engine/step/caught-errors.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
 import { ClockReadings } from "./clock-readings.ts"
@@ -73,6 +74,7 @@ export class Oracle {
   readonly #actions: AnyModel["actions"]
   readonly #options: OracleOptions
   readonly #coverage: TraceCoverage
+  readonly #snapshots = new Snapshots()
   #compiled: CompiledModel
   #symmetry: TraceSymmetry
   /** The search for an explanation of the current trace. */
@@ -120,7 +122,7 @@ export class Oracle {
   }
 
   /**
-   * Adds events to the current trace, in order.
+   * Adds copies of events to the current trace, in order.
    *
    * @returns the verdict so far. `inconsistent` and `unknown` are final.
    * @throws InvalidEvent for an unknown action or variable; InvalidOrder if, in a trace with clock readings, a process
@@ -132,8 +134,10 @@ export class Oracle {
 
   /** Like {@link record}, for an array that may be too long to spread. */
   recordAll(events: ReadonlyArray<TraceEvent>): TraceVerdict {
-    const verdict = this.#withRules(this.#record(events))
-    return this.#fallbacks.reduce((best, fallback) => fallback.record(events, best), verdict)
+    // A later event can make the search backtrack and read these again.
+    const copies = events.map((event) => this.#snapshots.of(event))
+    const verdict = this.#withRules(this.#record(copies))
+    return this.#fallbacks.reduce((best, fallback) => fallback.record(copies, best), verdict)
   }
 
   #record(events: ReadonlyArray<TraceEvent>): TraceVerdict {

@@ -46,6 +46,9 @@ export const orderOf = (value: unknown): string => {
 /** Puts the entries of one container in some order. */
 export type Arrangement = <Entry>(entries: ReadonlyArray<Entry>) => ReadonlyArray<Entry>
 
+/** Keeps the insertion order. */
+export const unchanged: Arrangement = (entries) => entries
+
 /**
  * A deep copy with the entries of each set, map and object rearranged. It shares only the instances of unknown classes.
  *
@@ -62,7 +65,7 @@ export const rearranged = (root: unknown, arrange: Arrangement, copies: Map<obje
 }
 
 /** A container with copies of its parts. */
-const rebuilt = (value: object, arrange: Arrangement, copy: (part: unknown) => unknown): unknown => {
+export const rebuilt = (value: object, arrange: Arrangement, copy: (part: unknown) => unknown): unknown => {
   if (Array.isArray(value)) return value.map(copy)
   if (isPlain(value)) {
     // Without a prototype, `__proto__` is an ordinary key. `Object.fromEntries` would be several times slower.
