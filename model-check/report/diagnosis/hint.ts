@@ -17,7 +17,7 @@ export type Hint =
   /** No random walk has reached these properties. */
   | { readonly kind: "walks"; readonly properties: ReadonlyArray<string> }
   /** Copies of a message accumulate in flight. */
-  | { readonly kind: "duplication" | "retries" | "timeouts" }
+  | { readonly kind: "duplication" | "duplicates" | "retries" | "timeouts" }
   /** Numbers grow: in a model without a view, whose liveness property stays undecided; or despite its view. */
   | { readonly kind: "view"; readonly property: string }
   | { readonly kind: "per" }
@@ -55,6 +55,8 @@ export const hintText = (hint: Hint): string => {
       return `no walk reached ${hint.properties.join(", ")}; try more --walks or a larger --depth`
     case "duplication":
       return `${COPIES}give the network duplication: "unbounded", under which one copy stands for any number`
+    case "duplicates":
+      return "copies of a message accumulate in flight; give the network's duplication a bound, and bound any retries"
     case "retries":
       return `${COPIES}bound the retries with a counter in its state`
     case "timeouts":

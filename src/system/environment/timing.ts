@@ -111,7 +111,7 @@ export const timersWhen = <M extends AnyModel>(
  *
  * @param options - `timers` names the timers that are long; all by default.
  * @throws {@link InvalidDefinition} if the model is not that of a system with these timers, or has a clock or unbounded
- *   duplication.
+ *   duplication on an unordered network.
  *
  * @example Two proposers of Paxos with unbounded ballots decide, if neither times out in the middle of a round.
  * ```ts

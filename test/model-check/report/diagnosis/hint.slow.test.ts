@@ -15,6 +15,7 @@ import { majority, multiPaxos } from "../../../../src/consensus/index.ts"
 import {
   type Action,
   type AnyModel,
+  defer,
   fair,
   fifo,
   ignore,
@@ -53,7 +54,16 @@ const runSuggested = (output: string, phrase: string) =>
   touchstone(...new RegExp(`${phrase}, run: touchstone (.*)`).exec(output)![1].split(" "))
 
 /** A client that sends a request, and resends it until it has the response or has used up its retries. */
-const pair = ({ isAnswered = true, isDue = false, network = unordered() as Network<any>, retries = 0, serves = 1 }) => {
+const pair = ({
+  defers = false,
+  faults = {},
+  isAnswered = true,
+  isDue = false,
+  network = unordered() as Network<any>,
+  resendsOnInput = false,
+  retries = 0,
+  serves = 1,
+}) => {
   const messages = Schema.TaggedUnion({ Request: {}, Response: {} })
   const { due, input, next, process, send, setTimer } = machine({
     durable: { count: Schema.Int, isDone: Schema.Boolean },
@@ -62,7 +72,7 @@ const pair = ({ isAnswered = true, isDue = false, network = unordered() as Netwo
   })
   const request = (count: number) =>
     next({ count, isDone: false }, send("server", { _tag: "Request" }), setTimer("retry"))
-  const begin = input(({ count }) => count === 0 ? request(1) : ignore)
+  const begin = input(({ count }) => count === 0 || resendsOnInput ? request(1) : ignore)
   const initial = { count: 0, isDone: false }
   const client = process({
     initial,
@@ -77,7 +87,7 @@ const pair = ({ isAnswered = true, isDue = false, network = unordered() as Netwo
     timers: { retry: () => ignore },
     receive: {
       Request: ({ count }) =>
-        next(
+        defers ? defer : next(
           { count: Math.min(count + 1, serves), isDone: false },
           ...isAnswered ? [send("client", { _tag: "Response" })] : [],
         ),
@@ -87,6 +97,7 @@ const pair = ({ isAnswered = true, isDue = false, network = unordered() as Netwo
     name: "pair",
     processes: [named("client", client), named("server", server)],
     network,
+    faults,
   })
   return {
     safe: model({ served: always((s) => !s.state.client.isDone || s.state.server.count > 0) }),
@@ -189,6 +200,12 @@ const FOLLOWING: { readonly [kind in Hint["kind"]]: () => void | Promise<void> }
     expectHints(checked(pair({ retries: Infinity }).safe, limit), { kind: "duplication" })
     const network = unordered({ duplication: "unbounded" })
     expect(checked(pair({ retries: Infinity, network }).safe, limit).verdict).toBe("holds")
+  },
+  duplicates: () => {
+    const duplicating = (duplication: number | "unbounded") =>
+      checked(pair({ network: fifo({ duplication }) }).safe, { maxStates: 300 })
+    expectHints(duplicating("unbounded"), { kind: "duplicates" })
+    expect(duplicating(1).verdict).toBe("holds")
   },
   retries: () => {
     // Duplication bounds neither a queue, nor what a receiver counts.
@@ -325,6 +342,19 @@ describe("a hint that would not help", () => {
     for (const maxStates of range(5, checked(safe).distinct - 1)) {
       const stopped = checked(safe, { maxStates })
       expect([stopped.hints, commandKinds(safe, stopped)]).toEqual([[], ["reduce", "fuzz"]])
+    }
+  })
+
+  it.each(Object.entries({
+    "an input resends the message": { resendsOnInput: true },
+    "the receiver defers the message": { defers: true },
+    "the receiver may be down": { faults: { crashRecovery: 1 } },
+    "the receiver may be unreachable": { network: fifo({ partitions: 1 }) },
+  }))("is not longTimeouts if %s, nor if the model has it already", (_, options) => {
+    const { safe } = pair({ network: fifo(), retries: Infinity, ...options })
+    // The second check also shows that the guard does not end the search.
+    for (const model of [safe, longTimeouts(safe)]) {
+      expect(checked(model, { maxStates: 300 }).hints).toEqual([{ kind: "retries" }])
     }
   })
 
