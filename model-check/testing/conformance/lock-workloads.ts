@@ -52,6 +52,9 @@ export const RECOVERY_LEASES = 10
 export const LONG_WAIT = 1_200
 export const LONG_HOLD = 6_500
 
+/** The time within which a leader must resign for a fault to hit its resignation. */
+export const RESIGNATION = 200
+
 /** A partition from the store, which starts while the first client holds the lock, and outlasts a takeover. */
 export const OUTAGE = { delay: 50, duration: 300 }
 
@@ -206,6 +209,8 @@ const electionWorkloads = ({ mayCrash, mayPartition }: LockFeatures): Workloads 
     workloadsOf({ method: "isHeld", resumesAtTakeover: true }, 2)(["pause", "late"], [0, [60]], [1, [0]]),
     // A renewal is lost, and the reply to the next call is late: a leader must step down before it deletes its key.
     mayPartition && workloadsOf({ method: "isHeld", losesRenewal: true })(["late"], [0, [0]], [90, [1]]),
+    // A leader resigns, and its late deletion removes the key of its successor. It takes a third candidate to show that.
+    workloadsOf({ method: "isHeld", resumesAtTakeover: true }, 2)(["late"], [0, [RESIGNATION]], [1, [0]], [2, [0]]),
   )
 }
 

@@ -28,6 +28,7 @@ import {
   MAX_DELAY,
   MAX_ELECTION_DELAY,
   OUTAGE,
+  RESIGNATION,
 } from "./lock-workloads.ts"
 import { type KitOptions, settingsOf } from "./options.ts"
 import { asserted, type KitResult } from "./result.ts"
@@ -84,7 +85,12 @@ const limitsOf = (features: LockFeatures, { maxDelay, milliseconds }: LockTerms)
     ? `One holder is partitioned from the store, for ${ms(milliseconds(OUTAGE.duration))} and without other faults.`
     : "No holder is partitioned from the store."
   if (methods[0] === "isHeld") {
-    return [`${delay}, and candidates are watched for ${ms(milliseconds(LONG_WAIT))}.`, partition, OVERSTAY]
+    return [
+      `${delay}, and candidates are watched for ${ms(milliseconds(LONG_WAIT))}.`,
+      `A leader that resigns after more than ${ms(milliseconds(RESIGNATION))} is not checked under faults.`,
+      partition,
+      OVERSTAY,
+    ]
   }
   return [
     ...unused.map((member) => `The client's ${member} is not checked; ${TO_CHECK[member]}.`),

@@ -313,6 +313,34 @@ export const lockDesigns = [
       }, options),
   ),
   family(
+    "an election whose leader resigns",
+    { "deletes the key unconditionally": "mutualExclusion" },
+    (bug, options) =>
+      checkLock({
+        lease: LEASE,
+        store: () => new Documents<string>(),
+        client: (db) => {
+          let until = 0
+          const term = async (owner = crypto.randomUUID(), start = Date.now()): Promise<void> => {
+            if (!await db.put("leader", owner, { at: 0, ttl: LEASE })) return
+            for (let renewal = 0; renewal < 3; renewal++) {
+              until = start + LEASE
+              await sleep(0.3 * LEASE)
+              start = Date.now()
+              if (!await db.touch("leader", owner, LEASE)) break
+            }
+            until = 0
+            await db.delete("leader", bug ? undefined : owner)
+            // It sits out the next term, so only a third candidate can take the deleted key.
+            await sleep(LEASE)
+          }
+          const loop = (): unknown => term().catch(() => {}).then(() => sleep(0.3 * LEASE)).then(loop)
+          loop()
+          return { isHeld: () => Date.now() < until }
+        },
+      }, options),
+  ),
+  family(
     "an election in Effect",
     { "counts its lease from the reply": "mutualExclusion" },
     (bug, options) =>
