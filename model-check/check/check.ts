@@ -169,11 +169,13 @@ const runViewAudit = Effect.fnUntraced(function*(model: AnyModel, { generated }:
   while (options.signal?.aborted !== true && !(yield* attempt(model, runAuditSlice, report))) yield* Effect.yieldNow
 })
 
-/** Runs the review of insertion orders. If it finds an error, no verdict of the search is reported. */
+/** Runs a review, and adds its time to the report. If it finds an error, no verdict of the search is reported. */
 const runReview = Effect.fnUntraced(function*(model: AnyModel, review: Generator<void, Report>) {
-  for (;;) {
+  for (let seconds = 0;;) {
+    const start = performance.now()
     const { done, value } = yield* attempt(model, () => review.next(), () => emptyReport(model))
-    if (done === true) return value
+    if (done === true) return { ...value, seconds: value.seconds + seconds }
+    seconds += (performance.now() - start) / 1000
     yield* Effect.yieldNow
   }
 })
@@ -181,7 +183,12 @@ const runReview = Effect.fnUntraced(function*(model: AnyModel, review: Generator
 /** Runs the follow-ups that the plan chooses, and returns the final report. */
 const runFollowUps = Effect.fnUntraced(function*(
   model: AnyModel,
-  { budget, options, search }: { readonly budget: Budget; readonly options: CheckOptions; readonly search: Search },
+  { budget, options, review, search }: {
+    readonly budget: Budget
+    readonly options: CheckOptions
+    readonly review: OrderReview
+    readonly search: Search
+  },
   report: Report,
 ): Effect.fn.Return<Report, CheckFailed> {
   const { searches, viewAudit } = planFollowUps(model, options, report)
@@ -190,7 +197,7 @@ const runFollowUps = Effect.fnUntraced(function*(
   const again = (other: AnyModel, limits: CheckOptions = {}): Effect.Effect<Report> =>
     Effect.catch(runCheck(other, { ...searches, ...limits }, budget), ({ report }) => Effect.succeed(report))
   const shortest = yield* withFewestFaults(model, { report, faults: (property) => search.faults(property), again })
-  return yield* withObligations(model, shortest, again)
+  return yield* withObligations(model, yield* runReview(model, review.runOnReplaced(model, report, shortest)), again)
 })
 
 /**
@@ -228,7 +235,7 @@ export const startCheck = Effect.fnUntraced(function*(requested: AnyModel, optio
     budget.pause()
     const report = yield* runReview(model, review.run(model, withGrowth(model, search), options, budget))
     budget.pause()
-    return yield* runFollowUps(model, { budget, options, search }, report)
+    return yield* runFollowUps(model, { budget, options, review, search }, report)
   })
   return { budget, model, next, search, end: Effect.sync(() => search.end()) }
 })

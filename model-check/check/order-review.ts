@@ -16,7 +16,7 @@ import { isSignPath } from "../engine/state/negative-zeros.ts"
 import { type MissedCalls, VaryingLocations } from "../engine/state/varying-locations.ts"
 import { REVIEWED_STATES, REVIEWED_WALK_CALLS } from "../engine/thresholds.ts"
 import type { Budget } from "./budget.ts"
-import { reviewIdentities } from "./identity-review.ts"
+import { reviewIdentities, reviewReplacedTraces } from "./identity-review.ts"
 import type { CheckOptions } from "./options.ts"
 import { searchOf } from "./phase-search.ts"
 import { localOptions, type Phase } from "./plan.ts"
@@ -73,6 +73,11 @@ export class OrderReview {
     const reviewed = yield* this.#reviewOrders(model, report, options, budget)
     // The repetitions have audited the earlier calls for the signs of zeros too, so the suspicions are complete now.
     return yield* reviewIdentities(model, reviewed, [...this.#varying.values()], budget)
+  }
+
+  /** Reviews the traces that a follow-up search has put in place of those of a reviewed report. */
+  runOnReplaced(model: AnyModel, reviewed: Report, replaced: Report): Generator<void, Report> {
+    return reviewReplacedTraces(model, reviewed, replaced, [...this.#varying.values()])
   }
 
   *#reviewOrders(model: AnyModel, report: Report, options: CheckOptions, budget: Budget): Generator<void, Report> {

@@ -15,7 +15,8 @@ import { IdentityDependent, isModelError, type ModelCall } from "../../../src/mo
 import type { AnyModel, SystemParts } from "../../../src/model/model.ts"
 import { orderIndependent } from "../../../src/model/reduction/order-independent.ts"
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
-import type { Trace } from "../../../src/model/trace.ts"
+import type { PlainState, Trace, TraceStep } from "../../../src/model/trace.ts"
+import { isSameValue } from "../../../src/model/values/encoding.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { DISABLED, TRUE } from "../abi.ts"
 import type { CallCache } from "../memo/call-cache.ts"
@@ -32,7 +33,7 @@ import { PlainValues, serialised, type Values } from "./plain-values.ts"
 import { type Predicate, Predicates } from "./predicates.ts"
 
 /** A state, with the step that first reached it. */
-interface Node {
+export interface Node {
   readonly state: CompiledState
   readonly values: Values
   readonly parent?: Node
@@ -46,9 +47,9 @@ type Substitutes = Map<number | string, unknown>
 const FAILED = -1
 
 /** Thrown when the search cannot continue for a reason other than a function's dependence on object identity. */
-class Abandoned extends Error {}
+export class Abandoned extends Error {}
 
-/** The search of one model. */
+/** The search of one model. A replay (`check/plain-replay.ts`) takes single steps instead of calling `next`. */
 export class PlainSearch {
   /** The properties that a state or step has decided, each with the trace to that state. */
   readonly decided = new Map<string, () => Trace>()
@@ -56,6 +57,8 @@ export class PlainSearch {
   divergence: IdentityDependent | undefined
   /** The number of states that have been checked. */
   states = 0
+  /** The initial states. */
+  readonly initial: ReadonlyArray<Node>
 
   readonly #compiled: CompiledModel
   readonly #calls: CallCache
@@ -105,6 +108,7 @@ export class PlainSearch {
       const [state, written] = this.#initial(index)
       this.#add({ state, values: this.#stored(new Map(), state, written, this.#initial(index)[1], new Set()) })
     }
+    this.initial = [...this.#queue]
   }
 
   get userCalls(): number {
@@ -124,13 +128,56 @@ export class PlainSearch {
   next(): boolean {
     if (this.isComplete) return false
     try {
-      this.#expand(this.#queue[this.states])
+      this.expand(this.#queue[this.states])
     } catch (error) {
       if (error instanceof Abandoned) return false
       throw error
     }
     this.states++
     return true
+  }
+
+  /** The contents of a state. */
+  plain({ state }: Node): PlainState {
+    return this.#compiled.plain(state)
+  }
+
+  /** Identifies a state by its contents, its aliasing and the signs of its zeros. */
+  keyOf({ state, values }: Node): string {
+    return `${this.#compiled.fingerprint(state)} ${this.#values.signatureOf(values)}`
+  }
+
+  /** Takes a step of a trace, if it is enabled. */
+  take(node: Node, { action, parameters }: TraceStep): Node | undefined {
+    const { transitions } = this.#compiled
+    this.#compiled.admit(action!, parameters)
+    const call = Array.from(this.#compiled.look(node.state).instances, (number) => transitions.instances[number].call)
+      .find(({ callee }) => callee.name === action && isSameValue(callee.parameters, parameters))
+    const substitutes = this.#load(node)
+    return call && this.#step(call, node, substitutes, objectsIn(substitutes.values()))?.next
+  }
+
+  /** Evaluates the properties of a single state. */
+  checkState(node: Node, substitutes = this.#load(node)): void {
+    for (const predicate of this.#predicates.states) this.#check(predicate, node, substitutes)
+  }
+
+  /** Compares the labels of a state with those of the checker's copies. */
+  checkLabels(node: Node, substitutes = this.#load(node)): void {
+    for (const label of this.#labels) this.#evaluate(label, node, substitutes)
+  }
+
+  /** Whether a state satisfies the model's constraint. */
+  isInside(node: Node, substitutes = this.#load(node)): boolean {
+    const { constraint } = this.#predicates
+    return constraint === undefined || this.#evaluate(constraint, node, substitutes) === TRUE
+  }
+
+  /** Makes a state the one that functions read, and returns its original objects. */
+  #load(node: Node): Substitutes {
+    if (!this.#values.isIntact(node.values, node.state)) throw new Abandoned()
+    this.#calls.recorder.load(0, this.#compiled.pack(node.state), 0)
+    return this.#substitutesOf(node.values, 0)
   }
 
   #initial(index: number): readonly [CompiledState, Values] {
@@ -140,20 +187,18 @@ export class PlainSearch {
   }
 
   #add(node: Node): void {
-    const key = `${this.#compiled.fingerprint(node.state)} ${this.#values.signatureOf(node.values)}`
-    if (this.#visited.size < this.#visited.add(key).size) this.#queue.push(node)
+    if (this.#visited.size < this.#visited.add(this.keyOf(node)).size) this.#queue.push(node)
   }
 
-  #expand(node: Node): void {
-    if (!this.#values.isIntact(node.values, node.state)) throw new Abandoned()
-    const { constraint, ends, states } = this.#predicates
-    const { instances, words } = this.#compiled.look(node.state)
-    this.#calls.recorder.load(0, words, 0)
-    const substitutes = this.#substitutesOf(node.values, 0)
-    for (const predicate of states) this.#check(predicate, node, substitutes)
-    for (const label of this.#labels) this.#evaluate(label, node, substitutes)
+  /** Checks a state and all its steps, and queues its successors. */
+  expand(node: Node): void {
+    const { ends } = this.#predicates
+    const { instances } = this.#compiled.look(node.state)
+    const substitutes = this.#load(node)
+    this.checkState(node, substitutes)
+    this.checkLabels(node, substitutes)
     // A state outside the constraint is checked, but not expanded.
-    if (constraint !== undefined && this.#evaluate(constraint, node, substitutes) !== TRUE) return
+    if (!this.isInside(node, substitutes)) return
 
     const received = objectsIn(substitutes.values())
     const fingerprint = this.#compiled.fingerprint(node.state)
@@ -168,10 +213,11 @@ export class PlainSearch {
       this.#add(step.next)
     }
     for (const end of ends) if ((kinds & end.progressKinds) === 0) this.#check(end, node, substitutes)
-    if (this.#predicates.steps.length > 0) { for (const next of changed) this.#checkStep(node, next, substitutes) }
+    if (this.#predicates.steps.length > 0) { for (const next of changed) this.checkStep(node, next, substitutes) }
   }
 
-  #checkStep(node: Node, next: Node, before: Substitutes): void {
+  /** Evaluates the properties of a step. */
+  checkStep(node: Node, next: Node, before = this.#load(node)): void {
     const { recorder } = this.#calls
     recorder.load(1, this.#compiled.pack(next.state), 0)
     recorder.load(0, this.#compiled.pack(node.state), 0)

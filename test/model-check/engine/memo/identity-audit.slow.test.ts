@@ -1,8 +1,8 @@
 /**
  * The law of identities: a model gets the verdict that plain JavaScript gives it, or an `IdentityDependent` error if
- * that verdict differs from the one on the checker's copies.
+ * that verdict differs from the one on the checker's copies, or if plain JavaScript cannot follow their counterexample.
  */
-import { Effect, Result, Schema } from "effect"
+import { Effect, Equal, Result, Schema } from "effect"
 import * as fc from "fast-check"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -73,6 +73,18 @@ const holdsInJavaScript = (names: ReadonlyArray<string>, invariant: string, s = 
   INVARIANTS[invariant](s) &&
   (left === 0 || names.every((name) => holdsInJavaScript(names, invariant, { ...s, ...UPDATES[name](s) }, left - 1)))
 
+/** Whether the checker's copies have a counterexample that plain JavaScript does not follow to a violation. */
+const hasSpuriousTrace = (checked: AnyModel, invariant: string, options: CheckOptions): boolean => {
+  const { trace } = Effect.runSync(check(orderIndependent(checked), options)).properties[0]
+  if (trace === undefined) return false
+  const s = { ...INITIAL }
+  for (const [steps, { action, state }] of trace.steps.entries()) {
+    if (action !== null) Object.assign(s, UPDATES[action](s))
+    if (!Equal.equals<unknown, unknown>({ ...s, steps }, state)) return true
+  }
+  return INVARIANTS[invariant](s)
+}
+
 const modelOf = (names: ReadonlyArray<string>, invariant: string): AnyModel =>
   model({
     name: "program",
@@ -101,7 +113,9 @@ it("holds for random programs", () => {
         const unaudited = outcomeOf(orderIndependent(modelOf(names, invariant)), { search })
         seen[unaudited === expected ? expected : unaudited === "holds" ? "wronglyHolds" : "wronglyViolated"]++
         expect(outcomeOf(modelOf(names, invariant), { search })).toBe(
-          unaudited === expected ? expected : "IdentityDependent",
+          unaudited === expected && !hasSpuriousTrace(modelOf(names, invariant), invariant, { search })
+            ? expected
+            : "IdentityDependent",
         )
       },
     ),

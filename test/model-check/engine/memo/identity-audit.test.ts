@@ -9,6 +9,8 @@ import { check } from "../../../../model-check/check/check.ts"
 import type { CheckOptions } from "../../../../model-check/check/options.ts"
 import {
   type AnyModel,
+  fair,
+  fault,
   fifo,
   ignore,
   list,
@@ -225,6 +227,87 @@ it("does not report a violation that only the checker's copies have", () => {
   const actions = { save: action((s) => ({ saved: s.draft, n: 1 })) }
   const properties = { p: always((s) => s.n === 0 || s.draft === s.saved) }
   expect(outcomeOf(modelOf({ actions, properties }))).toContain(`property p ${BY_REFERENCE}`)
+})
+
+describe("a trace of a model with a suspect", () => {
+  const Put = Schema.TaggedUnion({ Put: { job: Job } })
+  const client = machine({ durable: { sent: Schema.Int }, messages: Put })
+  const worker = machine({ durable: { jobs: Schema.Array(Job), open: Schema.Int }, messages: Put })
+  // The client never stops, so no search on plain objects can finish.
+  const go = client.input((s) => client.next({ sent: s.sent + 1 }, client.send("w", { _tag: "Put", job: { id: 1 } })))
+  const run = worker.input((s) =>
+    s.jobs.length > 0 ? worker.next({ jobs: s.jobs.filter((job) => job !== s.jobs[0]), open: s.open - 1 }) : ignore
+  )
+  const queue = system({
+    name: "queue",
+    processes: [
+      named("c", client.process({ initial: { sent: 0 }, inputs: { go } })),
+      named(
+        "w",
+        worker.process({
+          initial: { jobs: [], open: 0 },
+          receive: { Put: (s, { job }) => worker.next({ jobs: [...s.jobs, job], open: s.open + 1 }) },
+          inputs: { run },
+        }),
+      ),
+    ],
+    network: fifo(),
+  })
+
+  it.each<CheckOptions>([{}, { search: "dfid" }, { search: "walk", walks: 50 }, { reduce: true }])(
+    "is an error if plain objects cannot take its steps (%o)",
+    (options) => {
+      const noneLost = queue.always(({ state: { w } }) => w.jobs.length === w.open)
+      expect(outcomeOf(queue.model({ noneLost }), options)).toContain(`action w.run ${BY_REFERENCE} state.w`)
+    },
+  )
+
+  it("is an error if it is a witness that plain objects do not have", () => {
+    const lost = queue.reachable(({ state: { w } }) => w.jobs.length < w.open)
+    expect(outcomeOf(queue.model({ lost }), { maxDepth: 8 })).toContain(`action w.run ${BY_REFERENCE}`)
+  })
+
+  const saveOnce = action((s) => s.n === 0 && { saved: s.draft, n: 1 })
+  const isSaved = (s: { readonly draft: Job; readonly saved: Job }) => s.draft === s.saved
+
+  it.each<[string, Required<Parts>["properties"]]>([
+    ["an invariant", { p: always((s) => s.n === 0 || isSaved(s)) }],
+    ["a step property", { p: step((s, t) => s.n > 0 || isSaved(t)) }],
+    ["a deadlock", { p: deadlockFree(isSaved) }],
+  ])("is an error if its last state does not violate %s on plain objects", (_, properties) => {
+    const checked = modelOf({ actions: { saveOnce }, properties })
+    expect(outcomeOf(checked, { search: "walk", walks: 3 })).toContain(`property p ${BY_REFERENCE}`)
+  })
+
+  it("is not replaced by a trace with fewer faults that plain objects do not have", () => {
+    const crash = fault(action((s) => s.n === 1 && { n: 2 }))
+    const look = action((s) => s.n === 1 && !isSaved(s) && { n: 3 })
+    const checked = modelOf({ actions: { saveOnce, crash, look }, properties: { p: always((s) => s.n < 2) } })
+    const endingIn = (action: string) => ({ success: { properties: [{ trace: { steps: [{}, {}, { action }] } }] } })
+    expect(resultOf(orderIndependent(checked))).toMatchObject(endingIn("look"))
+    expect(resultOf(checked)).toMatchObject(endingIn("crash"))
+  })
+
+  it("is an error if a later pass through its loop differs", () => {
+    const flip = action((s) => !isSaved(s) && (s.n === 0 ? { n: 1 } : { n: 0, saved: s.draft }))
+    const checked = modelOf({
+      actions: { flip: fair(flip, "weak") },
+      properties: { p: infinitelyOften((s) => s.n > 1) },
+    })
+    expect(outcomeOf(checked)).toContain(`action flip ${BY_REFERENCE}`)
+  })
+
+  it.each(["bfs", "dfs", "dfid", "walk"] as const)(
+    "stands without a second search if it is confirmed (%s)",
+    (search) => {
+      // A search on plain objects would take this step, and fail in the state after it.
+      const look = action((s) => s.n === 1 && isSaved(s) && { x: 1 })
+      const fail = action((s) => s.x === 1 && isSaved(s) && { n: 0.5 })
+      const tick = action((s) => s.n > 0 && { n: s.n + 1 })
+      const checked = modelOf({ actions: { saveOnce, look, fail, tick }, properties: { p: always((s) => s.n < 5) } })
+      expect(outcomeOf(checked, { search })).toBe("violated")
+    },
+  )
 })
 
 it.each(["dfs", "dfid", "symbolic"] as const)("is detected by %s search", (search) => {
