@@ -163,6 +163,7 @@ export const circuitBreakerSuite: Suite = suite({
       outage: ({ state }) => state.service.outages > 0,
     },
     progress: callEnded,
+    excluded: { duplication: "the breaker assumes that calls are not duplicated" },
   },
   configurations: [
     holds("somebody-calls", base, modelWith({ ...unboundedCalls, isDue: true }, always, timerDurations, closes, ends)),
