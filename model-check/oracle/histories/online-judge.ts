@@ -440,7 +440,11 @@ export class OnlineJudge<Operation, Result> {
   readonly #maxConfigurations: number
   readonly #open = new PendingOperations<Pending & { readonly frontier: Frontier }>()
   readonly #frontiers = new Map<string | undefined, Frontier>()
-  readonly #snapshots = new Snapshots()
+  /**
+   * A user's object gets the originals, which it may compare with its constants by `===`. Its states then hold them, so
+   * a copy cannot be substituted after a mutation, as it is in a recorded history.
+   */
+  readonly #snapshots: Snapshots | undefined
   #verdict: OnlineVerdict<Operation, Result> = { verdict: "consistent" }
 
   /**
@@ -459,11 +463,13 @@ export class OnlineJudge<Operation, Result> {
       throw new InvalidDefinition({ reason })
     }
     this.#object = object
+    this.#snapshots = isBuiltIn(object) ? new Snapshots() : undefined
     this.#maxConfigurations = maxCandidates
   }
 
   /**
-   * Adds the next event, in real-time order. Its operation or result is copied.
+   * Adds the next event, in real-time order. Its operation or result is copied for a built-in object. With your own
+   * object, do not mutate it afterwards.
    *
    * @returns the verdict so far.
    * @throws {@link InvalidHistory} as {@link HistoryRecorder} does.
@@ -473,7 +479,7 @@ export class OnlineJudge<Operation, Result> {
   record(event: HistoryEvent<Operation, Result>): OnlineVerdict<Operation, Result> {
     const { process } = event
     if (event._tag === "Invoked") {
-      const operation = this.#snapshots.of(event.operation)
+      const operation = this.#kept(event.operation)
       const words = operationSchemasOf(this.#object)
       const reason = words && unknownOperation(words, operation)
       if (reason !== undefined) throw new InvalidHistory({ what: "event", index: this.#open.at, reason })
@@ -487,7 +493,7 @@ export class OnlineJudge<Operation, Result> {
     }
     const { frontier, ...open } = this.#open.completed(process, event._tag)
     if (this.#verdict.verdict !== "consistent") return this.#verdict
-    const result = event._tag === "Ok" ? this.#snapshots.of(event.result) : undefined
+    const result = event._tag === "Ok" ? this.#kept(event.result) : undefined
     const answer = event._tag === "Ok" ? { result } : undefined
     const isConsistent = frontier.take({ _tag: event._tag, operation: open, answer })
     if (isConsistent === undefined) this.#verdict = { verdict: "unknown", reached: "memory" }
@@ -498,5 +504,9 @@ export class OnlineJudge<Operation, Result> {
         : { ...consistent, verdict: "inconsistent", process, operation: open.operation as Operation, result }
     }
     return this.#verdict
+  }
+
+  #kept<A>(value: A): A {
+    return this.#snapshots === undefined ? value : this.#snapshots.of(value).copy
   }
 }

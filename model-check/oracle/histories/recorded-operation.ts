@@ -5,8 +5,9 @@
  */
 import { Data, Effect } from "effect"
 import { knownOptions } from "../../../src/model/validation/options.ts"
+import { INSPECT } from "../../../src/model/values/plain.ts"
 import { show } from "../../../src/model/values/show.ts"
-import { Snapshots } from "../../../src/model/values/snapshots.ts"
+import { Snapshot, Snapshots } from "../../../src/model/values/snapshots.ts"
 
 /**
  * The outcome of an operation (Jepsen's `:ok`, `:fail` and `:info`):
@@ -132,25 +133,64 @@ class PlainRecord {
   }
 }
 
+/**
+ * A record with a field that reads a snapshot. The choice between the original and its copy is made at each read, since
+ * a caller may take the list of operations before the value is mutated, or even recorded.
+ */
+class SnapshotRecord extends PlainRecord {
+  #snapshot: Pick<Snapshot, "value"> | undefined
+
+  /** All records share these functions, so that V8 gives them one shape. */
+  static readonly #field: PropertyDescriptor = {
+    enumerable: true,
+    configurable: true,
+    get(this: SnapshotRecord) {
+      return this.#snapshot!.value
+    },
+    set(this: SnapshotRecord, value: unknown) {
+      this.#snapshot = { value }
+    },
+  }
+
+  static define(record: SnapshotRecord, field: string, snapshot: Snapshot): void {
+    record.#snapshot = snapshot
+    Object.defineProperty(record, field, SnapshotRecord.#field)
+  }
+}
+
+/** The outcome `Ok`, with the snapshot of its result. */
+class Returned<Result> extends SnapshotRecord {
+  readonly _tag = "Ok"
+  declare readonly result: Result
+  declare readonly at: number
+
+  constructor(result: Snapshot<Result>, at: number) {
+    super()
+    SnapshotRecord.define(this, "result", result)
+    this.at = at
+  }
+}
+
 /** An operation whose times only count events. It is marked by a private field, since a WeakSet of millions is slow. */
-class Counted<Operation, Result> extends PlainRecord implements RecordedOperation<Operation, Result> {
+class Counted<Operation, Result> extends SnapshotRecord implements RecordedOperation<Operation, Result> {
   readonly #isCounted = true
   readonly process: string
-  readonly operation: Operation
-  readonly invoked: number
-  readonly outcome: OperationOutcome<Result>
+  declare readonly operation: Operation
+  declare readonly invoked: number
+  declare readonly outcome: OperationOutcome<Result>
   declare readonly milliseconds?: NonNullable<RecordedOperation["milliseconds"]>
 
   constructor(
     process: string,
-    operation: Operation,
+    operation: Operation | Snapshot<Operation>,
     invoked: number,
     outcome: OperationOutcome<Result>,
     milliseconds: RecordedOperation["milliseconds"],
   ) {
     super()
     this.process = process
-    this.operation = operation
+    if (operation instanceof Snapshot) SnapshotRecord.define(this, "operation", operation)
+    else this.operation = operation
     this.invoked = invoked
     this.outcome = outcome
     if (milliseconds !== undefined) this.milliseconds = milliseconds
@@ -164,13 +204,20 @@ class Counted<Operation, Result> extends PlainRecord implements RecordedOperatio
 /** Whether the times of an operation are logical (event numbers), rather than clock readings. */
 export const isCounted = (recorded: RecordedOperation): boolean => Counted.is(recorded)
 
+/** Node would print each accessor as `[Getter/Setter]`. A record cannot have this hook, which would change its equality. */
+function withValues(this: ReadonlyArray<RecordedOperation>): ReadonlyArray<RecordedOperation> {
+  return this.map((recorded) => ({ ...recorded, outcome: { ...recorded.outcome } }))
+}
+
 /** Pairs events into operations. Without `snapshots` it keeps their values, which nothing must mutate. */
 export class HistoryBuilder<Operation, Result> {
   readonly operations: Array<RecordedOperation<Operation, Result>> = []
   readonly #clock: (() => number) | undefined
   readonly #snapshots: Snapshots | undefined
-  /** The index of each process's pending operation. */
-  readonly #open = new PendingOperations<number>()
+  /** Each process's pending operation, with its index. */
+  readonly #open = new PendingOperations<
+    { readonly place: number; readonly operation: Operation | Snapshot<Operation> }
+  >()
 
   constructor(clock?: () => number, snapshots?: Snapshots) {
     this.#clock = clock
@@ -191,25 +238,32 @@ export class HistoryBuilder<Operation, Result> {
     if (event._tag === "Invoked") {
       const index = this.operations.length
       const operation = this.#kept(event.operation)
-      this.#open.invoked(process, index)
+      this.#open.invoked(process, { place: index, operation })
       const milliseconds = isTimed ? { invoked: time } : undefined
-      this.operations.push(new Counted(process, operation, at, { _tag: "Unknown" }, milliseconds))
+      this.operations.push(new Counted<Operation, Result>(process, operation, at, { _tag: "Unknown" }, milliseconds))
       return index
     }
     const outcome: OperationOutcome<Result> = event._tag === "Ok"
-      ? { _tag: "Ok", result: this.#kept(event.result), at }
+      ? this.#returned(event.result, at)
       : event._tag === "Failed"
       ? { _tag: "Failed", at }
       : { _tag: "Unknown" }
-    const place = this.#open.completed(process, event._tag)
-    const { invoked, milliseconds, operation } = this.operations[place]
+    const { operation, place } = this.#open.completed(process, event._tag)
+    const { invoked, milliseconds } = this.operations[place]
     const times = milliseconds !== undefined && isTimed ? { invoked: milliseconds.invoked, at: time } : milliseconds
-    this.operations[place] = new Counted(process, operation, invoked, outcome, times)
+    this.operations[place] = new Counted<Operation, Result>(process, operation, invoked, outcome, times)
     return place
   }
 
-  #kept<A>(value: A): A {
-    return this.#snapshots === undefined ? value : this.#snapshots.of(value)
+  #returned(result: Result, at: number): OperationOutcome<Result> {
+    const kept = this.#kept(result)
+    return kept instanceof Snapshot ? new Returned(kept, at) : { _tag: "Ok", result, at }
+  }
+
+  /** The snapshot of a value that may be mutated, or else the value. */
+  #kept<A>(value: A): A | Snapshot<A> {
+    const snapshot = typeof value === "object" ? this.#snapshots?.of(value) : undefined
+    return snapshot === undefined || snapshot.copy === value ? value : snapshot
   }
 }
 
@@ -243,6 +297,7 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
    */
   constructor(options: { readonly clock?: () => number } = {}) {
     this.#history = new HistoryBuilder(knownOptions("HistoryRecorder", options, ["clock"]).clock, new Snapshots())
+    Object.defineProperty(this.#history.operations, INSPECT, { value: withValues })
   }
 
   /** The recorded operations, in invocation order. */
@@ -251,7 +306,7 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
   }
 
   /**
-   * Records an event, with a copy of its operation or result.
+   * Records an event. If its operation or result is mutated later, the history has a copy of the earlier contents.
    *
    * @returns the index of its operation in {@link operations}.
    * @throws {@link InvalidHistory} for an outcome without a pending operation, or an invocation while one is pending.

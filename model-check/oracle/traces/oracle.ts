@@ -135,7 +135,7 @@ export class Oracle {
   /** Like {@link record}, for an array that may be too long to spread. */
   recordAll(events: ReadonlyArray<TraceEvent>): TraceVerdict {
     // A later event can make the search backtrack and read these again.
-    const copies = events.map((event) => this.#snapshots.of(event))
+    const copies = events.map((event) => this.#snapshots.of(event).copy)
     const verdict = this.#withRules(this.#record(copies))
     return this.#fallbacks.reduce((best, fallback) => fallback.record(copies, best), verdict)
   }

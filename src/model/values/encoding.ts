@@ -11,7 +11,7 @@ import { UnencodableValue } from "../errors.ts"
 import { isView } from "./collection-view.ts"
 import { encodingOf } from "./immutable-cache.ts"
 import { type InstanceConverter, knownInstances } from "./instance.ts"
-import { hasOnlyEnumerableStrings, hasOwnData } from "./plain.ts"
+import { hasExtraProperties, hasOnlyEnumerableStrings, hasOwnData } from "./plain.ts"
 import { show } from "./show.ts"
 
 const SYMBOLS = "has a symbol key"
@@ -54,8 +54,8 @@ export const encoder = (instances: InstanceConverter): (value: unknown) => strin
     if (!isSnapshot && isView(value)) throw new UnencodableValue({ value: String(value) })
     const prototype: unknown = Object.getPrototypeOf(value)
     if (Array.isArray(value) && prototype === Array.prototype) {
-      // `length` is the last own key unless the array has extra properties. Holes encode as undefined.
-      if (!isSnapshot && Reflect.ownKeys(value).at(-1) !== "length") throwUnencodable("an array", EXTRA_PROPERTIES)
+      // Holes encode as undefined.
+      if (!isSnapshot && hasExtraProperties(value)) throwUnencodable("an array", EXTRA_PROPERTIES)
       let encoded = `a${value.length}:`
       for (let at = 0; at < value.length; at++) encoded += encode(value[at])
       return encoded

@@ -21,6 +21,15 @@ export const isPlain = (value: unknown): value is { readonly [name: string]: unk
 export const hasOnlyEnumerableStrings = (value: object, enumerable = Object.keys(value).length): boolean =>
   Object.getOwnPropertyNames(value).length === enumerable && Object.getOwnPropertySymbols(value).length === 0
 
+/** The key of a method that tells Node how to print an object. */
+export const INSPECT = Symbol.for("nodejs.util.inspect.custom")
+
+/** Whether an array has properties besides its items and a method for printing. They follow `length` among its keys. */
+export const hasExtraProperties = (array: ReadonlyArray<unknown>): boolean => {
+  const keys = Reflect.ownKeys(array)
+  return keys.at(keys.at(-1) === INSPECT ? -2 : -1) !== "length"
+}
+
 /** Whether a date, map or set has own data properties. Methods that override inherited ones do not count. */
 export const hasOwnData = (value: object): boolean =>
   Reflect.ownKeys(value).some((key) => typeof (value as { readonly [key: PropertyKey]: unknown })[key] !== "function")

@@ -1,5 +1,6 @@
 /** A client may mutate what it has written or read. The history keeps the values that they had at the time. */
-import { Option, Schema } from "effect"
+import { Equal, Option, Schema } from "effect"
+import { inspect } from "node:util"
 import { describe, expect, it } from "vitest"
 import { HistoryRecorder, judge, OnlineJudge, recorded } from "../../../model-check/oracle/index.ts"
 import { Oracle } from "../../../model-check/oracle/traces/oracle.ts"
@@ -10,10 +11,11 @@ const carts = register([])
 
 class Cart extends Schema.Class<Cart>("Cart")({ items: Schema.Array(Schema.Int) }) {}
 
-/** What a recorder keeps of an operation. */
-const kept = (operation: unknown): any => {
+/** What a recorder keeps of an operation, after a mutation. */
+const kept = (operation: unknown, mutate = () => {}): any => {
   const history = new HistoryRecorder()
   history.record({ process: "a", _tag: "Invoked", operation })
+  mutate()
   return history.operations[0].operation
 }
 
@@ -78,9 +80,10 @@ describe("HistoryRecorder", () => {
 
   it("copies bytes and dates", () => {
     const [bytes, date] = [Buffer.from([1]), new Date(1)]
-    const copy = kept({ bytes, date })
-    bytes.fill(0)
-    date.setTime(0)
+    const copy = kept({ bytes, date }, () => {
+      bytes.fill(0)
+      date.setTime(0)
+    })
     expect(copy).toStrictEqual({ bytes: Buffer.from([1]), date: new Date(1) })
   })
 
@@ -90,8 +93,15 @@ describe("HistoryRecorder", () => {
     ["an instance of another class", new URL("file:///a")],
     ["an instance of a subclass of Set", new class extends Set {}()],
     ["a deeply frozen object", Object.freeze({ items: Object.freeze([1]) })],
-  ])("shares %s", (_, value) => {
-    expect(kept({ value }).value).toBe(value)
+    ["an unchanged record", { items: [1] }],
+    ["an unchanged map", new Map([[{}, new Set([[1]])]])],
+    ["unchanged bytes", Buffer.from([1])],
+    ["an unchanged Option", Option.some([1])],
+  ])("shares %s, even if the operation around it is mutated", (_, value) => {
+    const operation = { value, attempt: 1 }
+    const copy = kept(operation, () => operation.attempt++)
+    expect(copy.value).toBe(value)
+    expect(copy.attempt).toBe(1)
   })
 
   it.each<[string, unknown]>([
@@ -99,17 +109,69 @@ describe("HistoryRecorder", () => {
     ["own properties", Object.assign([1], { extra: 1 })],
     ["circular", ((cycle: Array<unknown>) => cycle[0] = cycle)([])],
   ])("leaves a value unencodable: %s", (reason, value) => {
-    expect(() => encode(kept({ value }))).toThrow(reason)
+    const operation = { value }
+    expect(() => encode(kept(operation, () => Object.assign(value as object, { 1: 2 })))).toThrow(reason)
+  })
+
+  it("notices that a part was replaced by an equal object", () => {
+    const ann = {}
+    const operation = { owner: ann }
+    expect(kept(operation, () => operation.owner = {}).owner).toBe(ann)
+  })
+
+  it("keeps a value whose proxy is revoked", () => {
+    const { proxy, revoke } = Proxy.revocable({ n: 1 }, {})
+    expect(kept({ value: proxy }, revoke)).toEqual({ value: { n: 1 } })
+  })
+
+  it("restores a value that is mutated after the operations were read, and prints it", async () => {
+    const history = new HistoryRecorder()
+    const { operations } = history
+    const value = [1]
+    await history.run("a", value, () => value)
+    expect(operations[0].operation).toBe(value)
+    value.push(2)
+    const expected = [{ process: "a", operation: [1], invoked: 0, outcome: { _tag: "Ok", result: [1], at: 1 } }]
+    expect(operations).toStrictEqual(expected)
+    expect(encode(operations)).toBe(encode(expected))
+    expect(Equal.equals<unknown, unknown>(operations, expected)).toBe(true)
+    expect(inspect(operations, { depth: 4 })).toBe(inspect(expected, { depth: 4 }))
   })
 
   it("keeps the identity of an object that two operations share", async () => {
     const history = new HistoryRecorder<{ readonly owner: object }, boolean>()
-    const [ann, bob] = [{}, {}]
+    const [ann, bob] = [{ tags: [] }, { tags: [] }]
     await history.run("a", { owner: ann }, () => false)
     await history.run("a", { owner: ann }, () => true)
     await history.run("a", { owner: bob }, () => false)
+    Object.assign(ann, { isGone: true })
     const [first, second, third] = history.operations.map(({ operation }) => operation.owner)
     expect([first === second, second === third]).toEqual([true, false])
+  })
+})
+
+describe("a sequential object that compares by identity", () => {
+  const [NONE, RESET] = [{}, { _tag: "Reset" }]
+  const initial = { owner: { name: "ann" } }
+  const object = {
+    initial,
+    apply: (state: typeof initial, operation: any) =>
+      [state, operation === RESET || operation.value === NONE || operation.value === state.owner] as const,
+  }
+
+  it.each<[string, unknown]>([
+    ["a constant", { _tag: "Is", value: NONE }],
+    ["a constant operation", RESET],
+    ["a part of its initial state", { _tag: "Is", value: initial.owner }],
+  ])("recognises %s", (_, operation) => {
+    const verdicts = [true, false].map((result) => {
+      const [history, online] = [new HistoryRecorder<unknown, boolean>(), new OnlineJudge(object)]
+      for (const recorder of [history, online]) recorder.record({ process: "a", _tag: "Invoked", operation })
+      const response = { process: "a", _tag: "Ok", result } as const
+      history.record(response)
+      return [judge(object, history.operations).verdict, online.record(response).verdict]
+    })
+    expect(verdicts).toEqual([["consistent", "consistent"], ["inconsistent", "inconsistent"]])
   })
 })
 
