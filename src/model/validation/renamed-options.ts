@@ -4,12 +4,17 @@
  * @module
  */
 import { InvalidDefinition } from "../errors.ts"
-import { isSameValue } from "../values/encoding.ts"
 
 /** The current name of each deprecated option. */
 type Renames = { readonly [deprecated: string]: string }
 
 type Renamed<A, R extends Renames> = { [K in keyof A as K extends keyof R ? R[K] : K]: A[K] }
+
+/** `isSameValue` would bring the encoder, and with it Effect's Schema, into the bundle of every protocol. */
+const isSame = (one: unknown, other: unknown): boolean =>
+  Array.isArray(one) && Array.isArray(other)
+    ? one.length === other.length && one.every((item, index) => isSame(item, other[index]))
+    : Object.is(one, other)
 
 /**
  * Returns the options with each deprecated name replaced by the current one. All other validation is the caller's.
@@ -29,7 +34,7 @@ export const withCurrentNames = <A extends object, const R extends Renames>(
     const value: unknown = Reflect.get(options, deprecated)
     delete result[deprecated]
     if (value === undefined) continue
-    if (result[current] !== undefined && !isSameValue(result[current], value)) {
+    if (result[current] !== undefined && !isSame(result[current], value)) {
       throw new InvalidDefinition({
         reason: `${of} has different values for ${current} and its deprecated name ${deprecated}; remove ${deprecated}`,
       })
