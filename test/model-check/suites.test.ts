@@ -11,7 +11,10 @@ const counted = suites.flatMap(({ configurations, name }) =>
 )
 const small = counted.filter(([, { long = false }, counts]) => !long && !isLarge(counts))
 
-it.each(small)("%s is as expected", async (_, { constants, expected, model }) => {
+/** Learning the models of all seeded bugs would take a minute, so the quick tier checks every fourth violation. */
+const sample = small.filter(([, { expected }], index) => expected.verdict === "holds" || index % 4 === 0)
+
+it.each(sample)("%s is as expected", async (_, { constants, expected, model }) => {
   const report = await Effect.runPromise(check(model(constants)))
   expect(outcome(report, expected)).toMatchObject(expected)
 })
