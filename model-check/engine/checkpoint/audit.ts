@@ -121,7 +121,7 @@ export function* audit(
     if (batch.found.includes(FRESH)) throw differs("a stored state has a new successor")
     for (const number of batch.found) numbers.push(number)
   }
-  // In a cluster, only one runner is told that an unexpected successor is new. An extra, empty look-up lets all runners
+  // In a cluster, only one runner detects that an unexpected successor is new. An extra, empty look-up lets all runners
   // learn of that runner's failure, so that they report the same reason.
   if (samples.length > 1) yield batchOf([], [])
   if (search.hasShortcut) throw differs("a stored state has a shorter path")

@@ -20,7 +20,7 @@ export class LazyPermutation {
    * within classes are equivalent, so just one of them is enumerated. Absent until it is passed to {@link start}.
    */
   classes: Int32Array | undefined
-  /** Whether some choice had so many options that it is worth finding interchangeable names (see {@link classes}). */
+  /** Whether some choice had enough options to justify a search for symmetric names (see {@link classes}). */
   isWide = false
 
   readonly #group: SymmetricNames["group"]

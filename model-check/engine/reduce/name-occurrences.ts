@@ -142,7 +142,7 @@ export class NameOccurrences {
   #lastContent = 0
   /**
    * A direct-mapped cache of how a permutation changes the fingerprint, for one word with one value. Absent if there
-   * are so many names that a permutation cannot be encoded as one small integer.
+   * are too many names to encode a permutation as one small integer.
    */
   readonly #deltas: Int32Array | undefined
 
