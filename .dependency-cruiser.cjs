@@ -1,3 +1,5 @@
+const { readdirSync } = require("node:fs")
+
 /** The import directions of the architecture: src/model ← src/history ← src/system ← src/<protocol> ← spec ← model-check/suites. */
 const only = (name, from, allowed, comment) => ({
   name,
@@ -7,43 +9,71 @@ const only = (name, from, allowed, comment) => ({
   to: { path: "^(src|spec|model-check|test|docs)/", pathNot: allowed },
 })
 
-/** The layers of the engine, lowest first. Folders in one layer do not import each other; the loose files are below all. */
-const LAYERS = [
-  ["state"],
-  ["memo"],
-  ["step"],
-  ["reduce"],
-  ["check"],
-  ["liveness", "kernel"],
-  ["explore"],
-  [
-    "walk",
-    "symbolic",
-    "transfer",
-  ],
-  ["checkpoint"],
-  ["threads", "cluster"],
-]
-
 /** The one module of the runtime that the cluster imports too. */
 const TLS = "^src/runtime/tls\\.ts$"
 
-const layerRules = LAYERS.flatMap((folders, layer) =>
-  folders.map((folder) => ({
-    name: `engine-layer-${folder}`,
-    comment: "no import in the engine points upwards",
-    severity: "error",
-    from: { path: `^model-check/engine/${folder}/` },
-    to: {
-      path: "^model-check/engine/[^/]+/",
-      pathNot: `^model-check/engine/(${[folder, ...LAYERS.slice(0, layer).flat()].join("|")})[/.]`,
+/**
+ * The layers within a folder, lowest first. A subfolder imports only its siblings in lower layers, so folders can be read
+ * in order. One that is not listed is below all layers.
+ */
+const LAYERS = {
+  src: ["model", "history", "system", "balance commit consensus lock runtime", "replication", "service"],
+  "src/model": ["values", "validation", "variables", "actions", "reduction", "properties"],
+  "src/system": ["faults", "rules", "process", "environment rebuild", "compile composition proof"],
+  "src/replication": ["primary-backup", "failover"],
+  spec: ["tla", "consensus", "commit"],
+  "model-check": [
+    "engine",
+    "cluster suite-definition",
+    "report suites",
+    "check oracle",
+    "explorer proof",
+    "cli testing",
+  ],
+  "model-check/cli": ["load", "check prove", "cluster explore judge resume"],
+  "model-check/engine": [
+    "state",
+    "memo",
+    "step",
+    "reduce",
+    "check",
+    "kernel liveness",
+    "explore",
+    "symbolic transfer walk",
+    "checkpoint",
+    "cluster threads",
+  ],
+  "model-check/oracle": ["histories", "formats", "traces transactions"],
+  "model-check/proof": ["logic", "symbolic", "translation", "checking", "solving"],
+  "model-check/report": ["text", "trace", "diagnosis diagram", "outcome", "reporters"],
+  "model-check/suites": ["balance consensus", "commit replication tutorials", "service"],
+  "model-check/testing": ["simulation", "conformance"],
+  "model-check/testing/simulation": ["remote", "control", "cluster postgres redis"],
+}
+
+/** A rule for each folder below `parent`. The linter's own folder rules do not count the imports of a subfolder. */
+const layerRules = (parent) => {
+  const folders = readdirSync(`${__dirname}/${parent}`, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory()).map(({ name }) => name)
+  const layerOf = (folder) => (LAYERS[parent] ?? []).findIndex((layer) => layer.split(" ").includes(folder))
+  return folders.flatMap((folder) => [
+    {
+      name: `layers-of-${parent}`,
+      comment: "a folder imports only its siblings in lower layers: see LAYERS in .dependency-cruiser.cjs",
+      severity: "error",
+      from: { path: `^${parent}/${folder}/` },
+      to: {
+        path: `^${parent}/[^/]+/`,
+        pathNot: `^${parent}/(${folders.filter((to) => to === folder || layerOf(to) < layerOf(folder)).join("|")})/`,
+      },
     },
-  }))
-)
+    ...layerRules(`${parent}/${folder}`),
+  ])
+}
 
 module.exports = {
   forbidden: [
-    ...layerRules,
+    ...["src", "spec", "model-check", "docs/generator"].flatMap(layerRules),
     {
       name: "engine-layer-base",
       comment: "memory, slices, thresholds and reports are below every layer",
