@@ -3,6 +3,7 @@ import { tmpdir } from "node:os"
 import { join, sep } from "node:path"
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
 import { BaseSequencer, type TestSpecification } from "vitest/node"
+import { dependsOnTier } from "./test/support/tier-dependence.ts"
 
 // Inherited by the workers and by every process that a test starts. Node validates each entry against its source.
 process.env["NODE_COMPILE_CACHE"] ??= join(tmpdir(), "touchstone-compile-cache")
@@ -54,6 +55,11 @@ const files = all.filter((name) => !needsBrowser(name))
 /** The quick tier leaves these out, and runs a slice of the other files. The slow tier runs every file in full. */
 const isSlow = (name: string): boolean => /\.(slow|long)\.test\.ts$/.test(name)
 
+/** After `npm test`, a quick file that is the same in both tiers need not run again. */
+const slowFiles = process.env["TOUCHSTONE_AFTER_QUICK"] === "true"
+  ? files.filter((name) => isSlow(name) || dependsOnTier(join(import.meta.dirname, name)))
+  : files
+
 /** Node 22 cannot parse a `using` declaration, which Vite compiles away. */
 const hasNewerSyntax = (name: string): boolean =>
   process.version.startsWith("v22.") && /\busing \w+ =/.test(readFileSync(source(name), "utf8"))
@@ -81,8 +87,8 @@ export default defineConfig({
   test: {
     projects: [
       ...tier("quick", files.filter((name) => !isSlow(name)), { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" }),
-      ...tier("slow", files.filter((name) => !loadsTools(name))),
-      ...tier("slow-tools", files.filter((name) => loadsTools(name) && name !== QUICK_ONLY)),
+      ...tier("slow", slowFiles.filter((name) => !loadsTools(name))),
+      ...tier("slow-tools", slowFiles.filter((name) => loadsTools(name) && name !== QUICK_ONLY)),
       { extends: true, test: { name: "browser", include: all.filter(needsBrowser), ...NATIVE } },
       { extends: true, test: { name: "package", include: PACKAGE } },
       { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },

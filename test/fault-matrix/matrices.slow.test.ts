@@ -1,7 +1,8 @@
+import { isDeepStrictEqual } from "node:util"
 import { describe, expect, it } from "vitest"
 import { suites } from "../../model-check/suites/index.ts"
 import { all } from "../support/replay.ts"
-import { cellName, cellsOf } from "./cells.ts"
+import { type Cell, cellName, cellsOf } from "./cells.ts"
 import { checkCell } from "./check-cell.ts"
 import { declaredMatrices } from "./protocols.ts"
 import { cellRecord, recordsOf } from "./records.ts"
@@ -36,7 +37,11 @@ describe.each(
       expect(needed.map(({ text }) => text)).toEqual(matrix.assumptions.map(({ text }) => text))
     })
 
-    const checked = cells.filter(({ faults }) => all || faults.length < 2)
+    // Every behaviour on `fifo` is also one on `unordered`, so a cell with the same result on both can wait for the night.
+    const repeatsUnordered = (cell: Cell): boolean =>
+      cell.network === "fifo" &&
+      isDeepStrictEqual(record?.cells[cellName(cell)], record?.cells[cellName({ ...cell, network: "unordered" })])
+    const checked = cells.filter((cell) => all || (cell.faults.length < 2 && !repeatsUnordered(cell)))
     it.each(checked.map((cell) => [cellName(cell), cell] as const))("%s is as recorded", async (name, cell) => {
       const result = await checkCell(matrix, cell)
       expect(result.failures.filter(({ assumption }) => assumption === undefined)).toEqual([])
