@@ -21,7 +21,7 @@ import { comparisonPage } from "./balancer-comparison.ts"
 import { deadLinks } from "./dead-links.ts"
 import { tryPage } from "./explorer-page.ts"
 import { guidePages, MEASURED } from "./guides.ts"
-import { homePage } from "./home-page.ts"
+import { homePage, quotedGuides } from "./home-page.ts"
 import { matchingFiles } from "./matching-files.ts"
 import { guidePath, navigation } from "./navigation.ts"
 import { type Page, sitePage } from "./site-page.ts"
@@ -75,7 +75,7 @@ const pages = [
   ...subjects.filter(({ files }) => files.length > 0).map((subject) => sourcePage(subject, links)),
   comparisonPage(),
   ...isFullBuild
-    ? [homePage(subjects, readFileSync("README.md", "utf8")), specificationIndex(subjects), ...api.pages]
+    ? [homePage(subjects, quotedGuides()), specificationIndex(subjects), ...api.pages]
     : [],
 ]
 const measured = pages.filter(({ path }) => path === guidePath(MEASURED.file)).map(({ path, title }) => ({

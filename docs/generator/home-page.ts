@@ -4,6 +4,7 @@
  * @module
  */
 import { lexer, type Tokens } from "marked"
+import { readFileSync } from "node:fs"
 import { orderedInRounds } from "../../model-check/explorer/story-order.ts"
 import { narrationOf } from "../../model-check/report/diagram/narration.ts"
 import { traceMarkup } from "../../model-check/report/diagram/space-time-drawing.ts"
@@ -30,11 +31,19 @@ export const shownDiagram = (subjects: ReadonlyArray<Subject>): SpaceTime => {
 
 const render = markdownRenderer()
 
-/** The README's code blocks from the first that contains `text` on, as HTML. Tests run them, so they stay true. */
-const quoted = (readme: string, text: string, count: number): string => {
-  const blocks = lexer(readme).filter((token): token is Tokens.Code => token.type === "code")
+/** The pages whose examples the home page quotes. Tests run these examples, so they stay true. */
+const QUOTED = ["README.md", "docs/concepts.md"]
+
+/** The Markdown of those pages. */
+export const quotedGuides = (): string => QUOTED.map((page) => readFileSync(page, "utf8")).join("\n")
+
+/** The code blocks from the first that contains `text` on, as HTML. */
+const quoted = (guides: string, text: string, count: number): string => {
+  const blocks = lexer(guides).filter((token): token is Tokens.Code => token.type === "code")
   const first = blocks.findIndex(({ raw }) => raw.includes(text))
-  if (first < 0) throw new Error(`the home page quotes the block of README.md with "${text}", but there is none`)
+  if (first < 0) {
+    throw new Error(`the home page quotes the block of ${QUOTED.join(" or ")} with "${text}", but there is none`)
+  }
   return `<div class="example">${blocks.slice(first, first + count).map(({ raw }) => render(raw)).join("")}</div>`
 }
 
@@ -71,7 +80,7 @@ const DESCRIPTION =
 const link = (guide: string, text: string): string => `<a href="${guidePath(guide)}">${text}</a>`
 
 /** The home page. */
-export const homePage = (subjects: ReadonlyArray<Subject>, readme: string): Page => ({
+export const homePage = (subjects: ReadonlyArray<Subject>, guides: string): Page => ({
   path: "index.html",
   title: "Touchstone: verified reference protocols for distributed systems",
   description: DESCRIPTION,
@@ -95,10 +104,10 @@ Here a lock server fails before it has replicated a grant, and <a href="${
 <h2 id="test">Test your code</h2>
 <p id="install">After <code>npm ci</code> in a checkout of Touchstone, create a project, and run the commands below in it: the npm package named
 <code>touchstone</code> is unrelated. The ${link("installation", "installation guide")} covers existing projects.</p>
-${quoted(readme, "touchstone init", 1)}
+${quoted(guides, "touchstone init", 1)}
 <p>If the table names a ${link("conformance", "conformance kit")} for your problem, start with that. This lock's
 <code>release</code> does not check the owner:</p>
-${quoted(readme, "my-lock.mts", 2)}
+${quoted(guides, "my-lock.mts", 2)}
 <p>For any other async code, ${
     link("simulation", "<code>simulate</code>")
   } explores its interleavings and faults. For a history
@@ -106,7 +115,7 @@ that you recorded from a running system, ${link("linearizability", "<code>judge<
 <h2 id="check">Check a design</h2>
 <p>A model has variables, actions and properties, and the checker tries every order of the actions. Is a lease that expires
 still mutually exclusive?</p>
-${quoted(readme, "design.ts", 2)}
+${quoted(guides, "design.ts", 2)}
 <p>The ${link("tutorial", "tutorial")} finds and fixes a subtler race. ${
     link("systems", "Systems")
   } add networks, crashes and clocks as options, and the

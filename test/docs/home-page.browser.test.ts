@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { expect, it, onTestFinished } from "vitest"
 import { assets } from "../../docs/generator/assets.ts"
-import { homePage, SHOWN } from "../../docs/generator/home-page.ts"
+import { homePage, quotedGuides, SHOWN } from "../../docs/generator/home-page.ts"
 import { navigation } from "../../docs/generator/navigation.ts"
 import { sitePage } from "../../docs/generator/site-page.ts"
 import { inBrowser } from "../support/browser.ts"
@@ -19,7 +19,7 @@ const STATUS = `${find(".status")}.textContent`
 it("the home page runs a protocol that a reader can crash and partition, by keyboard and on a phone", async () => {
   const folder = mkdtempSync(join(tmpdir(), "touchstone-home-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  const page = homePage([await subjectOf(SHOWN.suite, [SHOWN.configuration])], readFileSync("README.md", "utf8"))
+  const page = homePage([await subjectOf(SHOWN.suite, [SHOWN.configuration])], quotedGuides())
   mkdirSync(join(folder, "assets"))
   for (const [path, text] of Object.entries({ ...await assets([]), [page.path]: sitePage(page, navigation({})) })) {
     writeFileSync(join(folder, path), text)

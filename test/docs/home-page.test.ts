@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { homePage, SHOWN, shownDiagram } from "../../docs/generator/home-page.ts"
+import { homePage, quotedGuides, SHOWN, shownDiagram } from "../../docs/generator/home-page.ts"
 import { traceSvg } from "../../model-check/report/diagram/space-time-drawing.ts"
 import { subjectOf } from "./subjects.ts"
 
@@ -9,8 +9,8 @@ const readme = readFileSync("README.md", "utf8")
 describe("the home page", async () => {
   const subject = await subjectOf(SHOWN.suite, [SHOWN.configuration])
 
-  it("offers the three paths, with the table, a counterexample and the README's examples", () => {
-    const [, read, test, check] = homePage([subject], readme).body.split("<h2 ")
+  it("offers the three paths, with the table, a counterexample and the guides' examples", () => {
+    const [, read, test, check] = homePage([subject], quotedGuides()).body.split("<h2 ")
     expect(read).toMatch(/^id="read"[^]*<td><a href="specifications\/commit-two-phase-commit.html">/)
     expect(read).toMatch(/class="says">c1 [^]*class="says">c2 /)
     expect(test).toMatch(/^id="test"[^]*touchstone init[^]*checkLock\([^]*\$ node my-lock/)
@@ -23,9 +23,11 @@ describe("the home page", async () => {
   })
 
   it("fails to build without its diagram or its code", () => {
-    expect(() => homePage([{ ...subject, checked: [] }], readme)).toThrow(`needs the counterexample of ${SHOWN.suite}/`)
+    expect(() => homePage([{ ...subject, checked: [] }], quotedGuides())).toThrow(
+      `needs the counterexample of ${SHOWN.suite}/`,
+    )
     expect(() => homePage([subject], "# Nothing")).toThrow(
-      `block of README.md with "touchstone init", but there is none`,
+      `block of README.md or docs/concepts.md with "touchstone init", but there is none`,
     )
   })
 })
