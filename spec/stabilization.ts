@@ -160,12 +160,12 @@ export const stabilizing = (
     }
   }
 
-  const guarded = (name: string, usual: Action<any>): Action<any> => {
-    const run = stableRun(name, usual)
+  const guarded = (name: string, original: Action<any>): Action<any> => {
+    const run = stableRun(name, original)
     return {
-      ...usual,
+      ...original,
       run: (s, args) => {
-        if (s.outage === null) return usual.run(s, args)
+        if (s.outage === null) return original.run(s, args)
         const update = run(s, args) as Update | false
         if (!update) return false
         const now = update["stableTime"] ?? s.stableTime

@@ -19,9 +19,10 @@ const Operation = Schema.TaggedUnion({
 
 const object = keyValueStore()
 
-const { changesAtOnce: _, changesEarly: __, nobodyTold: ___, removedNeverCampaigns: ____, ...broken } = raftSabotage(
-  object,
-)
+const { changesAtOnce: _, changesEarly: __, leaderUnannounced: ___, removedNeverCampaigns: ____, ...broken } =
+  raftSabotage(
+    object,
+  )
 
 /**
  * The seeded bugs of the servers. Those of membership changes and leader hints are omitted, because the demo uses

@@ -32,12 +32,12 @@ type ModelFor<K> = (constants: K, property: string) => AnyModel
  *
  * @param systemOf - the system with these constants, in this scenario.
  * @param all - all properties of the system, including those that its seeded bugs violate.
- * @param usual - the default scenario of a seeded bug.
+ * @param defaultScenario - the default scenario of a seeded bug.
  */
 export const configurationRows = <K, C extends Timing, S extends { readonly model: (properties: any) => AnyModel }>(
   systemOf: (constants: K, scenario: C) => S,
   all: ReadonlyArray<PropertySource<S, K, C>>,
-  usual: NoInfer<ScenarioSource<K, C>>,
+  defaultScenario: NoInfer<ScenarioSource<K, C>>,
 ) => {
   const scenarioOf = (scenario: ScenarioSource<K, C>, constants: K): C =>
     typeof scenario === "function" ? scenario(constants) : scenario
@@ -76,15 +76,15 @@ export const configurationRows = <K, C extends Timing, S extends { readonly mode
       constants: K,
       property: string,
       steps: number,
-      who: string,
+      target: string,
       change: Required<Sabotage>["change"],
-      under: ScenarioSource<K, C> = usual,
+      under: ScenarioSource<K, C> = defaultScenario,
     ): Row<K> =>
       row(name, constants, property, steps, (constants, property) => {
         const scenario = scenarioOf(under, constants)
         const made = sabotage(
           systemOf(constants, scenario) as S & System<any, any, any, any, any>,
-          { who, property, change },
+          { target, property, change },
           (system) => propertiesOf(system as S & typeof system, constants, scenario, all),
         )
         return timed(made, scenario)

@@ -26,13 +26,13 @@ export const acceptingDataLoss = (
   client: Pick<AnyProcess, "afterDataLoss">,
   isClient = (name: string): boolean => name.startsWith("c"),
 ): AnyModel => {
-  const usual = model.actions["replace"]
+  const original = model.actions["replace"]
   const run = (s: AnyState, args: AnyState) => {
-    const update = usual.run(s, args) as Update | false
+    const update = original.run(s, args) as Update | false
     if (!update || !isClient(args.process) || client.afterDataLoss === undefined) return update
     // The remaining budget serves as the clock: each loss comes later than the one before.
     const started = client.afterDataLoss(update["state"][args.process], LATEST - INTERVAL * s.left.replacement)
     return { ...update, state: { [args.process]: started } }
   }
-  return { ...model, actions: { ...model.actions, replace: { ...usual, run } } }
+  return { ...model, actions: { ...model.actions, replace: { ...original, run } } }
 }

@@ -29,10 +29,10 @@ export const { cancelTimer, due, next, reply, send, setTimer } = untyped
 type Handler = (...event: ReadonlyArray<any>) => Reaction<any>
 
 /**
- * A replacement for a handler. It receives the original as `usual`, followed by the handler's arguments: the state, the
- * message or input arguments if any, and the context. `usual` can be called with other arguments in their place.
+ * A replacement for a handler. It receives the `original` handler, followed by the handler's arguments: the state, the
+ * message or input arguments if any, and the context. `original` can be called with other arguments in their place.
  */
-export type HandlerOverride = (usual: Handler, ...event: ReadonlyArray<any>) => Reaction<any>
+export type HandlerOverride = (original: Handler, ...event: ReadonlyArray<any>) => Reaction<any>
 
 /**
  * The change that seeds a bug in a process. A single function can replace the handlers of all messages, timers or
@@ -40,7 +40,7 @@ export type HandlerOverride = (usual: Handler, ...event: ReadonlyArray<any>) => 
  */
 export interface Change {
   readonly start?: HandlerOverride
-  /** `usual` can be called with a message that has another tag. */
+  /** `original` can be called with a message that has another tag. */
   readonly receive?: HandlerOverride | { readonly [message: string]: HandlerOverride }
   readonly timers?: HandlerOverride | { readonly [timer: string]: HandlerOverride }
   readonly inputs?: HandlerOverride | { readonly [input: string]: HandlerOverride }
@@ -116,26 +116,26 @@ export const without = (reaction: Reaction<any>, isLeftOut: (command: any) => bo
 
 /** A process that handles its timers but never sets them again, so it tries once instead of until it succeeds. */
 export const tryingOnce = {
-  timers: (usual) => without(usual(), ({ _tag }) => _tag === "SetTimer"),
+  timers: (original) => without(original(), ({ _tag }) => _tag === "SetTimer"),
 } satisfies Change
 
 /** A process that handles its messages, but sends nothing in response. */
-export const mute = { receive: (usual) => without(usual(), ({ _tag }) => _tag === "Send") } satisfies Change
+export const mute = { receive: (original) => without(original(), ({ _tag }) => _tag === "Send") } satisfies Change
 
 /** The processes that break a rule, and how. */
 export interface SeededChange {
   /** The name of a process, or a prefix: `s` selects `s1`, `s2`, …. Default: `everybody`, which selects all. */
-  readonly who?: string
+  readonly target?: string
   /** The change. For more than a {@link Change} can express, give a function of the process, its name and all names. */
   readonly change?: Change | ((process: AnyProcess, name: string, all: ReadonlyArray<string>) => Partial<AnyProcess>)
 }
 
 /** The function that seeds a bug in the selected ones of these processes. */
-const seeding = (processes: Processes, { change = {}, who = "everybody" }: SeededChange) => {
+const seeding = (processes: Processes, { change = {}, target = "everybody" }: SeededChange) => {
   const all = processes.map(({ name }) => name)
-  const isSelected = (name: string) => who === "everybody" || name === who || name.replace(/\d+$/, "") === who
+  const isSelected = (name: string) => target === "everybody" || name === target || name.replace(/\d+$/, "") === target
   if (!all.some(isSelected)) {
-    throw new InvalidDefinition({ reason: `there is no process ${who} to seed a bug in` })
+    throw new InvalidDefinition({ reason: `there is no process ${target} to seed a bug in` })
   }
   return (process: AnyProcess, name: string): AnyProcess => {
     if (!isSelected(name)) return process
@@ -211,7 +211,7 @@ export const sabotaged = <
  * forever then has finitely many states, and behaves the same if the old values cannot be observed.
  */
 export const afterEachStep = (then: (state: any) => Reaction<any>) => (process: AnyProcess): AnyProcess => {
-  const andAfterIt: HandlerOverride = (usual) => andThen(usual(), then)
+  const andAfterIt: HandlerOverride = (original) => andThen(original(), then)
   return changed(process, { receive: andAfterIt, timers: andAfterIt, inputs: andAfterIt })
 }
 

@@ -33,7 +33,7 @@ const batchesIn = ({ reaction }: GhostStep<Server>) =>
     })
 
 /** The index after which a server has all entries, in its log or retained. */
-const firstKept = (server: Server): number => (server.retained ?? server).snapshot.lastIncludedIndex
+const retainedFrom = (server: Server): number => (server.retained ?? server).snapshot.lastIncludedIndex
 
 /**
  * Rules for each step of a server whose snapshots are smaller than one KiB per entry of the interval.
@@ -73,11 +73,11 @@ export const flowRules = (
       (state.role._tag === "Leader" && state.retained.log.length <= retention * snapshotEntries)),
   retainsForFollowers: ({ before, event, reaction: { state } }) => {
     const [earlier, later] = [before.role, state.role]
-    if (firstKept(state) === firstKept(before) || event._tag === "Input") return true
+    if (retainedFrom(state) === retainedFrom(before) || event._tag === "Input") return true
     if (earlier._tag !== "Leader" || later._tag !== "Leader") return true
     const limit = state.snapshot.lastIncludedIndex - retention * snapshotEntries
     return [...membersOf(state), ...learnersOf(state)].filter((name) => earlier.behind?.includes(name))
-      .every((name) => firstKept(state) <= Math.max(later.nextIndex[name] - 1, firstKept(before), limit))
+      .every((name) => retainedFrom(state) <= Math.max(later.nextIndex[name] - 1, retainedFrom(before), limit))
   },
 })
 

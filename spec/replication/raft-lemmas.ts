@@ -207,8 +207,8 @@ export const raftRules: Rules<Server> = {
     const conflicts = [...entryTermsOf(receivedIn<Message>(step)) ?? []].flatMap(([index, term]) =>
       index > before.snapshot.lastIncludedIndex && termAt(before, index) !== term ? [index - 1] : []
     )
-    const kept = Math.min(lastIndex(before), ...conflicts)
-    return kept <= lastIndex(state) && isSameUpTo(kept, before, state)
+    const unchanged = Math.min(lastIndex(before), ...conflicts)
+    return unchanged <= lastIndex(state) && isSameUpTo(unchanged, before, state)
   },
   keepsMatchingSuffix: (step) => {
     const { before, reaction: { state } } = step

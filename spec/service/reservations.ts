@@ -88,8 +88,8 @@ export const AnyRequests = (definition: {
     properties: {
       neverNegative: always(({ store }) => Object.values(store.items).every(({ left }) => left >= 0)),
       nothingIsLost: always({ item: Object.keys(stock) }, ({ store }, { item }) => {
-        const kept = takenOf(store, item).filter(({ state }) => state !== "aborted")
-        return (store.items[item]?.left ?? 0) + kept.length === stock[item]
+        const reserved = takenOf(store, item).filter(({ state }) => state !== "aborted")
+        return (store.items[item]?.left ?? 0) + reserved.length === stock[item]
       }),
       countsChanges: always({ item: Object.keys(stock) }, ({ store }, { item }) =>
         store.items[item]?.version ===

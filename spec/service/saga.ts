@@ -120,8 +120,8 @@ export const withJournal = (
   }
 }
 
-const isJournaled = (kept: unknown): kept is Journaled<Schema.Json> =>
-  typeof kept === "object" && kept !== null && Object.hasOwn(kept, "journal")
+const isJournaled = (data: unknown): data is Journaled<Schema.Json> =>
+  typeof data === "object" && data !== null && Object.hasOwn(data, "journal")
 
 /**
  * A service's data {@link withJournal}.
@@ -129,8 +129,8 @@ const isJournaled = (kept: unknown): kept is Journaled<Schema.Json> =>
  * @throws InvalidDefinition when it has no journal, which is needed to count the executions of a step.
  */
 export const dataOf = (s: Observed, service: string): Journaled<Schema.Json> => {
-  const kept: unknown = s.kept[service]
-  if (isJournaled(kept)) return kept
+  const data: unknown = s.kept[service]
+  if (isJournaled(data)) return data
   throw new InvalidDefinition({
     reason: `the service ${service} keeps no journal; wrap the definition of the sagas in withJournal`,
   })

@@ -58,8 +58,8 @@ export const leastConnections = builtInBalancer<CountingState, string>({
     const of = ({ name }: Backend): number => connections[name]
     /** Whether `one` has fewer requests per unit of weight. Cross-multiplied to avoid division. */
     const hasFewer = (one: Backend, other: Backend): boolean => of(one) * other.weight < of(other) * one.weight
-    const least = candidates.filter((one) => !candidates.some((other) => hasFewer(other, one)))
-    return equallyLikely(least.map(({ name }) => name))
+    const leastLoaded = candidates.filter((one) => !candidates.some((other) => hasFewer(other, one)))
+    return equallyLikely(leastLoaded.map(({ name }) => name))
   },
   /** Take the drawn backend, and increment its `connections`. */
   choose: (state, _, choice) => ({ state: countRequest(state, choice), backend: choice }),

@@ -126,8 +126,8 @@ export const minDuration = (
   const { expiryBy, renewDeadline, retryPeriod = renewDeadline } = withCurrentNames("the lease", lease, {
     judgedBy: "expiryBy",
   })
-  const least = minLeaseGranted(retryPeriod + renewDeadline, clock, delay)
-  return expiryBy === "change" ? least : least + clockOf(clock).rate.max * delay.max + driftOf(clock)
+  const granted = minLeaseGranted(retryPeriod + renewDeadline, clock, delay)
+  return expiryBy === "change" ? granted : granted + clockOf(clock).rate.max * delay.max + driftOf(clock)
 }
 
 /**

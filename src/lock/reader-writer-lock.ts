@@ -97,10 +97,14 @@ export const readerWriterLock = (definition: {
     { lease: LEASE_KEYS },
   )
   for (
-    const [name, count, least] of [["readers", readers, 0], ["writers", writers, 0], ["requests", requests, 1]] as const
+    const [name, count, minimum] of [["readers", readers, 0], ["writers", writers, 0], [
+      "requests",
+      requests,
+      1,
+    ]] as const
   ) {
-    if (!Number.isSafeInteger(count) || count < least) {
-      throw new InvalidDefinition({ reason: `${name} is ${count}; a reader–writer lock needs at least ${least}` })
+    if (!Number.isSafeInteger(count) || count < minimum) {
+      throw new InvalidDefinition({ reason: `${name} is ${count}; a reader–writer lock needs at least ${minimum}` })
     }
   }
   if (readers + writers === 0) {

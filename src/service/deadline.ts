@@ -283,14 +283,14 @@ export const timedService = (definition: {
 }
 
 /** Throws if a service would get more time for a call than its caller has left. */
-const validateTimeouts = ([first = 0, ...others]: ReadonlyArray<number>, allowance: number, least: number): void => {
+const validateTimeouts = ([first = 0, ...others]: ReadonlyArray<number>, allowance: number, minimum: number): void => {
   const fitting = (service: string, timeout: number, most: number): number => {
     if (timeout > most) throw new TimeoutTooLong({ service, timeout, most })
     return timeout
   }
   others.reduce(
-    (left, timeout, index) => fitting(`s${index + 2}`, timeout, left - least),
-    fitting("s1", first - allowance, first - least),
+    (left, timeout, index) => fitting(`s${index + 2}`, timeout, left - minimum),
+    fitting("s1", first - allowance, first - minimum),
   )
 }
 
@@ -328,8 +328,8 @@ export const callsWithDeadline = <O extends Order>(
     definition,
     ["timeouts", "mayOutlive", "allowance", "network", "horizon"],
   )
-  const least = minAllowance(network.delay)
-  const allowance = given ?? least
+  const minimum = minAllowance(network.delay)
+  const allowance = given ?? minimum
   const [timeout = 0] = timeouts
   const caller = impatientCaller({ self: "c1", to: "s1", timeout, allowance })
   const chain = names("s", timeouts.length)
@@ -337,6 +337,6 @@ export const callsWithDeadline = <O extends Order>(
     const following = { next: chain[index + 1], timeout: timeouts[index + 1] }
     return named(name, timedService({ callers: ["c1"], allowance, mayOutlive, ...following }))
   })
-  if (!mayOutlive) validateTimeouts(timeouts, allowance, least)
+  if (!mayOutlive) validateTimeouts(timeouts, allowance, minimum)
   return system({ name: "deadlines", processes: [named("c1", caller), ...services], network, clock: { horizon } })
 }

@@ -123,12 +123,12 @@ export const rereadValue = <S extends Schema.Json>({ does, undoes, ...step }: Sa
   },
   change: {
     ...step,
-    does: (kept, saga) =>
-      encode(kept.value) === encode(kept.read[saga])
-        ? ifDone(does(kept.value, saga), (value: S) => withoutRead({ ...kept, value }, saga))
+    does: (data, saga) =>
+      encode(data.value) === encode(data.read[saga])
+        ? ifDone(does(data.value, saga), (value: S) => withoutRead({ ...data, value }, saga))
         : undefined,
     ...undoes !== undefined && {
-      undoes: (kept: Reread<S>, saga: string) => ifDone(undoes(kept.value, saga), (value) => ({ ...kept, value })),
+      undoes: (data: Reread<S>, saga: string) => ifDone(undoes(data.value, saga), (value) => ({ ...data, value })),
     },
   },
 })

@@ -19,19 +19,19 @@ export interface PastFault {
 }
 
 const raft = raftSabotage(counter)
-const servers = (change: SeededChange["change"] & {}): SeededChange => ({ who: "s", change })
+const servers = (change: SeededChange["change"] & {}): SeededChange => ({ target: "s", change })
 
-const blankClient: SeededChange = { who: "c", change: () => ({ afterDataLoss: (state: unknown) => state }) }
+const blankClient: SeededChange = { target: "c", change: () => ({ afterDataLoss: (state: unknown) => state }) }
 
 /** The runtime dropped a step whose operation threw. */
-const droppingFailures = (field: string): HandlerOverride => (usual) => {
-  const reaction = usual()
+const droppingFailures = (field: string): HandlerOverride => (original) => {
+  const reaction = original()
   const answers = reaction._tag === "Next" ? Object.values<any>(reaction.state[field].answers) : []
   return answers.some(({ result }) => result._tag === "OperationFailed") ? ignore : reaction
 }
 
-const mapMessages = (change: (message: any, to: string, state: any) => unknown): HandlerOverride => (usual) => {
-  const reaction = usual()
+const mapMessages = (change: (message: any, to: string, state: any) => unknown): HandlerOverride => (original) => {
+  const reaction = original()
   const changed = (one: any) => ({ ...one, message: change(one.message, one.to, Object(reaction).state) })
   return mapCommands(reaction, (commands) => commands.map((one) => one._tag === "Send" ? changed(one) : one))
 }
@@ -53,12 +53,12 @@ const toggling: SeededChange["change"] = ({ inputs }) => {
   return { inputs: { ...inputs, addServer: { ...addServer, on } } }
 }
 
-const promisingAll: HandlerOverride = (usual, state, { slot }) =>
+const promisingAll: HandlerOverride = (original, state, { slot }) =>
   mapMessages((message) =>
     message._tag === "PartialPromise"
       ? { _tag: "Promise", ballot: message.ballot, votes: state.votes.filter((vote: any) => vote.slot >= slot) }
       : message
-  )(usual)
+  )(original)
 
 /** The faults of Raft. */
 export const RAFT_FAULTS: ReadonlyArray<PastFault> = [
@@ -82,7 +82,9 @@ export const RAFT_FAULTS: ReadonlyArray<PastFault> = [
   },
   {
     symptom: "a snapshot discards the entries that a lagging follower needs",
-    bug: servers({ receive: (usual) => andThen(usual(), (state) => untyped.next(Struct.omit(state, ["retained"]))) }),
+    bug: servers({
+      receive: (original) => andThen(original(), (state) => untyped.next(Struct.omit(state, ["retained"]))),
+    }),
     configuration: "everything-5",
     property: "retainsForFollowers",
   },
@@ -112,7 +114,10 @@ export const RAFT_FAULTS: ReadonlyArray<PastFault> = [
   },
   {
     symptom: "hints trap a client in a minority",
-    bug: { who: "c", change: { timers: { retry: (usual, state) => usual({ ...state, redirectedBy: state.server }) } } },
+    bug: {
+      target: "c",
+      change: { timers: { retry: (original, state) => original({ ...state, redirectedBy: state.server }) } },
+    },
     configuration: "store-all-faults-5",
     property: "recoversInTime",
   },
@@ -134,7 +139,7 @@ export const MULTI_PAXOS_FAULTS: ReadonlyArray<PastFault> = [
   },
   {
     symptom: "a candidate that cannot receive raises its ballot forever",
-    bug: servers({ timers: { election: (usual, state) => usual({ ...state, role: { _tag: "Follower" } }) } }),
+    bug: servers({ timers: { election: (original, state) => original({ ...state, role: { _tag: "Follower" } }) } }),
     configuration: "all-faults-5",
     property: "recoversInTime",
   },

@@ -233,11 +233,11 @@ const unblocked: PropertySet = (system) => countingOnRepeats({ nonBlocking: nonB
 /** An acceptor that has accepted *aborted* ignores *prepared*, even in a higher ballot. */
 const abortIsFinal: Change = {
   receive: {
-    Phase2a: (usual, { accepted }, { values }) =>
+    Phase2a: (original, { accepted }, { values }) =>
       Object.values<Accepted>(accepted).some(({ value }) => value === "aborted") &&
         !Object.values(values).includes("aborted")
         ? ignore
-        : usual(),
+        : original(),
   },
 }
 
@@ -351,7 +351,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     violated("two-acceptors-stop-1-F1", { participants: 1, F: 1 }, termination(["a1", "a2"], 2), "terminates", 6),
     // An acceptor accepts in a ballot although it has promised a higher one.
     broken("sabotage-broken-promise", { participants: 1, F: 1 }, "truthful", 15, "a", {
-      receive: { Phase2a: (usual, state) => usual({ ...state, promised: 0 }) },
+      receive: { Phase2a: (original, state) => original({ ...state, promised: 0 }) },
     }),
     broken("sabotage-forgotten-promise", { participants: 1, F: 1 }, "truthful", 17, "a", { forgets: ["promised"] }, {
       ...unreliable,
@@ -364,49 +364,49 @@ export const paxosCommitProcessesSuite: Suite = suite({
       .broken("sabotage-abort-final-blocks", { participants: 1, F: 1 }, "nonBlocking", 19, "a", abortIsFinal),
     // A leader counts a promise for an earlier ballot.
     broken("sabotage-stale-promise-counted", { participants: 1, F: 1 }, "countsCurrentBallot", 1, "l", {
-      receive: { Phase1b: (usual, state, message) => usual(state, { ...message, ballot: state.ballot }) },
+      receive: { Phase1b: (original, state, message) => original(state, { ...message, ballot: state.ballot }) },
     }),
     // A leader counts a vote of an earlier ballot in its current one.
     broken("sabotage-stale-vote-counted", { participants: 1, F: 1 }, "countsCurrentBallot", 1, "l", {
-      receive: { Phase2b: (usual, state, message) => usual(state, { ...message, ballot: state.ballot }) },
+      receive: { Phase2b: (original, state, message) => original(state, { ...message, ballot: state.ballot }) },
     }),
     // A leader keeps the promises of the ballot that it abandons.
     broken("sabotage-promises-carried-over", { participants: 1, F: 1 }, "countsCurrentBallot", 4, "l", {
-      timers: { ballot: (usual, { promises }) => andThen(usual(), (after) => next({ ...after, promises })) },
+      timers: { ballot: (original, { promises }) => andThen(original(), (after) => next({ ...after, promises })) },
     }, secondBallot),
     // A leader proposes to abort regardless of the acceptors' reports.
     broken("sabotage-ignored-reports", { participants: 1, F: 1 }, "truthful", 15, "l", {
-      receive: { Phase1b: (usual, state, message) => usual(state, { ...message, accepted: {} }) },
+      receive: { Phase1b: (original, state, message) => original(state, { ...message, accepted: {} }) },
     }),
     // A leader proposes *prepared* in an instance with no accepted value.
     broken("sabotage-presumed-prepared", { participants: 1, F: 1 }, "validity", 10, "l", {
       receive: {
-        Phase1b: (usual, state, message) =>
-          usual(state, { ...message, accepted: { p1: { ballot: 0, value: "prepared" }, ...message.accepted } }),
+        Phase1b: (original, state, message) =>
+          original(state, { ...message, accepted: { p1: { ballot: 0, value: "prepared" }, ...message.accepted } }),
       },
     }),
     // An acceptor votes in a ballot without joining it, and so can later vote in a lower one.
     withHistory.broken("sabotage-voting-unjoined", { participants: 1, F: 1 }, "asSpecified", 6, "a", {
-      receive: { Phase2a: (usual, { promised }) => andThen(usual(), (after) => next({ ...after, promised })) },
+      receive: { Phase2a: (original, { promised }) => andThen(original(), (after) => next({ ...after, promised })) },
     }),
     // A leader counts votes from different ballots together.
     withHistory.broken("sabotage-votes-added-up", { participants: 1, F: 1 }, "decidedIsChosen", 10, "l", {
-      receive: { Phase2b: (usual, state, message) => usual(state, { ...message, ballot: 0 }) },
+      receive: { Phase2b: (original, state, message) => original(state, { ...message, ballot: 0 }) },
     }, { ...unreliable, ballots: 3 }),
     // A leader proposes after only one acceptor has promised.
     withHistory.broken("sabotage-promise-missing", { participants: 2, F: 1 }, "votes of p1", 4, "l", {
-      receive: { Phase1b: (usual, state) => usual({ ...state, promises: { ...state.promises, nobody: {} } }) },
+      receive: { Phase1b: (original, state) => original({ ...state, promises: { ...state.promises, nobody: {} } }) },
     }),
     // A leader decides after only one acceptor has accepted.
     broken("sabotage-no-majority", { participants: 1, F: 1 }, "truthful", 11, "l", {
       receive: {
-        Phase2b: (usual, state, { ballot, values }) =>
-          usual({ ...state, accepts: { ...state.accepts, somebody: inBallot(ballot, values) } }),
+        Phase2b: (original, state, { ballot, values }) =>
+          original({ ...state, accepts: { ...state.accepts, somebody: inBallot(ballot, values) } }),
       },
     }),
     // A prepared participant aborts when it times out waiting for the decision.
     broken("sabotage-impatient-abort", { participants: 1, F: 1 }, "truthful", 7, "p", {
-      timers: { l1: (usual, state) => usual({ ...state, vote: "none" }) },
+      timers: { l1: (original, state) => original({ ...state, vote: "none" }) },
     }, { ...unreliable, asks: 1 }),
     // A leader that abandons its ballot decides to commit.
     broken("sabotage-hopeful-leader", { participants: 2, F: 0 }, "truthful", 5, "l", ({ receive, timers }, from) => ({
@@ -418,15 +418,15 @@ export const paxosCommitProcessesSuite: Suite = suite({
     }),
     // A participant votes before it is asked.
     broken("sabotage-unasked-vote", { participants: 1, F: 0 }, "votedWhenAsked", 1, "p", {
-      inputs: { vote: (usual, state) => usual({ ...state, asked: true }) },
+      inputs: { vote: (original, state) => original({ ...state, asked: true }) },
     }),
     // A participant that voted yes proposes to abort after recovering.
     broken("sabotage-changed-mind", { participants: 1, F: 1 }, "oneValuePerBallot", 6, "p", {
-      restart: (usual, state) => andThen(usual({ ...state, vote: "none" }), () => next(state)),
+      restart: (original, state) => andThen(original({ ...state, vote: "none" }), () => next(state)),
     }, { ...unreliable, faults: recovery("p1") }),
     // A participant that crashed before sending its no vote does not resend it on recovery.
     broken("sabotage-silent-restart", { participants: 2, F: 0 }, "nonBlocking", 6, "p", {
-      restart: (usual, state) => state.decision === "none" ? usual() : next(state),
+      restart: (original, state) => state.decision === "none" ? original() : next(state),
     }, { faults: recovery("p1"), timers: failStop }),
     // The second leader does not take over.
     broken("sabotage-idle-successor", { participants: 1, F: 1 }, "terminates", 9, "l2", {
@@ -449,7 +449,7 @@ export const paxosCommitProcessesSuite: Suite = suite({
     withHistory.again("sabotage-promise-missing-1", "sabotage-promise-missing", { participants: 1 }, "votes of p1", 4),
     // A participant aborts instead of voting, although nothing has failed.
     broken("sabotage-needless-abort", { participants: 1, F: 0 }, "abortsForCause", 1, "p", {
-      receive: { Prepare: (usual, state) => usual(state, { _tag: "Abort" }) },
+      receive: { Prepare: (original, state) => original(state, { _tag: "Abort" }) },
     }, stops([])),
   ],
 })

@@ -358,7 +358,7 @@ export const presumedAbortSuite: Suite = suite({
     broken("sabotage-asked-once", one, "terminates", 5, "everybody", tryingOnce, retryingUnder({}, "unbounded")),
     // A committing coordinator ignores decision requests.
     broken("sabotage-silent-coordinator", two, "nonBlocking", 13, "coordinator", {
-      receive: { DecisionRequest: (usual, state) => state.phase === "committing" ? next(state) : usual() },
+      receive: { DecisionRequest: (original, state) => state.phase === "committing" ? next(state) : original() },
     }, losesTwo(2, 0)),
     // The coordinator announces a commit before its commit record is forced.
     broken("sabotage-unforced-commit", two, "agreement", 13, "coordinator", unforcing("commitRecord")),
@@ -370,91 +370,95 @@ export const presumedAbortSuite: Suite = suite({
     broken("sabotage-committed-then-aborted", two, "stability", 13, "p", unforcing("commitRecord")),
     // The coordinator forgets a commit after the first acknowledgement.
     broken("sabotage-one-ack-missing", two, "nobodyCanAsk", 8, "coordinator", {
-      receive: { Ack: (usual, state, _, { from }) => usual({ ...state, awaited: [from] }) },
+      receive: { Ack: (original, state, _, { from }) => original({ ...state, awaited: [from] }) },
     }, retrying(0)),
     // The coordinator writes its end record with its commit, and remembers the commit only in memory.
     broken("sabotage-hasty-end", two, "nobodyCanAsk", 7, "coordinator", {
       receive: {
-        Yes: (usual) =>
-          andThen(usual(), (state) => next(state.commitRecord === null ? state : { ...state, endRecord: true })),
+        Yes: (original) =>
+          andThen(original(), (state) => next(state.commitRecord === null ? state : { ...state, endRecord: true })),
       },
     }),
     // A participant does not acknowledge a commit.
     broken("sabotage-no-acknowledgement", two, "allForget", 7, "p", {
-      receive: { Commit: (usual) => without(usual(), ({ _tag }) => _tag === "Send") },
+      receive: { Commit: (original) => without(original(), ({ _tag }) => _tag === "Send") },
     }, retrying(0)),
     // A participant that has forgotten a commit does not acknowledge its retransmission.
     broken("sabotage-only-once", two, "allForget", 8, "p", {
-      receive: { Commit: (usual, state) => state.phase === "forgotten" ? next(state) : usual() },
+      receive: { Commit: (original, state) => state.phase === "forgotten" ? next(state) : original() },
     }),
     // A coordinator that recovers with a commit record waits for acknowledgements without announcing the commit.
     broken("sabotage-silent-recovery", two, "nobodyGivesUp", 10, "coordinator", {
-      restart: (usual) => without(usual(), () => true),
+      restart: (original) => without(original(), () => true),
     }, { faults: { crashRecovery: 1 } }),
     // The coordinator sends the commit to read-only participants, and waits for their acknowledgements.
     broken("sabotage-readers-commit", two, "onlyUpdatesCommit", 6, "coordinator", {
-      receive: { ReadOnly: (usual, state) => usual(state, { _tag: "Yes" }) },
+      receive: { ReadOnly: (original, state) => original(state, { _tag: "Yes" }) },
     }, retrying(0)),
     // The coordinator treats a yes vote as read-only, and sends that participant no decision.
     broken("sabotage-forgotten-update", two, "nobodyCanAsk", 8, "coordinator", {
-      receive: { Yes: (usual, state) => state.prepared.length > 0 ? usual(state, { _tag: "ReadOnly" }) : usual() },
+      receive: {
+        Yes: (original, state) => state.prepared.length > 0 ? original(state, { _tag: "ReadOnly" }) : original(),
+      },
     }, retrying(0)),
     // A coordinator with no record answers decision requests with a commit.
     broken("sabotage-presumed-commit", two, "validity", 6, "coordinator", {
       receive: {
-        DecisionRequest: (usual, state, _, { from }) =>
-          state.phase === "forgotten" ? next(state, send(from, { _tag: "Commit" })) : usual(),
+        DecisionRequest: (original, state, _, { from }) =>
+          state.phase === "forgotten" ? next(state, send(from, { _tag: "Commit" })) : original(),
       },
     }),
     // A coordinator with no record ignores decision requests.
     broken("sabotage-no-presumption", two, "nonBlocking", 6, "coordinator", {
-      receive: { DecisionRequest: (usual, state) => state.phase === "forgotten" ? next(state) : usual() },
+      receive: { DecisionRequest: (original, state) => state.phase === "forgotten" ? next(state) : original() },
     }),
     // A coordinator that is still collecting votes answers decision requests with an abort.
     broken("sabotage-hasty-presumption", two, "agreement", 10, "coordinator", {
       receive: {
-        DecisionRequest: (usual, state, _, { from }) =>
-          state.phase === "voting" ? next(state, send(from, { _tag: "Abort" })) : usual(),
+        DecisionRequest: (original, state, _, { from }) =>
+          state.phase === "voting" ? next(state, send(from, { _tag: "Abort" })) : original(),
       },
     }, retrying(0)),
     // A prepared participant aborts when the coordinator does not respond.
     broken("sabotage-impatient-abort", two, "agreement", 8, "p", {
-      timers: { coordinator: (usual, state) => usual({ ...state, phase: "working" }) },
+      timers: { coordinator: (original, state) => original({ ...state, phase: "working" }) },
     }, retrying(0)),
     // A participant votes before it is asked.
     broken("sabotage-unasked-vote", two, "votedWhenAsked", 1, "p", {
-      inputs: { vote: (usual, state) => usual(state.phase === "working" ? { ...state, phase: "asked" } : state) },
+      inputs: { vote: (original, state) => original(state.phase === "working" ? { ...state, phase: "asked" } : state) },
     }, retrying(0)),
     // The coordinator treats the last yes vote as a no, although nothing has failed.
     broken("sabotage-misheard-vote", two, "abortsForCause", 7, "coordinator", {
-      receive: { Yes: (usual, state) => state.awaited.length === 1 ? usual(state, { _tag: "No" }) : usual() },
+      receive: { Yes: (original, state) => state.awaited.length === 1 ? original(state, { _tag: "No" }) : original() },
     }, faultFree),
     // The coordinator reports an aborted transaction to the client as committed.
     broken("sabotage-wrong-answer", two, "truthful", 2, "coordinator", {
       receive: {
-        No: (usual) =>
-          andThen(without(usual(), ({ _tag }) => _tag === "SendReply"), (state) => next(state, reply("committed"))),
+        No: (original) =>
+          andThen(without(original(), ({ _tag }) => _tag === "SendReply"), (state) => next(state, reply("committed"))),
       },
     }, retrying(0)),
     // The coordinator erases a commit without waiting for the acknowledgements.
     erased.broken("sabotage-erased-early", two, "agreement", 14, "coordinator", {
       inputs: {
-        forget: (usual, state) => usual(state.phase === "committing" ? { ...state, phase: "forgotten" } : state),
+        forget: (original, state) => original(state.phase === "committing" ? { ...state, phase: "forgotten" } : state),
       },
     }),
     // A participant erases a transaction that it has prepared.
     erased.broken("sabotage-erased-in-doubt", one, "erasesOnlyDecided", 5, "p", {
       inputs: {
-        forget: (usual, state) => usual(state.phase === "prepared" ? { ...state, phase: "forgotten" } : state),
+        forget: (original, state) => original(state.phase === "prepared" ? { ...state, phase: "forgotten" } : state),
       },
     }),
     // A participant that has erased a commit ignores its retransmission, as after `end` in the runtime.
     erased.broken("sabotage-erased-silent", one, "allErase", 8, "p", {
-      receive: (usual, state) => state.life === "forgotten" ? next(state) : usual(),
+      receive: (original, state) => state.life === "forgotten" ? next(state) : original(),
     }, retryingUnder({}, "unbounded")),
     // The application reuses the name of a transaction.
     erased.broken("sabotage-name-reused", one, "truthful", 8, "coordinator", {
-      inputs: { open: (usual, state) => usual(state.life === "forgotten" ? { ...state, life: "unopened" } : state) },
+      inputs: {
+        open: (original, state) => original(state.life === "forgotten" ? { ...state, life: "unopened" } : state),
+      },
     }),
     // The coordinator ignores acknowledgements, so it never forgets a commit.
     broken(

@@ -146,7 +146,7 @@ const partitioned = (network: Network) => modelWith({ network, detector: "failSt
 
 const unnoticed = modelWith({ ...fails(1), detector: { kind: "failStop", recovered: "trusted" } }, limitedBlocking)
 
-const mute: HandlerOverride = (usual) => without(usual(), () => true)
+const mute: HandlerOverride = (original) => without(original(), () => true)
 
 /** Every kind of fault that the protocol tolerates. */
 const allFaults = modelWith(
@@ -247,7 +247,8 @@ export const threePhaseCommitSuite: Suite = suite({
     // The coordinator commits after the first acknowledgement.
     broken("sabotage-one-ack-missing", two, "agreement", 15, "coordinator", {
       receive: {
-        Ack: (usual, state, _, { from }) => state.awaited.length === 2 ? usual({ ...state, awaited: [from] }) : usual(),
+        Ack: (original, state, _, { from }) =>
+          state.awaited.length === 2 ? original({ ...state, awaited: [from] }) : original(),
       },
     }),
     // A backup decides immediately, without first moving its successors to its own state.
@@ -261,27 +262,29 @@ export const threePhaseCommitSuite: Suite = suite({
     ),
     // A participant acknowledges `FallBack` but stays pre-committed.
     broken("sabotage-no-fall-back", two, "agreement", 13, "p", {
-      receive: { FallBack: (usual, state) => state.preCommitted ? usual(state, { _tag: "PreCommit" }) : usual() },
+      receive: {
+        FallBack: (original, state) => state.preCommitted ? original(state, { _tag: "PreCommit" }) : original(),
+      },
     }),
     // A backup commits even if it is not pre-committed.
     broken("sabotage-optimist", two, "validity", 6, "p", {
-      timers: (usual, state) => usual({ ...state, preCommitted: true }),
+      timers: (original, state) => original({ ...state, preCommitted: true }),
     }),
     // A participant votes before it is asked.
     broken("sabotage-unasked-vote", two, "votedWhenAsked", 1, "p", {
-      inputs: { vote: (usual, state) => usual({ ...state, asked: true }) },
+      inputs: { vote: (original, state) => original({ ...state, asked: true }) },
     }, { detector: "failStop" }),
     // The coordinator reports a commit to the client as soon as it has all votes.
     broken("sabotage-hasty-answer", two, "truthful", 11, "coordinator", {
       receive: {
-        Yes: (usual) =>
-          andThen(usual(), (state) => state.phase === "preCommitted" ? next(state, reply("committed")) : ignore),
+        Yes: (original) =>
+          andThen(original(), (state) => state.phase === "preCommitted" ? next(state, reply("committed")) : ignore),
       },
     }),
     // A recovered coordinator that learns the decision does not reply to the client.
     broken("sabotage-mute-coordinator", two, "clientIsTold", 5, "coordinator", {
       receive: { Commit: mute, Abort: mute },
-      restart: (usual) => without(usual(), ({ _tag }) => _tag === "SendReply"),
+      restart: (original) => without(original(), ({ _tag }) => _tag === "SendReply"),
     }, fails(1)),
     // The coordinator does not persist its decision. After a total failure, no process knows what the client received.
     broken(
@@ -295,12 +298,12 @@ export const threePhaseCommitSuite: Suite = suite({
     ),
     // A process that decided and then crashed does not announce the decision on recovery.
     broken("sabotage-silent-restart", two, "blocksOnlyAfterTotalFailure", 10, "everybody", {
-      restart: (usual, state) => state.decision === "none" ? usual() : next(state),
+      restart: (original, state) => state.decision === "none" ? original() : next(state),
     }, fails(3)),
     // A recovered process aborts when its request times out.
     broken("sabotage-impatient-inquiry", two, "agreement", 13, "p", {
       timers: {
-        inquiry: (usual, state) => state.decision === "none" ? next({ ...state, decision: "aborted" }) : usual(),
+        inquiry: (original, state) => state.decision === "none" ? next({ ...state, decision: "aborted" }) : original(),
       },
     }, fails(1, 2)),
     // A recovered participant rejoins the protocol as if it had not crashed.
@@ -315,7 +318,7 @@ export const threePhaseCommitSuite: Suite = suite({
     again("sabotage-unwatched-leader-blocks", "sabotage-unwatched-leader", {}, "nonBlocking", 5),
     // The coordinator treats a yes vote as a no, although nothing has failed.
     broken("sabotage-misheard-vote", two, "abortsForCause", 4, "coordinator", {
-      receive: { Yes: (usual, state) => usual(state, { _tag: "No" }) },
+      receive: { Yes: (original, state) => original(state, { _tag: "No" }) },
     }, stops(0)),
   ],
 })

@@ -231,38 +231,39 @@ export const twoPhaseCommitSuite: Suite = suite({
     // The coordinator commits while one vote is outstanding.
     broken("sabotage-one-vote-missing", two, "validity", 4, "coordinator", {
       receive: {
-        Yes: (usual, state, _, { from }) => state.awaited.length === 2 ? usual({ ...state, awaited: [from] }) : usual(),
+        Yes: (original, state, _, { from }) =>
+          state.awaited.length === 2 ? original({ ...state, awaited: [from] }) : original(),
       },
     }),
     // The coordinator announces a commit before its commit record is durable.
     broken("sabotage-unlogged-commit", two, "agreement", 10, "coordinator", { forgets: ["committed"] }),
     // A coordinator that recovers without a record commits.
     broken("sabotage-presumed-commit", two, "validity", 3, "coordinator", {
-      restart: (usual, state) => usual({ ...state, committed: true }),
+      restart: (original, state) => original({ ...state, committed: true }),
     }),
     // A coordinator that has committed responds that it aborted.
     broken("sabotage-second-thoughts", two, "agreement", 10, "coordinator", {
       receive: {
-        DecisionRequest: (usual, state) =>
-          state.committed ? usual({ ...state, committed: false, aborted: true }) : usual(),
+        DecisionRequest: (original, state) =>
+          state.committed ? original({ ...state, committed: false, aborted: true }) : original(),
       },
     }),
     broken("sabotage-forgotten-vote", two, "agreement", 9, "p", { forgets: ["vote"] }),
     // A participant that voted yes aborts when the coordinator does not respond.
     broken("sabotage-impatient-abort", two, "agreement", 8, "p", {
-      timers: { coordinator: (usual, state) => usual({ ...state, vote: "none" }) },
+      timers: { coordinator: (original, state) => original({ ...state, vote: "none" }) },
     }),
     // An uncertain participant answers decision requests with an abort.
     broken("sabotage-bad-advice", two, "agreement", 10, "p", {
       receive: {
-        DecisionRequest: (usual, state, _, { from }) =>
-          state.decision === "none" && state.vote === "yes" ? next(state, send(from, { _tag: "Abort" })) : usual(),
+        DecisionRequest: (original, state, _, { from }) =>
+          state.decision === "none" && state.vote === "yes" ? next(state, send(from, { _tag: "Abort" })) : original(),
       },
     }),
     broken("sabotage-forgotten-decision", two, "stability", 2, "p", { forgets: ["decision"] }),
     // The coordinator reports a commit to the client before any participant has voted.
     broken("sabotage-hasty-answer", two, "truthful", 1, "coordinator", {
-      start: (usual) => andThen(usual(), (state) => next(state, reply("committed"))),
+      start: (original) => andThen(original(), (state) => next(state, reply("committed"))),
     }),
     // A participant that has decided ignores decision requests.
     broken("sabotage-silent-peer", two, "blocksOnlyIfUncertain", 7, "p", {
@@ -270,21 +271,21 @@ export const twoPhaseCommitSuite: Suite = suite({
     }, stopping("coordinator", retainingNetwork())),
     // A participant that crashed before sending its no vote does not resend it on recovery.
     broken("sabotage-silent-restart", two, "nonBlocking", 6, "p", {
-      restart: (usual, state) => state.decision === "none" ? usual() : next(state),
+      restart: (original, state) => state.decision === "none" ? original() : next(state),
     }, participantCrashes),
     // A coordinator that recovers with a commit record notifies the participants but not the client.
     broken("sabotage-forgotten-client", two, "everybodyIsTold", 6, "coordinator", {
-      restart: (usual) => without(usual(), ({ _tag }) => _tag === "SendReply"),
+      restart: (original) => without(original(), ({ _tag }) => _tag === "SendReply"),
     }, { faults: { crashRecovery: { total: 1, of: ["coordinator"] } } }),
     // A participant requests the decision once and never retries.
     broken("sabotage-asked-once", one, "terminates", 5, "p", tryingOnce, unboundedRetries({}, "unbounded")),
     // A participant votes before it is asked.
     broken("sabotage-unasked-vote", two, "votedWhenAsked", 1, "p", {
-      inputs: { vote: (usual, state) => usual({ ...state, asked: true }) },
+      inputs: { vote: (original, state) => original({ ...state, asked: true }) },
     }),
     // The coordinator treats the last yes vote as a no, although nothing has failed.
     broken("sabotage-misheard-vote", two, "abortsForCause", 7, "coordinator", {
-      receive: { Yes: (usual, state) => state.awaited.length === 1 ? usual(state, { _tag: "No" }) : usual() },
+      receive: { Yes: (original, state) => state.awaited.length === 1 ? original(state, { _tag: "No" }) : original() },
     }, { timers: failStop }),
   ],
 })

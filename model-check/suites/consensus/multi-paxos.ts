@@ -175,7 +175,7 @@ export const multiPaxosSuite: Suite = suite({
     violated(
       "sabotage-request-not-repeated",
       { ...base, servers: 2 },
-      lossy({ who: "c", change: { timers: { retry: () => ignore } } }),
+      lossy({ target: "c", change: { timers: { retry: () => ignore } } }),
       "everybodyIsAnswered",
       5,
     ),
@@ -183,7 +183,7 @@ export const multiPaxosSuite: Suite = suite({
     violated(
       "sabotage-heartbeat-forgotten",
       { ...base, servers: 2 },
-      lossy({ who: "s", change: { timers: { heartbeat: () => ignore } } }),
+      lossy({ target: "s", change: { timers: { heartbeat: () => ignore } } }),
       "everybodyIsAnswered",
       4,
     ),

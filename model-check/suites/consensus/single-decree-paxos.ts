@@ -177,7 +177,7 @@ const broken = (
   constants: Constants,
   property: string,
   steps: number,
-  { believes = (definition) => definition, isPatient = false, quorums = majority, who = "a", ...bug }:
+  { believes = (definition) => definition, isPatient = false, quorums = majority, target = "a", ...bug }:
     & Omit<Sabotage, "property">
     & {
       readonly believes?: (definition: Definition) => Definition
@@ -188,29 +188,34 @@ const broken = (
   const model = (constants: Constants) => {
     const roles = [names("p", constants.proposers), names("a", constants.acceptors)] as const
     const definition = definitionOf(constants, quorums, {
-      crashRecovery: { total: constants.crashes, of: [`${who}1`] },
+      crashRecovery: { total: constants.crashes, of: [`${target}1`] },
       crashStop: { total: constants.stops, of: roles[1] },
     })
     // `answering` needs requests to stay in flight, which they do only under duplication.
     const propertySets = [replying, terminating, lemmas, ...constants.duplication ? [answering] : []]
     const system = withVotes(singleDecreePaxos(believes(definition)), definition)
-    const model = sabotage(system, { ...bug, who, property }, (broken) =>
-      redeliveryAssumption(constants, propertySets)(
-        Object.assign(
-          { ...singleDecree(broken, definition) },
-          ...propertySets.map((propertySet) => propertySet(broken, ...roles)),
+    const model = sabotage(
+      system,
+      { ...bug, target, property },
+      (broken) =>
+        redeliveryAssumption(constants, propertySets)(
+          Object.assign(
+            { ...singleDecree(broken, definition) },
+            ...propertySets.map((propertySet) => propertySet(broken, ...roles)),
+          ),
         ),
-      ))
+    )
     return isPatient ? whenQuiet(model) : model
   }
   return violated(name, constants, model, property, steps)
 }
 
 /** An acceptor stops responding after its first vote. */
-const unlessVoted: HandlerOverride = (usual, { vote }) => vote === null ? usual() : ignore
+const unlessVoted: HandlerOverride = (original, { vote }) => vote === null ? original() : ignore
 
 /** A proposer takes a response for one of its current ballot. */
-const inAnyBallot: HandlerOverride = (usual, state, message) => usual(state, { ...message, ballot: state.highest })
+const inAnyBallot: HandlerOverride = (original, state, message) =>
+  original(state, { ...message, ballot: state.highest })
 
 /** A proposer starts phase 2 with one promise less than a quorum. */
 const promiseMissing = ({ quorums, ...definition }: Definition): Definition => ({
@@ -239,7 +244,7 @@ const unboundedBallots =
     const propertySets = (of: typeof system) => ({ decides: decides(of, names("p", constants.proposers)) })
     const model = change === undefined
       ? system.model(propertySets(system))
-      : sabotage(system, { who: "p", change, property: "decides" }, propertySets)
+      : sabotage(system, { target: "p", change, property: "decides" }, propertySets)
     const isPreempted = ({ phase }: StateOf<ReturnType<typeof paxosProposer>>) => phase._tag === "Idle"
     const patient = withTiming(
       assuming(model),
@@ -368,18 +373,18 @@ export const singleDecreePaxosSuite: Suite = suite({
       7,
     ),
     broken("sabotage-disjoint-quorums", reliable, "agreement", 8, { quorums: disjoint }),
-    broken("sabotage-promise-volatile", crashing, "agreement", 18, { who: "a", change: { forgets: ["promised"] } }),
+    broken("sabotage-promise-volatile", crashing, "agreement", 18, { target: "a", change: { forgets: ["promised"] } }),
     // An acceptor votes in ballots below its promise.
     broken("sabotage-promise-broken", reliable, "agreement", 16, {
-      who: "a",
-      change: { receive: { Accept: (usual, state) => usual({ ...state, promised: -1 }) } },
+      target: "a",
+      change: { receive: { Accept: (original, state) => original({ ...state, promised: -1 }) } },
     }),
     broken("sabotage-promise-missing", reliable, "agreement", 12, { believes: promiseMissing }),
     broken("sabotage-vote-missing", reliable, "agreement", 12, { believes: voteMissing }),
     // All proposers use the same ballots. With majorities, the promises still separate two leaders, but two rows of a
     // grid have no acceptor in common.
     broken("sabotage-ballots-shared", { ...reliable, acceptors: 4 }, "agreement", 16, {
-      who: "p",
+      target: "p",
       change: (_, name, all) => {
         const quorums = twoColumns(all.filter((other) => other.startsWith("a")))
         return paxosProposer({ value: name.replace("p", "v"), index: 0, proposers: 1, quorums, rounds: 1 })
@@ -388,74 +393,76 @@ export const singleDecreePaxosSuite: Suite = suite({
     }),
     // A proposer proposes its own value regardless of the reported votes.
     broken("sabotage-votes-ignored", reliable, "oneChosen", 12, {
-      who: "p",
-      change: { receive: { Promise: (usual, state, message) => usual(state, { ...message, vote: null }) } },
+      target: "p",
+      change: { receive: { Promise: (original, state, message) => original(state, { ...message, vote: null }) } },
     }),
     // A proposer adopts the first reported vote instead of the highest.
     broken("sabotage-lower-vote-taken", { ...reliable, retries: 1 }, "oneChosen", 18, {
-      who: "p",
+      target: "p",
       change: {
         receive: {
-          Promise: (usual, state, message) =>
+          Promise: (original, state, message) =>
             state.phase._tag === "Preparing" && state.phase.highest !== null
-              ? usual(state, { ...message, vote: null })
-              : usual(),
+              ? original(state, { ...message, vote: null })
+              : original(),
         },
       },
     }),
-    broken("sabotage-votes-volatile", crashing, "agreement", 18, { who: "a", change: { forgets: ["vote"] } }),
+    broken("sabotage-votes-volatile", crashing, "agreement", 18, { target: "a", change: { forgets: ["vote"] } }),
     broken("sabotage-vote-assumed", reliable, "decidedIsChosen", 6, { believes: voteMissing }),
     broken("sabotage-proposal-unsafe", reliable, "votes", 3, { believes: promiseMissing }),
     broken("sabotage-decision-volatile", crashing, "integrity", 9, {
-      who: "p",
+      target: "p",
       change: { forgets: ["decided"] },
     }),
     // A proposer does not persist its ballots, and reuses one.
     broken("sabotage-ballot-repeated", { ...crashing, retries: 1 }, "votes", 17, {
-      who: "p",
+      target: "p",
       change: { forgets: ["begun", "highest"] },
     }),
     // A proposer that decided and then crashed does not reply.
     broken("sabotage-reply-lost", crashing, "decisionReplied", 18, {
-      who: "p",
-      change: { restart: (usual, { decided }) => decided === null ? usual() : without(usual(), () => true) },
+      target: "p",
+      change: { restart: (original, { decided }) => decided === null ? original() : without(original(), () => true) },
     }),
     // An acceptor stops responding after its first vote.
     broken("sabotage-mute-after-vote", { ...reliable, ...singleProposer, stops: 1 }, "termination", 8, {
-      who: "a",
+      target: "a",
       change: { receive: { Prepare: unlessVoted, Accept: unlessVoted } },
     }),
     // A proposer counts a promise for an earlier ballot.
     broken("sabotage-stale-promise-counted", { ...reliable, ...singleProposer }, "countsCurrentBallot", 1, {
-      who: "p",
+      target: "p",
       change: { receive: { Promise: inAnyBallot } },
     }),
     // A proposer counts a vote of an earlier ballot.
     broken("sabotage-stale-vote-counted", { ...reliable, ...singleProposer }, "countsCurrentBallot", 5, {
-      who: "p",
+      target: "p",
       change: { receive: { Accepted: inAnyBallot } },
     }),
     // An acceptor that has voted ignores other values, even in a higher ballot.
     broken("sabotage-vote-final", reliable, "acceptsProposals", 5, {
       change: {
-        receive: { Accept: (usual, { vote }, { value }) => vote === null || vote.value === value ? usual() : ignore },
+        receive: {
+          Accept: (original, { vote }, { value }) => vote === null || vote.value === value ? original() : ignore,
+        },
       },
     }),
     // A proposer counts duplicate promises.
     broken("sabotage-counted-twice", reliable, "heardOnce", 3, {
-      who: "p",
+      target: "p",
       change: {
         receive: {
-          Promise: (usual, { phase, ...state }, _, { from }) =>
+          Promise: (original, { phase, ...state }, _, { from }) =>
             phase._tag === "Preparing" && phase.promised.includes(from)
               ? next({ ...state, phase: { ...phase, promised: [...phase.promised, from] } })
-              : usual(),
+              : original(),
         },
       },
     }),
     // A proposer never starts a second ballot, even if messages were lost.
     broken("sabotage-given-up", losing, "termination", 3, {
-      who: "p",
+      target: "p",
       change: { timers: { retry: () => ignore } },
       isPatient: true,
     }),
@@ -470,13 +477,15 @@ export const singleDecreePaxosSuite: Suite = suite({
     }),
     // A proposer that receives a nack starts its next ballot below the nack's ballot.
     broken("sabotage-deaf-proposer", { ...withNacks, retries: 1, retrying: "all" }, "beginsAbove", 5, {
-      who: "p",
+      target: "p",
       change: { receive: { Preempted: (_, state) => next({ ...state, phase: { _tag: "Idle" } }) } },
     }),
     // An acceptor responds only to the first `Prepare` of a ballot, although its promise may be lost.
     broken("sabotage-promised-once", { ...withNacks, losses: 1 }, "allIsAnswered", 7, {
-      who: "a",
-      change: { receive: { Prepare: (usual, { promised }, { ballot }) => promised === ballot ? ignore : usual() } },
+      target: "a",
+      change: {
+        receive: { Prepare: (original, { promised }, { ballot }) => promised === ballot ? ignore : original() },
+      },
     }),
     // The proposers propose a value that is not one of the inputs.
     broken("sabotage-value-invented", reliable, "validity", 8, {

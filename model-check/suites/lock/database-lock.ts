@@ -118,18 +118,18 @@ export const databaseLockSuite: Suite = suite({
     }),
     // When a connection drops, the database releases another client's lock.
     broken("sabotage-wrong-session", { ...row, clients: 3, disconnects: 1 }, "noUpdateLost", 14, "database", {
-      closed: (usual, state, { from }) => usual({ ...state, owner: from }),
+      closed: (original, state, { from }) => original({ ...state, owner: from }),
     }),
     // The database grants the lock to the next client without notifying it.
     broken("sabotage-silent-grant", row, "noDeadlock", 8, "database", {
-      receive: { WriteAndRelease: (usual) => mapCommands(usual(), ([committed]) => [committed]) },
+      receive: { WriteAndRelease: (original) => mapCommands(original(), ([committed]) => [committed]) },
     }),
     // The database returns the value that it read when the client started waiting.
     broken("sabotage-stale-read", row, "noUpdateLost", 12, "database", {
       receive: {
-        WriteAndRelease: (usual, { value }) =>
+        WriteAndRelease: (original, { value }) =>
           mapCommands(
-            usual(),
+            original(),
             (commands) =>
               commands.map((command) =>
                 command._tag === "Send" && command.message._tag === "Locked"
@@ -141,12 +141,12 @@ export const databaseLockSuite: Suite = suite({
     }),
     // The database grants the lock to a client whose connection dropped while it waited.
     broken("sabotage-grants-the-dead", { ...row, disconnects: 1 }, "holdsWhoWaits", 11, "database", {
-      closed: (usual, { owner, queue }, { from }) =>
-        owner === from ? usual() : andThen(usual(), (after) => next({ ...after, queue })),
+      closed: (original, { owner, queue }, { from }) =>
+        owner === from ? original() : andThen(original(), (after) => next({ ...after, queue })),
     }),
     // The database acknowledges a write that it has not applied.
     broken("sabotage-write-dropped", { ...row, clients: 1 }, "noUpdateLost", 6, "database", {
-      receive: { WriteAndRelease: (usual, state, message) => usual(state, { ...message, value: state.value }) },
+      receive: { WriteAndRelease: (original, state, message) => original(state, { ...message, value: state.value }) },
     }),
     // The next client is not told that it has the lock, so it starves.
     again("sabotage-silent-grant-starves", "sabotage-silent-grant", {}, "starvationFree", 8),

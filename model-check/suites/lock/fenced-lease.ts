@@ -203,11 +203,11 @@ export const fencedLeaseSuite: Suite = suite({
     ),
     // The resource stores the latest token instead of the highest.
     broken("sabotage-last-token", { ...base, requests: 2 }, "exclusiveAtResource", 14, "resource", {
-      receive: { Write: (usual, state) => usual({ ...state, token: 0 }) },
+      receive: { Write: (original, state) => original({ ...state, token: 0 }) },
     }, { fencing: "all", delay: WITHIN_A_TICK }),
     // The server accepts a release with an outdated token.
     broken("sabotage-released-by-anybody", base, "onlyTheOwnerReleases", 13, "server", {
-      receive: { Release: (usual, state, { token }, { from }) => usual({ ...state, owner: from, token }) },
+      receive: { Release: (original, state, { token }, { from }) => original({ ...state, owner: from, token }) },
     }),
     // The lock never expires, so a crashed client keeps it.
     broken("sabotage-no-lease", base, "becomesFree", 9, "server", {

@@ -270,11 +270,11 @@ export const leaderElectionSuite: Suite = suite({
     violated("sabotage-never-over", base, neverExpires, "electsAgain", 18),
     // The store updates the record regardless of its version.
     broken("sabotage-overwrites", base, "exclusive", 8, "store", {
-      receive: { Update: (usual, state, { version }) => usual({ ...state, version }) },
+      receive: { Update: (original, state, { version }) => original({ ...state, version }) },
     }),
     // A candidate takes the record without waiting for the lease to expire.
     broken("sabotage-impatient", base, "exclusive", 8, "c", {
-      receive: { Record: (usual, state, message) => usual(state, { ...message, leader: null }) },
+      receive: { Record: (original, state, message) => original(state, { ...message, leader: null }) },
     }),
   ],
 })

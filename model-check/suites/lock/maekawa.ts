@@ -70,8 +70,8 @@ const withRelinquish = modelWith({}, allProperties, { mayRelinquish })
 /** Seeded bug: a member omits the matching messages when it handles a request. */
 const withoutSending = (isLeftOut: (tag: string, to: string, from: string) => boolean): Change => ({
   receive: {
-    Request: (usual, _state, _message, { from }) =>
-      without(usual(), (command) => command._tag === "Send" && isLeftOut(command.message._tag, command.to, from)),
+    Request: (original, _state, _message, { from }) =>
+      without(original(), (command) => command._tag === "Send" && isLeftOut(command.message._tag, command.to, from)),
   },
 })
 
@@ -130,7 +130,7 @@ export const maekawaSuite: Suite = suite({
     // A node returns a permission while it holds the lock.
     broken("sabotage-obliging", all, "exclusive", 12, "p", {
       receive: {
-        Inquire: (_usual, state, _message, { from }) =>
+        Inquire: (_original, state, _message, { from }) =>
           state.locked.includes(from)
             ? next(
               { ...state, locked: state.locked.filter((name: string) => name !== from) },
@@ -141,15 +141,15 @@ export const maekawaSuite: Suite = suite({
     }),
     // A node enters with a single permission.
     broken("sabotage-one-is-enough", two, "leaveOfAll", 3, "p", {
-      receive: { Locked: (usual) => andThen(usual(), (after) => next({ ...after, phase: "holding" })) },
+      receive: { Locked: (original) => andThen(original(), (after) => next({ ...after, phase: "holding" })) },
     }),
     // A member grants its permission to every requester.
     broken("sabotage-leave-for-all", two, "exclusive", 10, "p", {
-      receive: { Request: (usual, state) => usual({ ...state, lockedFor: null }) },
+      receive: { Request: (original, state) => original({ ...state, lockedFor: null }) },
     }),
     // A node releases the lock without notifying its request set.
     broken("sabotage-silent-release", two, "noDeadlock", 11, "p", {
-      inputs: { release: (usual) => without(usual(), () => true) },
+      inputs: { release: (original) => without(original(), () => true) },
     }),
     // A release is not announced, so another node never finishes.
     again("sabotage-silent-release-unfinished", "sabotage-silent-release", {}, "nodesEnd", 11),

@@ -144,8 +144,8 @@ export const optimisticLockSuite: Suite = suite({
     // After a rejection, a client resends its stale result with the new version.
     broken("sabotage-stale-retry", twice, "noLostUpdate", 9, "c", {
       receive: {
-        Refused: (usual, _, { value }) =>
-          mapCommands(usual(), (commands) =>
+        Refused: (original, _, { value }) =>
+          mapCommands(original(), (commands) =>
             commands.map((command) =>
               command._tag === "Send"
                 ? { ...command, message: { ...command.message, value: command.message.value - value } }
@@ -155,7 +155,9 @@ export const optimisticLockSuite: Suite = suite({
     }),
     // The store writes without incrementing the version.
     broken("sabotage-same-version", two, "noLostUpdate", 7, "store", {
-      receive: { CompareAndSet: (usual, { version }) => andThen(usual(), (after) => next({ ...after, version })) },
+      receive: {
+        CompareAndSet: (original, { version }) => andThen(original(), (after) => next({ ...after, version })),
+      },
     }),
     // The store keeps its record in memory only.
     broken("sabotage-volatile-record", two, "noLostUpdate", 5, "store", { forgets: ["value", "version"] }, {
@@ -178,15 +180,15 @@ export const optimisticLockSuite: Suite = suite({
     // The store does not respond to a rejected write.
     broken("sabotage-silent-refusal", two, "updatesEnd", 7, "store", {
       receive: {
-        CompareAndSet: (usual, { version }) => {
-          const reaction = usual()
+        CompareAndSet: (original, { version }) => {
+          const reaction = original()
           return without(reaction, () => reaction._tag === "Next" && reaction.state.version === version)
         },
       },
     }),
     // A client treats every rejection as that of its latest attempt.
     broken("sabotage-any-refusal", { ...two, maxAttempts: 3 }, "noLostUpdate", 12, "c", {
-      receive: { Refused: (usual, state, message) => usual(state, { ...message, attempt: state.refusals }) },
+      receive: { Refused: (original, state, message) => original(state, { ...message, attempt: state.refusals }) },
     }, { network: duplicating }),
   ],
 })

@@ -226,7 +226,7 @@ export const pessimisticLockSuite: Suite = suite({
     }, { faults: { ...serverCrashes.faults, ...clientStops.faults } }),
     // The lock has no lease, so a crashed client keeps it.
     broken("sabotage-no-lease", base, "becomesFree", 6, "server", {
-      receive: { Acquire: (usual) => without(usual(), ({ _tag }) => _tag === "SetTimer") },
+      receive: { Acquire: (original) => without(original(), ({ _tag }) => _tag === "SetTimer") },
     }, clientStops),
     broken("sabotage-given-twice", base, "exclusive", 6, "server", sabotage.givenTwice),
     broken("sabotage-released-by-anybody", base, "onlyTheOwnerReleases", 9, "server", sabotage.releasedByAnybody),
@@ -241,8 +241,8 @@ export const pessimisticLockSuite: Suite = suite({
     // An extension sets the lock even if it has expired.
     broken("sabotage-revived", extending, "extensionsKeepTheOwner", 7, "server", {
       receive: {
-        Extend: (usual, state, { request }, { from }) =>
-          state.owner === null ? usual({ owner: from, request }) : usual(),
+        Extend: (original, state, { request }, { from }) =>
+          state.owner === null ? original({ owner: from, request }) : original(),
       },
     }),
     broken(
@@ -255,7 +255,9 @@ export const pessimisticLockSuite: Suite = suite({
     ),
     broken("sabotage-old-grant", { ...base, requests: 2 }, "exclusive", 11, "c", clientSabotage.oldGrant),
     broken("sabotage-hasty-extension", extending, "exclusive", 10, "c", clientSabotage.hastyExtension, { loss: 1 }),
-    broken("sabotage-told-twice", extending, "exclusive", 13, "c", clientSabotage.toldTwice, { duplication: 1 }),
+    broken("sabotage-told-twice", extending, "exclusive", 13, "c", clientSabotage.duplicateAccepted, {
+      duplication: 1,
+    }),
     broken("sabotage-late-extension", extending, "exclusive", 13, "c", clientSabotage.lateExtension),
     pausedBeforeHolding(
       broken("sabotage-no-check", base, "exclusive", 11, "c", clientSabotage.noCheck, clientPauses),
@@ -264,7 +266,7 @@ export const pessimisticLockSuite: Suite = suite({
     violated("sabotage-extends-once", watchdog, renewing(false), "keepsLock", 18),
     // A client never times out while waiting for a response.
     broken("sabotage-waits-for-ever", base, "noDeadlock", 9, "c", {
-      timers: { even: (usual, state) => state.phase === "waiting" ? next(state) : usual() },
+      timers: { even: (original, state) => state.phase === "waiting" ? next(state) : original() },
     }, { loss: 1 }),
     // The server grants a lock that is held, so its holder no longer owns it.
     again("sabotage-given-twice-disowns", "sabotage-given-twice", {}, "holdersOwn", 5),

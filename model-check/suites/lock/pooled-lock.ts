@@ -110,25 +110,25 @@ export const pooledLockSuite: Suite = suite({
     violating("ends-with-statement-for-two", statement, "exclusive", 6, {}),
     // The database grants the lock to every requester.
     broken("sabotage-given-to-all", session, "exclusive", 6, "database", {
-      receive: { Lock: (usual, state) => usual({ ...state, owner: null }) },
+      receive: { Lock: (original, state) => original({ ...state, owner: null }) },
     }),
     // One unlock frees the lock, however often it was acquired.
     broken("sabotage-freed-by-one-unlock", { ...transaction, sessions: 1 }, "freedByAsManyUnlocks", 7, "database", {
-      receive: { Unlock: (usual, state) => usual({ ...state, holds: Math.min(state.holds, 1) }) },
+      receive: { Unlock: (original, state) => original({ ...state, holds: Math.min(state.holds, 1) }) },
     }),
     // An unlock does not notify the next waiting client.
     broken("sabotage-silent-unlock", session, "noDeadlock", 8, "database", {
-      receive: { Unlock: (usual) => mapCommands(usual(), ([answer]) => [answer]) },
+      receive: { Unlock: (original) => mapCommands(original(), ([answer]) => [answer]) },
     }),
     // A client that unlocks keeps its session.
     broken("sabotage-session-left", { ...session, clients: 1, sessions: 1 }, "poolIsFree", 6, "database", {
-      receive: { Unlock: (usual, { kept }) => andThen(usual(), (after) => next({ ...after, kept })) },
+      receive: { Unlock: (original, { kept }) => andThen(original(), (after) => next({ ...after, kept })) },
     }),
     // A client returns its session to the pool while it holds the lock.
     broken("sabotage-session-given-back", { ...session, clients: 1 }, "heldBySession", 3, "database", {
       receive: {
-        Lock: (usual) =>
-          andThen(usual(), ({ free, kept, ...after }) => {
+        Lock: (original) =>
+          andThen(original(), ({ free, kept, ...after }) => {
             const sessions = kept.map(({ session }: { readonly session: string }) => session)
             return next({ ...after, kept: [], free: [...free, ...sessions] })
           }),

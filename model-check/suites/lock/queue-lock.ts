@@ -140,9 +140,9 @@ export const queueLockSuite: Suite = suite({
     // Every waiting client watches the first node, which causes a herd effect.
     broken("sabotage-herd", { ...base, clients: 3 }, "noHerd", 14, "c", {
       receive: {
-        Children: (usual, _, { nodes: [first] }) =>
+        Children: (original, _, { nodes: [first] }) =>
           mapCommands(
-            usual(),
+            original(),
             (commands) =>
               commands.map((command) =>
                 command._tag === "Send" && command.message._tag === "Exists"
@@ -158,19 +158,20 @@ export const queueLockSuite: Suite = suite({
     }),
     // A client takes the lock as soon as its node is created.
     broken("sabotage-impatient", base, "exclusive", 10, "c", {
-      receive: { Children: (usual, state, message) => usual(state, { ...message, nodes: [] }) },
+      receive: { Children: (original, state, message) => original(state, { ...message, nodes: [] }) },
     }),
     // A waiting client does not list the children after a disconnect, although it may have missed its turn.
     broken("sabotage-missed", { ...base, disconnects: 1 }, "noDeadlock", 18, "c", {
-      closed: (usual, state, { from }) => from === "ensemble" && state.watches ? next(state) : usual(),
+      closed: (original, state, { from }) => from === "ensemble" && state.watches ? next(state) : original(),
     }),
     // A client does not retry a release that a disconnect interrupted.
     broken("sabotage-released-once", alone, "noDeadlock", 9, "c", {
-      closed: (usual, state, { from }) => from === "ensemble" && state.phase === "releasing" ? next(state) : usual(),
+      closed: (original, state, { from }) =>
+        from === "ensemble" && state.phase === "releasing" ? next(state) : original(),
     }),
     // The ensemble deletes a crashed client's nodes without notifying the watchers.
     broken("sabotage-silent-expiry", { ...base, stops: 1 }, "noDeadlock", 13, "ensemble", {
-      timers: (usual) => without(usual(), () => true),
+      timers: (original) => without(original(), () => true),
     }),
     // A restarted client keeps its old session alive, and with it a node that it has forgotten.
     broken(
@@ -185,12 +186,13 @@ export const queueLockSuite: Suite = suite({
     // A client creates a second node although it finds its own.
     broken("sabotage-two-nodes", alone, "oneNodeEach", 8, "c", {
       receive: {
-        Children: (usual, state, message) => state.number === null ? usual(state, { ...message, nodes: [] }) : usual(),
+        Children: (original, state, message) =>
+          state.number === null ? original(state, { ...message, nodes: [] }) : original(),
       },
     }),
     // A client keeps holding the lock when its connection breaks.
     broken("sabotage-goes-on", alone, "suspends", 7, "c", {
-      closed: (usual, state) => state.phase === "holding" ? next(state) : usual(),
+      closed: (original, state) => state.phase === "holding" ? next(state) : original(),
     }),
     // A client keeps holding the lock after learning that its session has expired.
     broken("sabotage-deaf-to-expiry", { ...base, clients: 1 }, "certain", 7, "c", {
@@ -199,7 +201,8 @@ export const queueLockSuite: Suite = suite({
     // The ensemble omits the newest node from a listing, like a lagging server without `sync`.
     broken("sabotage-stale-list", alone, "oneNodeEach", 8, "ensemble", {
       receive: {
-        GetChildren: (usual, state) => andThen(usual({ ...state, nodes: state.nodes.slice(0, -1) }), () => next(state)),
+        GetChildren: (original, state) =>
+          andThen(original({ ...state, nodes: state.nodes.slice(0, -1) }), () => next(state)),
       },
     }),
     // A client ignores the expiry of its session, and never finishes.

@@ -82,11 +82,11 @@ const admitting = (admits: Admission) => ({ timers }: AnyProcess) =>
 /** Readers overtake a waiting writer unless a writer holds the lock, so writers may starve. */
 const readersFirst: Change = {
   receive: {
-    Acquire: (usual, state, { mode }) =>
+    Acquire: (original, state, { mode }) =>
       mode === "read" && state.queue.length > 0 &&
         !state.held.some((one: { readonly mode: string }) => one.mode === "write")
-        ? andThen(usual({ ...state, queue: [] }), (after) => next({ ...after, queue: state.queue }))
-        : usual(),
+        ? andThen(original({ ...state, queue: [] }), (after) => next({ ...after, queue: state.queue }))
+        : original(),
   },
 }
 

@@ -282,25 +282,25 @@ export const redlockSuite: Suite = suite({
     violated("split-for-ever-3", base, retryingAfter([1, 1]), "somebodyHolds", 28),
     // A node deletes a key regardless of its value, so a client without a quorum removes the holder's key.
     broken("sabotage-deletes-anothers", { ...oneNode, clients: 3 }, "exclusive", 10, "n", {
-      receive: { Del: (usual, state, { request }, { from }) => usual({ ...state, owner: from, request }) },
+      receive: { Del: (original, state, { request }, { from }) => original({ ...state, owner: from, request }) },
     }),
     // A node overwrites an existing key.
     broken("sabotage-sets-anothers", base, "exclusive", 10, "n", {
-      receive: { Set: (usual, state) => usual({ ...state, owner: null }) },
+      receive: { Set: (original, state) => original({ ...state, owner: null }) },
     }),
     // A node sets a key without an expiry.
     broken("sabotage-no-expiry", oneNode, "becomesFree", 6, "n", {
-      receive: { Set: (usual) => without(usual(), ({ _tag }) => _tag === "SetTimer") },
+      receive: { Set: (original) => without(original(), ({ _tag }) => _tag === "SetTimer") },
     }, clientStops),
     // A client accepts the responses without checking its clock.
     pausedBeforeHolding(broken("sabotage-no-check", oneNode, "exclusive", 11, "c", {
-      receive: { Ok: (usual, state, message, { from }) => usual(state, message, { from }) },
+      receive: { Ok: (original, state, message, { from }) => original(state, message, { from }) },
     }, pause)),
     // A client whose attempt fails leaves its keys to expire.
     broken("sabotage-keeps-keys", base, "failuresGiveBack", 9, "c", {
       receive: {
-        Nil: (usual) => {
-          const reaction = usual()
+        Nil: (original) => {
+          const reaction = original()
           const hasFailed = reaction._tag === "Next" && reaction.state.phase === "idle"
           return without(reaction, ({ _tag }) => hasFailed && _tag === "Send")
         },
@@ -311,7 +311,7 @@ export const redlockSuite: Suite = suite({
     // A client ignores rejections and its timeout.
     broken("sabotage-waits-for-ever", oneNode, "noDeadlock", 12, "c", {
       receive: { Nil: () => ignore },
-      timers: (usual, state) => state.phase === "holding" ? usual() : next(state),
+      timers: (original, state) => state.phase === "holding" ? original() : next(state),
     }),
     // A client ignores rejections and its timeout, and never finishes.
     again("sabotage-waits-for-ever-unfinished", "sabotage-waits-for-ever", {}, "clientsEnd", 12),

@@ -146,13 +146,16 @@ export const replicatedLockSuite: Suite = suite({
     // The replica accepts replication messages after it has taken over.
     broken("sabotage-late-copy", base, "exclusive", 12, "replica", {
       receive: {
-        Copy: (usual, state) =>
-          andThen(usual({ ...state, owner: null, serves: false }), (after) => next({ ...after, serves: state.serves })),
+        Copy: (original, state) =>
+          andThen(
+            original({ ...state, owner: null, serves: false }),
+            (after) => next({ ...after, serves: state.serves }),
+          ),
       },
     }),
     // The replica stores a second grant from a primary that has forgotten the first.
     broken("sabotage-copies-second-grant", base, "exclusive", 12, "replica", {
-      receive: { Copy: (usual, state) => usual({ ...state, owner: null }) },
+      receive: { Copy: (original, state) => original({ ...state, owner: null }) },
     }, replaced),
     // A client that has failed over still accepts the primary's rejection, and so misses the replica's grant.
     broken("sabotage-listens-to-both", base, "serversEnd", 14, "c", {
@@ -160,11 +163,11 @@ export const replicatedLockSuite: Suite = suite({
     }),
     // The primary crashes with a client's release, and the client does not repeat it to the replica.
     broken("sabotage-released-once", base, "serversEnd", 13, "c", {
-      timers: { primary: (usual, state) => without(usual(), () => state.phase === "idle") },
+      timers: { primary: (original, state) => without(original(), () => state.phase === "idle") },
     }),
     // A waiting client does not repeat its request to the replica after a failover.
     broken("sabotage-waits-for-ever", base, "noDeadlock", 6, "c", {
-      timers: { primary: (usual) => without(usual(), () => true) },
+      timers: { primary: (original) => without(original(), () => true) },
     }),
     // A client does not repeat its request after the failover, and never finishes.
     again("sabotage-waits-for-ever-unfinished", "sabotage-waits-for-ever", {}, "clientsEnd", 6),

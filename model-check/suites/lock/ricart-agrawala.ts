@@ -46,8 +46,8 @@ const { again, broken, modelWith, violating } = configurationRows(nodes, [allPro
 const nothingFails = modelWith({}, allProperties, { starvationFree })
 
 /** A node does not remember the numbers that it has received, or has sent. */
-const highestForgotten: HandlerOverride = (usual, { highest }) =>
-  andThen(usual(), (after) => next({ ...after, highest }))
+const highestForgotten: HandlerOverride = (original, { highest }) =>
+  andThen(original(), (after) => next({ ...after, highest }))
 
 const base = { nodes: 2, entries: 1 }
 
@@ -93,20 +93,20 @@ export const ricartAgrawalaSuite: Suite = suite({
     // Ties between equal request numbers are not broken, so both nodes yield.
     broken("sabotage-no-tie-break", base, "exclusive", 6, "p", {
       receive: {
-        Request: (usual, state, message) =>
-          message.number === state.number ? usual(state, { ...message, number: 0 }) : usual(),
+        Request: (original, state, message) =>
+          message.number === state.number ? original(state, { ...message, number: 0 }) : original(),
       },
     }),
     // Ties are not broken, and both nodes defer.
     broken("sabotage-both-defer", base, "noDeadlock", 4, "p", {
       receive: {
-        Request: (usual, state, message) =>
-          message.number === state.number ? usual(state, { ...message, number: state.number + 1 }) : usual(),
+        Request: (original, state, message) =>
+          message.number === state.number ? original(state, { ...message, number: state.number + 1 }) : original(),
       },
     }),
     // A node enters after the first reply.
     broken("sabotage-one-reply-enough", { ...base, nodes: 3 }, "exclusive", 6, "p", {
-      receive: { Reply: (usual, state, _, { from }) => usual({ ...state, awaited: [from] }) },
+      receive: { Reply: (original, state, _, { from }) => original({ ...state, awaited: [from] }) },
     }),
     broken("sabotage-numbers-forgotten", base, "inOrder", 4, "p", { receive: { Request: highestForgotten } }),
     // A node ignores the numbers that it receives, and later requests with a lower one.
@@ -117,7 +117,7 @@ export const ricartAgrawalaSuite: Suite = suite({
     }),
     // A node sends no deferred replies when it leaves.
     broken("sabotage-silent-release", base, "noDeadlock", 6, "p", {
-      inputs: { release: (usual) => without(usual(), () => true) },
+      inputs: { release: (original) => without(original(), () => true) },
     }),
     // Two nodes defer each other, and neither finishes.
     again("sabotage-both-defer-unfinished", "sabotage-both-defer", {}, "nodesEnd", 4),

@@ -141,7 +141,7 @@ export const semaphoreSuite: Suite = suite({
     violating("lease-too-short", base, "atMost", 10, { clock: DRIFTING, missing: 1 }),
     // The server grants a permit to every requester.
     broken("sabotage-given-to-all", base, "atMost", 6, "server", {
-      receive: { Acquire: (usual, state) => usual({ ...state, held: [] }) },
+      receive: { Acquire: (original, state) => original({ ...state, held: [] }) },
     }),
     // A client ignores the end of its term.
     broken("sabotage-endless", base, "atMost", 11, "c", { timers: { term: (_, state) => next(state) } }),
@@ -167,7 +167,7 @@ export const semaphoreSuite: Suite = suite({
     ),
     // The server persists a grant, crashes before sending it, and does not resend it after the restart.
     broken("sabotage-grant-not-repeated", base, "noDeadlock", 12, "server", {
-      restart: (usual) => without(usual(), ({ _tag }) => _tag === "Send"),
+      restart: (original) => without(original(), ({ _tag }) => _tag === "Send"),
     }, recovers("server")),
     // The server never expires a lease.
     broken("sabotage-endless-lease", base, "noDeadlock", 9, "server", {
@@ -176,15 +176,15 @@ export const semaphoreSuite: Suite = suite({
     // The server treats a request from before a client's crash as a newer one.
     broken("sabotage-stale-request", { ...base, requests: 2 }, "atMost", 10, "server", {
       receive: {
-        Acquire: (usual, state, _, { from }) =>
-          usual({ ...state, held: state.held.filter(({ client }: { readonly client: string }) => client !== from) }),
+        Acquire: (original, state, _, { from }) =>
+          original({ ...state, held: state.held.filter(({ client }: { readonly client: string }) => client !== from) }),
       },
     }, recovers("c1")),
     // A duplicated request ends the lease of its first copy.
     broken("sabotage-duplicate-ends-lease", base, "atMost", 7, "server", everyRequestIsNew, { duplication: 1 }),
     // The server serves the queue in LIFO order.
     broken("sabotage-last-first", { ...base, clients: 3 }, "notOvertaken", 9, "server", {
-      receive: { Release: (usual, state) => usual({ ...state, queue: state.queue.toReversed() }) },
+      receive: { Release: (original, state) => original({ ...state, queue: state.queue.toReversed() }) },
     }),
     // The server ignores the holders of its two permits.
     again("sabotage-given-to-all-3", "sabotage-given-to-all", { permits: 2, clients: 3 }, "atMost", 9),
@@ -196,7 +196,7 @@ export const semaphoreSuite: Suite = suite({
     violated(
       "sabotage-queue-dropped",
       base,
-      unboundedRequests({ receive: { Release: (usual, state) => usual({ ...state, queue: [] }) } }),
+      unboundedRequests({ receive: { Release: (original, state) => original({ ...state, queue: [] }) } }),
       "starvationFree",
       7,
     ),

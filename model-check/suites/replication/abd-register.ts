@@ -123,7 +123,7 @@ const asSoleWriter = (process: AnyProcess, self: string, all: ReadonlyArray<stri
 
 /** Seeded bug: a replica treats every incoming version as newer than its own. */
 const acceptsOlderVersion: Change = {
-  receive: { Store: (usual, { version }) => usual({ version: { ...version, number: -1 } }) },
+  receive: { Store: (original, { version }) => original({ version: { ...version, number: -1 } }) },
 }
 
 const base = {
@@ -209,8 +209,8 @@ export const abdRegisterSuite: Suite = suite({
     // version.
     broken("sabotage-no-write-back", { ...base, reads: 2 }, "linearizable", 12, "c2", {
       receive: {
-        Queried: (usual) => {
-          const reaction = usual()
+        Queried: (original) => {
+          const reaction = original()
           if (reaction._tag !== "Next" || reaction.state.phase._tag !== "Storing") return reaction
           return next({ ...reaction.state, phase: { _tag: "Idle" } }, reply(reaction.state.phase.answer))
         },
@@ -222,7 +222,7 @@ export const abdRegisterSuite: Suite = suite({
     broken("sabotage-version-not-asked", { ...two, writers: 2 }, "linearizable", 19, "c", asSoleWriter),
     // Responses to an earlier operation count towards the quorum.
     broken("sabotage-late-answer-counts", { ...base, writes: 2 }, "linearizable", 19, "c", {
-      receive: (usual, state, message) => usual(state, { ...message, operation: state.operations }),
+      receive: (original, state, message) => original(state, { ...message, operation: state.operations }),
     }, inOrder),
     // A replica overwrites a newer version with an older one. With two replicas both must do so, which takes one more
     // step than with three.

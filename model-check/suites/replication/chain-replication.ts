@@ -378,17 +378,17 @@ export const chainReplicationSuite: Suite = suite({
     ),
     // A joining server defers the messages of a view that it has missed, and its History waits behind one.
     broken("sabotage-missed-view-deferred", base, "nobodyWaits", 20, "s3", {
-      receive: { NewView: (usual, state) => state.sessions === null ? ignore : usual() },
+      receive: { NewView: (original, state) => state.sessions === null ? ignore : original() },
     }, middleStopsDuringJoin),
     // Updates that a failed middle server had not forwarded are never resent.
     broken("sabotage-nothing-sent-again", writes, "nobodyWaits", 9, "s", {
-      receive: { NewView: (usual) => without(usual(), ({ message }) => message?._tag === "Update") },
+      receive: { NewView: (original) => without(original(), ({ message }) => message?._tag === "Update") },
     }, stops),
     broken("sabotage-head-answers", pair, "linearizable", 6, "s1", {
       receive: {
-        Request: (usual, _, { operation, sequence }, { from }) =>
+        Request: (original, _, { operation, sequence }, { from }) =>
           andThen(
-            usual(),
+            original(),
             (state) =>
               next(
                 state,
@@ -402,13 +402,14 @@ export const chainReplicationSuite: Suite = suite({
     // A server accepts an update out of order.
     broken("sabotage-gap-taken", { ...writes, writers: 2 }, "updatePropagation", 5, "s", {
       receive: {
-        Update: (usual, state, message) => usual(state, { ...message, count: state.count + state.sent.length + 1 }),
+        Update: (original, state, message) =>
+          original(state, { ...message, count: state.count + state.sent.length + 1 }),
       },
     }, inAnyOrder),
     // A server returns a value that has not reached the tail.
     broken("sabotage-dirty-read", { ...pair, readers: 2 }, "linearizable", 8, "s", {
       receive: {
-        Request: (usual, state, message, { from }) =>
+        Request: (original, state, message, { from }) =>
           message.operation._tag === "Read" && state.sent.length > 0
             ? next(
               state,
@@ -418,23 +419,23 @@ export const chainReplicationSuite: Suite = suite({
                 result: { _tag: "ReadOk", value: state.sent.at(-1).operation.value },
               }),
             )
-            : usual(),
+            : original(),
       },
     }, {}),
     // A new tail answers before it has the history.
     broken("sabotage-serves-without-history", pair, "linearizable", 11, "s", {
       receive: {
-        NewView: (usual, state, { view }) =>
+        NewView: (original, state, { view }) =>
           state.sessions === null && view.members.at(-1) === "s2"
             ? next({ ...state, view, sessions: { object: "v0", answers: {} } })
-            : usual(),
+            : original(),
       },
     }, restarts),
     // The state sent to a new tail omits the unacknowledged updates.
     broken("sabotage-history-without-sent", pair, "linearizable", 12, "s", {
       receive: {
-        NewView: (usual, before) =>
-          mapCommands(usual(), (commands) =>
+        NewView: (original, before) =>
+          mapCommands(original(), (commands) =>
             commands.map((command) =>
               command.message?._tag === "History"
                 ? { ...command, message: { ...command.message, count: before.count, sessions: before.sessions } }
@@ -444,11 +445,11 @@ export const chainReplicationSuite: Suite = suite({
     }, restarts),
     // A server accepts a delayed update from an earlier view, although its predecessor has changed.
     broken("sabotage-not-fenced", { ...writes, servers: 2, failures: 2 }, "updatePropagation", 14, "s", {
-      receive: { Update: (usual, state, message) => usual(state, { ...message, view: state.view.number }) },
+      receive: { Update: (original, state, message) => original(state, { ...message, view: state.view.number }) },
     }, slow(unordered())),
     // A client does not retry in a new view.
     broken("sabotage-asks-once", writes, "answers", 7, "c", {
-      receive: { NewView: (usual) => without(usual(), () => true) },
+      receive: { NewView: (original) => without(original(), () => true) },
     }, stops),
   ],
   unreachable: {

@@ -336,7 +336,7 @@ export const failoverSuite: Suite = suite({
     holds("successor-is-dead", idleThree, modelWith(restartsAndStops, safe, copied)),
     // Only the new primary learns of a view. If it is dead, its replicas keep watching the old one.
     broken("sabotage-replicas-not-told", idleThree, "regainsCopies", 4, "manager", {
-      receive: { Join: (usual) => without(usual(), ({ message, to }) => message.view.members?.indexOf(to) > 0) },
+      receive: { Join: (original) => without(original(), ({ message, to }) => message.view.members?.indexOf(to) > 0) },
     }, restartsAndStops),
     broken("sabotage-no-deduplication", base, "linearizable", 10, "s", executesAgain("Request", "Copy"), counts),
     broken("sabotage-numbers-reused", base, "linearizable", 10, "c", reusesNumbers, clientRestarts),

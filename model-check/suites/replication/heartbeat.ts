@@ -105,7 +105,7 @@ export const heartbeatSuite: Suite = suite({
     broken("sabotage-beats-once", base, "accurate", 10, "s", tryingOnce),
     // The monitor does not reset its timer on a heartbeat, so it misses a later crash.
     broken("sabotage-waits-once", base, "complete", 11, "watcher", {
-      receive: { Heartbeat: (usual) => without(usual(), () => true) },
+      receive: { Heartbeat: (original) => without(original(), () => true) },
     }),
     // A server sends only one heartbeat, so it stays suspected.
     again("sabotage-beats-once-distrusted", "sabotage-beats-once", {}, "trustsAgain", 10),

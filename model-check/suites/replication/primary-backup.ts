@@ -183,8 +183,8 @@ const idle = { ...writes, writers: 0, failures: 2 }
 /** The primary answers before its backups have the request. */
 const answersEarly: Change = {
   receive: {
-    Request: (usual, _, { sequence }, { from }) =>
-      andThen(usual(), (state: any) => {
+    Request: (original, _, { sequence }, { from }) =>
+      andThen(original(), (state: any) => {
         const { [from]: last } = state.sessions.answers
         return next(state, last?.sequence === sequence ? send(from, { _tag: "Response", ...last }) : [])
       }),
@@ -194,8 +194,8 @@ const answersEarly: Change = {
 /** The primary serves reads without confirmation from its backups. */
 const readsLocally: Change = {
   receive: {
-    Request: (usual, state, { operation, sequence }, { from }) => {
-      if (state.sessions === null || operation._tag !== "Read") return usual()
+    Request: (original, state, { operation, sequence }, { from }) => {
+      if (state.sessions === null || operation._tag !== "Read") return original()
       const result = { _tag: "ReadOk", value: state.sessions.object }
       return next(state, send(from, { _tag: "Response", sequence, result }))
     },
@@ -207,10 +207,10 @@ const readsLocally: Change = {
  * state.
  */
 const promotedWithoutState = (process: AnyProcess, name: string): AnyProcess => {
-  const joins: HandlerOverride = (usual) =>
-    andThen(usual(), (state: any) => next({ ...state, sessions: state.sessions ?? { object: "v0", answers: {} } }))
-  const promotes: HandlerOverride = (usual) =>
-    andThen(usual(), (state: any) => next({ view: { ...state.view, complete: state.view.members } }))
+  const joins: HandlerOverride = (original) =>
+    andThen(original(), (state: any) => next({ ...state, sessions: state.sessions ?? { object: "v0", answers: {} } }))
+  const promotes: HandlerOverride = (original) =>
+    andThen(original(), (state: any) => next({ view: { ...state.view, complete: state.view.members } }))
   if (name === "views") return changed(process, { receive: { Join: promotes } })
   return name.startsWith("s") ? changed(process, { receive: { NewView: joins } }) : process
 }
@@ -319,15 +319,16 @@ export const primaryBackupSuite: Suite = suite({
     // A backup accepts a read out of order, so the read returns a value that is not replicated yet.
     broken("sabotage-gap-taken", twice, "linearizable", 14, "s", {
       receive: {
-        Copy: (usual, state, message) => usual({ ...state, count: Math.max(state.count, message.count - 1) }, message),
+        Copy: (original, state, message) =>
+          original({ ...state, count: Math.max(state.count, message.count - 1) }, message),
       },
     }, stops(unordered())),
     // A server keeps acknowledging requests from the primary of an earlier view.
     broken("sabotage-not-fenced", base, "linearizable", 11, "s", {
       receive: {
-        Copy: (usual, state, message) =>
+        Copy: (original, state, message) =>
           mapCommands(
-            usual(state, { ...message, view: state.view.number, count: state.count + 1 }),
+            original(state, { ...message, view: state.view.number, count: state.count + 1 }),
             (commands) =>
               commands.map((command) => ({
                 ...command,
@@ -339,8 +340,8 @@ export const primaryBackupSuite: Suite = suite({
     // One of two backups has the request, and the other one is the next primary.
     broken("sabotage-one-backup-is-enough", { ...writes, servers: 3 }, "keepsAcknowledged", 7, "s", {
       receive: {
-        Copied: (usual, state, message) =>
-          usual({
+        Copied: (original, state, message) =>
+          original({
             ...state,
             copied: Object.fromEntries(Object.keys(state.copied).map((name) => [name, message.count])),
           }, message),
@@ -357,11 +358,11 @@ export const primaryBackupSuite: Suite = suite({
     ),
     // A primary that also leads the next view keeps counting the confirmations of the previous one.
     broken("sabotage-confirmations-kept", { ...idle, failures: 1 }, "copiesAreTrue", 2, "s", {
-      receive: { NewView: (usual, { copied }) => andThen(usual(), (after: any) => next({ ...after, copied })) },
+      receive: { NewView: (original, { copied }) => andThen(original(), (after: any) => next({ ...after, copied })) },
     }, slow()),
     // A client does not retry in a new view.
     broken("sabotage-asks-once", base, "answers", 6, "c", {
-      receive: { NewView: (usual) => without(usual(), () => true) },
+      receive: { NewView: (original) => without(original(), () => true) },
     }, stops()),
     // Every server acts as the primary of a new view.
     broken(
@@ -373,8 +374,8 @@ export const primaryBackupSuite: Suite = suite({
       (process, self) =>
         changed(process, {
           receive: {
-            NewView: (usual, state, message) =>
-              usual(state, { ...message, view: { ...message.view, members: [self] } }),
+            NewView: (original, state, message) =>
+              original(state, { ...message, view: { ...message.view, members: [self] } }),
           },
         }),
       slow(),

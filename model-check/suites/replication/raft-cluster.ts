@@ -216,7 +216,7 @@ export const raftClusterSuite: Suite = suite({
     ),
     // After a hint that led nowhere, the client tries the successor of the hinted server.
     broken("sabotage-hint-cycle", { ...base, terms: [0, 1] }, "escapesHints", 8, "c", {
-      timers: { retry: (usual, state) => usual({ ...state, redirectedBy: state.server }) },
+      timers: { retry: (original, state) => original({ ...state, redirectedBy: state.server }) },
     }, { ...duplicating, isWatched: true, seeking: { ...seeking, hints: true } }),
     // A restarted client reuses the sequence number of a request that completed before the crash.
     broken(
@@ -659,7 +659,7 @@ export const raftClusterSuite: Suite = suite({
       sabotage.entryReplaced,
     ),
     broken("sabotage-answered-early", { ...changing, requests: 2 }, "linearizable", 14, "s", sabotage.answeredEarly),
-    broken("sabotage-nobody-told", base, "answers", 7, "s", sabotage.nobodyTold, duplicating),
+    broken("sabotage-nobody-told", base, "answers", 7, "s", sabotage.leaderUnannounced, duplicating),
     broken("sabotage-applied-twice", { ...base, terms: [1, 2] }, "runsOnce", 19, "s", sabotage.appliedTwice),
     broken(
       "sabotage-snapshot-without-answers",

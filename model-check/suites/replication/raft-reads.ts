@@ -85,8 +85,8 @@ const isRead = ({ _tag }: { readonly _tag: string }): boolean => _tag === "Read"
 const rulesOf = (lease: number | undefined) => ({ ...raftRules, ...leaseRules(lease !== undefined) })
 
 /** A leader without periodic heartbeats. With bounded delays, it would otherwise never be replaced. */
-const silent: HandlerOverride = (usual) =>
-  without(usual(), ({ _tag, timer }) => _tag === "SetTimer" && timer === "heartbeat")
+const silent: HandlerOverride = (original) =>
+  without(original(), ({ _tag, timer }) => _tag === "SetTimer" && timer === "heartbeat")
 
 const clusters = (
   { reads, terms, writes }: Constants,

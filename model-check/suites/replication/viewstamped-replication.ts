@@ -68,7 +68,7 @@ const withoutRound = (process: AnyProcess, self: string, all: ReadonlyArray<stri
     state.status._tag === "ViewChange"
       ? process.receive["StartViewChange"](state, { view: state.view }, { now: 0, from: other })
       : ignore
-  const withoutWaiting: HandlerOverride = (usual) => andThen(usual(), ...fOthers(self, all).map(receiveFrom))
+  const withoutWaiting: HandlerOverride = (original) => andThen(original(), ...fOthers(self, all).map(receiveFrom))
   return changed(process, {
     timers: withoutWaiting,
     receive: { StartViewChange: withoutWaiting, DoViewChange: withoutWaiting },
@@ -79,26 +79,26 @@ const withoutRound = (process: AnyProcess, self: string, all: ReadonlyArray<stri
 const recoversFromOneResponse = (process: AnyProcess, self: string, all: ReadonlyArray<string>): AnyProcess =>
   changed(process, {
     receive: {
-      RecoveryResponse: (usual, state, message) => {
+      RecoveryResponse: (original, state, message) => {
         if (state.status._tag !== "Recovering") return ignore
         const responses = fOthers(self, all).map((_, index) => [`nobody${index + 1}`, { ...message, state: null }])
-        return usual({ ...state, status: { ...state.status, responses: Object.fromEntries(responses) } })
+        return original({ ...state, status: { ...state.status, responses: Object.fromEntries(responses) } })
       },
     },
   })
 
 /** Seeded bug: a replica treats every message as belonging to its current view. */
-const ignoringView: HandlerOverride = (usual, state, message) => usual(state, { ...message, view: state.view })
+const ignoringView: HandlerOverride = (original, state, message) => original(state, { ...message, view: state.view })
 
 /** Seeded bug: the new primary adopts the log of a replica that missed the previous view. */
-const adoptsStaleLog: HandlerOverride = (usual, state, message) => {
+const adoptsStaleLog: HandlerOverride = (original, state, message) => {
   const own = state.status.lastNormal ?? state.view
-  return usual(state, { ...message, lastNormal: message.lastNormal < own ? own + 1 : message.lastNormal })
+  return original(state, { ...message, lastNormal: message.lastNormal < own ? own + 1 : message.lastNormal })
 }
 
 /** Seeded bug: a replica that abandons a view change keeps the `DoViewChange` messages that it has counted. */
-const keepsVotes: HandlerOverride = (usual, { status: { given } }) =>
-  andThen(usual(), (after: any) =>
+const keepsVotes: HandlerOverride = (original, { status: { given } }) =>
+  andThen(original(), (after: any) =>
     after.status._tag === "ViewChange"
       ? next({ ...after, status: { ...after.status, given: { ...given, ...after.status.given } } })
       : ignore)
@@ -225,7 +225,7 @@ export const viewstampedReplicationSuite: Suite = suite({
     holds("responses-lost", threeRestart, modelWith(responsesLost, safe, viewsSettle)),
     // A recovering replica does not ask again when the view changes.
     broken("sabotage-recovery-asks-once", recovering, "viewsBegin", 11, "r", {
-      receive: { StartView: (usual, state) => state.status._tag === "Recovering" ? defer : usual() },
+      receive: { StartView: (original, state) => state.status._tag === "Recovering" ? defer : original() },
     }, lastRestarts),
     broken(
       "sabotage-lost-response",
@@ -259,23 +259,26 @@ export const viewstampedReplicationSuite: Suite = suite({
     // The primary commits after an acknowledgement from one of four backups.
     broken("sabotage-minority-has-it", { ...base, replicas: 5 }, "committedByMajority", 4, "r", {
       receive: {
-        PrepareOk: (usual, state, message) => {
+        PrepareOk: (original, state, message) => {
           const prepared = { ...state.status.prepared, nobody: message.number }
-          return usual({ ...state, status: { ...state.status, prepared } }, message)
+          return original({ ...state, status: { ...state.status, prepared } }, message)
         },
       },
     }, {}),
     // The primary does not deduplicate requests.
     broken("sabotage-logged-twice", base, "onceInLog", 3, "r", {
       receive: {
-        Request: (usual, state) =>
-          andThen(usual({ ...state, log: [] }), (after: any) => next({ ...after, log: [...state.log, ...after.log] })),
+        Request: (original, state) =>
+          andThen(
+            original({ ...state, log: [] }),
+            (after: any) => next({ ...after, log: [...state.log, ...after.log] }),
+          ),
       },
     }, duplicating),
     broken("sabotage-silent-primary", base, "learns", 8, "r", { timers: { commit: () => ignore } }, {}),
     // Clients are not notified of a new view.
     broken("sabotage-clients-not-told", { ...base, stops: 1 }, "answers", 7, "r", {
-      receive: (usual) => without(usual(), ({ message }) => message?._tag === "NewView"),
+      receive: (original) => without(original(), ({ message }) => message?._tag === "NewView"),
     }, {}),
   ],
 })

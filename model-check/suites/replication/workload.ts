@@ -152,8 +152,8 @@ export const leaderFailsAfterJoin = {
 /** Seeded bug: a restarted client numbers its requests from 1 again. */
 export const reusesNumbers: Change = { restart: (_, state) => next(state) }
 
-const changingSessions = (change: (sessions: any) => object): HandlerOverride => (usual, state) =>
-  usual({ ...state, sessions: state.sessions && { ...state.sessions, ...change(state.sessions) } })
+const changingSessions = (change: (sessions: any) => object): HandlerOverride => (original, state) =>
+  original({ ...state, sessions: state.sessions && { ...state.sessions, ...change(state.sessions) } })
 
 /** Seeded bug: a server executes the requests in these messages without consulting the session table. */
 export const executesAgain = (...tags: ReadonlyArray<string>): Change => ({
@@ -168,8 +168,8 @@ export const forgetsExpiry: Change = {
 /** Seeded bug: a `Join` that cannot be served yet is dropped. */
 export const dropsJoin: Change = {
   receive: {
-    Join: (usual, state) => {
-      const reaction = usual()
+    Join: (original, state) => {
+      const reaction = original()
       return reaction._tag === "Next" && reaction.state.vacancy !== undefined ? next(state) : reaction
     },
   },

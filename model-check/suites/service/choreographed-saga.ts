@@ -97,12 +97,13 @@ export const choreographedSagaSuite: Suite = suite({
     }),
     // A service repeats its step on every duplicate of the previous step's event.
     broken("sabotage-done-twice", accepted, "once", 3, "stock", {
-      receive: { StepDone: (usual, log) => usual({ ...log, steps: {} }) },
+      receive: { StepDone: (original, log) => original({ ...log, steps: {} }) },
     }),
     // A service records its steps, but not its compensations.
     broken("sabotage-done-after-all", refused, "whole", 6, "stock", {
       receive: {
-        StepDone: (usual, log) => log.steps["order1: take"] === "undone" ? usual({ ...log, steps: {} }) : usual(),
+        StepDone: (original, log) =>
+          log.steps["order1: take"] === "undone" ? original({ ...log, steps: {} }) : original(),
       },
     }),
     // The payment service does not subscribe to the stock service's failure event.

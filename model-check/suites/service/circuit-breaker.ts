@@ -140,7 +140,9 @@ const callerRestarts = (bug: Change = {}) => ({ failures }: Constants) => {
 
 /** A proxy forgets a call that another replaces, although the other may be an earlier call that was delayed. */
 export const overtakenCall: Change = {
-  receive: { Call: (usual, state, { caller }) => usual({ ...state, underWay: Record.remove(state.underWay, caller) }) },
+  receive: {
+    Call: (original, state, { caller }) => original({ ...state, underWay: Record.remove(state.underWay, caller) }),
+  },
 }
 
 const restarting: Scenario = { faults: { crashRecovery: { total: 1, of: ["c1"] } } }
@@ -193,32 +195,35 @@ export const circuitBreakerSuite: Suite = suite({
     violating("only-slow", base, "opensForAReason", 3, {}),
     broken("sabotage-passes-while-open", base, "refusesWhileOpen", 6, "breaker", {
       receive: {
-        Call: (usual, state: BreakerState, call) =>
-          state.circuit === "open" ? next(state, send("service", call)) : usual(),
+        Call: (original, state: BreakerState, call) =>
+          state.circuit === "open" ? next(state, send("service", call)) : original(),
       },
     }),
     broken("sabotage-many-probes", { ...base, callers: 2 }, "oneProbe", 9, "breaker", {
       receive: {
-        Call: (usual, state: BreakerState, call) =>
-          state.circuit === "half-open" ? next(state, send("service", call)) : usual(),
+        Call: (original, state: BreakerState, call) =>
+          state.circuit === "half-open" ? next(state, send("service", call)) : original(),
       },
     }),
     broken("sabotage-late-answer-counts", { ...base, callers: 2 }, "learnsFromThese", 8, "breaker", {
       receive: {
-        Answer: (usual, state: BreakerState, { caller }) =>
-          usual({ ...state, underWay: { ...state.underWay, [caller]: { ...state.underWay[caller], counts: true } } }),
+        Answer: (original, state: BreakerState, { caller }) =>
+          original({
+            ...state,
+            underWay: { ...state.underWay, [caller]: { ...state.underWay[caller], counts: true } },
+          }),
       },
     }),
     // The cool-down does not restart after a failed probe.
     broken("sabotage-no-second-rest", base, "waits", 8, "breaker", {
       timers: {
-        "call-c1": (usual, { circuit }: BreakerState) =>
-          circuit === "half-open" ? without(usual(), ({ timer }) => timer === "rest") : usual(),
+        "call-c1": (original, { circuit }: BreakerState) =>
+          circuit === "half-open" ? without(original(), ({ timer }) => timer === "rest") : original(),
       },
     }),
     // A caller reports a duplicated response as a second outcome.
     broken("sabotage-reported-twice", { ...base, calls: 1 }, "oneAtATime", 5, "c", {
-      receive: (usual, state) => usual({ ...state, waits: true }),
+      receive: (original, state) => original({ ...state, waits: true }),
     }, { network: unordered({ duplication: 1 }) }),
   ],
   unreachable: { "breaker receives Refused": "only another proxy rejects calls" },

@@ -218,9 +218,9 @@ export const idempotencyKeySuite: Suite = suite({
     // Check-then-act: the service checks only completed keys, and claims a key only after doing the work.
     broken("sabotage-look-then-charge", base, "once", 4, "service", {
       receive: {
-        KeyedRequest: (usual, state) =>
+        KeyedRequest: (original, state) =>
           andThen(
-            usual({ ...state, working: [] }),
+            original({ ...state, working: [] }),
             (after) => next({ ...after, working: [...state.working, ...after.working] }),
           ),
       },
@@ -229,9 +229,9 @@ export const idempotencyKeySuite: Suite = suite({
     // The service treats any request with a known key as a duplicate, without comparing it.
     broken("sabotage-not-compared", base, "toldIsDone", 4, "service", {
       receive: {
-        KeyedRequest: (usual, state, message) => {
+        KeyedRequest: (original, state, message) => {
           const known = [...state.done, ...state.working].find(({ key }) => key === message.key)
-          return usual(state, { ...message, request: known?.request ?? message.request })
+          return original(state, { ...message, request: known?.request ?? message.request })
         },
       },
     }, { reused: true }),
@@ -249,7 +249,7 @@ export const idempotencyKeySuite: Suite = suite({
     broken("sabotage-retries-once", { ...singleClient, attempts: 3 }, "asksAgain", 1, "c", tryingOnce),
     // The service accepts a request, but never starts the work.
     broken("sabotage-work-not-started", singleClient, "worksAwake", 1, "service", {
-      receive: (usual) => without(usual(), ({ _tag }) => _tag === "SetTimer"),
+      receive: (original) => without(original(), ({ _tag }) => _tag === "SetTimer"),
     }),
   ],
 })

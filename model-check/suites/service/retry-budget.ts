@@ -135,23 +135,23 @@ export const retryBudgetSuite: Suite = suite({
     // The timer repeats whichever call is outstanding.
     restarting.broken("sabotage-stale-timer", { ...base, services: 1 }, "onlyFailedRepeated", 10, "s", {
       timers: {
-        "call-c1": (usual, state: RetrierState) =>
-          "c1" in state.underWay ? next(state, send("service", state.underWay["c1"].call)) : usual(),
+        "call-c1": (original, state: RetrierState) =>
+          "c1" in state.underWay ? next(state, send("service", state.underWay["c1"].call)) : original(),
       },
     }),
     restarting.broken("sabotage-overtaken-call", { ...base, services: 1 }, "callsEnd", 11, "s", overtakenCall),
     violating("multiplied", base, "addUp", 16, {}),
     broken("sabotage-retries-for-free", { ...base, attempts: 3, reserve: 1 }, "bounded", 16, "s", {
-      receive: { Failed: (usual, state: RetrierState) => usual({ ...state, credit: 10 }) },
+      receive: { Failed: (original, state: RetrierState) => original({ ...state, credit: 10 }) },
     }),
     broken("sabotage-gives-up-in-silence", { ...base, services: 1, attempts: 1 }, "callsEnd", 6, "s", {
-      receive: { Failed: (usual) => without(usual(), ({ _tag }) => _tag === "Send") },
+      receive: { Failed: (original) => without(original(), ({ _tag }) => _tag === "Send") },
     }),
     // Retries cost no credit, so they multiply.
     again("sabotage-retries-for-free-multiply", "sabotage-retries-for-free", {}, "addUp", 22),
     // A caller reports a duplicated response as a second outcome.
     broken("sabotage-reported-twice", { ...base, services: 0 }, "oneAtATime", 4, "c", {
-      receive: (usual, state) => usual({ ...state, waits: true }),
+      receive: (original, state) => original({ ...state, waits: true }),
     }, { network: unordered({ duplication: 1 }) }),
   ],
   unreachable: { "breaker receives Refused": "only another proxy rejects calls" },

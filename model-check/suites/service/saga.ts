@@ -157,8 +157,8 @@ export const sagaSuite: Suite = suite({
     // A request that must wait stays at the head of its channel.
     broken("sabotage-waiting-blocks-channel", rejectedEarly, "ends", 4, "stock", {
       receive: {
-        DoStep: (usual) => {
-          const reaction = usual()
+        DoStep: (original) => {
+          const reaction = original()
           return reaction._tag === "Ignored" ? defer : reaction
         },
       },
@@ -173,24 +173,26 @@ export const sagaSuite: Suite = suite({
     broken("sabotage-asks-once", accepted, "ends", 4, "order", { timers: { retry: () => ignore } }, lossy),
     // The orchestrator reports a saga as compensated after only its latest step is.
     broken("sabotage-never-undone", refused, "whole", 9, "order", {
-      receive: { StepUndone: (usual, state, message) => usual({ ...state, at: 0 }, { ...message, step: "charge" }) },
+      receive: {
+        StepUndone: (original, state, message) => original({ ...state, at: 0 }, { ...message, step: "charge" }),
+      },
     }),
     // The payment service refunds again on every duplicate compensation request.
     broken("sabotage-undone-twice", rejectedEarly, "once", 7, "payment", {
-      receive: { UndoStep: (usual, log) => usual({ ...log, steps: { "order1: charge": "done" } }) },
+      receive: { UndoStep: (original, log) => original({ ...log, steps: { "order1: charge": "done" } }) },
     }),
     // The stock service forgets that it rejected the second order, and accepts a duplicate once the item is returned.
     broken("sabotage-refusal-forgotten", { ...refused, orders: 2 }, "whole", 16, "stock", {
       receive: {
-        DoStep: (usual, log) => {
+        DoStep: (original, log) => {
           const { "order2: take": outcome, ...steps } = log.steps
-          return outcome === "undone" ? usual({ ...log, steps }) : usual()
+          return outcome === "undone" ? original({ ...log, steps }) : original()
         },
       },
     }, { hasOneItem: true }),
     // A service does not remember a compensation that arrived before its step.
     broken("sabotage-hanging", accepted, "whole", 5, "payment", {
-      receive: { DoStep: (usual, log) => usual({ ...log, steps: {} }) },
+      receive: { DoStep: (original, log) => original({ ...log, steps: {} }) },
     }, { deadline: true }),
     // A participant forgets a rejection, so a step takes effect out of order.
     again("sabotage-refusal-forgotten-out-of-order", "sabotage-refusal-forgotten", {}, "inOrder", 15),

@@ -198,8 +198,8 @@ const abandoned = { ...base, attempts: 1, stops: 1 }
 /** A store whose primary answers before its backup has the request. */
 const answersEarly: Change = {
   receive: {
-    Request: (usual, _, { sequence }, { from }) =>
-      andThen(usual(), (state: any) => {
+    Request: (original, _, { sequence }, { from }) =>
+      andThen(original(), (state: any) => {
         const last: any = Object.values(state.sessions.answers)[0]
         return next(state, last?.sequence === sequence ? send(from, { _tag: "Response", ...last }) : [])
       }),

@@ -85,20 +85,20 @@ export const transactionalOutboxSuite: Suite = suite({
     // The service commits the order, and publishes the event after that.
     broken("sabotage-order-then-event", { ...base, crashes: 1 }, "inTheEnd", 3, "service", {
       inputs: {
-        commit: (usual, state, { order }) =>
-          andThen(usual(), (after) => next({ ...after, outbox: state.outbox }, publish(order))),
+        commit: (original, state, { order }) =>
+          andThen(original(), (after) => next({ ...after, outbox: state.outbox }, publish(order))),
       },
     }, { loss: 0 }),
     // The service publishes the event, and commits the order after that.
     broken("sabotage-event-then-order", base, "onlyCommitted", 2, "service", {
-      inputs: { begin: (usual, _, { order }) => andThen(usual(), (after) => next(after, publish(order))) },
+      inputs: { begin: (original, _, { order }) => andThen(original(), (after) => next(after, publish(order))) },
     }),
     // The relay marks an event when it sends it.
     broken("sabotage-marked-too-early", base, "inTheEnd", 4, "service", {
       timers: {
-        relay: (usual) =>
+        relay: (original) =>
           andThen(
-            usual(),
+            original(),
             (after) => next({ ...after, outbox: after.outbox.map((row: object) => ({ ...row, isSent: true })) }),
           ),
       },
@@ -106,15 +106,15 @@ export const transactionalOutboxSuite: Suite = suite({
     // The relay remembers the number of the last event that it has sent, and asks for those above it.
     broken("sabotage-above-the-last", { ...base, orders: 2 }, "inTheEnd", 7, "service", {
       timers: {
-        relay: (usual, state) => {
+        relay: (original, state) => {
           const last = Math.max(0, ...state.outbox.flatMap(({ id, isSent }: any) => isSent ? [id] : []))
           const above = state.outbox.filter(({ id }: any) => id > last)
-          return andThen(usual({ ...state, outbox: above }), (after) => next({ ...after, outbox: state.outbox }))
+          return andThen(original({ ...state, outbox: above }), (after) => next({ ...after, outbox: state.outbox }))
         },
       },
     }),
     broken("sabotage-not-idempotent", base, "once", 5, "consumer", {
-      receive: { KeyedRequest: (usual, state) => usual({ ...state, done: [] }) },
+      receive: { KeyedRequest: (original, state) => original({ ...state, done: [] }) },
     }),
     // The consumer does not persist the event's id atomically with its effect.
     broken("sabotage-mark-apart", { ...base, crashes: 1 }, "once", 6, "consumer", { forgets: ["done"] }),

@@ -39,17 +39,17 @@ export const doStep = (log: ParticipantLog, saga: string, step: SagaStep): StepR
   const name = stepOf(saga, step)
   if (log.steps[name] !== undefined) return log
   const callback = `${step.name}.does`
-  const kept = tryCallback(callback, () => {
+  const data = tryCallback(callback, () => {
     const returned = step.does(log.kept, saga)
     return returned === defer || returned === undefined ? returned : returnedJson(callback, returned)
   }, () => THREW)
-  if (kept === defer) return "waits"
-  const hasFailed = kept === undefined || kept === THREW
-  if (hasFailed && step.isRetriable === true) return kept === THREW ? "threw" : "waits"
+  if (data === defer) return "waits"
+  const hasFailed = data === undefined || data === THREW
+  if (hasFailed && step.isRetriable === true) return data === THREW ? "threw" : "waits"
   recordAttempt({ callback, hasSucceeded: !hasFailed })
   return hasFailed
     ? { ...log, steps: { ...log.steps, [name]: "undone" } }
-    : { kept, steps: { ...log.steps, [name]: "done" } }
+    : { kept: data, steps: { ...log.steps, [name]: "done" } }
 }
 
 /**
@@ -65,12 +65,12 @@ export const undoStep = (log: ParticipantLog, saga: string, step: SagaStep): Ste
     throw new InvalidSaga({ reason: `${step.service} cannot undo ${step.name}; give the step a compensation (undoes)` })
   }
   const callback = `${step.name}.undoes`
-  const kept = tryCallback(callback, () => {
+  const data = tryCallback(callback, () => {
     const returned = step.undoes!(log.kept, saga)
     return returned === defer ? returned : returnedJson(callback, returned)
   }, () => THREW)
-  if (kept === defer) return "waits"
-  return kept === THREW ? "threw" : { kept, steps }
+  if (data === defer) return "waits"
+  return data === THREW ? "threw" : { kept: data, steps }
 }
 
 /**

@@ -33,9 +33,9 @@ export interface SagaStep<S = any> {
    * Returns the service's new data, `undefined` to reject the step, or `defer` to make the request wait. An exception
    * rejects the step too. Here and in `undoes`, data that is not JSON counts as an exception. A check warns of a step that is always rejected.
    */
-  readonly does: (kept: S, saga: string) => S | Deferred | undefined
+  readonly does: (data: S, saga: string) => S | Deferred | undefined
   /** The compensation, which returns the service's new data. It is tried again if it returns `defer` or throws. */
-  readonly undoes?: (kept: S, saga: string) => S | Deferred
+  readonly undoes?: (data: S, saga: string) => S | Deferred
   /** Whether the step eventually succeeds when retried. The service never rejects such a step. */
   readonly isRetriable?: boolean
 }

@@ -20,12 +20,12 @@ const LEASE = minLease(TERM, {})
 
 /**
  * A lock server with the clients `c1`, `c2` and `c3`. The bug is a `change` to the processes whose names start with
- * `who`, or a lease that is `missing` ticks too short.
+ * `target`, or a lease that is `missing` ticks too short.
  */
 const lock = (
-  { change, clock = {}, missing = 0, who = "server" }: {
+  { change, clock = {}, missing = 0, target = "server" }: {
     readonly change?: Change
-    readonly who?: string
+    readonly target?: string
     readonly missing?: number
     readonly clock?: Clock
   },
@@ -43,7 +43,7 @@ const lock = (
       faults: { crashRecovery: "unbounded", pause: "unbounded" },
     })
     const processes = definition.processes.map(({ name, process }) =>
-      named(name, isBroken && change !== undefined && name.startsWith(who) ? changed(process, change) : process)
+      named(name, isBroken && change !== undefined && name.startsWith(target) ? changed(process, change) : process)
     )
     return { definition: { ...definition, processes } }
   },
@@ -115,7 +115,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
     script: releasesLate("c1"),
   },
   "lock/pessimistic-lock/sabotage-lives-share-token": {
-    ...lock({ change: clients.livesShareToken, who: "c" }),
+    ...lock({ change: clients.livesShareToken, target: "c" }),
     script: async (run) => {
       await acquire(run, "c1")
       await run.restart("c1")
@@ -123,7 +123,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
     },
   },
   "lock/pessimistic-lock/sabotage-counts-from-answer": {
-    ...lock({ change: clients.countsFromAnswer(TERM), who: "c" }),
+    ...lock({ change: clients.countsFromAnswer(TERM), target: "c" }),
     script: async (run) => {
       const arrive = run.hold(({ message }) => message._tag === "Granted")
       const acquired = acquire(run, "c1")
@@ -137,7 +137,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   },
   // The grant for the first request arrives after the client has sent a second.
   "lock/pessimistic-lock/sabotage-old-grant": {
-    ...lock({ change: clients.oldGrant, who: "c" }),
+    ...lock({ change: clients.oldGrant, target: "c" }),
     script: async (run) => {
       const arrive = run.hold(({ message, to }) => to === "c1" && message._tag === "Granted")
       void acquire(run, "c1")
@@ -153,7 +153,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
     },
   },
   "lock/pessimistic-lock/sabotage-hasty-extension": {
-    ...lock({ change: clients.hastyExtension, who: "c" }),
+    ...lock({ change: clients.hastyExtension, target: "c" }),
     script: async (run) => {
       await acquire(run, "c1")
       await run.pass(TERM - 1)
@@ -164,7 +164,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
     },
   },
   "lock/pessimistic-lock/sabotage-told-twice": {
-    ...lock({ change: clients.toldTwice, who: "c" }),
+    ...lock({ change: clients.duplicateAccepted, target: "c" }),
     script: async (run) => {
       await acquire(run, "c1")
       run.duplicate(({ message }) => message._tag === "Extended")
@@ -175,7 +175,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
     },
   },
   "lock/pessimistic-lock/sabotage-late-extension": {
-    ...lock({ change: clients.lateExtension, who: "c" }),
+    ...lock({ change: clients.lateExtension, target: "c" }),
     script: async (run) => {
       await acquire(run, "c1")
       await run.call("c1", "choose", "extend")
@@ -189,7 +189,7 @@ export const lockSchedules: { readonly [configuration: string]: Schedule } = {
   },
   // The client is paused while the grant is in flight.
   "lock/pessimistic-lock/sabotage-no-check": {
-    ...lock({ change: clients.noCheck, who: "c" }),
+    ...lock({ change: clients.noCheck, target: "c" }),
     script: async (run) => {
       const arrive = run.hold(({ message, to }) => to === "c1" && message._tag === "Granted")
       const acquired = acquire(run, "c1")

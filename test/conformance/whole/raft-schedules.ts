@@ -32,16 +32,16 @@ type Options = Partial<Omit<Parameters<typeof raftCluster>[0], "servers">>
 /**
  * A replicated store with one client for each server in `contacts`.
  *
- * @param how - the bug: a `change` to the processes whose names start with `who`, or a `mistake` in the configuration.
+ * @param how - the bug: a `change` to the processes whose names start with `target`, or a `mistake` in the configuration.
  */
 const store = (
   contacts: ReadonlyArray<string>,
-  { change, mistake = {}, servers = 3, who = "s", ...options }:
+  { change, mistake = {}, servers = 3, target = "s", ...options }:
     & {
       readonly change?: SeededChange["change"]
       readonly mistake?: Options
       readonly servers?: number
-      readonly who?: string
+      readonly target?: string
     }
     & Options = {},
 ): Pick<Schedule, "system" | "object" | "processes"> => ({
@@ -69,7 +69,7 @@ const store = (
       return named(name, own)
     })
     return {
-      definition: { ...definition, processes: withBug(processes, isBroken && change ? { who, change } : undefined) },
+      definition: { ...definition, processes: withBug(processes, isBroken && change ? { target, change } : undefined) },
     }
   },
 })
@@ -329,7 +329,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   },
   // A restarted client reuses its request numbers, and gets an old cached response.
   "replication/raft-cluster/sabotage-numbers-forgotten": {
-    ...store(["s1", "s1"], { change: { forgets: ["reserved"] }, who: "c" }),
+    ...store(["s1", "s1"], { change: { forgets: ["reserved"] }, target: "c" }),
     script: async (run) => {
       await elect(run, "s1", 1)
       await get(run, "c1")
@@ -340,7 +340,7 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
   },
   // The same after the loss of its disk, if it does not take its numbers from the clock.
   "replication/raft-cluster/sabotage-client-disk-blank": {
-    ...store(["s1", "s1"], { change: () => ({ afterDataLoss: (state: unknown) => state }), who: "c" }),
+    ...store(["s1", "s1"], { change: () => ({ afterDataLoss: (state: unknown) => state }), target: "c" }),
     script: async (run) => {
       await elect(run, "s1", 1)
       await get(run, "c1")

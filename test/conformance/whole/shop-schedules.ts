@@ -88,7 +88,7 @@ const bookshop = (
       network,
       ...isBroken && mistake,
     })
-    const processes = withBug(definition.processes, isBroken && change ? { who: "o", change } : undefined)
+    const processes = withBug(definition.processes, isBroken && change ? { target: "o", change } : undefined)
     return { definition: { ...definition, processes } }
   },
 })

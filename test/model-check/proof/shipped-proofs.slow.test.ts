@@ -62,16 +62,16 @@ const withSeededBugs = (proof: Proof): Promise<ReadonlyArray<Proof>> => {
     import { bugs } from "./suite.ts"
     const [{ define }] = Object.values(shipped)
     const SINGLE = ["coordinator", "server", "resource", "store"]
-    const isMeant = (who, name, { receive }) =>
-      who === "everybody" || name === who ||
-      (!SINGLE.includes(who) && !SINGLE.includes(name) && (who === "a") === Object.hasOwn(receive, "Accept"))
+    const isMeant = (target, name, { receive }) =>
+      target === "everybody" || name === target ||
+      (!SINGLE.includes(target) && !SINGLE.includes(name) && (target === "a") === Object.hasOwn(receive, "Accept"))
     export const proofs = bugs.filter(([, , property]) => ${JSON.stringify(claimsOf(proof))}.includes(property))
-      .map(([name, , , , who, change]) => typeof who === "string" ? { name, who, change } : { name, who: "a", ...who })
+      .map(([name, , , , target, change]) => typeof target === "string" ? { name, target, change } : { name, target: "a", ...target })
       .filter(({ change, quorums }) => change !== undefined && quorums === undefined)
-      .map(({ change, name, who }) => {
+      .map(({ change, name, target }) => {
         const broken = (process, name) =>
           typeof change === "function" ? { ...process, ...change(process, name) } : changed(process, change)
-        const sabotaged = ({ name, process }) => named(name, isMeant(who, name, process) ? broken(process, name) : process)
+        const sabotaged = ({ name, process }) => named(name, isMeant(target, name, process) ? broken(process, name) : process)
         const rebuilt = (system) => {
           const processes = system.processes.map(sabotaged)
           if (system.ghosts?.replied === undefined) return { ...system, processes }

@@ -39,25 +39,26 @@ const sabotaged = (given: Partial<Sabotage>): ReadonlyArray<AnyProcess> => {
   })
   return found
 }
-const one = (change: Change) => sabotaged({ who: "q", change })[2]
+const one = (change: Change) => sabotaged({ target: "q", change })[2]
 const add = { _tag: "Message", message: { _tag: "Add", n: 1 } } as const
 const context = { now: 0, from: "p1" }
 
 describe("a seeded bug", () => {
   it("applies to a named process, to all with a name prefix, or to all processes", () => {
-    const who = (given: Partial<Sabotage>) =>
+    const selected = (given: Partial<Sabotage>) =>
       sabotaged({ ...given, change: { receive: { Add: () => ignore } } })
         .map((process) => react("p", process, { count: 0 }, add, context)._tag === "Ignored")
-    expect(who({ who: "p" })).toEqual([true, true, false])
-    expect(who({ who: "p2" })).toEqual([false, true, false])
-    expect(who({ who: "q" })).toEqual([false, false, true])
-    expect(who({})).toEqual([true, true, true])
+    expect(selected({ target: "p" })).toEqual([true, true, false])
+    expect(selected({ target: "p2" })).toEqual([false, true, false])
+    expect(selected({ target: "q" })).toEqual([false, false, true])
+    expect(selected({})).toEqual([true, true, true])
   })
 
   it("can call the original handler with another state or message", () => {
     const changed = one({
       receive: {
-        Add: (usual, state, { n }) => n === 1 ? usual({ count: state.count + 5 }) : usual(state, { _tag: "Add", n: 0 }),
+        Add: (original, state, { n }) =>
+          n === 1 ? original({ count: state.count + 5 }) : original(state, { _tag: "Add", n: 0 }),
       },
     })
     expect(react("q", changed, { count: 1 }, add, context)).toMatchObject({ state: { count: 7 } })
@@ -66,22 +67,22 @@ describe("a seeded bug", () => {
   })
 
   it("can handle a message as one with another tag", () => {
-    const changed = one({ receive: { Done: (usual, state) => usual(state, { _tag: "Add", n: 3 }) } })
+    const changed = one({ receive: { Done: (original, state) => original(state, { _tag: "Add", n: 3 }) } })
     const done = { _tag: "Message", message: { _tag: "Done" } } as const
     expect(react("q", changed, { count: 1 }, done, context)).toMatchObject({ state: { count: 4 } })
   })
 
   it("can extend the start handler", () => {
-    const changed = one({ start: (usual) => andThen(usual(), (state) => next(state, setTimer("retry"))) })
+    const changed = one({ start: (original) => andThen(original(), (state) => next(state, setTimer("retry"))) })
     expect(changed.start).toEqual(next({ count: 0 }, setTimer("retry")))
   })
 
   it("can drop commands", () => {
     const changed = one({
-      receive: (usual) => without(usual(), ({ _tag }) => _tag === "SendReply"),
-      restart: (usual) => without(usual(), () => true),
+      receive: (original) => without(original(), ({ _tag }) => _tag === "SendReply"),
+      restart: (original) => without(original(), () => true),
       timers: { retry: () => ignore },
-      inputs: (usual, state) => without(usual(state, { n: 2 }), () => false),
+      inputs: (original, state) => without(original(state, { n: 2 }), () => false),
     })
     expect(react("q", changed, { count: 1 }, add, context)).toEqual(next({ count: 2 }, send("p1", { _tag: "Done" })))
     expect(react("q", changed, { count: 1 }, { _tag: "Restart" }, context)).toEqual(next({ count: 1 }))
@@ -97,7 +98,7 @@ describe("a seeded bug", () => {
 
   it("is checked only against the property that it violates", () => {
     const change = { receive: { Add: () => untyped.next({ count: 2 }) } }
-    const model = sabotage(three, { who: "p", property: "small", change }, ({ always }) => ({
+    const model = sabotage(three, { target: "p", property: "small", change }, ({ always }) => ({
       small: always(({ count }) => count.p1 < 2),
       alike: always(({ count }) => range(0, 0).includes(count.q)),
     }))
@@ -105,7 +106,7 @@ describe("a seeded bug", () => {
   })
 
   it.each<readonly [string, Partial<Sabotage>, string]>([
-    ["a process", { who: "r" }, "there is no process r to seed a bug in"],
+    ["a process", { target: "r" }, "there is no process r to seed a bug in"],
     [
       "a message",
       { change: { receive: { Ad: () => ignore } } },

@@ -48,11 +48,11 @@ const cluster = (slow: ReadonlyArray<string>, options: Partial<RaftOptions> = {}
 
 /** s3 responds to chunks as in version 0.6.0. */
 const earlierFollower: SeededChange = {
-  who: "s3",
+  target: "s3",
   change: {
     receive: {
-      SnapshotChunk: (usual) => {
-        const step: any = usual()
+      SnapshotChunk: (original) => {
+        const step: any = original()
         const commands = step.commands.map((command: any) =>
           command._tag === "Send" ? { ...command, message: Struct.omit(command.message, ["isMissing"]) } : command
         )

@@ -37,7 +37,7 @@ const modelOf = (heartbeats: number, change?: Change) => (given: ConstantsOf<typ
   return withTiming(
     change === undefined
       ? service.model(properties(service))
-      : sabotage(service, { who: "s", change, property: "oneCopyInFlight" }, properties),
+      : sabotage(service, { target: "s", change, property: "oneCopyInFlight" }, properties),
     "early timeouts",
     `the number of heartbeats is at most ${heartbeats}, and no client retries`,
     ({ repeated }, { timer }) =>
@@ -56,7 +56,7 @@ export const earlyTimeouts = [
   violated(
     "sabotage-resent-in-flight",
     { ...slowLink, losses: 0 },
-    modelOf(1, { receive: { HeartbeatAck: (usual, state, ack) => usual(state, { ...ack, mark: undefined }) } }),
+    modelOf(1, { receive: { HeartbeatAck: (original, state, ack) => original(state, { ...ack, mark: undefined }) } }),
     "oneCopyInFlight",
     8,
   ),
@@ -64,7 +64,7 @@ export const earlyTimeouts = [
   violated(
     "sabotage-resent-per-heartbeat",
     slowLink,
-    modelOf(2, { receive: { HeartbeatAck: (usual, state) => andThen(usual(), () => next(state)) } }),
+    modelOf(2, { receive: { HeartbeatAck: (original, state) => andThen(original(), () => next(state)) } }),
     "oneCopyInFlight",
     10,
   ),

@@ -69,9 +69,9 @@ export const flowControl = [
     "sabotage-ballot-raised",
     retrying,
     acknowledged({
-      who: "s",
+      target: "s",
       property: "deafServerYields",
-      change: { timers: { election: (usual, state) => usual({ ...state, role: { _tag: "Follower" } }) } },
+      change: { timers: { election: (original, state) => original({ ...state, role: { _tag: "Follower" } }) } },
     }),
     "deafServerYields",
     2,
@@ -88,9 +88,11 @@ export const flowControl = [
     "sabotage-partial-promise-counted",
     outvoted,
     leadersApart(batched({
-      who: "s",
+      target: "s",
       property: "votes in slot 1",
-      change: { receive: { PartialPromise: (usual, state, message) => usual(state, { ...message, _tag: "Promise" }) } },
+      change: {
+        receive: { PartialPromise: (original, state, message) => original(state, { ...message, _tag: "Promise" }) },
+      },
     })),
     "votes in slot 1",
     16,

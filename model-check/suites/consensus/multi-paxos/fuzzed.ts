@@ -38,13 +38,13 @@ const withOptions = ({ lostDisks = 0, ...options }: Options, bug?: SeededChange)
 (
   given: ConstantsOf<typeof constants>,
 ): AnyModel => {
-  const usual = definitionOf(given, majority)
+  const original = definitionOf(given, majority)
   const clients = names("c", given.clients)
   const definition = {
-    ...usual,
+    ...original,
     ...options,
     network: unordered({ loss: given.losses, duplication: 20 }),
-    faults: { ...usual.faults, replacement: { total: lostDisks, of: clients } },
+    faults: { ...original.faults, replacement: { total: lostDisks, of: clients } },
   }
   const rules = sizeRules(options.batchBytes)
   const { ghosts, processes, ...plain } = withSlotVotes(multiPaxos(definition), definition).definition

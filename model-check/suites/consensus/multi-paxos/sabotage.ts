@@ -26,34 +26,35 @@ import {
 } from "./service.ts"
 
 /** A server applies every log entry, including duplicates of applied requests. */
-const applyingTwice: HandlerOverride = (usual, state) =>
-  andThen(usual({ ...state, applied: { ...state.applied, answers: {} } }), ({ applied, ...after }) => {
+const applyingTwice: HandlerOverride = (original, state) =>
+  andThen(original({ ...state, applied: { ...state.applied, answers: {} } }), ({ applied, ...after }) => {
     const answers = { ...state.applied.answers, ...applied.answers }
     return next({ ...after, applied: { ...applied, answers } })
   })
 
 /** A new leader re-proposes the vote with the *lowest* reported ballot in each slot. */
-const takingLowestVote: HandlerOverride = (usual, state, message) => {
+const takingLowestVote: HandlerOverride = (original, state, message) => {
   const { role } = state
-  if (role._tag !== "Candidate") return usual()
+  if (role._tag !== "Candidate") return original()
   // Keep only the lower of two votes for a slot, so that the unmodified handler picks the lowest.
   const lower = (votes: ReadonlyArray<SlotVote>, others: ReadonlyArray<SlotVote>) =>
     votes.filter(({ ballot, slot }) => !others.some((other) => other.slot === slot && other.ballot < ballot))
   const reported = { ...message, votes: lower(message.votes, role.votes) }
-  return usual({ ...state, role: { ...role, votes: lower(role.votes, message.votes) } }, reported)
+  return original({ ...state, role: { ...role, votes: lower(role.votes, message.votes) } }, reported)
 }
 
 /** A leader or candidate takes a response for one of its current ballot. */
-const inAnyBallot: HandlerOverride = (usual, state, message) => usual(state, { ...message, ballot: state.promised })
+const inAnyBallot: HandlerOverride = (original, state, message) =>
+  original(state, { ...message, ballot: state.promised })
 
 /** A server stops responding after its first vote. */
-const unlessVoted: HandlerOverride = (usual, state) => state.votes.length > 0 ? ignore : usual()
+const unlessVoted: HandlerOverride = (original, state) => state.votes.length > 0 ? ignore : original()
 
 /** A leader or candidate retransmits only messages with these tags. */
 const retransmittingOnly = (...tags: ReadonlyArray<string>) => ({
   receive: {
-    HeartbeatAck: (usual) =>
-      without(usual(), (command) => command._tag === "Send" && !tags.includes(command.message._tag)),
+    HeartbeatAck: (original) =>
+      without(original(), (command) => command._tag === "Send" && !tags.includes(command.message._tag)),
   },
 } satisfies Change)
 
@@ -70,8 +71,8 @@ export const seededBugs = [
   // A new leader ignores the votes reported in phase 1.
   broken("sabotage-votes-ignored", changing, "linearizable", 16, {
     receive: {
-      Promise: (usual, { role, ...state }, message) =>
-        usual({ ...state, role: role._tag === "Candidate" ? { ...role, votes: [] } : role }, {
+      Promise: (original, { role, ...state }, message) =>
+        original({ ...state, role: role._tag === "Candidate" ? { ...role, votes: [] } : role }, {
           ...message,
           votes: [],
         }),
@@ -79,11 +80,11 @@ export const seededBugs = [
   }),
   // A server applies chosen entries in the order in which it learns of them.
   broken("sabotage-gaps-skipped", { ...deployed, clients: 2 }, "prefixAgreement", 12, {
-    receive: { Chosen: (usual, state, message) => usual(state, { ...message, slot: state.log.length }) },
+    receive: { Chosen: (original, state, message) => original(state, { ...message, slot: state.log.length }) },
   }),
   // A server does not record its responses to clients.
   broken("sabotage-answers-forgotten", deployed, "linearizable", 11, {
-    receive: (usual, state) => usual({ ...state, applied: { ...state.applied, answers: {} } }),
+    receive: (original, state) => original({ ...state, applied: { ...state.applied, answers: {} } }),
   }),
   // A server applies every log entry, including duplicates of applied requests.
   inTurn(broken("sabotage-applied-twice", twice, "linearizable", 16, {
@@ -92,8 +93,8 @@ export const seededBugs = [
   // A leader responds to a request as soon as it proposes it.
   broken("sabotage-answered-early", changing, "linearizable", 12, {
     receive: {
-      Request: (usual, _, { sequence }, { from }) =>
-        andThen(usual(), (after) => {
+      Request: (original, _, { sequence }, { from }) =>
+        andThen(original(), (after) => {
           if (after.role._tag !== "Leader") return ignore
           const { object: result } = (after.role.proposals as ReadonlyArray<any>)
             .reduce((applied, { entry }) => applyEntry(counter, applied, entry), after.applied)
@@ -103,7 +104,7 @@ export const seededBugs = [
   }),
   // A server votes in ballots below its promise.
   broken("sabotage-promise-broken", changing, "linearizable", 16, {
-    receive: { Accept: (usual, state) => usual({ ...state, promised: -1 }) },
+    receive: { Accept: (original, state) => original({ ...state, promised: -1 }) },
   }),
   broken("sabotage-votes-volatile", { ...changing, crashes: 1 }, "linearizable", 18, { forgets: ["votes"] }),
   broken("sabotage-promise-volatile", { ...rivals, crashes: 1 }, "prefixAgreement", 15, { forgets: ["promised"] }),
@@ -113,7 +114,7 @@ export const seededBugs = [
   }),
   // A candidate ignores the votes that the promises report.
   broken("sabotage-reports-dropped", rivals, "votes in slot 0", 10, {
-    receive: { Promise: (usual, state, message) => usual(state, { ...message, votes: [] }) },
+    receive: { Promise: (original, state, message) => original(state, { ...message, votes: [] }) },
   }),
   // A leader ignores nacks, with two servers.
   broken(
@@ -127,20 +128,20 @@ export const seededBugs = [
   ),
   // A promise reports the votes of decided slots too, with a single request.
   broken("sabotage-all-votes-reported-1", { ...withNacks, leaders: 2 }, "promisesNoMore", 10, {
-    receive: { Prepare: (usual, state, message) => usual(state, { ...message, slot: 0 }) },
+    receive: { Prepare: (original, state, message) => original(state, { ...message, slot: 0 }) },
   }),
   // A leader keeps no results, and responds to a repeated request without one.
   broken("sabotage-result-dropped", clientCrashing, "toldAlike", 12, {
     receive: {
-      Request: (usual, state, { sequence }, { from }) =>
+      Request: (original, state, { sequence }, { from }) =>
         state.role._tag === "Leader" && state.applied.answers[from]?.sequence === sequence
           ? next(state, send(from, { _tag: "Response", sequence, result: null }))
-          : usual(),
+          : original(),
     },
   }),
   // A leader replaces a client's operation with its opposite.
   broken("sabotage-operation-altered", { ...deployed, decrements: true }, "validity", 7, {
-    receive: { Request: (usual, state, message) => usual(state, { ...message, operation: "decrement" }) },
+    receive: { Request: (original, state, message) => original(state, { ...message, operation: "decrement" }) },
   }),
   // A server stops responding after its first vote.
   broken("sabotage-mute-after-vote", { ...base, leaders: 2, stops: 1 }, "answers", 7, {
@@ -162,41 +163,41 @@ export const seededBugs = [
   ),
   // A server ignores a repeated `Prepare`, although its promise may have been lost.
   broken("sabotage-promised-once", { ...withNacks, losses: 2 }, "allIsAnswered", 6, {
-    receive: { Prepare: (usual, { promised }, { ballot }) => promised === ballot ? ignore : usual() },
+    receive: { Prepare: (original, { promised }, { ballot }) => promised === ballot ? ignore : original() },
   }),
   // A promise omits the slots that the acceptor knows to be chosen, instead of those that the candidate knows.
   broken("sabotage-own-log-left-out", rivals, "prefixAgreement", 14, {
-    receive: { Prepare: (usual, state, message) => usual(state, { ...message, slot: state.log.length }) },
+    receive: { Prepare: (original, state, message) => original(state, { ...message, slot: state.log.length }) },
   }),
   // A server reports all its votes.
   broken("sabotage-all-votes-reported", changing, "promisesNoMore", 10, {
-    receive: { Prepare: (usual, state, message) => usual(state, { ...message, slot: 0 }) },
+    receive: { Prepare: (original, state, message) => original(state, { ...message, slot: 0 }) },
   }),
   // A client does not retry after a crash.
-  broken("sabotage-request-forgotten", clientCrashing, "answers", 13, { restart: () => ignore }, { who: "c" }),
+  broken("sabotage-request-forgotten", clientCrashing, "answers", 13, { restart: () => ignore }, { target: "c" }),
   // A client never retries, although its request may be lost.
-  broken("sabotage-asked-once", oneLoss, "answers", 10, { timers: { retry: () => ignore } }, { who: "c" }),
+  broken("sabotage-asked-once", oneLoss, "answers", 10, { timers: { retry: () => ignore } }, { target: "c" }),
   // A leader responds when it applies a request, but not to retries.
   broken("sabotage-answered-once", leadingAgain, "answersWhileLed", 15, {
     receive: {
-      Request: (usual, { applied }, { sequence }, { from }) =>
-        applied.answers[from]?.sequence === sequence ? ignore : usual(),
+      Request: (original, { applied }, { sequence }, { from }) =>
+        applied.answers[from]?.sequence === sequence ? ignore : original(),
     },
   }),
   // A leader responds to a retry with the object's current value.
   broken("sabotage-answered-anew", { ...clientCrashing, clients: 2, requests: 1 }, "toldAlike", 16, {
     receive: {
-      Request: (usual, state, { sequence }, { from }) =>
+      Request: (original, state, { sequence }, { from }) =>
         state.role._tag === "Leader" && state.applied.answers[from]?.sequence === sequence
           ? next(state, send(from, { _tag: "Response", sequence, result: state.applied.object }))
-          : usual(),
+          : original(),
     },
   }),
   // A server stores every vote that it casts, even within one slot.
   broken("sabotage-votes-hoarded", deployed, "oneVoteKept", 7, {
     receive: {
-      Accept: (usual, state, message) =>
-        andThen(usual(), (after) => {
+      Accept: (original, state, message) =>
+        andThen(original(), (after) => {
           const vote = after.votes.find(({ slot }: SlotVote) => slot === message.slot)
           return next({ ...after, votes: [...state.votes, vote] })
         }),
@@ -205,17 +206,17 @@ export const seededBugs = [
   // A server buffers entries that are already in its log.
   broken("sabotage-learnt-again", deployed, "keptAhead", 9, {
     receive: {
-      Chosen: (usual, state, { entry, slot }) =>
-        slot < state.log.length ? next({ ...state, ahead: [...state.ahead, { slot, entry }] }) : usual(),
+      Chosen: (original, state, { entry, slot }) =>
+        slot < state.log.length ? next({ ...state, ahead: [...state.ahead, { slot, entry }] }) : original(),
     },
   }),
   // A candidate counts duplicate promises.
   broken("sabotage-counted-twice", { ...deployed, servers: 5 }, "heardOnce", 4, {
     receive: {
-      Promise: (usual, { role, ...state }, _, { from }) =>
+      Promise: (original, { role, ...state }, _, { from }) =>
         role._tag === "Candidate" && role.promised.includes(from)
           ? next({ ...state, role: { ...role, promised: [...role.promised, from] } })
-          : usual(),
+          : original(),
     },
   }),
   // A candidate counts a promise for an earlier ballot.
@@ -229,8 +230,8 @@ export const seededBugs = [
   // A server that has voted in a slot ignores its proposals in higher ballots.
   broken("sabotage-vote-final", deployed, "acceptsProposals", 5, {
     receive: {
-      Accept: (usual, { votes }, { ballot, slot }) =>
-        votes.some((vote: SlotVote) => vote.slot === slot && vote.ballot < ballot) ? ignore : usual(),
+      Accept: (original, { votes }, { ballot, slot }) =>
+        votes.some((vote: SlotVote) => vote.slot === slot && vote.ballot < ballot) ? ignore : original(),
     },
   }),
   // A leader waits for all votes, although a majority suffices.
@@ -254,7 +255,7 @@ export const seededBugs = [
   broken("sabotage-announced-once", oneLoss, "learnsWhileLed", 22, retransmittingOnly("Prepare", "Accept")),
   // A recovering server does not rebuild its object from the log.
   broken("sabotage-object-lost", { ...leadingAgain, requests: 2 }, "linearizable", 17, {
-    restart: (usual, { applied }) => andThen(usual(), (after) => next({ ...after, applied })),
+    restart: (original, { applied }) => andThen(original(), (after) => next({ ...after, applied })),
   }),
   // A leader treats an entry as chosen with one vote less than a quorum.
   broken("sabotage-vote-missing", deployed, "logIsChosen", 5, {}, {
@@ -274,6 +275,6 @@ export const seededBugs = [
   broken("sabotage-log-volatile", { ...deployed, crashes: 1 }, "grows", 8, { forgets: ["log"] }),
   // A leader logs a request under the next sequence number.
   broken("sabotage-request-invented", deployed, "validity", 7, {
-    receive: { Request: (usual, state, message) => usual(state, { ...message, sequence: message.sequence + 1 }) },
+    receive: { Request: (original, state, message) => original(state, { ...message, sequence: message.sequence + 1 }) },
   }),
 ]

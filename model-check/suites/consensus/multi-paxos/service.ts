@@ -217,10 +217,10 @@ export const broken = (
   property: string,
   steps: number,
   change: Change,
-  { believes = (definition) => definition, quorums = majority, who = "s" }: {
+  { believes = (definition) => definition, quorums = majority, target = "s" }: {
     readonly believes?: (definition: Definition) => Definition
     readonly quorums?: (servers: Servers) => QuorumSystem
-    readonly who?: "s" | "c"
+    readonly target?: "s" | "c"
   } = {},
 ) => {
   const model = (constants: Constants) => {
@@ -237,7 +237,7 @@ export const broken = (
     ]
     const model = sabotage(
       service,
-      { who, change, property },
+      { target, change, property },
       (broken) => propertiesOf(constants, broken, definition, propertySets),
     )
     return timed(constants, model, definition)
@@ -270,8 +270,8 @@ export const inTurn = (
       ({ state }, { process, timer }) => {
         if (timer !== "election") return true
         const { begun, votes } = state["s1"] as ServerState
-        const isAsked = (client: string) => (state[client] as ClientState).asked !== null
-        if (begun === 0) return process === "s1" && isAsked("c1") && isAsked("c2")
+        const hasRequest = (client: string) => (state[client] as ClientState).asked !== null
+        if (begun === 0) return process === "s1" && hasRequest("c1") && hasRequest("c2")
         if (process === "s2") return votes.length === 2 && (state["s2"] as ServerState).begun === 0
         return new Set(votes.map(({ entry }) => encode(entry))).size < votes.length
       },

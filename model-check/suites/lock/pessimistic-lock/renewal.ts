@@ -29,7 +29,7 @@ export const renewingLock = ({ term, ...options }: {
       const scheduleRenewal = (state: any) =>
         state.phase === "holding" ? next(state, setTimer("renew", PERIOD)) : ignore
       return {
-        ...changed(process, { receive: { Granted: (usual) => andThen(usual(), scheduleRenewal) } }),
+        ...changed(process, { receive: { Granted: (original) => andThen(original(), scheduleRenewal) } }),
         inputs: { acquire },
         timers: {
           ...process.timers,

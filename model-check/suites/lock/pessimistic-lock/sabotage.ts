@@ -11,13 +11,13 @@ export const pessimisticLockSabotage = {
   /** The server does not persist the owner. */
   serverForgets: { forgets: ["owner", "request"] },
   /** The server grants the lock to every requester. */
-  givenTwice: { receive: { Acquire: (usual, state) => usual({ ...state, owner: null }) } },
+  givenTwice: { receive: { Acquire: (original, state) => original({ ...state, owner: null }) } },
   /** The server does not check the owner token of a release. */
   releasedByAnybody: {
-    receive: { Release: (usual, state, { request }, { from }) => usual({ ...state, owner: from, request }) },
+    receive: { Release: (original, state, { request }, { from }) => original({ ...state, owner: from, request }) },
   },
   /** The server checks the name but not the request number of a release, so an old release frees a new lock. */
-  releasedByName: { receive: { Release: (usual, state, { request }) => usual({ ...state, request }) } },
+  releasedByName: { receive: { Release: (original, state, { request }) => original({ ...state, request }) } },
 } satisfies { readonly [rule: string]: Change }
 
 /** Seeded bugs in the clients. */
@@ -27,33 +27,34 @@ export const pessimisticLockClientSabotage = {
   /** The client counts the `term` from the response, which may have been delayed. */
   countsFromAnswer: (term: number): Change => ({
     receive: {
-      Granted: (usual) =>
-        andThen(usual(), (after) => after.phase === "holding" ? next(after, setTimer("even", term)) : ignore),
+      Granted: (original) =>
+        andThen(original(), (after) => after.phase === "holding" ? next(after, setTimer("even", term)) : ignore),
     },
   }),
   /** The client treats any grant as that of its latest request. */
   oldGrant: {
-    receive: { Granted: (usual, state, message) => usual(state, { ...message, request: state.requests }) },
+    receive: { Granted: (original, state, message) => original(state, { ...message, request: state.requests }) },
   },
   /** The client relies on an extension as soon as it requests it. */
   hastyExtension: {
     inputs: {
-      extend: (usual) => andThen(usual(), (after) => next({ ...after, extension: after.asked }, cancelTimer("even"))),
+      extend: (original) =>
+        andThen(original(), (after) => next({ ...after, extension: after.asked }, cancelTimer("even"))),
     },
   },
   /** On a duplicated extension response, the client cancels the timer of its current lease. */
-  toldTwice: {
+  duplicateAccepted: {
     receive: {
-      Extended: (usual, state, { extension }) =>
-        state.phase === "holding" && extension === state.extension ? next(state, cancelTimer("odd")) : usual(),
+      Extended: (original, state, { extension }) =>
+        state.phase === "holding" && extension === state.extension ? next(state, cancelTimer("odd")) : original(),
     },
   },
   /** The client keeps working after its lease ends, because an unconfirmed extension is pending. */
   lateExtension: {
-    timers: { odd: (usual, state) => state.asked > state.extension ? next(state) : usual() },
+    timers: { odd: (original, state) => state.asked > state.extension ? next(state) : original() },
   },
   /** The client accepts a grant without checking its clock. */
   noCheck: {
-    receive: { Granted: (usual, state, message, { from }) => usual(state, message, { from }) },
+    receive: { Granted: (original, state, message, { from }) => original(state, message, { from }) },
   },
 } satisfies { readonly [rule: string]: Change | ((term: number) => Change) }

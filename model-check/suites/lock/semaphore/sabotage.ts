@@ -8,9 +8,9 @@ import type { Change } from "../../sabotage.ts"
 /** The server takes every request for a new one. That is a bug with duplicates, and right if clients reuse numbers. */
 export const everyRequestIsNew: Change = {
   receive: {
-    Acquire: (usual, { held, queue }, _, { from }) => {
+    Acquire: (original, { held, queue }, _, { from }) => {
       const isOther = ({ client }: { readonly client: string }): boolean => client !== from
-      return usual({ held: held.filter(isOther), queue: queue.filter(isOther) })
+      return original({ held: held.filter(isOther), queue: queue.filter(isOther) })
     },
   },
 }

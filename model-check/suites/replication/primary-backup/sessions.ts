@@ -46,19 +46,19 @@ export const sessionRows = [
   holds("new-clients", constants, modelOf()),
   // A new client starts just above the expired sessions.
   broken("sabotage-live-sessions-ignored", 14, {
-    who: "c",
+    target: "c",
     property: "admitsNewClients",
-    change: { receive: { SessionExpired: (usual, state, { _tag, upTo }) => usual(state, { _tag, upTo }) } },
+    change: { receive: { SessionExpired: (original, state, { _tag, upTo }) => original(state, { _tag, upTo }) } },
   }),
   // An exception aborts the step.
   broken("sabotage-exception-uncaught", 3, {
-    who: "s",
+    target: "s",
     property: "nobodyWaits",
     change: {
       receive: {
-        Request: (usual, _, __, { from }) =>
+        Request: (original, _, __, { from }) =>
           andThen(
-            usual(),
+            original(),
             ({ sessions }) => sessions.answers[from]?.result._tag === "OperationFailed" ? defer : ignore,
           ),
       },

@@ -73,7 +73,10 @@ const allFeatures = (given: Scenario) => (constants: Constants): Scenario => {
   const { pipelining = true } = given.options ?? {}
   const bounds = { ...limits, ...given.options?.limits } as typeof limits
   const client = raftClient({ servers: [], operations: [], requests: 0, numbers: 2 })
-  const [{ process: blank }] = withBug([named("c1", client)] as const, given.bug?.who === "c" ? given.bug : undefined)
+  const [{ process: blank }] = withBug(
+    [named("c1", client)] as const,
+    given.bug?.target === "c" ? given.bug : undefined,
+  )
   return {
     members: names("s", given.changes === 0 ? length : Math.max(1, length - 1)),
     changes: 6,

@@ -9,8 +9,8 @@ import { applyOnce, type ClientRequest, type RaftLogEntry, type Sessions } from 
 import { committedMembers, membersOf } from "../../../../src/replication/raft-cluster/members.ts"
 import { type Change, type HandlerOverride, next, send, without } from "../../sabotage.ts"
 
-const withoutAnswers: HandlerOverride = (usual, before) =>
-  andThen(usual(), (state: any) => {
+const withoutAnswers: HandlerOverride = (original, before) =>
+  andThen(original(), (state: any) => {
     const { snapshot } = state
     const emptied = { ...snapshot, sessions: { ...snapshot.sessions, answers: {} } }
     return next(snapshot === before.snapshot ? state : { ...state, snapshot: emptied })
@@ -22,9 +22,9 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
     /** A leader does not wait until the previous membership change is committed. */
     changesAtOnce: {
       inputs: {
-        change: (usual, state) =>
+        change: (original, state) =>
           andThen(
-            usual({ ...state, commitIndex: state.log.length }),
+            original({ ...state, commitIndex: state.log.length }),
             (after: any) =>
               next({
                 ...after,
@@ -36,12 +36,12 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
     /** A leader changes the membership before it has committed an entry of its own term. */
     changesEarly: {
       inputs: {
-        change: (usual, { log, snapshot, ...state }) => {
+        change: (original, { log, snapshot, ...state }) => {
           const { currentTerm: term } = state
           const ofOwnTerm = (entry: RaftLogEntry) => ({ ...entry, term })
           const changed = { ...state, log: log.map(ofOwnTerm), snapshot: { ...snapshot, lastIncludedTerm: term } }
           return andThen(
-            usual(changed),
+            original(changed),
             (after: any) => next({ ...after, snapshot, log: [...log, ...after.log.slice(log.length)] }),
           )
         },
@@ -51,43 +51,43 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
     termForgotten: { forgets: ["currentTerm"] },
     logForgotten: { forgets: ["log"] },
     anyLogWins: {
-      receive: { RequestVote: (usual, state, message) => usual(state, { ...message, lastLogTerm: Infinity }) },
+      receive: { RequestVote: (original, state, message) => original(state, { ...message, lastLogTerm: Infinity }) },
     },
     /** A follower skips the consistency check. */
     notConsistent: {
       receive: {
-        AppendEntries: (usual, state, message) =>
-          usual(state, { ...message, prevLogTerm: state.log[message.prevLogIndex - 1]?.term ?? 0 }),
+        AppendEntries: (original, state, message) =>
+          original(state, { ...message, prevLogTerm: state.log[message.prevLogIndex - 1]?.term ?? 0 }),
       },
     },
     /** A leader counts the replicas of entries of earlier terms. */
     earlierTermCommitted: {
       receive: {
-        Appended: (usual, { log, ...state }, { success }) =>
+        Appended: (original, { log, ...state }, { success }) =>
           success
             ? andThen(
-              usual({ ...state, log: log.map((entry: RaftLogEntry) => ({ ...entry, term: state.currentTerm })) }),
+              original({ ...state, log: log.map((entry: RaftLogEntry) => ({ ...entry, term: state.currentTerm })) }),
               (after: any) =>
                 next({ ...after, log: log.slice(after.snapshot.lastIncludedIndex - state.snapshot.lastIncludedIndex) }),
             )
-            : usual(),
+            : original(),
       },
     },
     /** A leader replaces its last entry with a new request, unless that entry is committed. */
     entryReplaced: {
       receive: {
-        Request: (usual, state) => {
+        Request: (original, state) => {
           const { commitIndex, log, role, snapshot } = state
           const isReplaced = role._tag === "Leader" && snapshot.lastIncludedIndex + log.length > commitIndex
-          return usual(isReplaced ? { ...state, log: log.slice(0, -1) } : state)
+          return original(isReplaced ? { ...state, log: log.slice(0, -1) } : state)
         },
       },
     },
     /** A leader responds as soon as it has appended a request. */
     answeredEarly: {
       receive: {
-        Request: (usual, _, __, { from }) =>
-          andThen(usual(), (state: any) => {
+        Request: (original, _, __, { from }) =>
+          andThen(original(), (state: any) => {
             const { lastIncludedIndex } = state.snapshot
             const requests = state.log.slice(state.commitIndex - lastIncludedIndex)
               .flatMap(({ request }: RaftLogEntry) => request ?? [])
@@ -100,12 +100,12 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
       },
     },
     /** A new leader does not announce itself to the clients. */
-    nobodyTold: {
-      receive: { Vote: (usual) => without(usual(), ({ message }) => message?._tag === "NewView") },
+    leaderUnannounced: {
+      receive: { Vote: (original) => without(original(), ({ message }) => message?._tag === "NewView") },
     },
     /** A server does not deduplicate requests. */
     appliedTwice: {
-      receive: (usual, { sessions, ...state }) => usual({ ...state, sessions: { ...sessions, answers: {} } }),
+      receive: (original, { sessions, ...state }) => original({ ...state, sessions: { ...sessions, answers: {} } }),
     },
     /** A snapshot has the object, but not the sessions. */
     snapshotWithoutAnswers: { inputs: withoutAnswers, receive: withoutAnswers },
@@ -113,9 +113,9 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
     removedNeverCampaigns: {
       timers: {
         // The server treats its whole log as committed, including its own removal.
-        election: (usual, state) =>
+        election: (original, state) =>
           andThen(
-            usual({ ...state, commitIndex: state.snapshot.lastIncludedIndex + state.log.length }),
+            original({ ...state, commitIndex: state.snapshot.lastIncludedIndex + state.log.length }),
             (after: any) => next({ ...after, commitIndex: state.commitIndex }),
           ),
       },
@@ -123,92 +123,95 @@ export const raftSabotage = (object: SequentialObject<any, any, any>) =>
     /** A server campaigns only if it is in the latest configuration, or the latest that it knows to be committed. */
     joinedNeverCampaigns: {
       timers: {
-        election: (usual, state) => {
-          if (state.role._tag === "Leader") return usual()
+        election: (original, state) => {
+          if (state.role._tag === "Leader") return original()
           const known = new Set([...membersOf(state), ...committedMembers(state)])
           const log = state.log.map((entry: RaftLogEntry) => ({
             ...entry,
             members: entry.members?.filter((name) => known.has(name)) ?? null,
           }))
-          const overlooked = usual({ ...state, log })
+          const overlooked = original({ ...state, log })
           return overlooked._tag === "Next" && overlooked.state.role._tag === "Follower"
             ? { ...overlooked, state: { ...overlooked.state, log: state.log } }
-            : usual()
+            : original()
         },
       },
     },
     /** A leader ignores the rejection of an entry that the follower has acknowledged before. */
     matchIndexKept: {
       receive: {
-        Appended: (usual, state, message, { from }) =>
-          message.index <= state.role.matchIndex?.[from] ? usual(state, { ...message, index: 0 }) : usual(),
+        Appended: (original, state, message, { from }) =>
+          message.index <= state.role.matchIndex?.[from] ? original(state, { ...message, index: 0 }) : original(),
       },
     },
     /** A leader ignores the rejection of a pipelined batch. */
     gapIgnored: {
       receive: {
-        Appended: (usual, state, message, { from }) =>
+        Appended: (original, state, message, { from }) =>
           !message.success && state.role.inFlight?.[from]?.includes(message.index)
-            ? usual(state, { ...message, index: 0 })
-            : usual(),
+            ? original(state, { ...message, index: 0 })
+            : original(),
       },
     },
     /** A leader takes the rejection of a batch for the response to a probe, and so resends it after each rejection. */
     probeSkipped: {
       receive: {
-        Appended: (usual, _, message, { from }) =>
-          andThen(usual(), (state: any) =>
+        Appended: (original, _, message, { from }) =>
+          andThen(original(), (state: any) =>
             state.role.probing?.includes(from) && state.role.matchIndex[from] + 1 === state.role.nextIndex[from]
-              ? usual(state, { ...message, success: true, index: state.role.matchIndex[from] })
+              ? original(state, { ...message, success: true, index: state.role.matchIndex[from] })
               : next(state)),
       },
     },
     /** A leader ignores the report of a missing chunk. */
     missingChunkIgnored: {
       receive: {
-        ChunkReceived: (usual, _, { isMissing }) =>
-          isMissing ? ignore : usual(),
+        ChunkReceived: (original, _, { isMissing }) =>
+          isMissing ? ignore : original(),
       },
     },
     /** A leader counts its learner's acknowledgement towards a commit, in place of a member's. */
     learnerCounted: {
       receive: {
-        Appended: (usual, state, message, { from }) => {
+        Appended: (original, state, message, { from }) => {
           const { role } = state
           const member = membersOf(state).find((name) =>
             role.matchIndex?.[name] < message.index
           )
           return role.learner?.server === from && message.success && member !== undefined
-            ? andThen(usual(state, message, { from: member }), (after: any) => usual({ ...after, role }))
-            : usual()
+            ? andThen(original(state, message, { from: member }), (after: any) => original({ ...after, role }))
+            : original()
         },
       },
     },
     /** A follower that installs a snapshot discards its whole log, including entries that it has acknowledged. */
     suffixDropped: {
       receive: {
-        InstallSnapshot: (usual, before) =>
-          andThen(usual(), (state: any) => next(state.snapshot === before.snapshot ? state : { ...state, log: [] })),
+        InstallSnapshot: (original, before) =>
+          andThen(original(), (state: any) => next(state.snapshot === before.snapshot ? state : { ...state, log: [] })),
       },
     },
     /** A candidate counts the votes of earlier terms. */
     staleVoteCounted: {
       receive: {
-        Vote: (usual, state, message) => usual(state, { ...message, term: Math.max(message.term, state.currentTerm) }),
+        Vote: (original, state, message) =>
+          original(state, { ...message, term: Math.max(message.term, state.currentTerm) }),
       },
     },
     /** A candidate keeps its votes when it starts another election. */
     votesKept: {
       timers: {
-        election: (usual, { role }) =>
-          andThen(usual(), (state: any) => next(role._tag === "Candidate" ? { ...state, role } : state)),
+        election: (original, { role }) =>
+          andThen(original(), (state: any) => next(role._tag === "Candidate" ? { ...state, role } : state)),
       },
     },
     /** A new leader answers a client's probe before it has applied the entries of earlier terms. */
     probeAnsweredEarly: {
       receive: {
-        Request: (usual, { log, ...state }, { sequence }) =>
-          sequence === 0 ? andThen(usual({ ...state, log: [] }), (after: any) => next({ ...after, log })) : usual(),
+        Request: (original, { log, ...state }, { sequence }) =>
+          sequence === 0
+            ? andThen(original({ ...state, log: [] }), (after: any) => next({ ...after, log }))
+            : original(),
       },
     },
   }) satisfies { readonly [rule: string]: Change }

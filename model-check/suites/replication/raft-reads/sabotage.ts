@@ -6,9 +6,9 @@
 import { andThen, ignore, type SequentialObject } from "../../../../src/index.ts"
 import { type Change, type HandlerOverride, next, send } from "../../sabotage.ts"
 
-const ignoringReads: HandlerOverride = (usual, { role, ...state }) =>
-  role._tag !== "Leader" ? usual() : andThen(
-    usual({ ...state, role: { ...role, reads: [] } }),
+const ignoringReads: HandlerOverride = (original, { role, ...state }) =>
+  role._tag !== "Leader" ? original() : andThen(
+    original({ ...state, role: { ...role, reads: [] } }),
     (after: any) => next({ ...after, role: { ...after.role, reads: role.reads } }),
   )
 
@@ -18,9 +18,9 @@ export const raftReadsSabotage = (object: SequentialObject<any, any, any>) =>
     /** A leader answers reads without confirming its leadership. */
     readsAlone: {
       receive: {
-        Request: (usual, state, { operation, sequence }, { from }) => {
+        Request: (original, state, { operation, sequence }, { from }) => {
           const [after, result] = object.apply(state.sessions.object, operation)
-          if (after !== state.sessions.object || state.role._tag !== "Leader") return usual()
+          if (after !== state.sessions.object || state.role._tag !== "Leader") return original()
           return next(state, send(from, { _tag: "Response", sequence, result }))
         },
       },
@@ -28,19 +28,22 @@ export const raftReadsSabotage = (object: SequentialObject<any, any, any>) =>
     /** A leader answers reads before it has committed an entry of its own term. */
     readsEarly: {
       receive: {
-        Request: (usual, { commitIndex, ...state }) =>
-          andThen(usual({ ...state, commitIndex: state.log.length }), (after: any) => next({ ...after, commitIndex })),
+        Request: (original, { commitIndex, ...state }) =>
+          andThen(
+            original({ ...state, commitIndex: state.log.length }),
+            (after: any) => next({ ...after, commitIndex }),
+          ),
       },
     },
     /** A leader accepts a confirmation that arrives after its lease timer has fired as a new lease. */
     confirmedLate: {
-      timers: { lease: (usual, { role }) => role.lease === "held" ? usual() : ignore },
+      timers: { lease: (original, { role }) => role.lease === "held" ? original() : ignore },
     },
     /** A new read restarts the confirmation of all pending ones, as up to release 0.3.0. */
     readsRestart: {
       receive: {
-        Request: (usual) =>
-          andThen(usual(), (state: any) => {
+        Request: (original) =>
+          andThen(original(), (state: any) => {
             const { earlier, ...role } = state.role
             if (earlier === undefined) return next(state)
             return next({ ...state, role: { ...role, reads: [...earlier, role].flatMap(({ reads }) => reads) } })
@@ -50,5 +53,5 @@ export const raftReadsSabotage = (object: SequentialObject<any, any, any>) =>
     /** A membership change does not re-examine pending reads, as up to release 0.3.0. */
     readStranded: { inputs: { change: ignoringReads }, timers: { heartbeat: ignoringReads } },
     /** A restarted server votes immediately, although it may have granted a lease before its crash. */
-    leaseForgotten: { restart: (usual) => andThen(usual(), (state: any) => next({ ...state, isLoyal: false })) },
+    leaseForgotten: { restart: (original) => andThen(original(), (state: any) => next({ ...state, isLoyal: false })) },
   }) satisfies { readonly [rule: string]: Change }

@@ -17,9 +17,9 @@ export const shopSabotage = {
    * Nor does it notice that its own commit has come too late.
    */
   refusesAlone: {
-    receive: (usual, state, message) =>
+    receive: (original, state, message) =>
       mapCommands(
-        usual(state, message._tag === "Response" && isCommitting(state) ? { ...message, result: true } : message),
+        original(state, message._tag === "Response" && isCommitting(state) ? { ...message, result: true } : message),
         (commands) =>
           commands.map((command) => {
             const operation = command.message?.operation
@@ -35,17 +35,17 @@ export const shopSabotage = {
   /** A service proceeds on every result but a no vote. */
   failureIsYes: {
     receive: {
-      Response: (usual, state, response) =>
+      Response: (original, state, response) =>
         hasFailed(response) || isCommitting(state)
-          ? usual(state, { ...response, result: true })
-          : usual(),
+          ? original(state, { ...response, result: true })
+          : original(),
     },
   },
   /** A service takes a failure for a no vote, although the store may have voted yes to another service. */
   failureIsNo: {
     receive: {
-      Response: (usual, state, response) =>
-        hasFailed(response) ? usual(state, { ...response, result: false }) : usual(),
+      Response: (original, state, response) =>
+        hasFailed(response) ? original(state, { ...response, result: false }) : original(),
     },
   },
   /** A restarted service starts an order while its payment client still repeats a request from before the crash. */

@@ -21,16 +21,16 @@ const build = (suite: string, bug?: string): void => {
 export const unchanged: Seed = (_, process) => process
 
 /** Changes the processes of one role. */
-export const seeded = (who: string, change: Change | Function): Seed => (role, process) => {
-  if (role !== who && who !== "everybody") return process
+export const seeded = (target: string, change: Change | Function): Seed => (role, process) => {
+  if (role !== target && target !== "everybody") return process
   return typeof change === "function" ? change(process, role) : changed(process, change)
 }
 
 /** A seeded bug of a suite. */
 export const bugOf = (suite: string, bug: string): Seed => {
   build(suite, bug)
-  const { change, who } = vi.mocked(sabotage).mock.lastCall![1]
-  return seeded(who!, change as Change)
+  const { change, target } = vi.mocked(sabotage).mock.lastCall![1]
+  return seeded(target!, change as Change)
 }
 
 /** The balancer of a suite, with one of its seeded bugs or without. */
