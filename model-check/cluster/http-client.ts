@@ -14,7 +14,7 @@ type Fetch = typeof globalThis.fetch
 /** A peer that rejects a plain connection, or our certificate, only closes the connection. */
 const closedOn = (host: string, hint: string): string => `${host} closed the connection without a response; ${hint}`
 
-/** `fetch` has its own keep-alive and connect timeout; the heartbeats of `join.ts` abort a request sooner. */
+/** `fetch` has its own keep-alive and connect timeout; the heartbeats of `mailbox.ts` abort a request sooner. */
 const plain = (warn: Transport["warn"]): Fetch => async (url, options) => {
   try {
     return await fetch(url, options)

@@ -26,7 +26,7 @@ import { fetchFor } from "./http-client.ts"
 import { type Address, MAX_MESSAGE_BYTES, serve, type Transport } from "./http-server.ts"
 
 /** The identity of a runner. A process that replaces another has a new incarnation. */
-const Identity = Schema.Struct({
+export const Identity = Schema.Struct({
   incarnation: Schema.String,
   runners: Schema.Array(Schema.String),
   /** The last search that it has finished: the view, and the number of the closing exchange. */
