@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { hashOf } from "../../model-check/engine/walk/walk.ts"
+import { hashOf } from "../../model-check/engine/walk/rendezvous.ts"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { suites } from "../../model-check/suites/index.ts"

@@ -5,7 +5,8 @@
  */
 import * as fc from "fast-check"
 import { guidedWalks } from "../../model-check/engine/walk/guided-walk.ts"
-import { type Segments, walks } from "../../model-check/engine/walk/walk.ts"
+import type { Segments } from "../../model-check/engine/walk/rendezvous.ts"
+import { walks } from "../../model-check/engine/walk/walks.ts"
 import { showArguments } from "../../model-check/report/text/value.ts"
 import { traceLines } from "../../model-check/report/trace/trace.ts"
 import type { AnyModel } from "../../src/index.ts"

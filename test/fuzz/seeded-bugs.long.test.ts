@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { walks } from "../../model-check/engine/walk/walk.ts"
+import { walks } from "../../model-check/engine/walk/walks.ts"
 import { searchGuided, shrink } from "./guided-walks.ts"
 import { MISSED, MISSED_BY_GUIDED_WALKS, SEED } from "./known-misses.ts"
 import { amongFive, find, type SeededBug, seededBugs, STEPS_AMONG_FIVE } from "./runs-to-find.ts"

@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, graph } from "../../model-check/check/check.ts"
-import { walks } from "../../model-check/engine/walk/walk.ts"
+import { walks } from "../../model-check/engine/walk/walks.ts"
 import { checkResult, outcomeText, plain, summaryText } from "../../model-check/index.ts"
 import { type AnyModel, fifo, machine, named, type Properties, system, variables } from "../../src/index.ts"
 

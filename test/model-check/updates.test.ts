@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../model-check/check/check.ts"
-import { walks } from "../../model-check/engine/walk/walk.ts"
+import { walks } from "../../model-check/engine/walk/walks.ts"
 import {
   add,
   type AnyModel,

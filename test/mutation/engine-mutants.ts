@@ -521,7 +521,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   },
   {
     name: "walk: an enabled fault prevents a deadlock",
-    file: "walk/walk.ts",
+    file: "walk/walker.ts",
     from: " && !(this.#checksDeadlock && this.#isFault(instance, words, base))",
     to: "",
   },

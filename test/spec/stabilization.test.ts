@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import { expect, it } from "vitest"
 import { check } from "../../model-check/check/check.ts"
-import { walks } from "../../model-check/engine/walk/walk.ts"
+import { walks } from "../../model-check/engine/walk/walks.ts"
 import { type Stabilization, stabilizing } from "../../spec/stabilization.ts"
 import { machine, named, system, unordered } from "../../src/index.ts"
 

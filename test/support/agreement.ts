@@ -8,7 +8,7 @@ import { expect } from "vitest"
 import { ExplicitSearch } from "../../model-check/engine/explore/explicit-search.ts"
 import type { SearchOptions } from "../../model-check/engine/explore/search-options.ts"
 import type { PropertyResult, Report } from "../../model-check/engine/report.ts"
-import { walks } from "../../model-check/engine/walk/walk.ts"
+import { walks } from "../../model-check/engine/walk/walks.ts"
 import type { AnyModel, ModelError } from "../../src/index.ts"
 import { naivelyDecided, naivelyEnded, naiveReplay, naiveTwin, type TwinReport } from "./naive-twin.ts"
 

@@ -4,15 +4,13 @@
  *
  * @module
  */
-import { isPlain } from "../../../src/model/values/plain.ts"
+import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import { isInstance, mapParts, objectsIn } from "../state/layer.ts"
 import type { Layout } from "../state/layout.ts"
 import { encodingOf, type Location } from "../state/location.ts"
 
 /** Maps a field to its value, or to its element if it belongs to a set or bag. Only objects and `-0` are included. */
 export type Values = ReadonlyMap<number, unknown>
-
-const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 
 /** A copy that shares nothing with its original, and keeps `-0`, as after a round trip through the wire or the disk. */
 export const serialised = (value: unknown, at: Location): unknown =>

@@ -10,7 +10,7 @@
  *
  * @module
  */
-import type { DependentParameters, Each, Parameters } from "../../../src/model/actions/action.ts"
+import type { DependentParameters, Parameters } from "../../../src/model/actions/action.ts"
 import { isEach, isParameter } from "../../../src/model/actions/parameter.ts"
 import { isModelError, NotSymmetric } from "../../../src/model/errors.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
@@ -19,12 +19,12 @@ import { enumerate } from "../../../src/model/variables/domain.ts"
 import type { Parameterised } from "../memo/memoized-call.ts"
 import type { Layout } from "../state/layout.ts"
 import { OrderMatters, type Permutation, type SymmetricNames } from "../state/symmetric-names.ts"
-import { bind, type Bound, domainOf } from "../step/bindings.ts"
+import { bind } from "../step/bindings.ts"
+import { type Bound, type Domain, domainOf, pathOf } from "../step/parameter-domain.ts"
 
 /** The size in bytes of an entry of `#checkedBindings`, not counting its text. */
 const ENTRY = 60
 
-type Domain = ReadonlyArray<unknown> | Each<unknown>
 type Domains = ReadonlyMap<string, Domain>
 
 /** An action or property, with arguments for those parameters whose domains do not depend on other arguments. */
@@ -37,8 +37,6 @@ const independentOf = (parameters: DependentParameters): Parameters =>
   Object.fromEntries(Object.entries(parameters).filter(([, domain]) => isParameter(domain))) as Parameters
 
 const hasEach = (domains: Domains): boolean => domains.values().some(isEach)
-
-const pathOf = ({ keys = [], variable }: Each<unknown>): ReadonlyArray<string> => [variable, ...keys.map(String)]
 
 const showDomain = (domain: Domain): string => {
   if (!isEach(domain)) return show(domain)

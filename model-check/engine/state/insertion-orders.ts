@@ -16,7 +16,7 @@
 import { type ModelCall, OrderDependent } from "../../../src/model/errors.ts"
 import { cacheLocation, locationOf } from "../../../src/model/values/immutable-cache.ts"
 import { type InstanceConverter, knownInstances, plainOf } from "../../../src/model/values/instance.ts"
-import { isPlain } from "../../../src/model/values/plain.ts"
+import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import type { Memory } from "../memory.ts"
 import { Constants } from "./constants.ts"
 import { type ContainerKind, ITEM, Location, ownerOf, RANKS } from "./location.ts"
@@ -60,8 +60,6 @@ export interface PortableOrders {
 const MAX_PORTABLE = 1_024
 /** The size of a rule, in bytes. */
 const RULE = 300
-
-const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 
 const isSameList = (one: ReadonlyArray<string>, other: ReadonlyArray<string>): boolean => {
   if (one.length !== other.length) return false

@@ -17,7 +17,7 @@ import type { MemoizedCall } from "../memo/memoized-call.ts"
 import { LimitReached } from "../memory.ts"
 import { holdsInstance } from "../state/snapshot.ts"
 import { GROUPED_INSTANCES, MAX_SPLITS, SMALLEST_GROUP } from "../thresholds.ts"
-import type { Bound } from "./bindings.ts"
+import type { Bound } from "./parameter-domain.ts"
 import { ABORT, type ArgumentUse, countUnsupported, Part, SharedArguments } from "./shared-arguments.ts"
 import type { Transitions } from "./transitions.ts"
 

@@ -9,7 +9,7 @@
  * @module
  */
 import { isPlain } from "../../../src/model/values/plain.ts"
-import type { Bound } from "./bindings.ts"
+import type { Bound } from "./parameter-domain.ts"
 
 type Container = { readonly [key: string]: unknown }
 

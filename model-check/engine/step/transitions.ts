@@ -27,9 +27,10 @@ import { InsertionOrders } from "../state/insertion-orders.ts"
 import type { Interner } from "../state/interner.ts"
 import { Layout } from "../state/layout.ts"
 import type { VaryingLocations } from "../state/varying-locations.ts"
-import { type Admit, bind, type Bound } from "./bindings.ts"
+import { type Admit, bind } from "./bindings.ts"
 import { admitCaught } from "./caught-errors.ts"
 import { after, Outcomes, Writes, type Written } from "./outcomes.ts"
+import type { Bound } from "./parameter-domain.ts"
 import { type Renumbered, Representation } from "./representation.ts"
 import { Updates } from "./updates.ts"
 
@@ -183,9 +184,13 @@ export class Transitions implements OutcomeImageSource {
         this.instances.push(instance)
         this.areFair.push(fair)
       }
-      return bind(this.layout, `action ${name}`, parameters, onBinding, (parameter, admit) => {
-        samples.set(parameter, admit)
-      }).areCopies
+      return bind(
+        this.layout,
+        `action ${name}`,
+        parameters,
+        onBinding,
+        (parameter, admit) => samples.set(parameter, admit),
+      )
     })
     calls.prover?.assertClosed("action", model.actions)
   }

@@ -13,7 +13,7 @@ import {
   UnknownVariable,
 } from "../../../src/model/errors.ts"
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
-import { isPlain } from "../../../src/model/values/plain.ts"
+import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { CallCache } from "../memo/call-cache.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
@@ -54,9 +54,6 @@ const shapeOf = (slots: ReadonlyArray<Slot>): Shape => {
 
 /** The empty `parts` of every `Shape` that is not a record. It is shared, and never modified. */
 const NO_PARTS = new Map<string, Shape>()
-
-const isObject = (value: unknown): value is { readonly [key: string]: unknown } =>
-  typeof value === "object" && value !== null
 
 const isIterable = (value: unknown): value is Iterable<unknown> => isObject(value) && Symbol.iterator in value
 

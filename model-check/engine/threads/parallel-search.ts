@@ -121,42 +121,14 @@ export class ParallelSearch implements Search {
   #run(milliseconds: number): boolean {
     const { barrier, search } = this.#main
     const { threads } = this.#parallel
-    const { distinct } = search.progress()
-    const { alone } = this.#shared.sizes
     if (this.#recruited === 0 && this.#isForecast) this.#sampleLevel()
     if (this.#recruited < threads.count && this.#isDue) this.#recruit()
     this.#shared.room[0] = Memory.neighbours?.room() ?? Infinity
-    if (alone === 0 && distinct === 0 && barrier.waiting < threads.count) return this.#wait()
-    try {
-      if (!search.run(milliseconds)) {
-        if (this.#workers.some((thread) => threads.isLost(thread))) barrier.end("memory")
-        return false
-      }
-    } catch (error) {
-      if (error instanceof CheckpointFailed) {
-        barrier.end("disk")
-        this.#failed = error
-      } else {
-        barrier.end("error")
-        // Report an impure function immediately, because a second search might not notice it.
-        if (error instanceof ImpureFunction) throw error
-        // The error may be an artefact of collecting violators. To choose a canonical counterexample, the search keeps
-        // evaluating a property after its first violation. An ordinary search would stop evaluating it, and might never
-        // hit this error. So rethrow only if no violator was collected and no worker has joined.
-        const hasViolators = (search.exploration.checks.violators?.size ?? 0) > 0
-        if (this.#workers.length === 0 && !hasViolators) throw error
-      }
-    }
+    const startsTogether = this.#shared.sizes.alone === 0 && search.progress().distinct === 0
+    if (startsTogether && barrier.waiting < threads.count) return this.#wait()
+    if (!this.#runMain(milliseconds)) return false
     if (search.stopped !== undefined) barrier.end(search.stopped === "memory" ? "memory" : "stopped")
-    for (const thread of this.#workers) {
-      if (this.#partials.has(thread) || threads.isLost(thread)) continue
-      const result = threads.result(thread)
-      if (result === undefined) return this.#wait()
-      this.#partials.set(thread, result.partial && withArguments(search.exploration, result.partial, revived))
-      if (result.reason !== undefined) {
-        this.#failed ??= new CheckpointFailed(this.#shared.place?.folder ?? "", result.reason)
-      }
-    }
+    if (!this.#collectResults()) return this.#wait()
     this.#main.close()
     this.#isOver = this.#conclude()
     if (this.#failed !== undefined) throw this.#failed
@@ -165,6 +137,51 @@ export class ParallelSearch implements Search {
     // to a single-threaded search.
     const text = barrier.ending === "error" ? "the parallel search met an error" : "a worker thread was lost"
     throw new Fallback({ feature: "threads", text })
+  }
+
+  /** Runs the main thread's search for one time slice, and returns whether it is over. An error ends all threads. */
+  #runMain(milliseconds: number): boolean {
+    const { barrier, search } = this.#main
+    try {
+      if (search.run(milliseconds)) return true
+      if (this.#workers.some((thread) => this.#parallel.threads.isLost(thread))) barrier.end("memory")
+      return false
+    } catch (error) {
+      barrier.end(error instanceof CheckpointFailed ? "disk" : "error")
+      if (error instanceof CheckpointFailed) this.#failed = error
+      else if (this.#isFinal(error)) throw error
+      return true
+    }
+  }
+
+  /**
+   * Whether an error of the main thread is reported as it is, instead of being reproduced by a single-threaded search.
+   */
+  #isFinal(error: unknown): boolean {
+    // A second search might not notice an impure function.
+    if (error instanceof ImpureFunction) return true
+    // To choose a canonical counterexample, the search keeps evaluating a property after its first violation. An
+    // ordinary search would stop evaluating it, and might never hit this error.
+    const hasViolators = (this.#main.search.exploration.checks.violators?.size ?? 0) > 0
+    return this.#workers.length === 0 && !hasViolators
+  }
+
+  /** Receives the results of the workers, and returns whether every worker has either sent its result or been lost. */
+  #collectResults(): boolean {
+    const { threads } = this.#parallel
+    for (const thread of this.#workers) {
+      if (this.#partials.has(thread) || threads.isLost(thread)) continue
+      const result = threads.result(thread)
+      if (result === undefined) return false
+      this.#partials.set(
+        thread,
+        result.partial && withArguments(this.#main.search.exploration, result.partial, revived),
+      )
+      if (result.reason !== undefined) {
+        this.#failed ??= new CheckpointFailed(this.#shared.place?.folder ?? "", result.reason)
+      }
+    }
+    return true
   }
 
   /**

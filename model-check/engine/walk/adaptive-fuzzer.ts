@@ -18,7 +18,7 @@ import { Fuzzer } from "./fuzzer.ts"
 import { ProfileFuzzer, type ProfileWalk } from "./profile-fuzzer.ts"
 import { draw } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
-import type { WalkerOptions } from "./walk.ts"
+import type { WalkerOptions } from "./walker.ts"
 
 /**
  * The tolerated number of cache misses per step, where a miss is an action result (an outcome) that was not seen

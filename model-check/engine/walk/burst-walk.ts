@@ -13,8 +13,11 @@ import { type Burst, Bursts } from "./burst.ts"
 import { changes, newPairs, type Outline, Outlines } from "./counting-abstraction.ts"
 import { NoveltyArchive } from "./novelty-search.ts"
 import { draw } from "./random.ts"
+import type { Segments } from "./rendezvous.ts"
 import { perWalker, type RenewingWalker } from "./renewing-walker.ts"
-import type { ChoicePoint, Scheduler, Segments, Walk, Walker } from "./walk.ts"
+import type { ChoicePoint, Scheduler } from "./scheduler.ts"
+import type { Walk } from "./walk.ts"
+import type { Walker } from "./walker.ts"
 
 /** The number of bursts that a walk adds. */
 const BURSTS = 4

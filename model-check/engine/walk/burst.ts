@@ -14,8 +14,9 @@
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Instance, Transitions } from "../step/transitions.ts"
 import { draw } from "./random.ts"
+import { hashOf } from "./rendezvous.ts"
+import type { ChoicePoint } from "./scheduler.ts"
 import { fieldOf } from "./step-traits.ts"
-import { type ChoicePoint, hashOf } from "./walk.ts"
 
 /** How a burst continues after its first step. */
 interface Kind {

@@ -8,7 +8,7 @@
  */
 import type { Layout } from "../state/layout.ts"
 import { draw } from "./random.ts"
-import { hashOf } from "./walk.ts"
+import { hashOf } from "./rendezvous.ts"
 
 /**
  * A *shape* (a value without its details) keeps the value's contents down to this nesting depth. A deeper object is

@@ -16,8 +16,9 @@ import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
 import type { AnyModel, Property } from "../../../src/model/model.ts"
 import type { StateProperty, StepProperty } from "../../../src/model/properties/property.ts"
 import type { Layout } from "../state/layout.ts"
-import { bind, type Bound } from "../step/bindings.ts"
+import { bind } from "../step/bindings.ts"
 import { admitCaught } from "../step/caught-errors.ts"
+import type { Bound } from "../step/parameter-domain.ts"
 import { compile } from "../step/transitions.ts"
 import { type CachedCall, DirectState, isEqual, matches, type Writes } from "./direct-state.ts"
 
@@ -43,6 +44,8 @@ export interface Candidates {
   readonly count: () => number
   readonly at: (index: number) => DirectStep | undefined
 }
+
+const NO_CANDIDATES: Candidates = { count: () => 0, at: () => undefined }
 
 const isStatic = (parameters: DependentParameters): boolean =>
   Object.values(parameters).every((parameter) => isParameter(parameter) && !isEach(parameter))
@@ -125,13 +128,18 @@ export class DirectWalker {
     this.state = new DirectState(layout.slots)
     this.#initial = model.initial
       .map((_, index) => this.state.valuesOf(layout.plain(transitions.initial(model, index), 0)))
-    this.candidates = new Map(Object.keys(model.actions).map((name) => [name, this.#candidatesOf(layout, name)]))
+    this.candidates = new Map(Object.keys(model.actions).map((name) => [name, this.#compileAction(layout, name)]))
     for (const [name, property] of Object.entries(model.properties)) {
       if (!isCheckedAtEachStep(property)) continue
       for (const parameters of bindings(layout, `property ${name}`, property.parameters)) {
         this.#checks.push({ kind: "property", name, parameters, property, isCurrent: false })
       }
     }
+  }
+
+  /** The candidate steps of an action; none if the model has no such action. */
+  candidatesOf(action: string): Candidates {
+    return this.candidates.get(action) ?? NO_CANDIDATES
   }
 
   /** Starts a walk in the initial state with this index. */
@@ -174,7 +182,7 @@ export class DirectWalker {
   /** Takes steps of an earlier walk, skipping those that are not possible now. */
   follow(steps: ReadonlyArray<DirectStep>): void {
     for (const { name, parameters } of steps) {
-      const { at, count } = this.candidates.get(name)!
+      const { at, count } = this.candidatesOf(name)
       const step = Array.from({ length: count() }, (_, index) => at(index))
         .find((one) => isEqual(one?.parameters, parameters))
       if (step !== undefined && this.violated === undefined) this.attempt(step)
@@ -225,7 +233,7 @@ export class DirectWalker {
     }
   }
 
-  #candidatesOf(layout: Layout, name: string): Candidates {
+  #compileAction(layout: Layout, name: string): Candidates {
     const action = this.#model.actions[name]
     const stepOf = (parameters: Bound): DirectStep => ({
       kind: "action",

@@ -6,8 +6,8 @@
  * @module
  */
 import { draw, type Random } from "./random.ts"
+import { NO_STEP, type Scheduler } from "./scheduler.ts"
 import type { StepTraits } from "./step-traits.ts"
-import { NO_STEP, type Scheduler } from "./walk.ts"
 
 /** The suffix ends after this many consecutive steps to states that it has already visited. */
 const MAX_REVISITS = 48

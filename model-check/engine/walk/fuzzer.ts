@@ -15,9 +15,11 @@ import { numbersOf } from "./guided-walk.ts"
 import { NoveltyArchive } from "./novelty-search.ts"
 import { Random } from "./random.ts"
 import { perWalker, type RenewingWalker } from "./renewing-walker.ts"
+import { NO_STEP, type Scheduler } from "./scheduler.ts"
 import { StepTraits } from "./step-traits.ts"
 import { swarm } from "./swarm.ts"
-import { NO_STEP, type Scheduler, type Walk, type Walker } from "./walk.ts"
+import type { Walk } from "./walk.ts"
+import type { Walker } from "./walker.ts"
 
 /** The share of guided walks that use bursts. */
 const BURSTS = 0.35

@@ -6,7 +6,7 @@
  */
 import type { LivenessKind } from "../../../src/model/properties/liveness.ts"
 import type { Remark } from "../report.ts"
-import type { ChoicePoint } from "./walk.ts"
+import type { ChoicePoint } from "./scheduler.ts"
 
 /** A memoised predicate on the states of a walk. */
 export type Predicate = (point: ChoicePoint) => boolean

@@ -17,8 +17,10 @@ import type { Observer } from "../step/observer.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { BurstWalker } from "./burst-walk.ts"
 import { draw } from "./random.ts"
+import { type Segments, SLOW } from "./rendezvous.ts"
 import { RenewingWalker } from "./renewing-walker.ts"
-import { type Segments, SLOW, type Walk, type Walker, type WalkerOptions } from "./walk.ts"
+import type { Walk } from "./walk.ts"
+import type { Walker, WalkerOptions } from "./walker.ts"
 
 /**
  * A walk with all its numbers, including those of the earlier walk that it continued.

@@ -25,7 +25,9 @@ import { bind } from "../step/bindings.ts"
 import type { Goal, GoalCoverage, Predicate } from "./goal-coverage.ts"
 import { validateLasso } from "./lasso-validation.ts"
 import { perWalker } from "./renewing-walker.ts"
-import type { ChoicePoint, Violation, Walker, WalkPath } from "./walk.ts"
+import type { ChoicePoint } from "./scheduler.ts"
+import type { Violation, WalkPath } from "./walk.ts"
+import type { Walker } from "./walker.ts"
 
 /** A fair behaviour that violates a liveness property. */
 export interface FoundLasso {

@@ -9,9 +9,10 @@ import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { fairSteps } from "../liveness/fair-steps.ts"
 import { Obligations } from "../liveness/obligations.ts"
-import { bind, type Bound } from "../step/bindings.ts"
+import { bind } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
 import { abstractionOf, type Evaluate, evaluator } from "../step/evaluator.ts"
+import type { Bound } from "../step/parameter-domain.ts"
 import type { Violation } from "./walk.ts"
 
 /** The verdict on a lasso. */

@@ -13,8 +13,11 @@ import { type DirectStep, DirectWalker, isCheckedDirectly } from "./direct-walke
 import { randomProfile } from "./fault-profiles.ts"
 import { ProfileScheduler } from "./profile-scheduler.ts"
 import { Random } from "./random.ts"
+import { hashOf } from "./rendezvous.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
-import { hashOf, NO_STEP, type Walk, type Walker, type WalkerOptions, type WalkPath } from "./walk.ts"
+import { NO_STEP } from "./scheduler.ts"
+import type { Walk, WalkPath } from "./walk.ts"
+import type { Walker, WalkerOptions } from "./walker.ts"
 
 /** By default, faults occur in up to this share of the depth. The rest is left for recovery. */
 const FAULTY_SHARE = 1 / 3

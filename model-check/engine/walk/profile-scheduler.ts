@@ -4,16 +4,14 @@
  * Unless the profile disturbs it, the system runs as in production: messages are delivered first, and then the timer
  * that was set longest ago fires. So heartbeats keep a leader in office, and a walk gets deep into the protocol.
  *
- * A message that is blocked by a partition, or missed by a broadcast, is lost if the model's budget allows that.
- * Otherwise it is delayed.
- *
  * @module
  */
 import type { AnyModel } from "../../../src/model/model.ts"
-import type { Candidates, DirectStep, DirectWalker } from "./direct-walker.ts"
+import type { DirectStep, DirectWalker } from "./direct-walker.ts"
 import type { Profile } from "./fault-profiles.ts"
+import { FaultyNetwork, linkOf, OFFSETS } from "./faulty-network.ts"
 import { draw, type Random } from "./random.ts"
-import { hashOf } from "./walk.ts"
+import { hashOf } from "./rendezvous.ts"
 
 /** The action by which a model itself ends all faults, if it has one. It starts the fair suffix. */
 const STABILIZE = "stabilize"
@@ -27,24 +25,11 @@ const INPUT_RATES = [1, 1, 0.2, 0.01]
 const CRASH_AFTER_INPUT = 4
 /** The fair suffix fires a timer after at most this many other steps. */
 const PATIENCE = 64
-/**
- * The scheduler scans an action's steps cyclically, from a random offset. Offsets are below this bound, so that V8
- * stores them as small integers.
- */
-const OFFSETS = 2 ** 30
-
-interface Link {
-  readonly from: string
-  readonly to: string
-}
-
-const linkOf = ({ parameters }: DirectStep): Link => (parameters["envelope"] ?? parameters["channel"]) as Link
 
 /** The process that takes a delivery, a timeout or an input. */
 const actorOf = (step: DirectStep): string =>
   linkOf(step)?.to ?? Object(step.parameters["timer"]).process ?? step.name.split(".")[0]
 
-const NONE: Candidates = { count: () => 0, at: () => undefined }
 const always = (): boolean => true
 
 /** Schedules the walks of one walker. */
@@ -73,7 +58,7 @@ export class ProfileScheduler {
   /** Continues the walk under a profile, up to this length. */
   disturb(random: Random, profile: Profile, length: number): void {
     const walker = this.#walker
-    const deliver = this.#network(random, profile)
+    const network = new FaultyNetwork(walker, this.#processes, random, profile)
     const preference = (input: string, round: number): number =>
       draw(profile.inputSeed ^ this.#kinds.get(input)!, round, OFFSETS)
     const isDue = (input: string): boolean => random.chance(INPUT_RATES[preference(input, 0) % INPUT_RATES.length])
@@ -89,7 +74,7 @@ export class ProfileScheduler {
       const isEager = !isDisturbed || profile.idleInput === 1
       const hasStepped = (isDisturbed && this.#disturbance(random, profile)) ||
         (random.chance(profile.busyInput) && input(this.#inputs.filter(isDue))) ||
-        deliver() ||
+        (isDisturbed ? network.step() : this.#any(random, ["deliver"], false)) ||
         (isEager ? input(this.#inputs) : random.chance(profile.idleInput) && input(this.#inputs.filter(isDue))) ||
         this.#timeout(random) || input(this.#inputs) || this.#any(random, ["deliver", ...RECOVERIES], false)
       if (hasStepped) continue
@@ -110,61 +95,6 @@ export class ProfileScheduler {
         this.#timeout(random) || this.#any(random, RECOVERIES, false)
       if (!hasStepped) return walker.checkTerminal()
     }
-  }
-
-  /**
-   * Returns a function that delivers or loses one message. That function returns false if no message can be delivered
-   * or lost, for example because all are delayed.
-   */
-  #network(random: Random, { delay, miss, onset, partition, reordering, span }: Profile): () => boolean {
-    const walker = this.#walker
-    const [deliveries, losses] = [this.#of("deliver"), this.#of("lose")]
-    const heldUntil = new Map<DirectStep, number>()
-    let isCut: (link: Link) => boolean = () => false
-    let phaseEnd = 0
-    let hasMissed = false
-    let sender: string | undefined
-    return () => {
-      const now = walker.path.length
-      const count = deliveries.count()
-      if (now < onset) return this.#any(random, ["deliver"], false)
-      if (now >= phaseEnd) {
-        phaseEnd = now + 1 + random.below(span)
-        isCut = random.chance(partition) ? this.#partition(random, sender) : () => false
-      }
-      const start = random.chance(reordering) ? random.below(OFFSETS) : 0
-      for (let offset = 0; offset < count; offset++) {
-        const index = (start + offset) % count
-        const step = deliveries.at(index)
-        if (step === undefined || (step.isCurrent && step.update === undefined)) continue
-        const held = heldUntil.get(step)
-        if (held !== undefined && held > now) continue
-        const link = linkOf(step)
-        // Consecutive messages of one sender count as a broadcast.
-        if (link.from !== sender) hasMissed = false
-        const isMissed: boolean = !hasMissed && held === undefined && random.chance(miss)
-        hasMissed ||= isMissed
-        sender = link.from
-        if (isCut(link) || isMissed) {
-          const loss = index < losses.count() && random.chance(0.8) ? losses.at(index) : undefined
-          if (loss !== undefined && walker.attempt(loss, true)) return true
-          heldUntil.set(step, phaseEnd + random.below(span))
-        } else if (held === undefined && random.chance(delay)) heldUntil.set(step, now + random.below(span))
-        else if (walker.attempt(step, false)) {
-          heldUntil.delete(step)
-          return true
-        }
-      }
-      return false
-    }
-  }
-
-  /** Partitions off one or two processes. One of them is often the latest sender, which is likely to be a leader. */
-  #partition(random: Random, sender: string | undefined): (link: Link) => boolean {
-    const one = sender !== undefined && random.chance(0.7) ? sender : random.oneOf(this.#processes)
-    const side = new Set([one, random.chance(0.5) ? one : random.oneOf(this.#processes)])
-    const blocked = random.oneOf(["in", "out", "both", "both"])
-    return ({ from, to }) => side.has(from) ? blocked !== "in" && !side.has(to) : blocked !== "out" && side.has(to)
   }
 
   /** At the rates of the profile, takes a fault, a recovery or an early timeout. */
@@ -207,15 +137,11 @@ export class ProfileScheduler {
 
   /** Takes the first possible step of an action, searching cyclically from an index. */
   #first(action: string, start: number, isFault: boolean, isWanted: (step: DirectStep) => boolean = always): boolean {
-    const { at, count } = this.#of(action)
+    const { at, count } = this.#walker.candidatesOf(action)
     for (let offset = 0, all = count(); offset < all; offset++) {
       const step = at((start + offset) % all)
       if (step !== undefined && isWanted(step) && this.#walker.attempt(step, isFault)) return true
     }
     return false
-  }
-
-  #of(action: string): Candidates {
-    return this.#walker.candidates.get(action) ?? NONE
   }
 }

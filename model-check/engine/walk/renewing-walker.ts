@@ -5,7 +5,7 @@
  */
 import type { AnyModel } from "../../../src/model/model.ts"
 import { Memory } from "../memory.ts"
-import { Walker, type WalkerOptions } from "./walk.ts"
+import { Walker, type WalkerOptions } from "./walker.ts"
 
 /** Holds the current walker, and the statistics of the walkers that it has replaced. */
 export class RenewingWalker {

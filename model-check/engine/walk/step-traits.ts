@@ -7,7 +7,7 @@
  */
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { Transitions } from "../step/transitions.ts"
-import { hashOf } from "./walk.ts"
+import { hashOf } from "./rendezvous.ts"
 
 type Parameters = { readonly [name: string]: unknown }
 

@@ -10,8 +10,8 @@
  * @module
  */
 import { draw, type Random } from "./random.ts"
+import { type ChoicePoint, NO_STEP, type Scheduler } from "./scheduler.ts"
 import type { StepTraits, Traits } from "./step-traits.ts"
-import { type ChoicePoint, NO_STEP, type Scheduler } from "./walk.ts"
 
 /**
  * How unequal a phase makes the weights of step kinds, of processes or of action instances. 0 gives equal weights, 4

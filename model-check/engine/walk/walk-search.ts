@@ -26,7 +26,8 @@ import { type FoundLasso, type LassoFinder, lassoFinders } from "./lasso-finder.
 import { ProfileFuzzer, type ProfileWalk } from "./profile-fuzzer.ts"
 import { draw } from "./random.ts"
 import { RenewingWalker } from "./renewing-walker.ts"
-import type { Walker, WalkPath } from "./walk.ts"
+import type { WalkPath } from "./walk.ts"
+import type { Walker } from "./walker.ts"
 
 /** The options of fuzzing. */
 export interface WalkOptions {

@@ -14,7 +14,8 @@ import { Fuzzer } from "../../engine/walk/fuzzer.ts"
 import { type LassoFinder, lassoFinders } from "../../engine/walk/lasso-finder.ts"
 import { RenewingWalker } from "../../engine/walk/renewing-walker.ts"
 import { validateWalks } from "../../engine/walk/walk-search.ts"
-import type { Violation, Walk, Walker, WalkPath } from "../../engine/walk/walk.ts"
+import type { Violation, Walk, WalkPath } from "../../engine/walk/walk.ts"
+import type { Walker } from "../../engine/walk/walker.ts"
 import { showAction, showArguments } from "../../report/text/value.ts"
 
 /**

@@ -5,6 +5,9 @@
  */
 import { isView } from "./collection-view.ts"
 
+/** Whether a value is an object or an array, as opposed to a primitive or a function. */
+export const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
+
 /** Whether a value is a plain object: not an array, a class instance or a view of a set. */
 export const isPlain = (value: unknown): value is { readonly [name: string]: unknown } => {
   if (typeof value !== "object" || value === null || isView(value)) return false

@@ -1,7 +1,7 @@
 import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../model-check/check/check.ts"
-import { walks } from "../../../model-check/engine/walk/walk.ts"
+import { walks } from "../../../model-check/engine/walk/walks.ts"
 import { checkResult } from "../../../model-check/report/reporters/json.ts"
 import { outcomeText } from "../../../model-check/report/reporters/outcome-text.ts"
 import { plain } from "../../../model-check/report/text/paint.ts"

@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
-import { walks } from "../../../../model-check/engine/walk/walk.ts"
+import { walks } from "../../../../model-check/engine/walk/walks.ts"
 import { names, range, record, set, variables } from "../../../../src/index.ts"
 
 const { action, always, each, model, reachable, step } = variables({ n: range(0, 4), sent: set(Schema.String) })

@@ -1,7 +1,8 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { type Walk, walks } from "../../../../model-check/engine/walk/walk.ts"
+import type { Walk } from "../../../../model-check/engine/walk/walk.ts"
+import { walks } from "../../../../model-check/engine/walk/walks.ts"
 import { paxosRegister } from "../../../../spec/stateright/index.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import {

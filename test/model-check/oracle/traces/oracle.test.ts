@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { walks } from "../../../../model-check/engine/walk/walk.ts"
+import { walks } from "../../../../model-check/engine/walk/walks.ts"
 import { InvalidOrder } from "../../../../model-check/oracle/traces/log-order.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"

@@ -1,0 +1,110 @@
+/**
+ * The network of a direct walk under a fault profile: it delivers, reorders, delays and loses messages.
+ *
+ * A message that is blocked by a partition, or missed by a broadcast, is lost if the model's budget allows that.
+ * Otherwise it is delayed.
+ *
+ * @module
+ */
+import type { Candidates, DirectStep, DirectWalker } from "./direct-walker.ts"
+import type { Profile } from "./fault-profiles.ts"
+import type { Random } from "./random.ts"
+
+/**
+ * The scheduler scans an action's steps cyclically, from a random offset. Offsets are below this bound, so that V8
+ * stores them as small integers.
+ */
+export const OFFSETS = 2 ** 30
+
+interface Link {
+  readonly from: string
+  readonly to: string
+}
+
+/** The sender and the receiver of the message that a step delivers or loses. */
+export const linkOf = ({ parameters }: DirectStep): Link => (parameters["envelope"] ?? parameters["channel"]) as Link
+
+const NO_PARTITION = (): boolean => false
+
+/** Schedules the messages of one walk. */
+export class FaultyNetwork {
+  readonly #walker: DirectWalker
+  readonly #processes: ReadonlyArray<string>
+  readonly #random: Random
+  readonly #profile: Profile
+  readonly #deliveries: Candidates
+  /** The step at each index loses the message that the step at the same index of `#deliveries` delivers. */
+  readonly #losses: Candidates
+  /** For each delayed delivery: the length that the walk must reach before the delivery is tried again. */
+  readonly #delayedUntil = new Map<DirectStep, number>()
+  #isPartitioned: (link: Link) => boolean = NO_PARTITION
+  /** The length of the walk at which the current partition, if any, is replaced. */
+  #phaseEnd = 0
+  /** The sender of the message that was examined last. */
+  #sender: string | undefined
+  /** Whether the current broadcast of `#sender` has already missed a recipient. */
+  #hasMissed = false
+
+  constructor(walker: DirectWalker, processes: ReadonlyArray<string>, random: Random, profile: Profile) {
+    this.#walker = walker
+    this.#processes = processes
+    this.#random = random
+    this.#profile = profile
+    this.#deliveries = walker.candidatesOf("deliver")
+    this.#losses = walker.candidatesOf("lose")
+  }
+
+  /** Delivers or loses one message. Returns false if that is impossible, for example because all are delayed. */
+  step(): boolean {
+    const random = this.#random
+    const { partition, reordering, span } = this.#profile
+    const now = this.#walker.path.length
+    if (now >= this.#phaseEnd) {
+      this.#phaseEnd = now + 1 + random.below(span)
+      this.#isPartitioned = random.chance(partition) ? this.#partition() : NO_PARTITION
+    }
+    const start = random.chance(reordering) ? random.below(OFFSETS) : 0
+    for (let offset = 0, count = this.#deliveries.count(); offset < count; offset++) {
+      if (this.#attempt((start + offset) % count, now)) return true
+    }
+    return false
+  }
+
+  /** Delivers, loses or delays the message at this index, and returns whether the walk has taken a step. */
+  #attempt(index: number, now: number): boolean {
+    const step = this.#deliveries.at(index)
+    if (step === undefined || (step.isCurrent && step.update === undefined)) return false
+    const until = this.#delayedUntil.get(step)
+    if (until !== undefined && until > now) return false
+    const random = this.#random
+    const { delay, span } = this.#profile
+    const link = linkOf(step)
+    if (this.#isMissed(link, until === undefined) || this.#isPartitioned(link)) {
+      const loss = index < this.#losses.count() && random.chance(0.8) ? this.#losses.at(index) : undefined
+      if (loss !== undefined && this.#walker.attempt(loss, true)) return true
+      this.#delayedUntil.set(step, this.#phaseEnd + random.below(span))
+    } else if (until === undefined && random.chance(delay)) this.#delayedUntil.set(step, now + random.below(span))
+    else if (this.#walker.attempt(step, false)) {
+      this.#delayedUntil.delete(step)
+      return true
+    }
+    return false
+  }
+
+  /** Decides whether a broadcast misses this recipient. Consecutive messages of one sender count as a broadcast. */
+  #isMissed({ from }: Link, isFirstAttempt: boolean): boolean {
+    if (from !== this.#sender) this.#hasMissed = false
+    this.#sender = from
+    if (this.#hasMissed || !isFirstAttempt) return false
+    return this.#hasMissed = this.#random.chance(this.#profile.miss)
+  }
+
+  /** Partitions off one or two processes. One of them is often the latest sender, which is likely to be a leader. */
+  #partition(): (link: Link) => boolean {
+    const random = this.#random
+    const one = this.#sender !== undefined && random.chance(0.7) ? this.#sender : random.oneOf(this.#processes)
+    const side = new Set([one, random.chance(0.5) ? one : random.oneOf(this.#processes)])
+    const blocked = random.oneOf(["in", "out", "both", "both"])
+    return ({ from, to }) => side.has(from) ? blocked !== "in" && !side.has(to) : blocked !== "out" && side.has(to)
+  }
+}

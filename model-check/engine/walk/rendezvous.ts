@@ -1,0 +1,165 @@
+/**
+ * How a list of numbers determines a walk. Users store these numbers: their meaning must never change.
+ *
+ * Each number chooses a step by *rendezvous hashing*: every step is ranked by a hash of the number and of the step's
+ * name and arguments, and the enabled step of highest rank is taken. So a number tends to select the same step wherever
+ * that step is enabled, and a walk shrinks well when numbers are removed.
+ *
+ * The numbers come in *segments*. The first number of a segment is a *swarm seed*, which takes no step and makes some
+ * actions rarer than others (Groce, Zhang, Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012). The seed 0 makes all
+ * actions equally likely. The bits of a seed above the lowest 32 make individual action instances rarer, which slows
+ * down one process or one message.
+ *
+ * @module
+ */
+import type { PlainState } from "../../../src/model/trace.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import { maximum } from "../../../src/model/values/extremes.ts"
+import { key } from "../state/fingerprint.ts"
+import type { Transitions } from "../step/transitions.ts"
+import type { ChoicePoint } from "./scheduler.ts"
+
+/**
+ * The numbers of a walk. Each segment has a swarm seed, and then one number per step.
+ *
+ * @category Fuzzing
+ */
+export type Segments = ReadonlyArray<ReadonlyArray<number>>
+
+/** A hash of a value, which is the same on every machine. */
+export const hashOf = (of: string, value: unknown): number => key(0, [of], encode(value))[0]
+
+/** Mixes a choice and a hash into 32 bits, with the finalizer of MurmurHash3. */
+const mix = (choice: number, hash: number): number => {
+  let mixed = choice ^ hash
+  mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b)
+  mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35)
+  return (mixed ^ (mixed >>> 16)) >>> 0
+}
+
+/** A number in (0, 1] from a choice and a hash. */
+const uniform = (choice: number, hash: number): number => (mix(choice, hash) + 1) / 2 ** 32
+
+const smallest = (matches: (number: number) => boolean): number => {
+  for (let number = 0;; number++) if (matches(number)) return number
+}
+
+/** A *rarity* is the inverse of a step's weight in the random choice. Rarities are powers of this number. */
+const RARER = 4
+/** The rarest steps have a rarity (inverse weight) of `RARER ** RAREST`. */
+const RAREST = 3
+
+/**
+ * A swarm seed (the first number of a segment) packs two seeds. `seed % SLOW` makes some actions rarer. The quotient
+ * `seed / SLOW` makes individual action instances rarer.
+ */
+export const SLOW = 2 ** 32
+
+/** The rarity (inverse weight) that a seed gives to the action or action instance with this hash. */
+const rarityOf = (seed: number, hash: number): number => seed === 0 ? 1 : RARER ** (mix(seed, hash) % (RAREST + 1))
+
+/** Translates between the numbers of a walk and the initial states and action instances of one compiled model. */
+export class Rendezvous {
+  readonly #transitions: Transitions
+  readonly #initialHashes: ReadonlyArray<number>
+  readonly #actionHashes: ReadonlyArray<number>
+  /** Per instance: the hash of its name and arguments. */
+  readonly #hashes: Array<number> = []
+  /** Per action: how rare it is in this segment. */
+  readonly #rarities: Array<number> = []
+  /** The seed that makes individual action instances rarer, on top of the rarity of their action. 0 turns this off. */
+  #slow = 0
+
+  constructor(transitions: Transitions, initial: ReadonlyArray<PlainState>) {
+    this.#transitions = transitions
+    this.#initialHashes = initial.map((state) => hashOf("initial state", state))
+    this.#actionHashes = transitions.actions.map((action) => hashOf("action", action))
+  }
+
+  /** The hash of each action instance's name and arguments. Reading it adds the instances that were created since. */
+  get hashes(): ReadonlyArray<number> {
+    const { instances } = this.#transitions
+    for (let number = this.#hashes.length; number < instances.length; number++) {
+      const { name, parameters } = instances[number].call.callee
+      this.#hashes.push(hashOf(name, parameters))
+    }
+    return this.#hashes
+  }
+
+  /** The initial state that a number chooses. */
+  startOf(choice: number): number {
+    const ranks = this.#initialHashes.map((hash) => mix(choice, hash))
+    return ranks.indexOf(maximum(ranks))
+  }
+
+  /** The smallest swarm seed that chooses this initial state. */
+  seedFor(start: number): number {
+    return smallest((number) => this.startOf(number) === start)
+  }
+
+  /** Starts a segment: its swarm seed determines the rarity of each action. */
+  startSegment(seed: number): void {
+    this.#slow = Math.trunc(seed / SLOW)
+    this.#actionHashes.forEach((hash, action) => void (this.#rarities[action] = rarityOf(seed % SLOW, hash)))
+  }
+
+  /** The instance of highest rank that may be taken, or -1. */
+  pick(choice: number, open: Iterable<number>, mayTake: (instance: number) => boolean): number {
+    const { hashes } = this
+    let best = -1
+    let highest = -Infinity
+    for (const instance of open) {
+      // `uniform - 1` is a cheap upper bound on the rank, so instances that cannot win are skipped.
+      if (uniform(choice, hashes[instance]) - 1 <= highest) continue
+      const rank = this.#rank(choice, instance)
+      if (rank <= highest || !mayTake(instance)) continue
+      best = instance
+      highest = rank
+    }
+    return best
+  }
+
+  /**
+   * The rank of an instance for the random number `choice`. The rank is a negated exponential variate, scaled by the
+   * instance's rarity. So the chance of ranking highest is inversely proportional to the rarity.
+   */
+  #rank(choice: number, instance: number): number {
+    const hash = this.#hashes[instance]
+    const { action } = this.#transitions.instances[instance]
+    return Math.log(uniform(choice, hash)) * this.#rarities[action] * rarityOf(this.#slow, hash)
+  }
+
+  /** The smallest number for which `pick` chooses this instance. Finding it evaluates nearly all other instances. */
+  numberByPicks(instance: number, { isEnabled, open }: ChoicePoint): number {
+    // Many numbers are tried in one state, so each instance is evaluated once, and dropped if it is disabled.
+    const [candidates, enabled] = [new Set(open), new Set<number>()]
+    const mayTake = (one: number): boolean => {
+      if (enabled.has(one) || isEnabled(one)) enabled.add(one)
+      else candidates.delete(one)
+      return enabled.has(one)
+    }
+    return smallest((number) => this.pick(number, candidates, mayTake) === instance)
+  }
+
+  /**
+   * Finds the same number as `numberByPicks`, with fewer calls. A number is ruled out by any *rival*: an enabled
+   * instance with a higher rank. A few rivals are enough to rule out most numbers.
+   *
+   * @param rivals - the rivals from earlier states, whose outcomes are probably memoised. New rivals are added.
+   */
+  numberByRivals(instance: number, { isEnabled, open }: ChoicePoint, rivals: Set<number>): number {
+    const likely = [...rivals]
+    const enabled: Array<number> = []
+    return smallest((number) => {
+      const own = this.#rank(number, instance)
+      const outranks = (one: number): boolean => this.#rank(number, one) > own
+      if (enabled.some(outranks)) return false
+      const wins = (one: number): boolean => outranks(one) && isEnabled(one)
+      const rival = likely.find(wins) ?? open.find(wins)
+      if (rival === undefined) return true
+      enabled.push(rival)
+      rivals.add(rival)
+      return false
+    })
+  }
+}

@@ -1,0 +1,364 @@
+/**
+ * The walker: makes walks of a model, and evaluates the safety and `reachable` properties at every step.
+ *
+ * A walk is an explicit search that takes one step per state. Later walks reuse its memoised results.
+ *
+ * @module
+ */
+import type { ModelCall } from "../../../src/model/errors.ts"
+import type { AnyModel, Property } from "../../../src/model/model.ts"
+import type { PlainState, Trace } from "../../../src/model/trace.ts"
+import { CHANGE, DISABLED, FRESH, HEADER, HI, LO } from "../abi.ts"
+import type { Found } from "../check/checks.ts"
+import { ExplicitSearch } from "../explore/explicit-search.ts"
+import type { InitialStates } from "../explore/initial-states.ts"
+import { inMemory, type Stores } from "../explore/parts.ts"
+import { LimitReached, type Memory } from "../memory.ts"
+import { type Frontier, PagedFrontier } from "../state/frontier.ts"
+import type { VaryingLocations } from "../state/varying-locations.ts"
+import type { Observer } from "../step/observer.ts"
+import { kindOf } from "../step/step-kind.ts"
+import type { Choice, Chosen } from "../step/successors.ts"
+import type { Transitions } from "../step/transitions.ts"
+import { WALKER_BYTES, WALKER_OUTCOMES } from "../thresholds.ts"
+import { Rendezvous, type Segments } from "./rendezvous.ts"
+import type { ChoicePoint } from "./scheduler.ts"
+import { isDecidedByWalks, type Violation, type Walk, type WalkPath } from "./walk.ts"
+
+/** Ends a walk without a deadlock check, since a step may still be enabled. */
+const END_WALK: Chosen = { instance: -1, kinds: CHANGE }
+
+/** The options of a {@link Walker}. */
+export interface WalkerOptions {
+  /** The memory account to which all memoised data is charged. */
+  readonly memory?: Memory
+  /** The memory limit, in bytes. */
+  readonly memoryLimit?: number
+  /** Called before each call of a function of the model. */
+  readonly onCall?: ((callee: ModelCall) => void) | undefined
+  /**
+   * The locations whose insertion order is known to vary. The search adds those that it finds.
+   *
+   * @internal
+   */
+  readonly varying?: VaryingLocations | undefined
+  /** Whether walks take stuttering steps. */
+  readonly stutters?: boolean
+  /**
+   * Whether `follow` and `extend` continue when the path leaves a deadlocked state by a fault. The trace of an
+   * exhaustive search may contain such a step.
+   */
+  readonly passesDeadlocks?: boolean
+  /** Creates an observer of the walks. The states of each walk are numbered from 0. */
+  readonly observe?: (transitions: Transitions) => Observer
+}
+
+/** Holds the compiled model with its memoised results, and the current walk. */
+export class Walker {
+  readonly #search: ExplicitSearch
+  readonly #properties: ReadonlyArray<readonly [name: string, property: Property]>
+  readonly #stutters: boolean
+  readonly #passesDeadlocks: boolean
+  /** Whether the model has a deadlock property. */
+  readonly #checksDeadlock: boolean
+  readonly #initial: InitialStates
+  readonly #rendezvous: Rendezvous
+
+  #transitions!: Transitions
+  /** Kept to read the walk's last state, which stays on the frontier's current page even after it was dequeued. */
+  #frontier!: Frontier
+  /** How the next step is chosen. */
+  #choose: Choice = () => END_WALK
+  #start = 0
+  #taken: Array<number> = []
+
+  /** @throws a ModelError. */
+  constructor(
+    model: AnyModel,
+    { memory, memoryLimit, observe, onCall, passesDeadlocks = false, stutters = false, varying }: WalkerOptions = {},
+  ) {
+    this.#stutters = stutters
+    this.#passesDeadlocks = passesDeadlocks
+    this.#properties = Object.entries(model.properties).filter(([, property]) => isDecidedByWalks(property))
+    this.#checksDeadlock = this.#properties.some(([, { about }]) => about === "ends")
+    const stores: Stores = {
+      ...inMemory,
+      frontier: (layout) => this.#frontier = new PagedFrontier(layout, "dfs", 1),
+      // Every state counts as new, because walks may revisit states.
+      visited: () => ({
+        count: 0,
+        insert: ({ count, found }) => {
+          for (let index = 0; index < count; index++) found[index] = FRESH
+        },
+      }),
+      traces: () => ({
+        push: (parent, instance) => {
+          if (parent >= 0) this.#taken.push(instance)
+          else [this.#start, this.#taken] = [instance, []]
+        },
+        set: (state, _, instance) => void (this.#taken[state - 1] = instance),
+        path: (state) => ({ initial: this.#start, instances: this.#taken.slice(0, state) }),
+      }),
+    }
+    const options = {
+      ...(memoryLimit !== undefined && { memory: memoryLimit }),
+      ...(onCall !== undefined && { onCall }),
+      varying,
+    }
+    this.#search = new ExplicitSearch({ ...model, properties: Object.fromEntries(this.#properties) }, options, {
+      ...(memory !== undefined && { memory }),
+      ...(observe !== undefined && { observe }),
+      stores,
+      choice: (transitions) => {
+        this.#transitions = transitions
+        return (open, count, words, base) => this.#choose(open, count, words, base)
+      },
+    })
+    this.#initial = this.#search.initial()
+    this.#rendezvous = new Rendezvous(this.#transitions, this.#initial.plain)
+  }
+
+  /** Whether its caches are so large that it should be replaced. */
+  get full(): boolean {
+    const { outcomes, calls } = this.#transitions
+    return outcomes.length > WALKER_OUTCOMES || calls.trees.bytes > WALKER_BYTES
+  }
+
+  /** @throws a ModelError. */
+  walk(segments: Segments): Walk {
+    let segment = 0
+    let at = 1
+    this.#choose = (open, count, words, base) => {
+      while (at >= (segments[segment]?.length ?? Infinity)) [segment, at] = [segment + 1, 1]
+      const { [0]: swarmSeed = 0, [at]: choice } = segments[segment] ?? []
+      if (choice === undefined) return END_WALK
+      if (at === 1) this.#rendezvous.startSegment(swarmSeed)
+      const instance = this.#rendezvous.pick(
+        choice,
+        open.subarray(0, count),
+        (one) => this.#mayTake(one, this.#stutters, words, base),
+      )
+      at++
+      return this.#chosen(instance, open, count, words, base)
+    }
+    return this.#from(this.startOf(segments[0]?.[0] ?? 0))
+  }
+
+  /**
+   * Makes a walk whose steps a scheduler chooses. {@link numbers} converts it into numbers.
+   *
+   * @param steer - returns the next instance; -1 if none can be taken; `undefined` if the walk is long enough.
+   * @throws a ModelError.
+   */
+  steered(start: number, steer: (point: ChoicePoint) => number | undefined): Walk {
+    this.#choose = (open, count, words, base) => {
+      const instance = steer(this.#choicePoint(open, count, words, base))
+      return instance === undefined ? END_WALK : this.#chosen(instance, open, count, words, base)
+    }
+    return this.#from(this.startOf(start))
+  }
+
+  /** The compiled model. */
+  get transitions(): Transitions {
+    return this.#transitions
+  }
+
+  /** The milestones that steps have reached: markers that actions attach to their updates, for example for coverage. */
+  get milestones(): ReadonlySet<string> {
+    return this.#transitions.milestones
+  }
+
+  /** Calls of the model's functions. */
+  get userCalls(): number {
+    return this.#search.progress().userCalls
+  }
+
+  /** The path of the last walk. */
+  get lastPath(): WalkPath {
+    return { start: this.#start, taken: this.#taken }
+  }
+
+  /**
+   * Follows a path, skipping the steps that are disabled or change nothing.
+   *
+   * @param visit - called with each state and its position, unless the state violates a property or the constraint.
+   * @throws a ModelError.
+   */
+  follow({ start, taken }: WalkPath, visit?: (point: ChoicePoint, position: number) => void): Walk {
+    this.#take(taken, visit)
+    return this.#from(start)
+  }
+
+  /**
+   * Continues the last walk with these instances, as {@link follow} would, unless that walk violated a property.
+   *
+   * @throws a ModelError.
+   */
+  extend(taken: WalkPath["taken"]): Walk {
+    this.#take(taken)
+    this.#search.resume()
+    return this.#run()
+  }
+
+  /** The current state of a walk that has violated no property. */
+  get state(): PlainState {
+    return this.#transitions.layout.plain(this.#frontier.current.words, HEADER)
+  }
+
+  /** The action instances that match a filter and are enabled in the current state. */
+  enabled(isWanted: (action: string, parameters: Violation["parameters"]) => boolean): ReadonlyArray<number> {
+    this.#transitions.layout.settle()
+    const { words } = this.#frontier.current
+    return [...this.#transitions.instances.keys()].filter((instance) => {
+      const { name, parameters } = this.#transitions.instances[instance].call.callee
+      return isWanted(name, parameters) && this.#transitions.outcome(instance, words, HEADER) !== DISABLED
+    })
+  }
+
+  /**
+   * The smallest numbers that reproduce a path, as one segment.
+   *
+   * @param isFrugal - whether to find the same numbers with far fewer calls of the model. Set it only in a run without
+   * guided walks. Those walks depend on when the walker is replaced, and fewer calls fill its cache more slowly.
+   */
+  numbers({ start, taken }: WalkPath, isFrugal = false): ReadonlyArray<number> {
+    const rendezvous = this.#rendezvous
+    const swarmSeed = rendezvous.seedFor(start)
+    rendezvous.startSegment(swarmSeed)
+    const choices: Array<number> = []
+    const rivals = new Set<number>()
+    this.#choose = (open, count, words, base) => {
+      const instance = taken[choices.length]
+      if (instance === undefined) return END_WALK
+      const point = this.#choicePoint(open, count, words, base)
+      choices.push(
+        isFrugal ? rendezvous.numberByRivals(instance, point, rivals) : rendezvous.numberByPicks(instance, point),
+      )
+      return { instance, kinds: CHANGE }
+    }
+    this.#from(start)
+    return [swarmSeed, ...choices]
+  }
+
+  /**
+   * The numbers that reproduce a walk. A deadlock needs one extra number, because it is detected only when another step
+   * is attempted.
+   */
+  replayOf(path: WalkPath, isDeadlock: boolean, isFrugal = false): ReadonlyArray<number> {
+    return [...this.numbers(path, isFrugal), ...isDeadlock ? [0] : []]
+  }
+
+  /** Schedules these instances as the next steps, followed by a deadlock check. */
+  #take(taken: WalkPath["taken"], visit?: (point: ChoicePoint, position: number) => void): void {
+    let next = 0
+    this.#choose = (open, count, words, base) => {
+      visit?.(this.#choicePoint(open, count, words, base), this.#taken.length)
+      for (; next < taken.length; next++) {
+        const instance = taken[next]
+        const place = open.indexOf(instance)
+        if (place < 0 || place >= count) continue
+        const outcome = this.#transitions.outcome(instance, words, base)
+        if (outcome === DISABLED || !(this.#stutters || this.#changes(outcome, words, base))) continue
+        next++
+        // A path may leave a deadlocked state by a fault, but a replay from the walk's numbers stops there. So
+        // `#chosen` stops there too. Otherwise shrinking could produce a path that its numbers do not reproduce.
+        return this.#passesDeadlocks ? { instance, kinds: CHANGE } : this.#chosen(instance, open, count, words, base)
+      }
+      return { instance: -1, kinds: this.#kinds(open, count, words, base) }
+    }
+  }
+
+  #choicePoint(open: Int32Array, count: number, words: Int32Array, base: number): ChoicePoint {
+    const { hashes } = this.#rendezvous
+    return {
+      open: open.subarray(0, count),
+      words,
+      base,
+      fingerprint: (words[base - HEADER + HI] >>> 11) * 2 ** 32 + (words[base - HEADER + LO] >>> 0),
+      hashOf: (instance) => hashes[instance],
+      isEnabled: (instance) => this.#mayTake(instance, this.#stutters, words, base),
+      changes: (instance) => this.#mayTake(instance, false, words, base),
+      isFault: (instance) => this.#isFault(instance, words, base),
+    }
+  }
+
+  #from(start: number): Walk {
+    this.#search.restart(start)
+    return this.#run()
+  }
+
+  #run(): Walk {
+    while (!this.#search.run(Infinity));
+    if (this.#search.stopped === "memory") throw new LimitReached()
+    const { start, taken } = this.lastPath
+    const { found } = this.#search
+    const decided = found.size === 0 ? [] : this.#properties.filter(([name]) => found.has(name))
+    const violations = decided.filter(([, { sought }]) => sought === "counterexample")
+    // If a step property and a property of the step's target state are both violated, report the step property.
+    const violated = violations.find(([name]) => (found.get(name) as Found).instance >= 0) ?? violations[0]
+    const trace = (): Trace => this.#initial.path(start, taken)
+    return {
+      length: taken.length,
+      violation: violated &&
+        { property: violated[0], kind: violated[1].kind, parameters: this.decidedFor(violated[0]) },
+      reached: new Set(decided.flatMap(([name, { sought }]) => sought === "example" ? [name] : [])),
+      get trace() {
+        return trace()
+      },
+    }
+  }
+
+  /** The arguments for which the last walk has decided a property. */
+  decidedFor(property: string): Violation["parameters"] {
+    return this.#search.found.get(property)?.parameters ?? {}
+  }
+
+  /** The number of steps after which the last walk decided a property. */
+  decidedAfter(property: string): number {
+    const { instance, state } = this.#search.found.get(property)!
+    return instance < 0 ? state : state + 1
+  }
+
+  /** The index of the initial state that a number chooses. */
+  startOf(choice: number): number {
+    return this.#rendezvous.startOf(choice)
+  }
+
+  #chosen(instance: number, open: Int32Array, count: number, words: Int32Array, base: number): Chosen {
+    // Faults are optional, so a state that the walk leaves by a fault may still be a deadlock.
+    const makesProgress = instance >= 0 && !(this.#checksDeadlock && this.#isFault(instance, words, base))
+    return { instance, kinds: makesProgress ? CHANGE : this.#kinds(open, count, words, base) }
+  }
+
+  /**
+   * A bit set of the kinds of steps that are enabled (see `kindOf`), for the deadlock check. The scan stops at the
+   * first step that changes the state and is not a fault, since that step rules out a deadlock.
+   */
+  #kinds(open: Int32Array, count: number, words: Int32Array, base: number): number {
+    let kinds = 0
+    for (let index = 0; index < count && (kinds & CHANGE) === 0; index++) {
+      const outcome = this.#transitions.outcome(open[index], words, base)
+      if (outcome !== DISABLED) {
+        kinds |= kindOf(this.#changes(outcome, words, base), this.#transitions.faults[outcome])
+      }
+    }
+    return kinds
+  }
+
+  #isFault(instance: number, words: Int32Array, base: number): boolean {
+    return this.#transitions.faults[this.#transitions.outcome(instance, words, base)]
+  }
+
+  #mayTake(instance: number, stutters: boolean, words: Int32Array, base: number): boolean {
+    const outcome = this.#transitions.outcome(instance, words, base)
+    return outcome !== DISABLED && (stutters || this.#changes(outcome, words, base))
+  }
+
+  #changes(outcome: number, words: Int32Array, base: number): boolean {
+    const writes = this.#transitions.outcomes[outcome]
+    for (let at = 0; at < writes.length; at += 2) {
+      if (this.#transitions.layout.get(words, base, writes[at]) !== writes[at + 1]) return true
+    }
+    return false
+  }
+}

@@ -1,0 +1,53 @@
+/**
+ * The public function that turns numbers into walks.
+ *
+ * @module
+ */
+import type { AnyModel } from "../../../src/model/model.ts"
+import type { Segments } from "./rendezvous.ts"
+import { RenewingWalker } from "./renewing-walker.ts"
+import type { Walk } from "./walk.ts"
+
+/**
+ * Creates a pure function from numbers to a behaviour of a model. `behaviours` of `touchstone/fast-check` is the better
+ * way to fuzz; use this to replay the numbers of a report, or to supply your own.
+ *
+ * @param model - the model; it may be infinite.
+ * @returns a function that makes a walk. The first number of each segment makes some actions rarer (in the first
+ * segment it also chooses the initial state), and each further number takes a step. The walk ends with the numbers, at
+ * the first violation, or where no step changes the state. It throws a ModelError if the model is invalid.
+ * @throws a ModelError if an initial state is invalid.
+ *
+ * @example
+ * ```ts
+ * import { TwoPhase } from "touchstone/spec/tla"
+ * import { walks } from "touchstone/model-check"
+ *
+ * const walk = walks(TwoPhase({ rms: 5 }))
+ * const { length, violation } = walk([17, 4, 42])
+ * length // => 2
+ * violation // => undefined
+ * ```
+ *
+ * @example With numbers that fast-check generates and shrinks.
+ * ```ts
+ * import { paxosRegister } from "touchstone/spec/stateright"
+ * import { traceLines, walks } from "touchstone/model-check"
+ * import * as fc from "fast-check"
+ *
+ * const model = paxosRegister({ clients: 5 })
+ * const walk = walks(model)
+ * const schedule = fc.noBias(fc.array(fc.nat(), { maxLength: 100, size: "max" }))
+ * const holds = fc.property(schedule, (choices) => {
+ *   const walked = walk(choices)
+ *   if (walked.violation !== undefined) throw new Error(traceLines(model, walked.trace).join("\n"))
+ * })
+ * await fc.assert(holds, { numRuns: 20, seed: 1 }) // => undefined
+ * ```
+ *
+ * @category Fuzzing
+ */
+export const walks = (model: AnyModel): (...segments: Segments) => Walk => {
+  const walkers = new RenewingWalker(model)
+  return (...segments) => walkers.next().walk(segments)
+}
