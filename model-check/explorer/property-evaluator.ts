@@ -6,7 +6,7 @@
  * @module
  */
 import type { Refines } from "../../src/model/model.ts"
-import { underView } from "../../src/model/reduction/counter-abstraction.ts"
+import { underView } from "../../src/model/reduction/view-trials.ts"
 import type { PlainState } from "../../src/model/trace.ts"
 import { type Predicate, Predicates } from "../engine/check/predicates.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"

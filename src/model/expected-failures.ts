@@ -6,6 +6,7 @@
 import { Record } from "effect"
 import { InvalidDefinition } from "./errors.ts"
 import { isModel, type Model } from "./model.ts"
+import { rewrapping } from "./rewrapping.ts"
 import type { Variables } from "./variables/variable.ts"
 
 /**
@@ -15,10 +16,8 @@ import type { Variables } from "./variables/variable.ts"
  *
  * @example
  * ```ts
- * import { Effect } from "effect"
- * import { check, expectingFailures, unordered } from "touchstone"
- * import { primaryBackup } from "touchstone/replication"
- *
+ *  * import { expectingFailures } from "touchstone"
+ *  *
  * const object = { initial: "", apply: (_: string, name: any) => [name.trim(), "ok"] as const }
  * const clients = [{ operations: [null], requests: 1 }]
  * const { model } = primaryBackup({ object, servers: ["s1"], clients, network: unordered(), detector: "perfect" })
@@ -32,16 +31,14 @@ export const expectingFailures = <V extends Variables, A>(model: Model<V, A>): M
   if (!isModel(model)) {
     throw new InvalidDefinition({ reason: "expectingFailures takes a model; for a system, pass system.model(…)" })
   }
-  const { patient, properties, withProperties } = model
   return {
     ...model,
     expectsFailures: true,
     // A specification usually runs the same callbacks.
     properties: Record.map(
-      properties,
+      model.properties,
       (one) => one.about === "behaviours" ? { ...one, abstract: expectingFailures(one.abstract) } : one,
     ),
-    ...(patient !== undefined && { patient: () => expectingFailures(patient()) }),
-    ...(withProperties !== undefined && { withProperties: (others) => expectingFailures(withProperties(others)) }),
+    ...rewrapping(model, expectingFailures),
   }
 }

@@ -4,7 +4,6 @@
  *
  * @module
  */
-import { Struct } from "effect"
 import type {
   Action,
   Actions,
@@ -15,18 +14,15 @@ import type {
   Each,
   ParametersOf,
 } from "./actions/action.ts"
-import { validateParameters } from "./actions/parameter.ts"
 import type { Exact, Returnable, Returned } from "./actions/returned.ts"
 import { type Sequence, sequenceOf } from "./actions/sequence.ts"
 import { InvalidDefinition } from "./errors.ts"
-import { expectingFailures } from "./expected-failures.ts"
-import type { Milestone, Model, Properties, Property, Refines } from "./model.ts"
-import { type FairGroups, validateGroups } from "./properties/fair-group.ts"
+import { modelOf } from "./model-definition.ts"
+import type { Milestone, Model, Properties, Refines } from "./model.ts"
+import type { FairGroups } from "./properties/fair-group.ts"
 import { type LivenessLanguage, livenessLanguage } from "./properties/liveness.ts"
 import type { Always, DeadlockFree, FaultsOnly, Reachable, Step, Stutters } from "./properties/property.ts"
-import { symmetricIn } from "./reduction/symmetric.ts"
-import { systemPartsOf } from "./system-parts.ts"
-import { isRecord, ModelTypeId, withKnownKeys } from "./validation/definition.ts"
+import { withKnownKeys } from "./validation/definition.ts"
 import { show } from "./values/show.ts"
 import type {
   ElementOf,
@@ -66,9 +62,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { check, range, variables } from "touchstone"
-   * import { Effect } from "effect"
-   *
+   * import { variables } from "touchstone"
+   *    *
    * const { action, model } = variables({ count: range(0, 3) })
    * const add = action({ n: [1, 2] }, (s, { n }) => s.count + n <= 3 && { count: s.count + n })
    * const reset = action((s) => s.count === 3 && { count: 0 })
@@ -99,9 +94,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { check, record, variables } from "touchstone"
-   * import { Effect, Schema } from "effect"
-   *
+   * import { variables } from "touchstone"
+   *    *
    * const accounts = ["a", "b"] as const
    * const { action, always, model, sequence } = variables({ balance: record(accounts, Schema.Int) })
    *
@@ -134,9 +128,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { check, remove, set, variables } from "touchstone"
-   * import { Effect } from "effect"
-   *
+   * import { variables } from "touchstone"
+   *    *
    * const { action, each, model } = variables({ pending: set(["a", "b"]) })
    * const finish = action({ job: each("pending") }, (_, { job }) => ({ pending: remove(job) }))
    *
@@ -161,9 +154,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { check, range, variables } from "touchstone"
-   * import { Effect } from "effect"
-   *
+   * import { variables } from "touchstone"
+   *    *
    * const { action, always, model } = variables({ count: range(0, 3) })
    * const counter = model({
    *   name: "counter",
@@ -192,9 +184,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { check, range, variables } from "touchstone"
-   * import { Effect } from "effect"
-   *
+   * import { variables } from "touchstone"
+   *    *
    * const { action, model, step } = variables({ term: range(0, 3) })
    * const election = model({
    *   name: "election",
@@ -223,9 +214,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { check, range, variables } from "touchstone"
-   * import { Effect } from "effect"
-   *
+   * import { variables } from "touchstone"
+   *    *
    * const { action, model, reachable } = variables({ count: range(0, 3) })
    * const counter = model({
    *   name: "counter",
@@ -257,9 +247,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { check, variables } from "touchstone"
-   * import { Effect } from "effect"
-   *
+   * import { variables } from "touchstone"
+   *    *
    * const { action, deadlockFree, model } = variables({ job: ["running", "blocked", "done"] })
    * const worker = model({
    *   name: "worker",
@@ -288,9 +277,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { check, range, variables } from "touchstone"
-   * import { Effect, Schema } from "effect"
-   *
+   * import { variables } from "touchstone"
+   *    *
    * const spec = variables({ done: Schema.Boolean })
    * const finish = spec.action((s) => !s.done && { done: true })
    * const task = spec.model({ name: "task", initial: { done: false }, actions: { finish } })
@@ -322,9 +310,8 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { check, variables } from "touchstone"
-   * import { Effect, Schema } from "effect"
-   *
+   * import { variables } from "touchstone"
+   *    *
    * const { action, always, model } = variables({ count: Schema.Int })
    * const counter = model({
    *   name: "counter",
@@ -352,24 +339,6 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
 
 type Run = (state: AnyState, args: any) => any
 
-/** The functions that each form of property must have. */
-const FUNCTIONS: { readonly [about in Property["about"]]: ReadonlyArray<string> } = {
-  states: ["holds"],
-  steps: ["holds"],
-  ends: ["mayEnd"],
-  behaviours: [],
-  cycles: ["holds"],
-  graph: ["follow"],
-}
-
-/** Tests for a property structurally, since users may write one as an object literal. */
-const isProperty = (given: unknown): boolean => {
-  const parts: { readonly [part: string]: unknown } = Object(given)
-  return Object.hasOwn(FUNCTIONS, String(parts["about"])) &&
-    (parts["sought"] === "counterexample" || parts["sought"] === "example") &&
-    FUNCTIONS[parts["about"] as Property["about"]].every((name) => typeof parts[name] === "function")
-}
-
 const parameterised = <F>(first: DependentParameters | F, second: F | undefined): readonly [DependentParameters, F] => {
   const [parameters, run] = second === undefined ? [{}, first as F] : [first as DependentParameters, second]
   if (typeof run !== "function") {
@@ -378,37 +347,6 @@ const parameterised = <F>(first: DependentParameters | F, second: F | undefined)
     })
   }
   return [parameters, run]
-}
-
-const isIterable = <A>(value: unknown): value is Iterable<A> => Symbol.iterator in Object(value)
-
-/** Repeats the compiler's checks at run time, for untyped callers. */
-const validate = (name: string, actions: Actions<any>, properties: Properties): void => {
-  for (const [of, given] of Object.entries({ actions, properties })) {
-    if (isRecord(given)) continue
-    throw new InvalidDefinition({
-      reason: `the ${of} of the model ${name} are ${show(given)}; expected an object that maps names to them`,
-    })
-  }
-  for (const [action, given] of Object.entries(actions)) {
-    if (typeof given?.run !== "function") {
-      throw new InvalidDefinition({
-        reason: `in the model ${name}, ${action} is not an action; create it with action(…)`,
-      })
-    }
-    validateParameters(`action ${action}`, given.parameters, true)
-    if (Object.hasOwn(properties, action)) {
-      throw new InvalidDefinition({ reason: `the model ${name} has both an action and a property named ${action}` })
-    }
-  }
-  for (const [property, given] of Object.entries(properties)) {
-    if (!isProperty(given)) {
-      throw new InvalidDefinition({
-        reason: `in the model ${name}, ${property} is not a property; create it with always(…), for example`,
-      })
-    }
-    if ("parameters" in given) validateParameters(`property ${property}`, given.parameters, true)
-  }
 }
 
 /**
@@ -446,8 +384,8 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
   },
   sequence: (...updates: ReadonlyArray<unknown>): Sequence<V> => sequenceOf(updates as ReadonlyArray<Sequence<V>>),
   each: (of: unknown, pattern: Each<unknown>["pattern"] = {}): Each<any> => {
-    const [variable, ...keys] = Array.isArray(of) ? of as ReadonlyArray<string | number> : [of]
-    return { kind: "each", variable: String(variable), keys: keys as ReadonlyArray<string | number>, pattern }
+    const [variable, ...keys] = Array.isArray(of) ? of : [of]
+    return { kind: "each", variable: String(variable), keys, pattern }
   },
   always: (first: DependentParameters | Run, second?: Run): Always => {
     const [parameters, holds] = parameterised(first, second)
@@ -480,141 +418,5 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
     }
     return { kind: "refines", about: "behaviours", sought: "counterexample", abstract, mapping, liveness }
   },
-  model: (definition): Model<V> => {
-    const { actions, constraint, fairness, initial, milestones = [], name, properties = {}, remarks = [] } =
-      withKnownKeys(
-        definition?.name === undefined ? "the definition of a model" : `the definition of the model ${definition.name}`,
-        definition,
-        [
-          "name",
-          "initial",
-          "actions",
-          "properties",
-          "milestones",
-          "remarks",
-          "constraint",
-          "fairness",
-        ],
-      )
-    validate(name, actions, properties)
-    if (fairness !== undefined) validateGroups(name, actions, fairness)
-    if (constraint !== undefined && typeof constraint !== "function") {
-      const reason = `the constraint of the model ${name} is ${show(constraint)}; expected a function of the state`
-      throw new InvalidDefinition({ reason })
-    }
-    const states = isIterable<Initial<V>>(initial) ? [...initial] : [initial]
-    const symmetric = symmetricIn(
-      variables,
-      [...Object.values(actions), ...Object.values(properties)]
-        .flatMap((given) => "parameters" in given ? [given.parameters] : []),
-    )
-    return {
-      [ModelTypeId]: true,
-      name,
-      variables,
-      initial: states,
-      actions,
-      properties,
-      milestones,
-      remarks,
-      ...(constraint !== undefined && { constraint }),
-      ...(fairness !== undefined && { fairness }),
-      ...(symmetric.length > 0 && { symmetric }),
-    }
-  },
+  model: (definition): Model<V> => modelOf(variables, definition),
 })
-
-/** The fields that a variant takes unchanged from its model. */
-const INHERITED = [
-  ...["goesOn", "boundOf", "assumes", "fairnessRules", "processes", "handlers"],
-  ...["numbers", "symmetric", "alike", "nameEncoding"],
-] as const
-
-/**
- * Derives a model from another by replacing actions, initial states or properties, for example to seed a bug.
- *
- * @param model - the model to start from.
- * @param change - receives the model's constructors and returns the changes. `actions` are added or replaced by name;
- *   `properties`, `initial`, `constraint` and `fairness` replace the originals entirely. The replacement of a fault is
- *   still a fault, and a replacement stays in its fair groups, but that of a `fair` action must declare its own
- *   fairness. `assumption` describes what the changed actions assume, for reports; `null` means that they assume
- *   nothing.
- *
- * @example
- * ```ts
- * import { variables, variant } from "touchstone"
- * import { Schema } from "effect"
- *
- * const { action, model } = variables({ on: Schema.Boolean })
- * const lamp = model({ name: "lamp", initial: { on: false }, actions: { switch: action((s) => ({ on: !s.on })) } })
- *
- * const stuck = variant(lamp, "a lamp that stays on", ({ action, always }) => ({
- *   actions: { switch: action(() => ({ on: true })) },
- *   properties: { dark: always((s) => !s.on) },
- * }))
- * Object.keys(stuck.properties) // => ["dark"]
- * ```
- *
- * @category Models
- */
-export const variant = <V extends Variables>(
-  model: Model<V>,
-  name: string,
-  change: (language: Language<V>) => {
-    readonly actions?: Actions<V>
-    readonly fairness?: FairGroups
-    readonly properties?: Properties
-    readonly initial?: ReadonlyArray<Initial<V>>
-    readonly constraint?: (state: State<V>) => boolean
-    readonly assumption?: string | null
-  },
-): Model<V> => {
-  const language = variables(model.variables)
-  const {
-    actions,
-    assumption,
-    constraint = model.constraint,
-    fairness = model.fairness,
-    initial = model.initial,
-    properties = model.properties,
-  } = withKnownKeys(
-    `the changes of the variant ${name}`,
-    change(language),
-    ["actions", "properties", "initial", "constraint", "assumption", "fairness"],
-  )
-  // `withProperties` rebuilds the original actions, so it must not be used if they have been replaced.
-  const hasOriginalActions = model.withProperties?.(model.properties).actions === model.actions
-  const base: Model<V> = hasOriginalActions ? model.withProperties?.(properties) ?? model : model
-  // The replacement of a fault stays a fault; as an ordinary action it would hide deadlocks.
-  const replaced = Object.entries(actions ?? {}).map(([of, action]) => {
-    const how = base.actions[of]?.fault
-    return [of, how === undefined ? action : { fault: how, ...action }] as const
-  })
-  const changed = variables(base.variables).model({
-    name,
-    initial: initial === model.initial ? base.initial : initial,
-    actions: { ...base.actions, ...Object.fromEntries(replaced) },
-    properties,
-    milestones: base.milestones ?? [],
-    remarks: base.remarks ?? [],
-    ...(constraint !== undefined && { constraint }),
-    ...(fairness !== undefined && { fairness }),
-  })
-  // These describe the system's own actions, which the variant may have replaced.
-  const system = Struct.omit(systemPartsOf(base), ["mayBeUnexercised", "withAliases"])
-  // A verdict on a system is about the system as defined, so any change to its actions is an assumption.
-  const unexplained = base.processes === undefined || replaced.length === 0
-    ? null
-    : `the variant "${name}" changes these actions of the system: ${replaced.map(([of]) => of).join(", ")}`
-  const guard = assumption === undefined ? unexplained : assumption
-  const assumptions = [
-    ...base.assumptions ?? [],
-    ...guard === null ? [] : [{ kind: "guard", description: guard } as const],
-  ]
-  return {
-    ...(base.expectsFailures ? expectingFailures(changed) : changed),
-    ...Struct.pick(base, INHERITED),
-    ...(assumptions.length > 0 && { assumptions }),
-    ...(Object.keys(system).length > 0 && { system }),
-  }
-}

@@ -97,10 +97,127 @@ export type Property = StateProperty | StepProperty | DeadlockFree | Refines | L
 export type Properties = { readonly [name: string]: Property }
 
 /**
+ * A model: a state machine over the variables `V`, with its properties. `A` has the argument types of its actions, by
+ * name. Created by {@link Language.model} or {@link system}.
+ *
+ * @category Models
+ */
+export interface Model<V extends Variables, A = any> extends ModelAnnotations, SystemFields, Rebuilders {
+  readonly [ModelTypeId]: true
+  readonly name: string
+  readonly variables: V
+  /** The initial states; there may be several. */
+  readonly initial: ReadonlyArray<Initial<V>>
+  readonly actions: { readonly [name in keyof A]: Action<V, A[name]> }
+  readonly properties: Properties
+  /** Fairness assumptions for groups of actions; none by default. */
+  readonly fairness?: FairGroups
+  /** Coverage goals; none by default. */
+  readonly milestones?: ReadonlyArray<Milestone>
+  /** Remarks for the report. One is printed if some step's update contains it, in the same way as a milestone. */
+  readonly remarks?: ReadonlyArray<string>
+  /**
+   * A state constraint, like TLC's `CONSTRAINT`; none by default. A state that fails it is counted, and invariants and
+   * step properties are checked on it, but its successors are not explored.
+   */
+  readonly constraint?: (state: AnyState) => boolean
+  /** The sets of interchangeable names, for symmetry reduction: see {@link symmetric}. */
+  readonly symmetric?: ReadonlyArray<ReadonlyArray<string>>
+}
+
+/** The fields that functions such as `view` and `faultsEnd` add to a model, which need not be a system. */
+interface ModelAnnotations {
+  /** Assumptions that are built into its actions, such as guards and fault budgets. Reports list them. */
+  readonly assumptions?: ReadonlyArray<Assumption>
+  /**
+   * The report's text for the liveness assumption that faults occur only finitely often, possibly with further
+   * conditions. See {@link faultsEnd}.
+   */
+  readonly assumes?: string
+  /** The abstraction of unbounded counters, if any: see {@link view}. */
+  readonly numbers?: CounterAbstraction
+  /**
+   * Whether a check lists programming errors in callbacks instead of failing: see {@link expectingFailures}.
+   *
+   * @internal
+   */
+  readonly expectsFailures?: true
+  /**
+   * The actions, properties and constraint that are known not to depend on insertion order.
+   *
+   * @internal
+   */
+  readonly orderIndependent?: ReadonlySet<unknown>
+}
+
+/** The fields of a compiled system that programs or earlier releases read. All others are {@link SystemParts}. */
+interface SystemFields {
+  /** The process names, if the model was compiled from a system. */
+  readonly processes?: ReadonlyArray<string>
+  /** The handlers that a system's actions call, by name. A checkpoint is rejected if their source text differs. */
+  readonly handlers?: { readonly [name: string]: Function }
+  /** The sets of interchangeable processes of a system. They are used only with the option `symmetry: true`. */
+  readonly alike?: ReadonlyArray<ReadonlyArray<string>>
+  /**
+   * Describes the parts of the state whose representation singles out a symmetric name. Without it, symmetry
+   * reduction would permute their representation instead of their meaning.
+   *
+   * @internal
+   */
+  readonly nameEncoding?: NameEncoding
+  /**
+   * The fairness of a system, given the model as it is checked: its actions may have been replaced. Without it, a
+   * checker would assume the fairness that the actions declare, and could wrongly report that liveness holds.
+   *
+   * @internal
+   */
+  readonly fairnessRules?: (model: AnyModel) => FairnessRules
+  /**
+   * Whether a state has successors beyond the bounds of the search, such as a timer that is due after the clock's
+   * horizon. Such a state is not the end of a behaviour.
+   */
+  readonly goesOn?: (state: AnyState) => boolean
+  /**
+   * The bound that is the only reason for a behaviour to end in this state, if any: `the horizon of the clock`, or a
+   * budget. Liveness is undecided for such a behaviour.
+   */
+  readonly boundOf?: (state: AnyState) => string | undefined
+  /** How the clocks may run, in a model that `withLoggedClocks` has returned. */
+  readonly clocks?: LoggedClocks
+  /**
+   * What the checker knows about the system from which the model was compiled.
+   *
+   * @internal
+   */
+  readonly system?: SystemParts
+}
+
+/** The functions that compile a system again. A wrapper of models passes itself on to them with `rewrapping`. */
+interface Rebuilders {
+  /** Rebuilds the model for other properties, if the properties determine what its states record. */
+  readonly withProperties?: (properties: Properties) => AnyModel
+  /**
+   * Returns this system without premature timeouts: no timer fires while a message can be delivered. See
+   * {@link eventuallySynchronous}.
+   */
+  readonly patient?: () => AnyModel
+  /**
+   * Returns this system prepared for validating traces with logged clock readings; its `clocks` describe how the clocks
+   * may run. Returns undefined if `actions` are no longer the system's own.
+   */
+  readonly withLoggedClocks?: (actions: AnyModel["actions"]) => AnyModel | undefined
+  /**
+   * Returns this system with the profile `legacy` for its processes. Returns undefined if that changes nothing, or if
+   * `actions` are no longer the system's own.
+   */
+  readonly legacy?: (actions: AnyModel["actions"]) => AnyModel | undefined
+}
+
+/**
  * The parts of a model that only a compiled system has. Read them with `systemPartsOf`.
  *
- * A model may be checked by a copy of release 0.8.0, which does not see these parts. Anything without which its verdict
- * could be wrong must therefore be a field of {@link Model}.
+ * A model may be checked by another copy of the library. Release 0.8.0 does not see these parts, and 0.9.0 sees only
+ * those that it has. Anything without which their verdict could be wrong must therefore be in {@link SystemFields}.
  */
 export interface SystemParts {
   /** Checks of other models that the verdict depends on: see {@link standsFor}. */
@@ -142,108 +259,6 @@ export interface SystemParts {
 }
 
 /**
- * A model: a state machine over the variables `V`, with its properties. `A` has the argument types of its actions, by
- * name. Created by {@link Language.model} or {@link system}.
- *
- * @category Models
- */
-export interface Model<V extends Variables, A = any> {
-  readonly [ModelTypeId]: true
-  readonly name: string
-  readonly variables: V
-  /** The initial states; there may be several. */
-  readonly initial: ReadonlyArray<Initial<V>>
-  readonly actions: { readonly [name in keyof A]: Action<V, A[name]> }
-  readonly properties: Properties
-  /** Fairness assumptions for groups of actions; none by default. */
-  readonly fairness?: FairGroups
-  /**
-   * The fairness of a system, given the model as it is checked: its actions may have been replaced.
-   *
-   * @internal
-   */
-  readonly fairnessRules?: (model: AnyModel) => FairnessRules
-  /** Coverage goals; none by default. */
-  readonly milestones?: ReadonlyArray<Milestone>
-  /** Remarks for the report. One is printed if some step's update contains it, in the same way as a milestone. */
-  readonly remarks?: ReadonlyArray<string>
-  /**
-   * A state constraint, like TLC's `CONSTRAINT`; none by default. A state that fails it is counted, and invariants and
-   * step properties are checked on it, but its successors are not explored.
-   */
-  readonly constraint?: (state: AnyState) => boolean
-  /**
-   * Whether a state has successors beyond the bounds of the search, such as a timer that is due after the clock's
-   * horizon. Such a state is not the end of a behaviour.
-   */
-  readonly goesOn?: (state: AnyState) => boolean
-  /**
-   * The bound that is the only reason for a behaviour to end in this state, if any: `the horizon of the clock`, or a
-   * budget. Liveness is undecided for such a behaviour.
-   */
-  readonly boundOf?: (state: AnyState) => string | undefined
-  /**
-   * The report's text for the liveness assumption that faults occur only finitely often, possibly with further
-   * conditions. See {@link faultsEnd}.
-   */
-  readonly assumes?: string
-  /** Assumptions that are built into its actions, such as guards and fault budgets. Reports list them. */
-  readonly assumptions?: ReadonlyArray<Assumption>
-  /**
-   * Whether a check lists programming errors in callbacks instead of failing: see {@link expectingFailures}.
-   *
-   * @internal
-   */
-  readonly expectsFailures?: true
-  /** The process names, if the model was compiled from a system. */
-  readonly processes?: ReadonlyArray<string>
-  /** The handlers that a system's actions call, by name. A checkpoint is rejected if their source text differs. */
-  readonly handlers?: { readonly [name: string]: Function }
-  /** The sets of interchangeable names, for symmetry reduction: see {@link symmetric}. */
-  readonly symmetric?: ReadonlyArray<ReadonlyArray<string>>
-  /** The sets of interchangeable processes of a system. They are used only with the option `symmetry: true`. */
-  readonly alike?: ReadonlyArray<ReadonlyArray<string>>
-  /**
-   * Describes the parts of the state whose representation singles out a symmetric name.
-   *
-   * @internal
-   */
-  readonly nameEncoding?: NameEncoding
-  /**
-   * The actions, properties and constraint that are known not to depend on insertion order.
-   *
-   * @internal
-   */
-  readonly orderIndependent?: ReadonlySet<unknown>
-  /** The abstraction of unbounded counters, if any: see {@link view}. */
-  readonly numbers?: CounterAbstraction
-  /**
-   * Returns this system without premature timeouts: no timer fires while a message can be delivered. See
-   * {@link eventuallySynchronous}.
-   */
-  readonly patient?: () => AnyModel
-  /**
-   * Returns this system prepared for validating traces with logged clock readings; its `clocks` describe how the clocks
-   * may run. Returns undefined if `actions` are no longer the system's own.
-   */
-  readonly withLoggedClocks?: (actions: AnyModel["actions"]) => AnyModel | undefined
-  readonly clocks?: LoggedClocks
-  /**
-   * Returns this system with the profile `legacy` for its processes. Returns undefined if that changes nothing, or if
-   * `actions` are no longer the system's own.
-   */
-  readonly legacy?: (actions: AnyModel["actions"]) => AnyModel | undefined
-  /** Rebuilds the model for other properties, if the properties determine what its states record. */
-  readonly withProperties?: (properties: Properties) => AnyModel
-  /**
-   * What the checker knows about the system from which the model was compiled.
-   *
-   * @internal
-   */
-  readonly system?: SystemParts
-}
-
-/**
  * A model whose variables and actions are not known statically.
  *
  * @category Models
@@ -263,8 +278,7 @@ export type PlainStateOf<M> = M extends Model<infer V, any> ? Plain<V> : never
  * @example
  * ```ts
  * import { isModel } from "touchstone"
- * import { Consensus } from "touchstone/spec/tla"
- *
+ *  *
  * isModel(Consensus({ values: 3 })) // => true
  * isModel({ name: "Consensus" }) // => false
  * ```

@@ -5,7 +5,7 @@
  * @module
  */
 import type { AnyModel } from "../../../src/model/model.ts"
-import { underView } from "../../../src/model/reduction/counter-abstraction.ts"
+import { underView } from "../../../src/model/reduction/view-trials.ts"
 import type { Found } from "../check/checks.ts"
 import { auditCostOf } from "../memo/audit-cost.ts"
 import { LimitReached } from "../memory.ts"

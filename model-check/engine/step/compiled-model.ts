@@ -8,7 +8,7 @@
  */
 import { InvalidDefinition, NoInitialState } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
-import { underView } from "../../../src/model/reduction/counter-abstraction.ts"
+import { underView } from "../../../src/model/reduction/view-trials.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { DISABLED } from "../abi.ts"

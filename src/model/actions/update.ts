@@ -56,13 +56,18 @@ const isPlain = (update: unknown): update is Update =>
 
 /** Whether an update changes the state of a system whose network is a set. */
 export const changes = (s: AnyState, update: Update): boolean =>
-  !Object.entries(update).every(([variable, change]) =>
-    COLLECTION_VARIABLES.has(variable)
-      ? isUnchanged(s[variable], change)
-      : isPlain(change)
-      ? Object.entries(change).every(([key, value]) => encode(s[variable][key]) === encode(value))
-      : encode(s[variable]) === encode(change)
-  )
+  Object.entries(update).some(([variable, change]) => {
+    if (COLLECTION_VARIABLES.has(variable)) return !isUnchanged(s[variable], change)
+    return isPlain(change)
+      ? Object.entries(change).some(([key, value]) => encode(s[variable][key]) !== encode(value))
+      : encode(s[variable]) !== encode(change)
+  })
+
+/** Two changes of one variable, as one. */
+const combined = (variable: string, before: unknown, change: unknown): unknown => {
+  if (COLLECTION_VARIABLES.has(variable)) return mergeChanges(before as Change, change as Change)
+  return isPlain(before) && isPlain(change) ? { ...before, ...change } : change
+}
 
 /**
  * Merges updates of one state. For the same variable or key, the later value wins. Milestones and caught errors
@@ -75,13 +80,8 @@ export const merged = (...updates: ReadonlyArray<Update>): Update => {
     for (const variable of Object.keys(update)) {
       const change: unknown = update[variable]
       const before = Object.hasOwn(all, variable) ? all[variable] : undefined
-      const after = before === undefined
-        ? change
-        : COLLECTION_VARIABLES.has(variable)
-        ? mergeChanges(before as Change, change as Change)
-        : isPlain(before) && isPlain(change)
-        ? { ...before, ...change }
-        : change
+      const after = before === undefined ? change : combined(variable, before, change)
+      // An assignment to `__proto__` would set the prototype.
       if (variable !== "__proto__") all[variable] = after
       else Object.defineProperty(all, variable, { value: after, configurable: true, enumerable: true, writable: true })
     }

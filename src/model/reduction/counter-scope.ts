@@ -104,12 +104,9 @@ export class Scope {
     if (known !== undefined) return known
     const owners = this.numbers.per?.owners ?? []
     const ends = new Set(owners.includes(name) ? [name] : name.split(" → ").filter((end) => owners.includes(end)))
-    const named = ends.size === 0
-      ? this.#named
-      : ends.size > 1
-      ? NO_OWNER
-      : 1 + owners.findIndex((one) => ends.has(one))
-    const scope = new Scope(this.numbers, [...this.path, name], named)
+    // A channel between two owners belongs to neither.
+    const named = ends.size > 1 ? NO_OWNER : 1 + owners.findIndex((one) => ends.has(one))
+    const scope = new Scope(this.numbers, [...this.path, name], ends.size === 0 ? this.#named : named)
     if (this.#children.size < MAX_CACHED_SCOPES) this.#children.set(name, scope)
     return scope
   }

@@ -5,7 +5,7 @@
  */
 import type { DependentParameters } from "../actions/action.ts"
 import { InvalidDefinition } from "../errors.ts"
-import { isRecord } from "../validation/definition.ts"
+import { firstDuplicate, isRecord } from "../validation/definition.ts"
 import { show } from "../values/show.ts"
 import type { Variable, Variables } from "../variables/variable.ts"
 
@@ -25,7 +25,7 @@ export const validateDistinctNames = (of: string, names: ReadonlyArray<string>):
   if (malformed !== undefined) {
     throw invalid(`contain ${show(malformed)}; expected non-empty strings, such as names("p", 3)`)
   }
-  const duplicate = names.find((name, index) => names.indexOf(name) !== index)
+  const duplicate = firstDuplicate(names)
   if (duplicate !== undefined) throw invalid(`contain ${duplicate} twice`)
   return names
 }
@@ -46,9 +46,8 @@ export const validateDistinctNames = (of: string, names: ReadonlyArray<string>):
  *
  * @example
  * ```ts
- * import { check, names, record, symmetric, variables } from "touchstone"
- * import { Effect } from "effect"
- *
+ * import { names, symmetric, variables } from "touchstone"
+ *  *
  * const people = symmetric(names("p", 10))
  * const { action, model } = variables({ mood: record(people, ["bored", "asleep"]) })
  * const audience = model({

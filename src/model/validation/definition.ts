@@ -10,6 +10,15 @@ import { show } from "../values/show.ts"
 /** Brands a model, across copies of the library. */
 export const ModelTypeId = Symbol.for("touchstone/Model")
 
+/** The error for a malformed definition. */
+export const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
+
+/** The first item that equals an earlier one, if any. */
+export const firstDuplicate = <A>(items: ReadonlyArray<A>): A | undefined => {
+  const seen = new Set<A>()
+  return items.find((item) => seen.size === seen.add(item).size)
+}
+
 /** Whether a value is an object other than an array or a Schema. */
 export const isRecord = (value: unknown): value is { readonly [key: string]: unknown } =>
   typeof value === "object" && value !== null && !Array.isArray(value) && !Schema.isSchema(value)
@@ -24,8 +33,7 @@ export const distinctNames = (
   { named, remedy }: { readonly named: string; readonly remedy: string },
   names: ReadonlyArray<string>,
 ): ReadonlyArray<string> => {
-  const seen = new Set<string>()
-  const duplicate = names.find((name) => seen.size === seen.add(name).size)
+  const duplicate = firstDuplicate(names)
   if (duplicate !== undefined) throw new InvalidDefinition({ reason: `two ${named} are named ${duplicate}; ${remedy}` })
   return names
 }

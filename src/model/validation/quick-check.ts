@@ -34,7 +34,7 @@ const decoded = (ast: SchemaAST.AST): QuickCheck => {
   const checkObject = memoized(check)
   return (value) => {
     if (typeof value === "object" && value !== null) return checkObject(value)
-    // A `Set` treats -0, but a check may distinguish them.
+    // A `Set` takes -0 for 0, but a check may distinguish them.
     if (Object.is(value, -0)) return check(value)
     if (valid.has(value)) return true
     const isValid = check(value)

@@ -10,4 +10,4 @@ export const maximum = (numbers: ReadonlyArray<number>): number =>
 
 /** The least number, or `Infinity` if there is none. */
 export const minimum = (numbers: ReadonlyArray<number>): number =>
-  numbers.reduce((least, number) => Math.min(least, number), Infinity)
+  numbers.reduce((lowest, number) => Math.min(lowest, number), Infinity)

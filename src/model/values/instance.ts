@@ -55,12 +55,10 @@ const nameOf = ({ annotations }: SchemaAST.Declaration): string => {
 }
 
 /** The Schema that encodes a declaration one level deep: through its codec link, or else its own encoding, if any. */
-const layerOf = (ast: SchemaAST.Declaration, link: SchemaAST.Link | undefined): Schema.Codec<object> | undefined =>
-  link !== undefined
-    ? Schema.make(new SchemaAST.Declaration(ast.typeParameters, ast.run, ast.annotations, ast.checks, [link]))
-    : ast.encoding !== undefined
-    ? Schema.make(ast)
-    : undefined
+const layerOf = (ast: SchemaAST.Declaration, link: SchemaAST.Link | undefined): Schema.Codec<object> | undefined => {
+  if (link === undefined) return ast.encoding === undefined ? undefined : Schema.make(ast)
+  return Schema.make(new SchemaAST.Declaration(ast.typeParameters, ast.run, ast.annotations, ast.checks, [link]))
+}
 
 /** How to construct the instances of a declaration. */
 export interface InstanceFactory {
@@ -150,12 +148,10 @@ const classCodecs = (constructor: unknown): ReadonlyArray<ClassCodec> => {
 /**
  * Represents a `HashMap` or `HashSet` as a `Map` or `Set`, so that its iteration order does not affect the encoding.
  */
-const unordered = (instance: object, plain: unknown): unknown =>
-  HashMap.isHashMap(instance)
-    ? new Map(plain as ReadonlyArray<readonly [unknown, unknown]>)
-    : HashSet.isHashSet(instance)
-    ? new Set(plain as ReadonlyArray<unknown>)
-    : plain
+const unordered = (instance: object, plain: unknown): unknown => {
+  if (HashMap.isHashMap(instance)) return new Map(plain as ReadonlyArray<readonly [unknown, unknown]>)
+  return HashSet.isHashSet(instance) ? new Set(plain as ReadonlyArray<unknown>) : plain
+}
 
 const labelOf = (value: unknown): unknown => Redacted.isRedacted(value) ? value.label : undefined
 

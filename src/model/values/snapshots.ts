@@ -22,12 +22,11 @@ const isObject = (value: unknown): value is object => typeof value === "object" 
 const isContainer = (value: object): boolean => isPlain(value) || CONTAINERS.has(Object.getPrototypeOf(value))
 
 /** The keys and values of a record, an array, a set or a map. */
-const contentsOf = (value: object): ReadonlyArray<unknown> =>
-  Array.isArray(value)
-    ? value
-    : value instanceof Set
-    ? [...value]
-    : (value instanceof Map ? [...value] : Object.entries(value)).flat()
+const contentsOf = (value: object): ReadonlyArray<unknown> => {
+  if (Array.isArray(value)) return value
+  if (value instanceof Set) return [...value]
+  return (value instanceof Map ? [...value] : Object.entries(value)).flat()
+}
 
 /** A copy of an object, with each part replaced. An instance of an unknown class is returned as it is. */
 const copyOf = (value: object, replace: (part: unknown) => unknown): unknown => {

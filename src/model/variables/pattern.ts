@@ -41,14 +41,11 @@ const isPlainRecord = (value: unknown): value is { readonly [field: string]: unk
 const union = <A>(parts: ReadonlyArray<ReadonlyArray<A> | undefined>): ReadonlyArray<A> | undefined =>
   parts.every((part) => part !== undefined) ? parts.flat() : undefined
 
-const stringsOf = (ast: SchemaAST.AST): Strings =>
-  ast._tag === "Literal"
-    ? [ast.literal].filter((literal) => typeof literal === "string")
-    : ast._tag === "Union"
-    ? union(ast.types.map(stringsOf))
-    : ast._tag === "Objects" || FIELDLESS_KINDS.has(ast._tag)
-    ? []
-    : undefined
+const stringsOf = (ast: SchemaAST.AST): Strings => {
+  if (ast._tag === "Literal") return typeof ast.literal === "string" ? [ast.literal] : []
+  if (ast._tag === "Union") return union(ast.types.map(stringsOf))
+  return ast._tag === "Objects" || FIELDLESS_KINDS.has(ast._tag) ? [] : undefined
+}
 
 /** The shapes of a Schema's values; undefined if some may have arbitrary fields. */
 const shapesOf = (ast: SchemaAST.AST, unfolded = 0): ReadonlyArray<Shape> | undefined => {
@@ -71,12 +68,11 @@ const shapesOf = (ast: SchemaAST.AST, unfolded = 0): ReadonlyArray<Shape> | unde
 }
 
 /** The shape of a listed element: empty if it has no fields, and undefined for a class instance. */
-const shapeOf = (element: unknown): ReadonlyArray<Shape> | undefined =>
-  typeof element !== "object" || element === null || Array.isArray(element)
-    ? []
-    : isPlainRecord(element)
-    ? [new Map(Object.entries(element).map(([name, value]) => [name, typeof value === "string" ? [value] : []]))]
-    : undefined
+const shapeOf = (element: unknown): ReadonlyArray<Shape> | undefined => {
+  if (typeof element !== "object" || element === null || Array.isArray(element)) return []
+  if (!isPlainRecord(element)) return undefined
+  return [new Map(Object.entries(element).map(([name, value]) => [name, typeof value === "string" ? [value] : []]))]
+}
 
 const listed = (names: ReadonlyArray<string>): string => [...new Set(names)].join(", ")
 

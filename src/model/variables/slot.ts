@@ -4,9 +4,9 @@
  * @module
  */
 import { Result, Schema } from "effect"
-import { InvalidDefinition, UnencodableValue } from "../errors.ts"
-import { isRecord } from "../validation/definition.ts"
-import { type Validator, validatorOf } from "../validation/schema-error.ts"
+import { UnencodableValue } from "../errors.ts"
+import { invalid, isRecord } from "../validation/definition.ts"
+import { partValidatorOf, type Validator, validatorOf } from "../validation/schema-error.ts"
 import { encode } from "../values/encoding.ts"
 import { rejectForeignSchema } from "../values/foreign-schema.ts"
 import {
@@ -54,28 +54,26 @@ export interface Slot {
 }
 
 /** Describes the values of a domain for an error message. */
-const list = (values: ReadonlyArray<unknown>): string =>
-  values.length === 0
-    ? "it has no values"
-    : values.length <= MAX_LISTED
-    ? `one of ${values.map(show).join(", ")}`
-    : `one of its ${values.length} values`
+const list = (values: ReadonlyArray<unknown>): string => {
+  if (values.length === 0) return "it has no values"
+  return values.length <= MAX_LISTED ? `one of ${values.map(show).join(", ")}` : `one of its ${values.length} values`
+}
 
 const REVIVAL = reviversOf()
 
 type Domain = Omit<Slot, "path" | "name" | "kind" | "place" | "patternObjection">
 
-/** A domain that holds these values and no others. */
-const finiteDomain = (of: ReadonlyArray<unknown>, validate: Validator = () => undefined): Domain => {
+/**
+ * A domain that holds these values and no others.
+ *
+ * @param invalidPart - names the invalid part of a value, which says more than the size of a large domain.
+ */
+const finiteDomain = (of: ReadonlyArray<unknown>, invalidPart?: Validator): Domain => {
   const members = new Set(of.map(encode))
   return {
     values: of.length <= MAX_ENUMERATED ? of : undefined,
     contains: (value) => members.has(encode(value)),
-    expected: (value) => {
-      const message = of.length <= MAX_LISTED ? undefined : validate(value)
-      // Prefer the Schema's message if it has the path to the invalid part.
-      return message?.includes(" at [") === true ? message : list(of)
-    },
+    expected: (value) => (of.length > MAX_LISTED ? invalidPart?.(value) : undefined) ?? list(of),
     instances: knownInstances,
     revival: REVIVAL,
   }
@@ -93,16 +91,15 @@ const listed = (of: ReadonlyArray<unknown>, variable: string): ReadonlyArray<unk
 }
 
 const schemaDomain = (schema: Schema.Schema<unknown>): Domain => {
-  const validate = validatorOf(schema)
   const known = values(schema)
   const instances = { instances: instancesOf(schema), revival: reviversOf(schema) }
   // A Schema may accept more than `values` lists (`Struct({})` and `Void` accept anything), but the bit field can hold
   // only the listed values.
-  if (Result.isSuccess(known)) return { ...finiteDomain(known.success, validate), ...instances }
-  const contains = (value: unknown) => validate(value) === undefined
+  if (Result.isSuccess(known)) return { ...finiteDomain(known.success, partValidatorOf(schema)), ...instances }
+  const validate = validatorOf(schema)
   return {
     values: undefined,
-    contains,
+    contains: (value) => validate(value) === undefined,
     expected: (value) => validate(value) ?? "a value of its Schema",
     ...instances,
   }
@@ -119,6 +116,16 @@ const domain = (of: Schema.Schema<unknown> | ReadonlyArray<unknown>, variable: s
   return known
 }
 
+/** The domain of the items of a list, or of the elements of a set or a bag. */
+const memberDomain = (of: SetOf<unknown>["elements"], kind: "list" | "set" | "bag", name: string): Domain => {
+  if (Schema.isSchema(of)) rejectForeignSchema(of, `the ${kind} ${name}`)
+  else if (!Array.isArray(of)) {
+    const members = kind === "list" ? "items" : "elements"
+    throw invalid(`the ${members} of the ${kind} ${name} must be a Schema or an array of values`)
+  }
+  return domain(of, name)
+}
+
 /** The domain of one index of a list: `[]` or `[item]`. */
 const indexDomain = (item: Domain): Domain => ({
   values: item.values && [[], ...item.values.map((value) => [value])],
@@ -130,14 +137,8 @@ const indexDomain = (item: Domain): Domain => ({
 
 /** The slots of a list: one for its length, and one per index. */
 const listSlots = ({ items, most: maxLength }: ListOf<any>, path: Slot["path"], name: string): ReadonlyArray<Slot> => {
-  if (!Array.isArray(items)) {
-    if (!Schema.isSchema(items)) {
-      throw new InvalidDefinition({ reason: `the items of the list ${name} must be a Schema or an array of values` })
-    }
-    rejectForeignSchema(items, `the list ${name}`)
-  }
   const length = finiteDomain(range(0, maxLength, { maxSize: maxLength + 1 }))
-  const item = indexDomain(domain(items, name))
+  const item = indexDomain(memberDomain(items, "list", name))
   return [
     {
       path: [...path, "length"],
@@ -159,7 +160,7 @@ const listSlots = ({ items, most: maxLength }: ListOf<any>, path: Slot["path"], 
 
 /** The slot of a set or a bag. */
 const setSlot = ({ elements, kind }: SetOf<any> | BagOf<any>, path: Slot["path"], name: string): Slot => {
-  const element = domain(elements, name)
+  const element = memberDomain(elements, kind, name)
   return {
     path,
     name,
@@ -179,15 +180,13 @@ const flatten = (variable: Variable, path: ReadonlyArray<string | number>): Read
   const name = path.join(".")
   if (Array.isArray(variable)) {
     if (variable.length === 0) {
-      throw new InvalidDefinition({ reason: `the variable ${name} has an empty domain; list at least one value` })
+      throw invalid(`the variable ${name} has an empty domain; list at least one value`)
     }
     return [{ path, name, kind: "value", ...domain(variable, name) }]
   }
   if (!isPlainKind(variable)) {
     if (!Schema.isSchema(variable)) {
-      throw new InvalidDefinition({
-        reason: `the variable ${name} must be a Schema, an array of values, or a record, struct, set, bag or list`,
-      })
+      throw invalid(`the variable ${name} must be a Schema, an array of values, or a record, struct, set, bag or list`)
     }
     rejectForeignSchema(variable, `the variable ${name}`)
     return [{ path, name, kind: "value", ...domain(variable, name) }]
@@ -207,19 +206,12 @@ const flatten = (variable: Variable, path: ReadonlyArray<string | number>): Read
       return listSlots(variable, path, name)
     case "set":
     case "bag":
-      if (!Array.isArray(variable.elements)) {
-        if (!Schema.isSchema(variable.elements)) {
-          const reason = `the elements of the ${variable.kind} ${name} must be a Schema or an array of values`
-          throw new InvalidDefinition({ reason })
-        }
-        rejectForeignSchema(variable.elements, `the ${variable.kind} ${name}`)
-      }
       return [setSlot(variable, path, name)]
   }
 }
 
 /** The slots of all variables, in the order of their declaration. */
 export const slots = (variables: Variables): ReadonlyArray<Slot> => {
-  if (!isRecord(variables)) throw new InvalidDefinition({ reason: "the variables of a model must be an object" })
+  if (!isRecord(variables)) throw invalid("the variables of a model must be an object")
   return Object.entries(variables).flatMap(([name, variable]) => flatten(variable, [name]))
 }

@@ -10,6 +10,7 @@
 import type { Schema } from "effect"
 import { InvalidDefinition } from "../errors.ts"
 import type { PlainState } from "../trace.ts"
+import { firstDuplicate } from "../validation/definition.ts"
 import type { Missing } from "../validation/missing-name.ts"
 import { show } from "../values/show.ts"
 
@@ -306,7 +307,7 @@ export type Initial<V> = { readonly [name in keyof V]: InitialOf<V[name]> } & {}
  *
  * @example
  * ```ts
- * import { names, record } from "touchstone"
+ * import { record } from "touchstone"
  * import { Schema } from "effect"
  *
  * const rmState = record(names("rm", 3), Schema.Literals(["working", "prepared"]))
@@ -319,12 +320,11 @@ export const record = <const K extends string | number, const D extends Variable
   keys: ReadonlyArray<K>,
   of: D,
 ): RecordOf<K, D> => {
-  const seen = new Set<string>()
   const odd: unknown = keys.find((key) => typeof key !== "string" && typeof key !== "number")
   if (odd !== undefined) {
     throw new InvalidDefinition({ reason: `the key ${show(odd)} of a record is neither a string nor a number` })
   }
-  const duplicate = keys.find((key) => seen.size === seen.add(String(key)).size)
+  const duplicate = firstDuplicate(keys.map(String))
   if (duplicate !== undefined) {
     throw new InvalidDefinition({ reason: `the key ${duplicate} of a record is listed twice` })
   }
@@ -369,9 +369,8 @@ export const struct = <const F extends Variables>(fields: F): StructOf<F> => {
  *
  * @example
  * ```ts
- * import { append, check, list, tail, variables } from "touchstone"
- * import { Effect } from "effect"
- *
+ * import { list } from "touchstone"
+ *  *
  * const { action, always, model } = variables({ queue: list(["a", "b"], 3), served: ["none", "a", "b"] })
  * const desk = model({
  *   name: "desk",
@@ -407,7 +406,7 @@ export const list: {
  *
  * @example
  * ```ts
- * import { names, set } from "touchstone"
+ * import { set } from "touchstone"
  *
  * const prepared = set(names("rm", 3))
  * prepared.kind // => "set"
