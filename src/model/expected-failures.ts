@@ -16,8 +16,10 @@ import type { Variables } from "./variables/variable.ts"
  *
  * @example
  * ```ts
- *  * import { expectingFailures } from "touchstone"
- *  *
+ * import { Effect } from "effect"
+ * import { check, expectingFailures, unordered } from "touchstone"
+ * import { primaryBackup } from "touchstone/replication"
+ *
  * const object = { initial: "", apply: (_: string, name: any) => [name.trim(), "ok"] as const }
  * const clients = [{ operations: [null], requests: 1 }]
  * const { model } = primaryBackup({ object, servers: ["s1"], clients, network: unordered(), detector: "perfect" })

@@ -62,8 +62,9 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { variables } from "touchstone"
-   *    *
+   * import { check, range, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
    * const { action, model } = variables({ count: range(0, 3) })
    * const add = action({ n: [1, 2] }, (s, { n }) => s.count + n <= 3 && { count: s.count + n })
    * const reset = action((s) => s.count === 3 && { count: 0 })
@@ -94,8 +95,9 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { variables } from "touchstone"
-   *    *
+   * import { check, record, variables } from "touchstone"
+   * import { Effect, Schema } from "effect"
+   *
    * const accounts = ["a", "b"] as const
    * const { action, always, model, sequence } = variables({ balance: record(accounts, Schema.Int) })
    *
@@ -128,8 +130,9 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { variables } from "touchstone"
-   *    *
+   * import { check, remove, set, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
    * const { action, each, model } = variables({ pending: set(["a", "b"]) })
    * const finish = action({ job: each("pending") }, (_, { job }) => ({ pending: remove(job) }))
    *
@@ -154,8 +157,9 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { variables } from "touchstone"
-   *    *
+   * import { check, range, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
    * const { action, always, model } = variables({ count: range(0, 3) })
    * const counter = model({
    *   name: "counter",
@@ -184,8 +188,9 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { variables } from "touchstone"
-   *    *
+   * import { check, range, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
    * const { action, model, step } = variables({ term: range(0, 3) })
    * const election = model({
    *   name: "election",
@@ -214,8 +219,9 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { variables } from "touchstone"
-   *    *
+   * import { check, range, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
    * const { action, model, reachable } = variables({ count: range(0, 3) })
    * const counter = model({
    *   name: "counter",
@@ -247,8 +253,9 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { variables } from "touchstone"
-   *    *
+   * import { check, variables } from "touchstone"
+   * import { Effect } from "effect"
+   *
    * const { action, deadlockFree, model } = variables({ job: ["running", "blocked", "done"] })
    * const worker = model({
    *   name: "worker",
@@ -277,8 +284,9 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { variables } from "touchstone"
-   *    *
+   * import { check, range, variables } from "touchstone"
+   * import { Effect, Schema } from "effect"
+   *
    * const spec = variables({ done: Schema.Boolean })
    * const finish = spec.action((s) => !s.done && { done: true })
    * const task = spec.model({ name: "task", initial: { done: false }, actions: { finish } })
@@ -310,8 +318,9 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    *
    * @example
    * ```ts
-   * import { variables } from "touchstone"
-   *    *
+   * import { check, variables } from "touchstone"
+   * import { Effect, Schema } from "effect"
+   *
    * const { action, always, model } = variables({ count: Schema.Int })
    * const counter = model({
    *   name: "counter",

@@ -46,7 +46,7 @@ const tags: ReadonlySet<unknown> = new Set(Object.values(modelErrors).map(({ pro
  *
  * @example
  * ```ts
- * import { isModelError } from "touchstone"
+ * import { InvalidDefinition, isModelError } from "touchstone"
  *
  * isModelError(new InvalidDefinition({ reason: "a name is used twice" })) // => true
  * isModelError(new Error("a name is used twice")) // => false

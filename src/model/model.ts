@@ -278,7 +278,8 @@ export type PlainStateOf<M> = M extends Model<infer V, any> ? Plain<V> : never
  * @example
  * ```ts
  * import { isModel } from "touchstone"
- *  *
+ * import { Consensus } from "touchstone/spec/tla"
+ *
  * isModel(Consensus({ values: 3 })) // => true
  * isModel({ name: "Consensus" }) // => false
  * ```

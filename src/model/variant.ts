@@ -32,7 +32,8 @@ const INHERITED = [
  * @example
  * ```ts
  * import { variables, variant } from "touchstone"
- *  *
+ * import { Schema } from "effect"
+ *
  * const { action, model } = variables({ on: Schema.Boolean })
  * const lamp = model({ name: "lamp", initial: { on: false }, actions: { switch: action((s) => ({ on: !s.on })) } })
  *

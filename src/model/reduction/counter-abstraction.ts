@@ -98,8 +98,8 @@ const validateOwners = ({ variables }: AnyModel, numbers: CounterAbstraction, pe
  *
  * @example A livelock: two bidders top each other's bids forever.
  * ```ts
- * import { check, names, variables, view } from "touchstone"
- * import { Schema } from "effect"
+ * import { check, fair, names, record, variables, view } from "touchstone"
+ * import { Effect, Schema } from "effect"
  *
  * const bidders = names("b", 2)
  * const { action, eventually, model } = variables({ bid: record(bidders, Schema.Int), sold: Schema.Boolean })

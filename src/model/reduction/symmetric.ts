@@ -46,8 +46,9 @@ export const validateDistinctNames = (of: string, names: ReadonlyArray<string>):
  *
  * @example
  * ```ts
- * import { names, symmetric, variables } from "touchstone"
- *  *
+ * import { check, names, record, symmetric, variables } from "touchstone"
+ * import { Effect } from "effect"
+ *
  * const people = symmetric(names("p", 10))
  * const { action, model } = variables({ mood: record(people, ["bored", "asleep"]) })
  * const audience = model({

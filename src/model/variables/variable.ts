@@ -307,7 +307,7 @@ export type Initial<V> = { readonly [name in keyof V]: InitialOf<V[name]> } & {}
  *
  * @example
  * ```ts
- * import { record } from "touchstone"
+ * import { names, record } from "touchstone"
  * import { Schema } from "effect"
  *
  * const rmState = record(names("rm", 3), Schema.Literals(["working", "prepared"]))
@@ -369,8 +369,9 @@ export const struct = <const F extends Variables>(fields: F): StructOf<F> => {
  *
  * @example
  * ```ts
- * import { list } from "touchstone"
- *  *
+ * import { append, check, list, tail, variables } from "touchstone"
+ * import { Effect } from "effect"
+ *
  * const { action, always, model } = variables({ queue: list(["a", "b"], 3), served: ["none", "a", "b"] })
  * const desk = model({
  *   name: "desk",
@@ -406,7 +407,7 @@ export const list: {
  *
  * @example
  * ```ts
- * import { set } from "touchstone"
+ * import { names, set } from "touchstone"
  *
  * const prepared = set(names("rm", 3))
  * prepared.kind // => "set"
