@@ -56,10 +56,7 @@ export const tryApply = <S, Operation, Result>(
     return [after, result] as const
   }, (error) => [state, failed(error)] as const)
 
-/**
- * Structural equality of JSON values. Unlike `isSameValue`, it does not recurse, since a state may be of any depth; and
- * it skips shared parts, so a shallow copy of a large state is cheap to compare.
- */
+/** Structural equality of JSON values. Unlike `isSameValue`, it does not recurse, since a state may be of any depth. */
 const isSameJson = (first: unknown, second: unknown): boolean => {
   const pairs: Array<readonly [any, any]> = [[first, second]]
   for (const [one, other] of pairs) {

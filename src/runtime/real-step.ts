@@ -25,7 +25,7 @@ export interface RealStep {
 
 /**
  * Whether the log would restore two values identically. Unlike `isSameValue`, it tells `0` from `-0`, and objects by their
- * prototypes. Successive states share most of their parts, so it compares only those that differ.
+ * prototypes.
  */
 const isSame = (one: unknown, other: unknown): boolean => {
   if (Object.is(one, other)) return true

@@ -9,7 +9,7 @@
 import { isSequence, SEQUENCE } from "../../../src/model/actions/sequence.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
 import { VIEW } from "../../../src/model/values/collection-view.ts"
-import { encode } from "../../../src/model/values/encoding.ts"
+import { encode, isSameValue } from "../../../src/model/values/encoding.ts"
 import { isSameInOrder } from "../../../src/model/values/insertion-order.ts"
 import { isPlain } from "../../../src/model/values/plain.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
@@ -24,34 +24,12 @@ type Elements = ReadonlyArray<unknown>
 type Shape = number | ReadonlyMap<string, Shape>
 
 /**
- * Structural equality. Successive states share most of their parts, so this is much faster than comparing encodings.
- */
-export const isEqual = (one: any, other: any): boolean => {
-  if (one === other) return true
-  if (typeof one !== "object" || typeof other !== "object" || one === null || other === null) {
-    return Object.is(one, other)
-  }
-  if (Array.isArray(one)) {
-    if (!Array.isArray(other) || one.length !== other.length) return false
-    for (let at = 0; at < one.length; at++) if (!isEqual(one[at], other[at])) return false
-    return true
-  }
-  if (one.constructor !== Object || other.constructor !== Object) return encode(one) === encode(other)
-  let keys = 0
-  for (const key in one) {
-    if (!isEqual(one[key], other[key]) || (one[key] === undefined && !(key in other))) return false
-    keys++
-  }
-  return keys === Object.keys(other).length
-}
-
-/**
  * Whether an element matches a pattern. If the pattern is a plain object or an array, the element must agree with it on
  * all keys of the pattern. Any other pattern must equal the element.
  */
 export const matches = (pattern: any, element: any): boolean => {
-  if (pattern?.constructor !== Object && !Array.isArray(pattern)) return isEqual(pattern, element)
-  for (const key in pattern) if (!isEqual(pattern[key], element?.[key])) return false
+  if (pattern?.constructor !== Object && !Array.isArray(pattern)) return isSameValue(pattern, element)
+  for (const key in pattern) if (!isSameValue(pattern[key], element?.[key])) return false
   return true
 }
 
@@ -60,8 +38,8 @@ const sorted = (elements: Elements): Elements =>
   elements.length < 2 ? elements : elements.toSorted((one, other) => encode(one) < encode(other) ? -1 : 1)
 
 const collectionView = (elements: () => Elements): object => ({
-  has: (sought: unknown) => elements().some((element) => isEqual(element, sought)),
-  count: (sought: unknown) => elements().filter((element) => isEqual(element, sought)).length,
+  has: (sought: unknown) => elements().some((element) => isSameValue(element, sought)),
+  count: (sought: unknown) => elements().filter((element) => isSameValue(element, sought)).length,
   some: (pattern: unknown) => elements().some((element) => matches(pattern, element)),
   where: (pattern: unknown) => sorted(elements().filter((element) => matches(pattern, element))),
   get size() {
@@ -76,7 +54,7 @@ const NO_ELEMENTS: Elements = []
 
 const indexOf = (elements: Elements, sought: unknown): number => {
   const at = elements.indexOf(sought)
-  return at >= 0 ? at : elements.findIndex((element) => isEqual(element, sought))
+  return at >= 0 ? at : elements.findIndex((element) => isSameValue(element, sought))
 }
 
 /** Removes one copy of an element, and returns whether there was one. */
@@ -169,7 +147,7 @@ export class DirectState {
     return this.#slots.every(({ kind, path }, slot) => {
       const value = path.reduce((part: any, key) => part[key], state)
       return kind === "value"
-        ? isEqual(value, this.#current.values[slot])
+        ? isSameValue(value, this.#current.values[slot])
         : isPermutation([...value], this.elements(slot))
     })
   }
@@ -232,7 +210,7 @@ export class DirectState {
 
   #isSame(slot: number, before: unknown, after: unknown): boolean {
     return this.#slots[slot].kind === "value"
-      ? isEqual(before, after)
+      ? isSameValue(before, after)
       : isPermutation(before as Elements, after as Elements)
   }
 

@@ -15,12 +15,13 @@ import { FAULT, MILESTONES, type Update } from "../../../src/model/actions/updat
 import { InvalidDefinition, type ModelCall } from "../../../src/model/errors.ts"
 import type { AnyModel, Property } from "../../../src/model/model.ts"
 import type { StateProperty, StepProperty } from "../../../src/model/properties/property.ts"
+import { isSameValue } from "../../../src/model/values/encoding.ts"
 import type { Layout } from "../state/layout.ts"
 import { bind } from "../step/bindings.ts"
 import { admitCaught } from "../step/caught-errors.ts"
 import type { Bound } from "../step/parameter-domain.ts"
 import { compile } from "../step/transitions.ts"
-import { type CachedCall, DirectState, isEqual, matches, type Writes } from "./direct-state.ts"
+import { type CachedCall, DirectState, matches, type Writes } from "./direct-state.ts"
 
 /** An action with its arguments, and the result of its last call. */
 export interface DirectStep extends ModelCall, CachedCall {
@@ -184,7 +185,7 @@ export class DirectWalker {
     for (const { name, parameters } of steps) {
       const { at, count } = this.candidatesOf(name)
       const step = Array.from({ length: count() }, (_, index) => at(index))
-        .find((one) => isEqual(one?.parameters, parameters))
+        .find((one) => isSameValue(one?.parameters, parameters))
       if (step !== undefined && this.violated === undefined) this.attempt(step)
     }
   }

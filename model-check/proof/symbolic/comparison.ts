@@ -82,7 +82,7 @@ export const isTruthy = (value: unknown): boolean => {
     refuse(`the truthiness of ${describe(symbolic)}`, "compare it with a number")
 }
 
-/** Structural equality, as `isSameValue` decides it; nothing for collections, whose order is not known. */
+/** Like `isSameValue`, but it branches on symbolic terms, and is `undefined` for collections, whose order is unknown. */
 export const isSameData = (one: unknown, other: unknown): boolean | undefined => {
   if (isArbitrary(one) || isArbitrary(other)) return undefined
   if ([one, other].some((value) => isPrimitive(value) || termOf(value))) return isEqual(one, other)

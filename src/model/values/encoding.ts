@@ -9,9 +9,9 @@
  */
 import { UnencodableValue } from "../errors.ts"
 import { isView } from "./collection-view.ts"
-import { encodingOf } from "./immutable-cache.ts"
+import { encodingOf, isImmutable } from "./immutable-cache.ts"
 import { type InstanceConverter, knownInstances } from "./instance.ts"
-import { hasExtraProperties, hasOnlyEnumerableStrings, hasOwnData } from "./plain.ts"
+import { hasExtraProperties, hasOnlyEnumerableStrings, hasOwnData, isObject, isPlain } from "./plain.ts"
 import { show } from "./show.ts"
 
 const SYMBOLS = "has a symbol key"
@@ -143,13 +143,50 @@ export const encoder = (instances: InstanceConverter): (value: unknown) => strin
  */
 export const encode: (value: unknown) => string = encoder(knownInstances)
 
-/** Whether two values are structurally equal. Returns false for unencodable values; storing one reports the error. */
+/** Whether an array or a plain object has nothing that `encode` would reject, apart from its parts. */
+const hasOnlyContents = (value: object): boolean => {
+  if (isImmutable(value)) return true
+  if (!Array.isArray(value)) return isPlain(value) && hasOnlyEnumerableStrings(value)
+  return Object.getPrototypeOf(value) === Array.prototype && !isView(value) && !hasExtraProperties(value)
+}
+
+const areEqual = (one: unknown, other: unknown): boolean => {
+  if (one === other) return true
+  if (!isObject(one) || !isObject(other)) return Object.is(one, other)
+  if (Array.isArray(one)) {
+    return Array.isArray(other) && haveEqualItems(one, other) && hasOnlyContents(one) && hasOnlyContents(other)
+  }
+  if (one.constructor !== Object || other.constructor !== Object) return encode(one) === encode(other)
+  return haveEqualEntries(one, other) && hasOnlyContents(one) && hasOnlyContents(other)
+}
+
+const haveEqualItems = (one: ReadonlyArray<unknown>, other: ReadonlyArray<unknown>): boolean => {
+  if (one.length !== other.length) return false
+  for (let at = 0; at < one.length; at++) if (!areEqual(one[at], other[at])) return false
+  return true
+}
+
+const haveEqualEntries = (one: any, other: any): boolean => {
+  let keys = 0
+  for (const key in one) {
+    if (!Object.hasOwn(other, key) || !areEqual(one[key], other[key])) return false
+    keys++
+  }
+  return keys === Object.keys(other).length
+}
+
+/**
+ * Whether two values are structurally equal, that is, have the same encoding. It skips the parts that they share, and
+ * stops at the first difference, so it is much faster than comparing encodings.
+ *
+ * A part that cannot be encoded equals only itself. Storing such a value reports the error.
+ */
 export const isSameValue = (one: unknown, other: unknown): boolean => {
-  if (one === other || typeof one !== "object") return one === other
   try {
-    return encode(one) === encode(other)
+    return areEqual(one, other)
   } catch (error) {
-    if (error instanceof UnencodableValue) return false
+    // A circular value overflows the stack.
+    if (error instanceof UnencodableValue || error instanceof RangeError) return false
     throw error
   }
 }

@@ -9,7 +9,7 @@ import { encode } from "./encoding.ts"
 import { knownInstances, plainOf } from "./instance.ts"
 import { isPlain } from "./plain.ts"
 
-/** Whether two values are structurally equal, with all entries in the same order. Shared parts are skipped. */
+/** Like `isSameValue`, but keys, set members and map entries must also be in the same order. */
 export const isSameInOrder = (one: any, other: any): boolean => {
   if (one === other) return true
   if (typeof one !== "object" || typeof other !== "object" || one === null || other === null) {

@@ -1,7 +1,13 @@
 import { Option, Schema } from "effect"
 import * as fc from "fast-check"
+import { inspect } from "node:util"
 import { describe, expect, it } from "vitest"
+import { snapshot } from "../../../../model-check/engine/state/snapshot.ts"
 import { encode, UnencodableValue } from "../../../../src/index.ts"
+import { isSameValue } from "../../../../src/model/values/encoding.ts"
+import { isSameInOrder } from "../../../../src/model/values/insertion-order.ts"
+import { hasChanged } from "../../../../src/runtime/real-step.ts"
+import { reaching } from "../../../support/reaching.ts"
 
 /** Random values of every kind that the encoding supports. */
 const { value } = fc.letrec<{ value: unknown }>((tie) => ({
@@ -140,5 +146,59 @@ describe("the encoding", () => {
     ]
     for (const value of opaque) expect(() => encode({ deep: [value] })).toThrow(UnencodableValue)
     expect(() => encode(/x/)).toThrow("an instance of RegExp is not plain data")
+  })
+})
+
+describe("the structural equalities", () => {
+  /** Few distinct values, so that a pair often differs in a single leaf, a missing key or the order of its keys. */
+  const { small } = fc.letrec<{ small: unknown }>((tie) => ({
+    small: fc.oneof(
+      { maxDepth: 2 },
+      fc.constantFrom(1, Number.NaN, undefined),
+      fc.array(tie("small"), { maxLength: 2 }),
+      fc.dictionary(fc.constantFrom("a", "b", "constructor"), tie("small"), { maxKeys: 2, noNullPrototype: true }),
+    ),
+  }))
+
+  it("isSameValue agrees with the encoding, also for snapshots", () => {
+    const seen = { equal: 0, different: 0 }
+    fc.assert(
+      fc.property(fc.oneof(fc.tuple(value, value), fc.tuple(small, small)), ([one, other]) => {
+        const isEqual = encode(one) === encode(other)
+        seen[isEqual ? "equal" : "different"]++
+        expect([isSameValue(one, other), isSameValue(snapshot(one), other)]).toEqual([isEqual, isEqual])
+        expect(isSameValue(one, shuffled(one))).toBe(true)
+      }),
+      reaching(2_000, { equal: 20, different: 500 }, () => seen),
+    )
+  })
+
+  it("agree on plain data, except that isSameInOrder sees the order of keys", () => {
+    const seen = { same: 0, reordered: 0, different: 0 }
+    const pairs = fc.oneof(fc.tuple(small, small), small.map((one) => [one, shuffled(one)]))
+    fc.assert(
+      fc.property(pairs, ([one, other]) => {
+        const isEqual = isSameValue(one, other)
+        const isInOrder = isEqual && inspect(one) === inspect(other)
+        seen[isInOrder ? "same" : isEqual ? "reordered" : "different"]++
+        expect(isSameInOrder(one, other)).toBe(isInOrder)
+        expect(hasChanged({ x: Schema.Unknown }, { x: one }, { x: other })).toBe(!isEqual)
+      }),
+      reaching(2_000, { same: 200, reordered: 40, different: 200 }, () => seen),
+    )
+  })
+
+  it("isSameValue treats NaN as equal to itself, and 0 as equal to -0", () => {
+    expect([isSameValue(Number.NaN, Number.NaN), isSameValue(0, -0)]).toEqual([true, true])
+  })
+
+  it("isSameValue is false for copies of a value that cannot be encoded", () => {
+    const circular = (): unknown => {
+      const list: Array<unknown> = []
+      list.push(list)
+      return list
+    }
+    const makers = [circular, () => ({ [Symbol.iterator]: 1 }), () => Object.assign([1], { extra: 1 }), () => [/x/]]
+    expect(makers.map((make) => isSameValue(make(), make()))).toEqual([false, false, false, false])
   })
 })
