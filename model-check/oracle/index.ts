@@ -34,6 +34,7 @@
  *
  * @module touchstone/oracle
  */
+export { MutatedValue } from "../../src/history/mutated-value.ts"
 export * from "../../src/history/objects/atomic-commit.ts"
 export * from "../../src/history/objects/backend-pool.ts"
 export * from "../../src/history/objects/balanced.ts"

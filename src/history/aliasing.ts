@@ -5,9 +5,10 @@
  * @module
  */
 import { encode } from "../model/values/encoding.ts"
-import { rearranged } from "../model/values/insertion-order.ts"
+import { rearranged, unchanged } from "../model/values/insertion-order.ts"
 import { plainOf } from "../model/values/instance.ts"
 import { isPlain } from "../model/values/plain.ts"
+import { markStandIn, originalOf } from "../model/values/snapshots.ts"
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 const mayDiffer = (value: unknown): boolean => value === 0 || isObject(value)
@@ -62,6 +63,12 @@ export class OperationParts {
   /** A copy of an operation. It keeps the objects that other operations have too, such as constants. */
   renewed(operation: unknown): unknown {
     const shared = objectsIn(operation).values().filter((part) => this.#isShared.get(part))
-    return rearranged(operation, (entries) => entries, new Map(shared.map((part) => [part, part])))
+    const copies = new Map<object, unknown>(shared.map((part) => [part, part]))
+    const renewed = rearranged(operation, unchanged, copies)
+    for (const [part, copy] of copies) {
+      const original = originalOf(part)
+      if (original !== undefined) markStandIn(copy, original)
+    }
+    return renewed
   }
 }

@@ -11,7 +11,9 @@
 import { abandonIfPromise } from "../model/user-code.ts"
 import { encode, isSameValue } from "../model/values/encoding.ts"
 import { type Arrangement, isSameInOrder } from "../model/values/insertion-order.ts"
+import { originalOf } from "../model/values/snapshots.ts"
 import { isBuiltIn } from "./built-in.ts"
+import { dependsOnLostIdentity, MutatedValue } from "./mutated-value.ts"
 import { NoAnswer, QueryChangesState } from "./object-errors.ts"
 import { operationSchemasOf, withOperationSchemas } from "./operation-schemas.ts"
 import { type Call, callPurely, hasSameResult, type Method, onCopies, type Outcome, statesIn } from "./pure-call.ts"
@@ -49,6 +51,9 @@ const MEMBERS: ReadonlyArray<keyof SequentialObject<any, any, any> | keyof Nonde
   "timed",
 ]
 
+/** The functions among them that classify an operation, their first argument. */
+const OF_OPERATION: ReadonlySet<string> = new Set(["part", "isQuery", "overwrites", "queued", "locked"])
+
 /** Together, these change the order of each pair, and the entry at each position. */
 const TRIALS: ReadonlyArray<Arrangement> = [
   (entries) => entries.toReversed(),
@@ -78,6 +83,16 @@ export const dependsOnOrder = (
   })
 }
 
+/** Such a function, which throws if it compares a mutated part of the operation by identity. */
+const rejectingLostIdentity =
+  (classify: (operation: unknown, answer?: unknown) => unknown): typeof classify => (operation, answer) => {
+    const result = classify(operation, answer)
+    const isLost = originalOf(operation) !== undefined &&
+      dependsOnLostIdentity("apply", (_, given) => [null, classify(given, answer)], [null, operation], [null, result])
+    if (isLost) throw new MutatedValue({ operation })
+    return result
+  }
+
 /** An object whose calls are pure, and are passed to `audit`. */
 const guarded = (
   object: AnyObject,
@@ -87,16 +102,21 @@ const guarded = (
   const method = methodOf(object)
   const members = MEMBERS.filter((name) => name in object).map((name) => {
     const member: unknown = Reflect.get(object, name)
-    return [name, typeof member === "function" ? member.bind(object) : member]
+    if (typeof member !== "function") return [name, member]
+    return [name, OF_OPERATION.has(name) ? rejectingLostIdentity(member.bind(object)) : member.bind(object)]
   })
   const transition = (state: unknown, operation: unknown, answer: Answer<unknown>, during?: During): Outcome => {
-    const call: Call = (...inputs) => {
-      const returned: unknown = "step" in object ? object.step(...inputs, answer, during) : object.apply(...inputs)
+    const callWith = (given: Answer<unknown>, ...inputs: Parameters<Call>): Outcome => {
+      const returned: unknown = "step" in object ? object.step(...inputs, given, during) : object.apply(...inputs)
       if (Array.isArray(returned)) return returned
       abandonIfPromise(returned)
       throw new NoAnswer({ method, operation, returned })
     }
+    const call: Call = (...inputs) => callWith(answer, ...inputs)
     const outcome = callPurely(method, call, state, operation)
+    if (dependsOnLostIdentity(method, (s, [o, a]) => callWith(a, s, o), [state, [operation, answer]], outcome)) {
+      throw new MutatedValue({ operation })
+    }
     if (queriedStates(object, operation, outcome).some((after) => after !== state && encode(after) !== encode(state))) {
       throw new QueryChangesState({ operation })
     }

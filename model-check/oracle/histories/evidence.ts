@@ -17,6 +17,11 @@ export interface Evidence {
    * orders, with the same outcome. The verdict assumes that no further order matters.
    */
   readonly mergedOrders?: true
+  /**
+   * Present if a recorded value could not be copied, such as `an instance of Cart`. Nothing visible in it has changed, and
+   * the verdict assumes that its hidden state has not either.
+   */
+  readonly uncopied?: string
 }
 
 /**

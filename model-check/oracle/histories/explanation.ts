@@ -3,7 +3,9 @@
  *
  * @module
  */
+import { uncopiedCaveat } from "../../../src/history/mutated-value.ts"
 import { maximum } from "../../../src/model/values/extremes.ts"
+import type { Evidence } from "./evidence.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { recordedText, resultText } from "./operation-text.ts"
 import type { RecordedOperation } from "./recorded-operation.ts"
@@ -53,9 +55,13 @@ export const explain = <Operation, Result>(
   verdict: HistoryVerdict<Operation, Result>,
   where: (recorded: RecordedOperation<Operation, Result>) => string = () => "",
 ): string => {
-  const caveats = "mergedOrders" in verdict
-    ? ["This assumes that the object ignores the insertion order of its state, which was tested only on a sample."]
-    : []
+  const { mergedOrders, uncopied } = verdict as Partial<Evidence>
+  const caveats = [
+    ...mergedOrders
+      ? ["This assumes that the object ignores the insertion order of its state, which was tested only on a sample."]
+      : [],
+    ...uncopied === undefined ? [] : [uncopiedCaveat(uncopied)],
+  ]
   if (verdict.verdict === "consistent") {
     return ["Some order of the operations explains all results.", ...caveats].join("\n")
   }

@@ -9,6 +9,7 @@ import { operationSchemasOf, unknownOperation } from "../../../src/history/opera
 import type { NondeterministicObject, SequentialObject } from "../../../src/history/sequential-object.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { oneOf, withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { withoutMutations } from "../../../src/model/values/snapshots.ts"
 import { CONSISTENCIES, type Consistency, criterionOf, type JudgedObject, withStaleReads } from "./consistency.ts"
 import type { Evidence } from "./evidence.ts"
 import type { HistoryVerdict, UndecidedHistory } from "./history-verdict.ts"
@@ -21,6 +22,7 @@ import {
   InvalidHistory,
   isCompleted,
   type RecordedOperation,
+  uncopiedOf,
   validateHistory,
 } from "./recorded-operation.ts"
 import { timesOf } from "./recorded-times.ts"
@@ -72,7 +74,7 @@ export class InvalidLimit extends Data.TaggedError("InvalidLimit")<{ readonly li
  * @param object - the sequential specification.
  * @param operations - the recorded operations, in any order.
  * @throws {@link InvalidHistory} if the history is malformed; {@link InvalidLimit}; InvalidDefinition for an unknown
- *   option.
+ *   option; {@link MutatedValue}.
  *
  * @example
  * ```ts
@@ -95,6 +97,12 @@ export const judge = <Operation, Result>(
   object: SequentialObject<any, Operation, Result> | NondeterministicObject<any, Operation, Result>,
   operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
   options: JudgeOptions = {},
+): HistoryVerdict<Operation, Result> & Evidence => withoutMutations(() => judgeHistory(object, operations, options))
+
+const judgeHistory = <Operation, Result>(
+  object: JudgedObject<Operation, Result>,
+  operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
+  options: JudgeOptions,
 ): HistoryVerdict<Operation, Result> & Evidence => {
   withKnownKeys("the options of judge", options, ["consistency", "staleness", "milliseconds", "bytes"])
   const { bytes = 2 ** 30, consistency = "linearizable", milliseconds = Infinity, staleness = {} } = options
@@ -124,9 +132,10 @@ export const judge = <Operation, Result>(
     operations.some(hasFailed) ? operations.filter((one) => !hasFailed(one)) : operations,
   )
   const answered = happened.reduce((count, recorded) => count + Number(isCompleted(recorded)), 0)
+  const uncopied = operations.reduce<string | undefined>((first, one) => first ?? uncopiedOf(one), undefined)
   const settings = { bytes, consistency, hasTime, time, times, versions }
   return withGuardedObject(object, (guarded, isMerged) => {
-    const evidence: Evidence = { answered, ...isMerged && { mergedOrders: true } }
+    const evidence: Evidence = { answered, ...isMerged && { mergedOrders: true }, ...uncopied && { uncopied } }
     // A spread would evaluate the lazy fields of a violation.
     return Object.assign(verdictOf(guarded, operations, happened, settings), evidence)
   })

@@ -1,7 +1,7 @@
 /**
  * Online linearizability checking: checks a history event by event, while it is recorded.
  *
- * After each response, the checker keeps every possible configuration (*way*): the object's state, and the pending
+ * After each response, the checker keeps every possible configuration: the object's state, and the pending
  * operations that have already taken effect. An operation takes effect as late as possible, when it or another one
  * returns. This is the just-in-time linearization of Lowe, *Testing for linearizability* (Concurrency and Computation:
  * Practice and Experience 29(4), 2017). Completed operations are dropped, so memory depends only on what can still be
@@ -13,6 +13,7 @@ import { Data } from "effect"
 import { aliasingOf } from "../../../src/history/aliasing.ts"
 import { isBuiltIn } from "../../../src/history/built-in.ts"
 import { type GuardedObject, keepingOrders, mergingOrders } from "../../../src/history/guarded-object.ts"
+import { recordedValue, rejectChange, uncopiedIn } from "../../../src/history/mutated-value.ts"
 import { OrderForgotten } from "../../../src/history/object-errors.ts"
 import { operationSchemasOf, unknownOperation } from "../../../src/history/operation-schemas.ts"
 import { onCopies } from "../../../src/history/pure-call.ts"
@@ -22,7 +23,7 @@ import { withCurrentNames } from "../../../src/model/validation/renamed-options.
 import { encode } from "../../../src/model/values/encoding.ts"
 import { orderOf } from "../../../src/model/values/insertion-order.ts"
 import { show } from "../../../src/model/values/show.ts"
-import { Snapshots } from "../../../src/model/values/snapshots.ts"
+import { Snapshots, withoutMutations } from "../../../src/model/values/snapshots.ts"
 import type { JudgedObject } from "./consistency.ts"
 import { type HistoryEvent, InvalidHistory, PendingOperations } from "./recorded-operation.ts"
 
@@ -36,7 +37,7 @@ export class AnswerTooLate extends Data.TaggedError("AnswerTooLate")<{ readonly 
   override get message(): string {
     return `the effect of ${
       show(this.operation)
-    } depends on its result, which arrived too many events later; raise \`ways\`, or check the whole history with judge`
+    } depends on its result, which arrived too many events later; raise \`maxCandidates\`, or check the whole history with judge`
   }
 }
 
@@ -50,11 +51,15 @@ export type OnlineVerdict<Operation, Result> =
     readonly verdict: "consistent"
     /** As in {@link Evidence}. */
     readonly mergedOrders?: true
+    /** As in {@link Evidence}. */
+    readonly uncopied?: string
   }
   | {
     readonly verdict: "inconsistent"
     /** As in {@link Evidence}. */
     readonly mergedOrders?: true
+    /** As in {@link Evidence}. */
+    readonly uncopied?: string
     /**
      * The process of the offending operation. If `result` is undefined, it was reported as failed although others
      * observed it.
@@ -65,8 +70,12 @@ export type OnlineVerdict<Operation, Result> =
   }
   | { readonly verdict: "unknown"; readonly reached: "memory" }
 
+/** Reads a value as it was when it was recorded, although the client may have mutated it since. */
+type Recorded<A = unknown> = () => A
+
 interface State {
-  readonly value: unknown
+  /** It may hold parts of operations and results. */
+  readonly value: Recorded
   /** For a user's object, it includes the aliasing. */
   readonly encoding: string
   /** The encoding, and the insertion orders if they are kept apart. */
@@ -93,28 +102,30 @@ interface Configuration {
 
 interface Pending {
   readonly id: number
-  readonly operation: unknown
+  readonly operation: Recorded
   readonly isQuery: boolean
   /** Whether its outcome is indeterminate. */
   readonly isLost?: boolean
 }
 
 /** The possible configurations and the pending operations at one point of the history. */
-interface Snapshot {
+interface Candidates {
   readonly configurations: ReadonlyMap<string, Configuration>
   readonly open: ReadonlyMap<number, Pending>
 }
 
-/** An event, with the snapshot from before it. */
-interface JournalEntry extends Snapshot {
+/** An event, with the candidates from before it. */
+interface JournalEntry extends Candidates {
   readonly event: OperationEvent
 }
 
 interface OperationEvent {
   readonly _tag: HistoryEvent["_tag"]
   readonly operation: Pending
-  readonly answer: Answer<unknown>
+  readonly result: Recorded | undefined
 }
+
+const answerOf = (result: Recorded | undefined): Answer<unknown> => result && { result: result() }
 
 const keyOf = ({ early, seen, state }: Configuration): string => {
   const parts = [state.key]
@@ -147,17 +158,20 @@ class Frontier {
   #queriesWrite = false
   /** The maximum number of configurations. */
   readonly #maxConfigurations: number
-  #snapshot: Snapshot
+  #candidates: Candidates
   /** The events since the invocation of the oldest pending update, retained for replay. */
   #journal: Array<JournalEntry> = []
   /** The total number of configurations in the journal. */
   #journalSize = 0
   /** During a replay, the results that are now known in advance. */
-  readonly #futureResults = new Map<number, Answer<unknown>>()
+  readonly #futureResults = new Map<number, Recorded>()
+  readonly #snapshots: Snapshots | undefined
   /** By encoding: the insertion orders of the states that the current event has produced. */
   readonly #orders = new Map<string, Set<string>>()
 
-  constructor(object: JudgedObject, maxConfigurations: number) {
+  /** @param snapshots - protects the states, if they may hold a client's objects. */
+  constructor(object: JudgedObject, maxConfigurations: number, snapshots: Snapshots | undefined) {
+    this.#snapshots = snapshots
     const own = withoutQueries(object)
     this.#object = isBuiltIn(object) ? object : keepingOrders(own, () => this.#mergeOrders(own))
     this.#maxConfigurations = maxConfigurations
@@ -166,7 +180,7 @@ class Frontier {
       early: new Map(),
       seen: new Map(),
     }
-    this.#snapshot = { configurations: new Map([[keyOf(configuration), configuration]]), open: new Map() }
+    this.#candidates = { configurations: new Map([[keyOf(configuration), configuration]]), open: new Map() }
   }
 
   /** @returns whether any configuration survives the event; `undefined` if there are too many configurations. */
@@ -195,11 +209,14 @@ class Frontier {
     })
   }
 
-  #stateOf(value: unknown): State {
+  /** @param operation - the operation that has led to the state. */
+  #stateOf(state: unknown, operation?: unknown): State {
     const { keepsAliases, onOrder } = this.#object
-    const encoding = encode(value) + (keepsAliases ? aliasingOf(value) : "")
+    const encoding = encode(state) + (keepsAliases ? aliasingOf(state) : "")
+    const snapshot = this.#snapshots?.of(state)
+    const value = snapshot === undefined ? () => state : () => recordedValue(snapshot, operation)
     if (onOrder === undefined) return { value, encoding, key: encoding }
-    const order = orderOf(value)
+    const order = orderOf(state)
     const orders = (this.#orders.get(encoding) ?? new Set<string>()).add(order)
     this.#orders.set(encoding, orders)
     onOrder(orders.size)
@@ -229,10 +246,10 @@ class Frontier {
     )
     const entries = invoked < 0 ? [] : this.#journal.splice(invoked)
     if (entries[0] === undefined) throw error
-    this.#snapshot = entries[0]
+    this.#candidates = entries[0]
     return entries.map(({ event, configurations }) => {
       this.#journalSize -= configurations.size
-      if (event.answer !== undefined) this.#futureResults.set(event.operation.id, event.answer)
+      if (event.result !== undefined) this.#futureResults.set(event.operation.id, event.result)
       return event
     })
   }
@@ -240,8 +257,8 @@ class Frontier {
   #next(event: OperationEvent): boolean | undefined {
     const { _tag, operation } = event
     if ("step" in this.#object) {
-      this.#journal.push({ ...this.#snapshot, event })
-      this.#journalSize += this.#snapshot.configurations.size
+      this.#journal.push({ ...this.#candidates, event })
+      this.#journalSize += this.#candidates.configurations.size
     }
     switch (_tag) {
       case "Invoked":
@@ -251,12 +268,12 @@ class Frontier {
       case "Failed":
         return this.#failed(operation)
       case "Ok":
-        return this.#completed(operation, event.answer)
+        return this.#completed(operation, answerOf(event.result))
     }
   }
 
   #invoked(open: Pending): boolean {
-    this.#snapshot = { ...this.#snapshot, open: new Map([...this.#snapshot.open, [open.id, open]]) }
+    this.#candidates = { ...this.#candidates, open: new Map([...this.#candidates.open, [open.id, open]]) }
     if (open.isQuery) {
       this.#map((configuration) => ({
         ...configuration,
@@ -271,9 +288,9 @@ class Frontier {
     const { id } = operation
     if (!this.#mayWrite(operation)) this.#forget(id)
     else {
-      this.#snapshot = {
-        ...this.#snapshot,
-        open: new Map([...this.#snapshot.open, [id, { ...operation, isLost: true }]]),
+      this.#candidates = {
+        ...this.#candidates,
+        open: new Map([...this.#candidates.open, [id, { ...operation, isLost: true }]]),
       }
       this.#map((configuration) =>
         configuration.early.has(id)
@@ -286,17 +303,18 @@ class Frontier {
 
   /** Discards the configurations in which a failed operation took effect. */
   #failed({ id }: Pending): boolean {
-    this.#snapshot = {
-      ...this.#snapshot,
-      configurations: new Map([...this.#snapshot.configurations].filter(([, { early }]) => !early.has(id))),
+    this.#candidates = {
+      ...this.#candidates,
+      configurations: new Map([...this.#candidates.configurations].filter(([, { early }]) => !early.has(id))),
     }
     this.#forget(id)
-    return this.#snapshot.configurations.size > 0
+    return this.#candidates.configurations.size > 0
   }
 
   #completed(completed: Pending, answer: Answer<unknown>): boolean | undefined {
-    const { id, operation } = completed
-    const { open, configurations } = this.#snapshot
+    const { id } = completed
+    const operation = completed.operation()
+    const { open, configurations } = this.#candidates
     const found = new Map<string, Configuration>()
     const tried = new Set<string>()
     const left = [...configurations.values()]
@@ -326,15 +344,16 @@ class Frontier {
       // Alternatively, linearize another pending update first.
       for (const other of open.values()) {
         if (!this.#mayWrite(other) || other.id === id || configuration.early.has(other.id)) continue
-        for (const state of this.#after(configuration.state, other.operation, this.#futureResults.get(other.id))) {
+        const future = answerOf(this.#futureResults.get(other.id))
+        for (const state of this.#after(configuration.state, other.operation(), future)) {
           if (other.isQuery && this.#isSame(configuration.state, state)) continue
           const moved = this.#moved(configuration, state)
-          const mark = other.isLost === true ? LOST : this.#mark(configuration.state, other.operation, state)
+          const mark = other.isLost === true ? LOST : this.#mark(configuration.state, other.operation(), state)
           left.push({ ...moved, early: new Map([...configuration.early, [other.id, mark]]) })
         }
       }
     }
-    this.#snapshot = { ...this.#snapshot, configurations: found }
+    this.#candidates = { ...this.#candidates, configurations: found }
     this.#forget(id)
     return found.size > 0
   }
@@ -342,7 +361,7 @@ class Frontier {
   /** Drops the events that no replay can need, or all events if the journal exceeds the limit. */
   #trimJournal(): void {
     if (this.#journal.length === 0) return
-    const { open } = this.#snapshot
+    const { open } = this.#candidates
     const first = this.#journal.findIndex(({ event: { _tag, operation, operation: { id } } }) =>
       _tag === "Invoked" && this.#mayWrite(operation) && open.get(id)?.isLost === undefined && open.has(id)
     )
@@ -351,7 +370,7 @@ class Frontier {
   }
 
   #forget(id: number): void {
-    this.#snapshot = { ...this.#snapshot, open: without(this.#snapshot.open, id) }
+    this.#candidates = { ...this.#candidates, open: without(this.#candidates.open, id) }
     this.#map((configuration) => ({
       ...configuration,
       early: without(configuration.early, id),
@@ -360,11 +379,11 @@ class Frontier {
   }
 
   #map(change: (configuration: Configuration) => Configuration): void {
-    const ways = Array.from(this.#snapshot.configurations.values(), (configuration) => {
+    const configurations = Array.from(this.#candidates.configurations.values(), (configuration) => {
       const changed = change(configuration)
       return [keyOf(changed), changed] as const
     })
-    this.#snapshot = { ...this.#snapshot, configurations: new Map(ways) }
+    this.#candidates = { ...this.#candidates, configurations: new Map(configurations) }
   }
 
   /** Moves a configuration to a new state, which the pending queries may observe. */
@@ -372,37 +391,38 @@ class Frontier {
     const seen = Array.from(
       configuration.seen,
       ([id, answers]) =>
-        [id, new Map([...answers, ...this.#answer(state, this.#snapshot.open.get(id) as Pending)])] as const,
+        [id, new Map([...answers, ...this.#answer(state, this.#candidates.open.get(id) as Pending)])] as const,
     )
     return { ...configuration, state, seen: new Map(seen) }
   }
 
   /** Maps a query's result in a state to that state, which represents all states with the same result. */
-  #answer(state: State, { operation }: Pending): ReadonlyMap<string, State> {
+  #answer(state: State, query: Pending): ReadonlyMap<string, State> {
+    const [value, operation] = [state.value(), query.operation()]
     if (!("apply" in this.#object)) {
       const { step } = this.#object
       // Another operation may observe a change before this query returns. Without its result, `step` may throw.
       const next = this.#queriesWrite || isBuiltIn(this.#object)
         ? []
-        : onCopies((...inputs) => step(...inputs, undefined), [state.value, operation]) ?? []
+        : onCopies((...inputs) => step(...inputs, undefined), [value, operation]) ?? []
       this.#queriesWrite ||= next.some((after) => !this.#isSame(state, this.#stateOf(after)))
       return new Map([[state.key, state]])
     }
-    const [after, result] = this.#object.apply(state.value, operation)
-    const isRead = Object.is(after, state.value) || this.#isRead(state, this.#stateOf(after))
+    const [after, result] = this.#object.apply(value, operation)
+    const isRead = Object.is(after, value) || this.#isRead(state, this.#stateOf(after))
     return new Map(isRead ? [[encode(result), state]] : [])
   }
 
   #after(state: State, operation: unknown, answer: Answer<unknown>): ReadonlyArray<State> {
-    const states = (value: unknown): State => this.#stateOf(value)
-    if ("step" in this.#object) return this.#object.step(state.value, operation, answer).map(states)
-    const [after, result] = this.#object.apply(state.value, operation)
+    const states = (value: unknown): State => this.#stateOf(value, operation)
+    if ("step" in this.#object) return this.#object.step(state.value(), operation, answer).map(states)
+    const [after, result] = this.#object.apply(state.value(), operation)
     return answer === undefined || encode(result) === encode(answer.result) ? [states(after)] : []
   }
 
   #mark(before: State, operation: unknown, after: State): Mark {
     return "apply" in this.#object
-      ? { key: encode(this.#object.apply(before.value, operation)[1]) }
+      ? { key: encode(this.#object.apply(before.value(), operation)[1]) }
       : { key: before.key + after.key, step: [before, after] }
   }
 
@@ -440,11 +460,7 @@ export class OnlineJudge<Operation, Result> {
   readonly #maxConfigurations: number
   readonly #open = new PendingOperations<Pending & { readonly frontier: Frontier }>()
   readonly #frontiers = new Map<string | undefined, Frontier>()
-  /**
-   * A user's object gets the originals, which it may compare with its constants by `===`. Its states then hold them, so
-   * a copy cannot be substituted after a mutation, as it is in a recorded history.
-   */
-  readonly #snapshots: Snapshots | undefined
+  readonly #snapshots = new Snapshots()
   #verdict: OnlineVerdict<Operation, Result> = { verdict: "consistent" }
 
   /**
@@ -463,50 +479,64 @@ export class OnlineJudge<Operation, Result> {
       throw new InvalidDefinition({ reason })
     }
     this.#object = object
-    this.#snapshots = isBuiltIn(object) ? new Snapshots() : undefined
     this.#maxConfigurations = maxCandidates
   }
 
   /**
-   * Adds the next event, in real-time order. Its operation or result is copied for a built-in object. With your own
-   * object, do not mutate it afterwards.
+   * Adds the next event, in real-time order. The client may mutate its operation or result afterwards, as with a
+   * {@link HistoryRecorder}.
    *
    * @returns the verdict so far.
    * @throws {@link InvalidHistory} as {@link HistoryRecorder} does.
    * @throws {@link AnswerTooLate} if a result that determines an operation's effect, such as the token of a
    *   `fencedLock`, arrives after more than `maxCandidates` candidates had to be kept for it.
+   * @throws {@link MutatedValue} if a value that is still needed was mutated, and no copy can replace it.
    */
   record(event: HistoryEvent<Operation, Result>): OnlineVerdict<Operation, Result> {
-    const { process } = event
-    if (event._tag === "Invoked") {
-      const operation = this.#kept(event.operation)
-      const words = operationSchemasOf(this.#object)
-      const reason = words && unknownOperation(words, operation)
-      if (reason !== undefined) throw new InvalidHistory({ what: "event", index: this.#open.at, reason })
-      const part = this.#object.part?.(operation)
-      const frontier = this.#frontiers.get(part) ?? new Frontier(this.#object, this.#maxConfigurations)
-      this.#frontiers.set(part, frontier)
-      const open = { id: this.#open.at, operation, isQuery: this.#object.isQuery?.(operation) === true, frontier }
-      this.#open.invoked(process, open)
-      if (this.#verdict.verdict === "consistent") frontier.take({ _tag: "Invoked", operation: open, answer: undefined })
-      return this.#verdict
-    }
-    const { frontier, ...open } = this.#open.completed(process, event._tag)
-    if (this.#verdict.verdict !== "consistent") return this.#verdict
-    const result = event._tag === "Ok" ? this.#kept(event.result) : undefined
-    const answer = event._tag === "Ok" ? { result } : undefined
-    const isConsistent = frontier.take({ _tag: event._tag, operation: open, answer })
-    if (isConsistent === undefined) this.#verdict = { verdict: "unknown", reached: "memory" }
-    else {
-      const consistent = frontier.hasMergedOrders ? { ...this.#verdict, mergedOrders: true as const } : this.#verdict
-      this.#verdict = isConsistent
-        ? consistent
-        : { ...consistent, verdict: "inconsistent", process, operation: open.operation as Operation, result }
-    }
+    withoutMutations(() => event._tag === "Invoked" ? this.#invoke(event.process, event.operation) : this.#end(event))
     return this.#verdict
   }
 
-  #kept<A>(value: A): A {
-    return this.#snapshots === undefined ? value : this.#snapshots.of(value).copy
+  #invoke(process: string, given: Operation): void {
+    const object = this.#object
+    const schemas = operationSchemasOf(object)
+    const reason = schemas && unknownOperation(schemas, given)
+    if (reason !== undefined) throw new InvalidHistory({ what: "event", index: this.#open.at, reason })
+    const part = object.part?.(given)
+    const frontier = this.#frontiers.get(part) ??
+      new Frontier(object, this.#maxConfigurations, isBuiltIn(object) ? undefined : this.#snapshots)
+    this.#frontiers.set(part, frontier)
+    const operation = this.#recorded(given, given)
+    const open = { id: this.#open.at, operation, isQuery: object.isQuery?.(given) === true, frontier }
+    this.#open.invoked(process, open)
+    if (this.#verdict.verdict === "consistent") frontier.take({ _tag: "Invoked", operation: open, result: undefined })
+  }
+
+  #end(event: HistoryEvent<Operation, Result>): void {
+    const { _tag, process } = event
+    const { frontier, ...open } = this.#open.completed(process, _tag)
+    if (this.#verdict.verdict !== "consistent") return
+    const result = event._tag === "Ok" ? this.#recorded(event.result, open.operation()) : undefined
+    const isConsistent = frontier.take({ _tag, operation: open, result })
+    if (frontier.hasMergedOrders) this.#verdict = { ...this.#verdict, mergedOrders: true }
+    if (isConsistent === undefined) this.#verdict = { verdict: "unknown", reached: "memory" }
+    else if (!isConsistent) {
+      const operation = open.operation() as Operation
+      this.#verdict = { ...this.#verdict, verdict: "inconsistent", process, operation, result: result?.() }
+    }
+  }
+
+  /** Takes a snapshot of an operation or of its result. */
+  #recorded<A>(value: A, operation: unknown): Recorded<A> {
+    const snapshot = this.#snapshots.of(value)
+    const uncopied = uncopiedIn(snapshot)
+    if (uncopied !== undefined && this.#verdict.verdict === "consistent") this.#verdict = { uncopied, ...this.#verdict }
+    // A user's object gets the originals, which it may compare with its constants by `===`.
+    if (!isBuiltIn(this.#object)) return () => recordedValue(snapshot, operation)
+    // The states of a built-in object then hold only copies, and need no snapshots.
+    return () => {
+      rejectChange(snapshot, operation)
+      return snapshot.copy
+    }
   }
 }

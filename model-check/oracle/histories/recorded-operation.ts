@@ -4,6 +4,7 @@
  * @module
  */
 import { Data, Effect } from "effect"
+import { recordedValue, uncopiedIn } from "../../../src/history/mutated-value.ts"
 import { knownOptions } from "../../../src/model/validation/options.ts"
 import { INSPECT } from "../../../src/model/values/plain.ts"
 import { show } from "../../../src/model/values/show.ts"
@@ -135,26 +136,33 @@ class PlainRecord {
 
 /**
  * A record with a field that reads a snapshot. The choice between the original and its copy is made at each read, since
- * a caller may take the list of operations before the value is mutated, or even recorded.
+ * a caller may take a record before the value is mutated.
  */
 class SnapshotRecord extends PlainRecord {
-  #snapshot: Pick<Snapshot, "value"> | undefined
+  #snapshot: Snapshot | undefined
+  /** The operation that an error names. */
+  #operation: unknown
 
   /** All records share these functions, so that V8 gives them one shape. */
   static readonly #field: PropertyDescriptor = {
     enumerable: true,
     configurable: true,
     get(this: SnapshotRecord) {
-      return this.#snapshot!.value
+      return recordedValue(this.#snapshot!, this.#operation)
     },
     set(this: SnapshotRecord, value: unknown) {
-      this.#snapshot = { value }
+      this.#snapshot = new Snapshot(value)
     },
   }
 
-  static define(record: SnapshotRecord, field: string, snapshot: Snapshot): void {
+  static define(record: SnapshotRecord, field: string, snapshot: Snapshot, operation: unknown): void {
     record.#snapshot = snapshot
+    record.#operation = operation
     Object.defineProperty(record, field, SnapshotRecord.#field)
+  }
+
+  static uncopied(record: object): string | undefined {
+    return #snapshot in record ? uncopiedIn(record.#snapshot) : undefined
   }
 }
 
@@ -164,11 +172,21 @@ class Returned<Result> extends SnapshotRecord {
   declare readonly result: Result
   declare readonly at: number
 
-  constructor(result: Snapshot<Result>, at: number) {
+  constructor(operation: unknown, result: Snapshot<Result>, at: number) {
     super()
-    SnapshotRecord.define(this, "result", result)
+    SnapshotRecord.define(this, "result", result, operation)
     this.at = at
   }
+}
+
+/** The start of a pending operation. */
+interface Invocation<Operation> {
+  /** Its index in the history. */
+  readonly index: number
+  readonly process: string
+  readonly operation: Operation
+  readonly snapshot: Snapshot<Operation> | undefined
+  readonly invoked: number
 }
 
 /** An operation whose times only count events. It is marked by a private field, since a WeakSet of millions is slow. */
@@ -177,20 +195,18 @@ class Counted<Operation, Result> extends SnapshotRecord implements RecordedOpera
   readonly process: string
   declare readonly operation: Operation
   declare readonly invoked: number
-  declare readonly outcome: OperationOutcome<Result>
-  declare readonly milliseconds?: NonNullable<RecordedOperation["milliseconds"]>
+  declare outcome: OperationOutcome<Result>
+  declare milliseconds?: NonNullable<RecordedOperation["milliseconds"]>
 
   constructor(
-    process: string,
-    operation: Operation | Snapshot<Operation>,
-    invoked: number,
+    { invoked, operation, process, snapshot }: Invocation<Operation>,
     outcome: OperationOutcome<Result>,
     milliseconds: RecordedOperation["milliseconds"],
   ) {
     super()
     this.process = process
-    if (operation instanceof Snapshot) SnapshotRecord.define(this, "operation", operation)
-    else this.operation = operation
+    if (snapshot === undefined) this.operation = operation
+    else SnapshotRecord.define(this, "operation", snapshot, operation)
     this.invoked = invoked
     this.outcome = outcome
     if (milliseconds !== undefined) this.milliseconds = milliseconds
@@ -204,24 +220,40 @@ class Counted<Operation, Result> extends SnapshotRecord implements RecordedOpera
 /** Whether the times of an operation are logical (event numbers), rather than clock readings. */
 export const isCounted = (recorded: RecordedOperation): boolean => Counted.is(recorded)
 
+/** Describes an object in a recorded operation or its result that could not be copied, if there is one. */
+export const uncopiedOf = (recorded: RecordedOperation): string | undefined =>
+  SnapshotRecord.uncopied(recorded) ?? SnapshotRecord.uncopied(recorded.outcome)
+
 /** Node would print each accessor as `[Getter/Setter]`. A record cannot have this hook, which would change its equality. */
 function withValues(this: ReadonlyArray<RecordedOperation>): ReadonlyArray<RecordedOperation> {
-  return this.map((recorded) => ({ ...recorded, outcome: { ...recorded.outcome } }))
+  return this.map((recorded) => {
+    try {
+      return { ...recorded, outcome: { ...recorded.outcome } }
+    } catch {
+      // A `MutatedValue` must not hide the rest of the history.
+      return recorded
+    }
+  })
 }
 
 /** Pairs events into operations. Without `snapshots` it keeps their values, which nothing must mutate. */
 export class HistoryBuilder<Operation, Result> {
-  readonly operations: Array<RecordedOperation<Operation, Result>> = []
+  readonly #operations: Array<Counted<Operation, Result>> = []
+  /** Whether anyone else may hold a record. */
+  #isShared = false
   readonly #clock: (() => number) | undefined
   readonly #snapshots: Snapshots | undefined
-  /** Each process's pending operation, with its index. */
-  readonly #open = new PendingOperations<
-    { readonly place: number; readonly operation: Operation | Snapshot<Operation> }
-  >()
+  readonly #open = new PendingOperations<Invocation<Operation>>()
 
   constructor(clock?: () => number, snapshots?: Snapshots) {
     this.#clock = clock
     this.#snapshots = snapshots
+    if (snapshots !== undefined) Object.defineProperty(this.#operations, INSPECT, { value: withValues })
+  }
+
+  get operations(): Array<RecordedOperation<Operation, Result>> {
+    this.#isShared = true
+    return this.#operations
   }
 
   isPending(process: string): boolean {
@@ -236,35 +268,39 @@ export class HistoryBuilder<Operation, Result> {
     // Histories from other tools may use this field for something else.
     const isTimed = typeof time === "number"
     if (event._tag === "Invoked") {
-      const index = this.operations.length
-      const operation = this.#kept(event.operation)
-      this.#open.invoked(process, { place: index, operation })
-      const milliseconds = isTimed ? { invoked: time } : undefined
-      this.operations.push(new Counted<Operation, Result>(process, operation, at, { _tag: "Unknown" }, milliseconds))
+      const { operation } = event
+      const index = this.#operations.length
+      const invocation = { index, process, operation, snapshot: this.#snapshotOf(operation), invoked: at }
+      this.#open.invoked(process, invocation)
+      this.#operations.push(new Counted(invocation, { _tag: "Unknown" }, isTimed ? { invoked: time } : undefined))
       return index
     }
-    const outcome: OperationOutcome<Result> = event._tag === "Ok"
-      ? this.#returned(event.result, at)
-      : event._tag === "Failed"
-      ? { _tag: "Failed", at }
-      : { _tag: "Unknown" }
-    const { operation, place } = this.#open.completed(process, event._tag)
-    const { invoked, milliseconds } = this.operations[place]
+    const result = event._tag === "Ok" ? this.#snapshotOf(event.result) : undefined
+    const invocation = this.#open.completed(process, event._tag)
+    const { index, operation } = invocation
+    const outcome = result === undefined ? outcomeOf(event, at) : new Returned(operation, result, at)
+    const pending = this.#operations[index]
+    const { milliseconds } = pending
     const times = milliseconds !== undefined && isTimed ? { invoked: milliseconds.invoked, at: time } : milliseconds
-    this.operations[place] = new Counted<Operation, Result>(process, operation, invoked, outcome, times)
-    return place
+    // An earlier copy of the list must remain a prefix of the history, so its records must not change.
+    if (this.#isShared) this.#operations[index] = new Counted(invocation, outcome, times)
+    else {
+      pending.outcome = outcome
+      if (times !== undefined) pending.milliseconds = times
+    }
+    return index
   }
 
-  #returned(result: Result, at: number): OperationOutcome<Result> {
-    const kept = this.#kept(result)
-    return kept instanceof Snapshot ? new Returned(kept, at) : { _tag: "Ok", result, at }
+  /** The snapshot of a value, unless it cannot change. */
+  #snapshotOf<A>(value: A): Snapshot<A> | undefined {
+    const snapshot = this.#snapshots?.of(value)
+    return snapshot?.isConstant ? undefined : snapshot
   }
+}
 
-  /** The snapshot of a value that may be mutated, or else the value. */
-  #kept<A>(value: A): A | Snapshot<A> {
-    const snapshot = typeof value === "object" ? this.#snapshots?.of(value) : undefined
-    return snapshot === undefined || snapshot.copy === value ? value : snapshot
-  }
+const outcomeOf = <Result>(event: HistoryEvent<unknown, Result>, at: number): OperationOutcome<Result> => {
+  if (event._tag === "Ok") return { _tag: "Ok", result: event.result, at }
+  return event._tag === "Failed" ? { _tag: "Failed", at } : { _tag: "Unknown" }
 }
 
 /**
@@ -297,7 +333,6 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
    */
   constructor(options: { readonly clock?: () => number } = {}) {
     this.#history = new HistoryBuilder(knownOptions("HistoryRecorder", options, ["clock"]).clock, new Snapshots())
-    Object.defineProperty(this.#history.operations, INSPECT, { value: withValues })
   }
 
   /** The recorded operations, in invocation order. */
@@ -306,7 +341,8 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
   }
 
   /**
-   * Records an event. If its operation or result is mutated later, the history has a copy of the earlier contents.
+   * Records an event. If its operation or result is mutated later, the history has a copy of the earlier contents. If
+   * no copy is possible, reading that field of the history throws {@link MutatedValue}.
    *
    * @returns the index of its operation in {@link operations}.
    * @throws {@link InvalidHistory} for an outcome without a pending operation, or an invocation while one is pending.

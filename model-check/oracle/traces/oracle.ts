@@ -11,6 +11,7 @@
  *
  * @module
  */
+import { rejectChange, uncopiedIn } from "../../../src/history/mutated-value.ts"
 import type { CaughtError } from "../../../src/model/caught-error.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
@@ -18,9 +19,10 @@ import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts
 import type { EarlierSettings } from "../../../src/model/shipped-rules.ts"
 import { correctionsIn, earlierSettingsOf, rulesIn } from "../../../src/model/system-parts.ts"
 import { show } from "../../../src/model/values/show.ts"
-import { Snapshots } from "../../../src/model/values/snapshots.ts"
+import { type Snapshot, Snapshots } from "../../../src/model/values/snapshots.ts"
 import { caughtIn } from "../../engine/step/caught-errors.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
+import { Variant } from "./agreement.ts"
 import { ClockReadings } from "./clock-readings.ts"
 import { clockedModel, deployedModel, Expected, withoutReading } from "./expected-event.ts"
 import { logOrder } from "./log-order.ts"
@@ -74,7 +76,9 @@ export class Oracle {
   readonly #actions: AnyModel["actions"]
   readonly #options: OracleOptions
   readonly #coverage: TraceCoverage
-  readonly #snapshots = new Snapshots()
+  readonly #snapshots = new Snapshots((value) => value instanceof Variant)
+  /** The events of the current trace that could not be copied completely. */
+  #uncopied: Array<Snapshot> = []
   #compiled: CompiledModel
   #symmetry: TraceSymmetry
   /** The search for an explanation of the current trace. */
@@ -115,6 +119,7 @@ export class Oracle {
 
   /** Starts a new trace. */
   begin(): void {
+    this.#uncopied = []
     this.#isClocked = undefined
     this.#clocked?.begin()
     this.#resetFallbacks()
@@ -126,7 +131,8 @@ export class Oracle {
    *
    * @returns the verdict so far. `inconsistent` and `unknown` are final.
    * @throws InvalidEvent for an unknown action or variable; InvalidOrder if, in a trace with clock readings, a process
-   *   takes a step before it has started; a ModelError.
+   *   takes a step before it has started; MutatedValue if an earlier event is needed again, and holds an instance of a
+   *   class that has changed; a ModelError.
    */
   record(...events: ReadonlyArray<TraceEvent>): TraceVerdict {
     return this.recordAll(events)
@@ -135,17 +141,25 @@ export class Oracle {
   /** Like {@link record}, for an array that may be too long to spread. */
   recordAll(events: ReadonlyArray<TraceEvent>): TraceVerdict {
     // A later event can make the search backtrack and read these again.
-    const copies = events.map((event) => this.#snapshots.of(event).copy)
-    const verdict = this.#withRules(this.#record(copies))
-    return this.#fallbacks.reduce((best, fallback) => fallback.record(copies, best), verdict)
+    const snapshots = events.map((event) => this.#snapshots.of(event))
+    for (const snapshot of snapshots) if (snapshot.watches !== undefined) this.#uncopied.push(snapshot)
+    const copies = snapshots.map(({ copy }) => copy)
+    const own = this.#withRules(this.#record(copies, snapshots))
+    // A rejection may rest on any earlier event, and the earlier rules then read them all.
+    if (own.verdict !== "consistent") this.#uncopied.forEach((snapshot) => rejectChange(snapshot, snapshot.copy))
+    const verdict = this.#fallbacks.reduce((best, fallback) => fallback.record(copies, best), own)
+    const uncopied = uncopiedIn(this.#uncopied[0])
+    return uncopied === undefined ? verdict : { ...verdict, uncopied }
   }
 
-  #record(events: ReadonlyArray<TraceEvent>): TraceVerdict {
+  #record(events: ReadonlyArray<TraceEvent>, snapshots: ReadonlyArray<Snapshot>): TraceVerdict {
     if (events.length > 0) this.#isClocked ??= hasReading(events[0])
     if (this.#isClocked === true && this.#forClocks !== undefined) return this.#forClocks.recordAll(events)
     return this.#search.record(
-      this.#normalise(events).map((event) => {
+      this.#normalise(events).map((event, index) => {
         const expected = new Expected(this.#model, event)
+        const snapshot = snapshots[index]
+        if (snapshot.watches !== undefined) expected.onRead = () => rejectChange(snapshot, event)
         this.#admit(expected)
         this.#readings?.add(0, expected)
         return expected
@@ -166,6 +180,7 @@ export class Oracle {
         reason: `the logs to judge are ${show(logs)}; expected one or more arrays of events`,
       })
     }
+    this.#uncopied = []
     this.#resetFallbacks()
     const verdict = this.#withRules(this.#judge(logs))
     return this.#fallbacks.reduce((best, fallback) => fallback.judge(logs, best), verdict)

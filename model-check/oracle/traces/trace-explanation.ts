@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { uncopiedCaveat } from "../../../src/history/mutated-value.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import { describeCorrections, describeRules } from "../../../src/model/shipped-rules.ts"
 import { showAction, showValue } from "../../report/text/value.ts"
@@ -63,7 +64,13 @@ export const explainTrace = (
   model: AnyModel,
   verdict: TraceVerdict,
   where: (log: number, index: number) => string = () => "",
-): string => [...upgradeLines(verdict), verdictText(model, verdict, where), ...ruleLines(verdict)].join("\n")
+): string =>
+  [
+    ...upgradeLines(verdict),
+    verdictText(model, verdict, where),
+    ...ruleLines(verdict),
+    ...verdict.uncopied === undefined ? [] : [uncopiedCaveat(verdict.uncopied)],
+  ].join("\n")
 
 /** These lines come first, because the rest of the explanation blames a step that may be correct. */
 const upgradeLines = (verdict: TraceVerdict): ReadonlyArray<string> =>

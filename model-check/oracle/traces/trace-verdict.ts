@@ -85,6 +85,13 @@ export interface NearestExplanation {
  */
 export type TraceVerdict =
   & AppliedRules
+  & {
+    /**
+     * Present if an event that was given to `record` holds a value that could not be copied, such as `an instance of
+     * Bag`. The verdict assumes that its hidden state has not changed since.
+     */
+    readonly uncopied?: string
+  }
   & (
     | {
       readonly verdict: "consistent"

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { uncopiedCaveat } from "../../../src/history/mutated-value.ts"
 import type { JudgedObject } from "../../oracle/histories/consistency.ts"
 import { explain } from "../../oracle/histories/explanation.ts"
 import { judge } from "../../oracle/histories/judge.ts"
@@ -108,6 +109,9 @@ export class Recording {
   /** The oracle's explanation, unless the history is linearizable. */
   problem(): { readonly isUndecided: boolean; readonly explanation: string } | undefined {
     const verdict = judge(this.#object as never, this.#history.operations, { milliseconds: CHECK_MILLISECONDS })
+    if (verdict.uncopied !== undefined) {
+      this.#network.warn({ kind: "uncopiedValue", message: uncopiedCaveat(verdict.uncopied) })
+    }
     if (verdict.verdict === "consistent") return undefined
     if (verdict.verdict === "inconsistent" && verdict.slip !== undefined) throw invalid(explain(verdict))
     return { isUndecided: verdict.verdict === "unknown", explanation: explain(verdict) }

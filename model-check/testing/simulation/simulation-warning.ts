@@ -19,6 +19,7 @@ export interface SimulationWarning {
    * - `caughtAssertion`: an assertion of `node:assert`, chai or Vitest failed, and the code caught its error;
    * - `realIo`: a handler did I/O that is not scheduled;
    * - `realClock`: a real server used its own clock instead of virtual time;
+   * - `uncopiedValue`: a recorded operation or result holds a function or a class instance, which may change unnoticed;
    * - `leakedSession`: a connection returned to its pool with a transaction or a session lock;
    * - `leakedConnection`: in a conformance kit, a connection never returned to its pool.
    */
@@ -31,6 +32,7 @@ export interface SimulationWarning {
     | "caughtAssertion"
     | "realIo"
     | "realClock"
+    | "uncopiedValue"
     | "leakedSession"
     | "leakedConnection"
   /** The fault, route, method, address or server that it is about. */

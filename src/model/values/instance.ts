@@ -96,7 +96,12 @@ const declarationsOf = (schema: Schema.Top): ReadonlyArray<ClassCodec> => {
       const layer = layerOf(ast, link)
       if (layer !== undefined) {
         const encode = Schema.encodeUnknownSync(layer, EXACT)
-        const take = (instance: object) => attempt(() => encode(instance))
+        const take = (instance: object) =>
+          attempt(() => {
+            const plain: unknown = encode(instance)
+            // The Schema of a class without fields accepts any object, and returns it.
+            return plain === instance ? { ...instance } : plain
+          })
         found.push({ name: nameOf(ast), take, put: Schema.decodeUnknownSync(layer, EXACT) })
       }
       if (link !== undefined) visit(link.to)

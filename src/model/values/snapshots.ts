@@ -1,39 +1,48 @@
 /**
  * Snapshots of the values that a recorder is given, which their owner may mutate afterwards.
  *
+ * Data is copied. An instance of an unknown class is not, since JavaScript cannot tell whether a copy would be complete.
+ * It is *watched*: a change of its visible contents is detected, and a change of hidden ones is not.
+ *
  * @module
  */
-import { deepCopy } from "./copy.ts"
 import { isSameInOrder, rebuilt, unchanged } from "./insertion-order.ts"
 import { hasOnlyEnumerableStrings, isPlain } from "./plain.ts"
+import { hasPrivateMembers, Watch } from "./watch.ts"
 
 const CONTAINERS = new Set<unknown>([Array.prototype, Set.prototype, Map.prototype, Date.prototype])
 
-/** Whether a value can never change. Freezing stops neither a getter nor the methods of a set, a map or a date. */
-const isConstant = (value: unknown): boolean =>
-  typeof value !== "object" || value === null ||
-  (Object.isFrozen(value) && !isBuiltIn(value) &&
-    Object.values(Object.getOwnPropertyDescriptors(value)).every((part) => "value" in part && isConstant(part.value)))
-
-const isBuiltIn = (value: object): boolean => value instanceof Set || value instanceof Map || value instanceof Date
-
-const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
+const isReference = (value: unknown): value is object =>
+  (typeof value === "object" && value !== null) || typeof value === "function"
 
 const isContainer = (value: object): boolean => isPlain(value) || CONTAINERS.has(Object.getPrototypeOf(value))
 
-/** The keys and values of a record, an array, a set or a map. */
+const isTypedArray = (value: object): value is Uint8Array => ArrayBuffer.isView(value) && !(value instanceof DataView)
+
+const hasInternalContents = (value: object): boolean =>
+  value instanceof Set || value instanceof Map || value instanceof Date
+
+/** Whether a value can never change. Freezing stops neither a getter nor a method that changes hidden contents. */
+const isConstant = (value: unknown): boolean =>
+  !isReference(value) ||
+  (Object.isFrozen(value) && isContainer(value) && !hasInternalContents(value) &&
+    Object.values(Object.getOwnPropertyDescriptors(value)).every((part) => "value" in part && isConstant(part.value)))
+
+/** The keys and values of a record, an array, a set or a map, in the order in which {@link copyOf} visits them. */
 const contentsOf = (value: object): ReadonlyArray<unknown> => {
   if (Array.isArray(value)) return value
   if (value instanceof Set) return [...value]
-  return (value instanceof Map ? [...value] : Object.entries(value)).flat()
+  return value instanceof Map ? [...value].flat() : [...Object.keys(value), ...Object.values(value)]
 }
 
-/** A copy of an object, with each part replaced. An instance of an unknown class is returned as it is. */
-const copyOf = (value: object, replace: (part: unknown) => unknown): unknown => {
-  if (value instanceof Uint8Array) return deepCopy(value)
+/** A copy of an object, with each part replaced. A function or an instance of an unknown class is returned as it is. */
+export const copyOf = (value: object, replace: (part: unknown) => unknown): unknown => {
+  // The `slice` of a Buffer would share its memory. This one serves every typed array.
+  if (isTypedArray(value)) return Uint8Array.prototype.slice.call(value)
   if (!isContainer(value)) {
     // A subclass of a container would be rebuilt without its class.
-    return Array.isArray(value) || isBuiltIn(value) ? value : rebuilt(value, unchanged, replace)
+    const isUnknown = typeof value === "function" || Array.isArray(value) || hasInternalContents(value)
+    return isUnknown ? value : rebuilt(value, unchanged, replace)
   }
   const copy = rebuilt(value, unchanged, replace) as object
   if (isPlain(value) && hasOnlyEnumerableStrings(value)) return copy
@@ -45,20 +54,61 @@ const copyOf = (value: object, replace: (part: unknown) => unknown): unknown => 
   return copy
 }
 
+/** The mutated objects, by the copies that stand in for them. Undefined until there is one, which is rare. */
+let originals: WeakMap<object, object> | undefined
+
+/** Whether any copy has had to stand in for a mutated object. */
+export const hasStandIns = (): boolean => originals !== undefined
+
+/** The mutated object for which a value stands in, if any. */
+export const originalOf = (value: unknown): object | undefined => originals?.get(value as object)
+
+/** Records that a copy stands in for a mutated object. */
+export const markStandIn = <A>(copy: A, original: object): A => {
+  originals ??= new WeakMap()
+  originals.set(copy as object, original)
+  return copy
+}
+
+/** Identifies the current call of {@link withoutMutations}; 0 outside one. */
+let span = 0
+let spans = 0
+
+/** Runs synchronous code that mutates no recorded value, so that each snapshot is compared with its original only once. */
+export const withoutMutations = <A>(run: () => A): A => {
+  const outer = span
+  span = ++spans
+  try {
+    return run()
+  } finally {
+    span = outer
+  }
+}
+
 /** A value, with a copy of its contents at some time. */
 export class Snapshot<A = unknown> {
+  readonly original: A
   /** A deep copy, or the original if it is not copied. */
   readonly copy: A
-  readonly #original: A
+  /** The objects within the value that could not be copied completely; undefined if there are none. */
+  readonly watches: ReadonlyArray<Watch> | undefined
   /** The snapshots of the objects that a container held, in order. */
   readonly #parts: ReadonlyArray<Snapshot> | undefined
   /** The last result of `value` for a mutated container. It is reused, so that it keeps its identity. */
   #restored: { readonly parts: ReadonlyArray<unknown>; readonly value: A } | undefined
+  /** The last span in which the original was intact. */
+  #intactIn = -1
 
-  constructor(original: A, copy: A = original, parts?: ReadonlyArray<Snapshot>) {
+  constructor(original: A, copy: A = original, parts?: ReadonlyArray<Snapshot>, watches?: ReadonlyArray<Watch>) {
+    this.original = original
     this.copy = copy
-    this.#original = original
     this.#parts = parts
+    this.watches = watches
+  }
+
+  /** Whether the value can never change. */
+  get isConstant(): boolean {
+    return Object.is(this.copy, this.original) && this.watches === undefined
   }
 
   /**
@@ -66,20 +116,26 @@ export class Snapshot<A = unknown> {
    * compare the others with its own constants by `===`.
    */
   get value(): A {
-    if (this.isIntact) return this.#original
-    if (this.#parts === undefined) return this.copy
+    if (this.isIntact) return this.original
+    if (this.#parts === undefined) return markStandIn(this.copy, this.original as object)
     const parts = this.#parts.map(({ value }) => value)
     if (this.#restored?.parts.every((part, at) => part === parts[at]) !== true) {
       let at = 0
-      this.#restored = { parts, value: copyOf(this.copy as object, (part) => isObject(part) ? parts[at++] : part) as A }
+      this.#restored = {
+        parts,
+        value: copyOf(this.copy as object, (part) => isReference(part) ? parts[at++] : part) as A,
+      }
     }
-    return this.#restored.value
+    return markStandIn(this.#restored.value, this.original as object)
   }
 
-  /** Whether the original still has the same contents, and holds the very same objects. */
+  /** Whether the original still has the same contents, and holds the very same objects. It ignores the watches. */
   get isIntact(): boolean {
+    if (this.#intactIn === span || Object.is(this.copy, this.original)) return true
     try {
-      return Object.is(this.copy, this.#original) || this.#matches(this.#original as object, this.copy as object)
+      const isIntact = this.#matches(this.original as object, this.copy as object)
+      if (isIntact && span > 0) this.#intactIn = span
+      return isIntact
     } catch {
       // The original can no longer be read, like a revoked proxy.
       return false
@@ -87,49 +143,69 @@ export class Snapshot<A = unknown> {
   }
 
   #matches(original: object, copy: object): boolean {
-    if (original instanceof Uint8Array) {
-      const bytes = copy as Uint8Array
-      return original.length === bytes.length && original.every((byte, at) => byte === bytes[at])
+    if (isTypedArray(original)) {
+      const items = copy as Uint8Array
+      return original.length === items.length && original.every((item, at) => Object.is(item, items[at]))
     }
     const parts = this.#parts
     if (parts === undefined) return isSameInOrder(copy, original)
-    const [now, then] = [contentsOf(original), contentsOf(copy)]
+    const now = contentsOf(original)
+    const then = contentsOf(copy)
     let next = 0
     return now.length === then.length && then.every((item, at) => {
-      if (!isObject(item)) return Object.is(item, now[at])
+      if (!isReference(item)) return Object.is(item, now[at])
       const part = parts[next++]
-      return part.#original === now[at] && part.isIntact
+      return part.original === now[at] && part.isIntact
     })
   }
 }
 
+/** A copy of an object literal whose fields are all primitives, as in most operations; otherwise undefined. */
+const flatCopyOf = (value: { readonly [name: string]: unknown }): object | undefined => {
+  const copy = { ...value }
+  let fields = 0
+  for (const key in copy) {
+    if (isReference(copy[key])) return undefined
+    fields++
+  }
+  // A spread keeps symbol keys, but neither hidden properties nor a null prototype.
+  return value instanceof Object && Object.getOwnPropertyNames(value).length === fields ? copy : undefined
+}
+
 /**
- * Takes the snapshots of one recording. It copies whatever can be encoded, and bytes. It shares functions, deeply frozen
- * values and the instances of other classes.
+ * Takes the snapshots of one recording. It copies whatever can be encoded, and typed arrays. It shares deeply frozen
+ * data, and watches everything else.
  *
  * An object that has not changed since its last snapshot gets the same one, because a sequential object may compare the
  * parts of two operations with `===`.
  */
 export class Snapshots {
   readonly #latest = new WeakMap<object, Snapshot>()
+  readonly #isConstant: (value: object) => boolean
+
+  /** @param isTrusted - recognises further objects that nothing mutates. */
+  constructor(isTrusted?: (value: object) => boolean) {
+    this.#isConstant = isTrusted === undefined ? isConstant : (value) => isTrusted(value) || isConstant(value)
+  }
 
   /** The snapshot of a value as it is now. */
   of<A>(value: A): Snapshot<A> {
     try {
       // A tagged operation or result only wraps its parts, and remembering millions of them would triple the time.
-      const isWrapper = isPlain(value) && "_tag" in value && !Object.isFrozen(value)
-      return (isWrapper ? this.#fresh(value) : this.#take(value)) as Snapshot<A>
+      if (!isPlain(value) || !("_tag" in value) || Object.isFrozen(value)) return this.#take(value) as Snapshot<A>
+      const copy = flatCopyOf(value)
+      return (copy === undefined ? this.#fresh(value) : new Snapshot(value, copy)) as Snapshot<A>
     } catch (error) {
-      // A stack overflow reveals a cycle. Such a value is kept as it is, for the encoding to reject it.
-      if (error instanceof RangeError) return new Snapshot(value)
+      // A stack overflow reveals a cycle.
+      if (error instanceof RangeError) return new Snapshot(value, value, undefined, [new Watch(value as object)])
       throw error
     }
   }
 
   #take(value: unknown): Snapshot {
-    if (!isObject(value) || isConstant(value)) return new Snapshot(value)
+    if (!isReference(value) || this.#isConstant(value)) return new Snapshot(value)
     const latest = this.#latest.get(value)
-    if (latest?.isIntact === true) return latest
+    if (latest?.isIntact === true && latest.watches?.some(({ hasChanged }) => hasChanged) !== true) return latest
     const snapshot = this.#fresh(value)
     this.#latest.set(value, snapshot)
     return snapshot
@@ -137,13 +213,17 @@ export class Snapshots {
 
   #fresh(value: object): Snapshot {
     const parts: Array<Snapshot> = []
+    let watches: Array<Watch> | undefined
     const copy = copyOf(value, (part) => {
-      if (!isObject(part)) return part
+      if (!isReference(part)) return part
       const snapshot = this.#take(part)
       parts.push(snapshot)
+      for (const watch of snapshot.watches ?? []) (watches ??= []).push(watch)
       return snapshot.copy
     })
-    // An instance of a class is compared and restored as a whole.
-    return new Snapshot(value, copy, parts.length > 0 && isContainer(value) ? parts : undefined)
+    if (isContainer(value)) return new Snapshot(value, copy, parts.length > 0 ? parts : undefined, watches)
+    // An instance is compared and restored as a whole, through its Schema, which knows nothing of private fields.
+    if (copy === value || hasPrivateMembers(value)) watches = [new Watch(value), ...watches ?? []]
+    return new Snapshot(value, copy, undefined, watches)
   }
 }

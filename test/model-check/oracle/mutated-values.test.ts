@@ -2,8 +2,17 @@
 import { Equal, Option, Schema } from "effect"
 import { inspect } from "node:util"
 import { describe, expect, it } from "vitest"
-import { HistoryRecorder, judge, OnlineJudge, recorded } from "../../../model-check/oracle/index.ts"
+import {
+  explain,
+  HistoryRecorder,
+  judge,
+  type JudgedObject,
+  MutatedValue,
+  OnlineJudge,
+  recorded,
+} from "../../../model-check/oracle/index.ts"
 import { Oracle } from "../../../model-check/oracle/traces/oracle.ts"
+import { explainTrace } from "../../../model-check/oracle/traces/trace-explanation.ts"
 import { simulate } from "../../../model-check/testing/simulation/index.ts"
 import { encode, register, variables } from "../../../src/index.ts"
 
@@ -78,13 +87,14 @@ describe("HistoryRecorder", () => {
     expect(history.operations.map((each) => encode(each.operation))).toEqual([encode(wrap([1])), encode(wrap([1, 2]))])
   })
 
-  it("copies bytes and dates", () => {
-    const [bytes, date] = [Buffer.from([1]), new Date(1)]
-    const copy = kept({ bytes, date }, () => {
+  it("copies typed arrays and dates", () => {
+    const [bytes, floats, date] = [Buffer.from([1]), Float64Array.of(NaN), new Date(1)]
+    const copy = kept({ bytes, floats, date }, () => {
+      floats.fill(0)
       bytes.fill(0)
       date.setTime(0)
     })
-    expect(copy).toStrictEqual({ bytes: Buffer.from([1]), date: new Date(1) })
+    expect(copy).toStrictEqual({ bytes: Buffer.from([1]), floats: Float64Array.of(NaN), date: new Date(1) })
   })
 
   it.each<[string, unknown]>([
@@ -107,7 +117,6 @@ describe("HistoryRecorder", () => {
   it.each<[string, unknown]>([
     ["symbol key", { [Symbol("key")]: 1 }],
     ["own properties", Object.assign([1], { extra: 1 })],
-    ["circular", ((cycle: Array<unknown>) => cycle[0] = cycle)([])],
   ])("leaves a value unencodable: %s", (reason, value) => {
     const operation = { value }
     expect(() => encode(kept(operation, () => Object.assign(value as object, { 1: 2 })))).toThrow(reason)
@@ -133,9 +142,18 @@ describe("HistoryRecorder", () => {
     value.push(2)
     const expected = [{ process: "a", operation: [1], invoked: 0, outcome: { _tag: "Ok", result: [1], at: 1 } }]
     expect(operations).toStrictEqual(expected)
+    expect(JSON.stringify(operations)).toBe(JSON.stringify(expected))
     expect(encode(operations)).toBe(encode(expected))
     expect(Equal.equals<unknown, unknown>(operations, expected)).toBe(true)
     expect(inspect(operations, { depth: 4 })).toBe(inspect(expected, { depth: 4 }))
+  })
+
+  it("does not complete an operation in an earlier copy of the list", () => {
+    const history = new HistoryRecorder()
+    history.record({ process: "a", _tag: "Invoked", operation: "read" })
+    const prefix = [...history.operations]
+    history.record({ process: "a", _tag: "Ok", result: 1 })
+    expect([prefix[0].outcome._tag, history.operations[0].outcome._tag]).toEqual(["Unknown", "Ok"])
   })
 
   it("keeps the identity of an object that two operations share", async () => {
@@ -173,6 +191,177 @@ describe("a sequential object that compares by identity", () => {
     })
     expect(verdicts).toEqual([["consistent", "consistent"], ["inconsistent", "inconsistent"]])
   })
+})
+
+type Call = (operation: unknown, result: unknown, whilePending?: () => void) => void
+
+/** Runs a sequential client, and checks its history afterwards or online. */
+const checkers = {
+  judge: (object: JudgedObject, client: (call: Call) => void) => {
+    const history = new HistoryRecorder()
+    client((operation, result, whilePending) => {
+      history.record({ process: "a", _tag: "Invoked", operation })
+      whilePending?.()
+      history.record({ process: "a", _tag: "Ok", result })
+    })
+    return judge(object, history.operations)
+  },
+  OnlineJudge: (object: JudgedObject, client: (call: Call) => void) => {
+    const online = new OnlineJudge(object)
+    client((operation, result, whilePending) => {
+      online.record({ process: "a", _tag: "Invoked", operation })
+      whilePending?.()
+      online.record({ process: "a", _tag: "Ok", result })
+    })
+    return online.record({ process: "a", _tag: "Invoked", operation: { _tag: "Read" } })
+  },
+}
+
+class Write {
+  readonly _tag = "Write"
+  value = 1
+}
+
+class PrivateWrite {
+  readonly _tag = "Write"
+  #value = 1
+  get value(): number {
+    return this.#value
+  }
+  set value(value: number) {
+    this.#value = value
+  }
+}
+
+class SchemaWrite extends Schema.TaggedClass<SchemaWrite>()("Write", {}) {
+  #value = 1
+  get value(): number {
+    return this.#value
+  }
+  set value(value: number) {
+    this.#value = value
+  }
+}
+
+describe.each(Object.entries(checkers))("%s", (_, check) => {
+  const own = { initial: [], apply: register([]).apply }
+  const [read, written] = [{ _tag: "Read" }, { _tag: "WriteOk" }]
+
+  it.each([true, false])("restores what your own object has stored (mutated while pending: %s)", (isEarly) => {
+    const verdicts = [[1], [1, 2]].map((seen) =>
+      check(own, (call) => {
+        const value = [1]
+        call({ _tag: "Write", value }, written, () => isEarly && value.push(2))
+        value[1] = 2
+        call(read, { _tag: "ReadOk", value: seen })
+      }).verdict
+    )
+    expect(verdicts).toEqual(["consistent", "inconsistent"])
+  })
+
+  const ownerships = (isSame: (one: unknown, other: unknown) => boolean, ann: object) => ({
+    "its state": {
+      initial: { owner: null },
+      apply: (state: any, { _tag, owner }: any) =>
+        _tag === "Lock" ? [{ owner }, true] as const : [state, isSame(state.owner, owner)] as const,
+    },
+    "a constant": { initial: 0, apply: (state: any, { owner }: any) => [state, isSame(owner, ann)] as const },
+    "a result": {
+      initial: 0,
+      step: (state: any, { owner }: any, answer: any) => isSame(answer?.result, owner) ? [state] : [],
+    },
+  })
+
+  it.each(["its state", "a constant", "a result"] as const)(
+    "rejects a mutated object that is compared with %s",
+    (name) => {
+      const verdict = (isSame: (one: any, other: any) => boolean) => {
+        const owner = { name: "ann", calls: 0 }
+        return check(ownerships(isSame, owner)[name], (call) => {
+          for (const _tag of ["Lock", "Owns"]) call({ _tag, owner }, name !== "a result" || owner, () => owner.calls++)
+        }).verdict
+      }
+      expect(() => verdict(Object.is)).toThrow(/"owner":.* depends on the identity of an object that was mutated/)
+      expect(verdict((one, other) => one?.name === other?.name)).toBe("consistent")
+    },
+  )
+
+  it("does not mistake a timestamp in the state for a comparison", () => {
+    let now = 0
+    const stamped = { initial: {}, apply: (_: unknown, { value }: any) => [{ value, at: now++ }, true] as const }
+    const value = [1]
+    expect(check(stamped, (call) => call({ value }, true, () => value.push(2))).verdict).toBe("consistent")
+  })
+
+  it.each<[string, () => { value: number }]>([
+    ["an instance of Write", () => new Write()],
+    ["an instance of PrivateWrite", () => Object.freeze(new PrivateWrite())],
+    ["an instance of SchemaWrite", () => new SchemaWrite({})],
+  ])("rejects %s that has changed, and names one that has not", (uncopied, make) => {
+    const verdict = (value: number) => {
+      const write = make()
+      return check(register(0), (call) => call(write, written, () => write.value = value))
+    }
+    expect(() => verdict(2)).toThrow(MutatedValue)
+    expect(() => verdict(2)).toThrow(new RegExp(`^${uncopied}, recorded with .*Write.* record its contents as plain`))
+    expect(verdict(1)).toMatchObject({ verdict: "consistent", uncopied })
+    expect(check(register(0), (call) => call({ _tag: "Write", value: 1 }, written))).not.toHaveProperty("uncopied")
+  })
+})
+
+it("rejects a mutated object by whose identity the history is partitioned", () => {
+  const disk = { writes: 0 }
+  const object = { initial: 0, apply: register(0).apply, part: (operation: any) => String(operation.disk === disk) }
+  expect(() =>
+    checkers.judge(object, (call) => {
+      call({ _tag: "Write", disk, value: 1 }, { _tag: "WriteOk" }, () => disk.writes++)
+      call({ _tag: "Read", disk }, { _tag: "ReadOk", value: 1 })
+    })
+  ).toThrow(MutatedValue)
+})
+
+it("explains that an instance may have changed invisibly", () => {
+  expect(explain(checkers.judge(register(0), (call) => call(new Write(), { _tag: "WriteOk" })))).toContain(
+    "This assumes that an instance of Write has not changed since it was recorded.",
+  )
+})
+
+it("OnlineJudge names a function, and rejects a circular value that has changed", () => {
+  const object = { initial: 0, apply: (state: number) => [state, true] as const }
+  expect(checkers.OnlineJudge(object, (call) => call({ next: () => 1 }, true))).toMatchObject({
+    uncopied: "a function",
+  })
+  const cycle: Array<unknown> = []
+  cycle.push(cycle)
+  expect(() => checkers.OnlineJudge(object, (call) => call(cycle, true, () => cycle.push(1)))).toThrow(
+    "a circular value",
+  )
+})
+
+it("world.record warns of an instance", async () => {
+  const { warnings = [] } = await simulate((world) => {
+    const call = world.record(register(0))
+    world.process("a", () => call(new Write(), () => {}))
+  })
+  expect(warnings.map(({ kind }) => kind)).toContain("uncopiedValue")
+})
+
+it("Oracle.record rejects an instance that has changed if it backtracks, and otherwise names it", () => {
+  const { action, model } = variables({ side: Schema.Int, items: Schema.ReadonlySet(Schema.Int) })
+  const sides = model({
+    name: "sides",
+    initial: [0, 1].map((side) => ({ side, items: new Set<number>() })),
+    actions: { add: action(({ items }) => ({ items: new Set([...items, items.size]) })) },
+  })
+  class Items extends Set<number> {}
+  const verdict = (side: number) => {
+    const [oracle, items] = [new Oracle(sides), new Items([0])]
+    oracle.record({ action: "add", state: { items } })
+    return oracle.record({ action: "add", state: { items: items.add(1), side } })
+  }
+  expect(verdict(0)).toMatchObject({ verdict: "consistent", uncopied: "an instance of Items" })
+  expect(explainTrace(sides, verdict(0))).toContain("This assumes that an instance of Items has not changed")
+  expect(() => verdict(1)).toThrow(MutatedValue)
 })
 
 it("OnlineJudge copies a written value", () => {

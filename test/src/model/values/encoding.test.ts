@@ -202,3 +202,9 @@ describe("the structural equalities", () => {
     expect(makers.map((make) => isSameValue(make(), make()))).toEqual([false, false, false, false])
   })
 })
+
+it("encodes an instance of a Schema.Class without fields", () => {
+  class Nothing extends Schema.Class<Nothing>("Nothing")({}) {}
+  expect(encode(new Nothing({}))).toBe(encode(new Nothing({})))
+  expect(encode(new Nothing({}))).not.toBe(encode({}))
+})
